@@ -517,7 +517,7 @@ _skep() {
     takes=' --format '
     ;;
   'node drain')
-    flags='--deadline --dry-run --move-volumes --wait --help'
+    flags='--deadline --dry-run --move-volumes --wait --yes --help'
     takes=' --deadline '
     ;;
   'node inspect')

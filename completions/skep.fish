@@ -1244,6 +1244,7 @@ complete -c skep -n '__skep_typed node drain' -l deadline -x -d 'Longest wait; t
 complete -c skep -n '__skep_typed node drain' -l dry-run -d 'Check and show what would change, and change nothing'
 complete -c skep -n '__skep_typed node drain' -l move-volumes -d 'First move the volumes whose home it is to other nodes'
 complete -c skep -n '__skep_typed node drain' -l wait -d 'Wait until the tasks run elsewhere; refuses if a volume holds one there'
+complete -c skep -n '__skep_typed node drain' -l yes -d 'Do not ask for confirmation'
 complete -c skep -n '__skep_typed node inspect' -s f -l format -x -d 'Format output: json, yaml or \'TEMPLATE\''
 complete -c skep -n '__skep_typed node inspect' -l pretty -d 'Print the information in a human friendly format'
 complete -c skep -n '__skep_typed node label' -l dry-run -d 'Check and show what would change, and change nothing'

@@ -17,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import skep.base.Closeables;
 import skep.base.Failures;
 import skep.client.ApiClient.LineHandler;
@@ -123,6 +124,12 @@ public final class ApiClient implements SwarmReads {
   public ApiClient withPerson(String person) {
     var sent = person.substring(0, Math.min(person.length(), PERSON_CHARS_MAX));
     return new ApiClient(name, hint, dialer, isUnix, connectTimeout, timeout, sent);
+  }
+
+  /// The same client, which opens its connections through a wrapper of its dialer.
+  public ApiClient withDialer(UnaryOperator<DaemonDialer> wrapper) {
+    return new ApiClient(
+        name, hint, wrapper.apply(dialer), isUnix, connectTimeout, timeout, person);
   }
 
   /// What to do when the daemon does not answer.

@@ -131,6 +131,7 @@ public record Feature(String name, int level) {
   public static final Feature REBOOTS = new Feature("a node that is being rebooted", 46);
 
   // The changes of the next release all have level 47.
+  public static final Feature OUTDATED_MANAGERS = new Feature("an outdated manager", 47);
 
   /// The feature level of this version. The first format change after a release raises it by one.
   public static final int LEVEL = 47;

@@ -25,6 +25,8 @@ import java.util.TreeMap;
 ///   field); empty from earlier versions, and while a manager runs one
 /// @param engineOutage why its Docker Engine does not answer (skep's field); absent from earlier
 ///   versions, and while a manager runs one
+/// @param outdatedManager present if the node was a manager before a recovery or restore, and still
+///   has that log (skep's field); absent from earlier versions, and while a manager runs one
 @Json
 @RecordBuilder
 public record NodeDescription(
@@ -41,7 +43,8 @@ public record NodeDescription(
     @Json.Property("SkepDevices") List<String> devices,
     @Json.Property("SkepVersion") Optional<String> skepVersion,
     @Json.Property("SkepShortages") List<ResourceUse> shortages,
-    @Json.Property("SkepEngineOutage") Optional<EngineOutage> engineOutage)
+    @Json.Property("SkepEngineOutage") Optional<EngineOutage> engineOutage,
+    @Json.Property("SkepOutdatedManager") Optional<Boolean> outdatedManager)
     implements NodeDescriptionBuilder.With {
 
   @Json.Creator
@@ -59,6 +62,41 @@ public record NodeDescription(
     skepVersion = Fields.option(skepVersion);
     shortages = Fields.list(shortages);
     engineOutage = Fields.option(engineOutage);
+    outdatedManager = Fields.option(outdatedManager).filter(isOutdated -> isOutdated);
+  }
+
+  /// The components of version 0.7.0.
+  public NodeDescription(
+      String hostname,
+      Platform platform,
+      Resources resources,
+      EngineDescription engine,
+      Optional<TlsInfo> tlsInfo,
+      int level,
+      List<String> addresses,
+      Optional<DataPath> dataPath,
+      Optional<Long> heapBytes,
+      Optional<String> fullDisk,
+      List<String> devices,
+      Optional<String> skepVersion,
+      List<ResourceUse> shortages,
+      Optional<EngineOutage> engineOutage) {
+    this(
+        hostname,
+        platform,
+        resources,
+        engine,
+        tlsInfo,
+        level,
+        addresses,
+        dataPath,
+        heapBytes,
+        fullDisk,
+        devices,
+        skepVersion,
+        shortages,
+        engineOutage,
+        Optional.empty());
   }
 
   /// With an Engine that answers.

@@ -34,6 +34,7 @@ public final class ManagerCount {
     return nodes.stream()
         .filter(node -> node.spec().role() == NodeRole.WORKER && node.managerStatus().isEmpty())
         .filter(node -> node.status().state() == NodeState.READY)
+        .filter(node -> node.description().outdatedManager().isEmpty())
         .map(node -> isUnique(node.hostname(), nodes) ? node.hostname() : node.id())
         .toList();
   }

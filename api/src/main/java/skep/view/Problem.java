@@ -111,6 +111,11 @@ public record Problem(
     return "skep service rollback " + service;
   }
 
+  /// The fix for a host that runs, but that its swarm has left behind.
+  public static String repairOfHosts() {
+    return "skep bootstrap apply";
+  }
+
   public boolean isFixedByRollback() {
     return steps.stream().anyMatch(step -> step.kind() == StepKind.ROLL_BACK);
   }

@@ -25,6 +25,8 @@ public enum ProblemKind {
   ENGINE_SILENT(Subject.NODE),
   /// A promotion or demotion cannot finish.
   ROLE_CHANGE_STUCK(Subject.NODE),
+  /// The node was a manager before a recovery or restore, and cannot become one again by itself.
+  MANAGER_OUTDATED(Subject.NODE),
   /// A disk has little space or few inodes left.
   DISK_FULL(Subject.DISK),
   /// A host is short of something else that the node needs, such as process ids.

@@ -38,7 +38,13 @@ public record ProblemStep(StepKind kind, String target) {
     /// Back up the volume with this name, and verify the new snapshot.
     VERIFY,
     /// Resume retention for the volume with this name, or [skep.model.VolumeBackup#OF_SWARM].
-    RESUME_RETENTION;
+    RESUME_RETENTION,
+    /// Start the host of the node with this id, and wait for it.
+    START_HOST,
+    /// Repair the node with this id over SSH.
+    REPAIR_HOST,
+    /// Move the volumes off the drained node with this id.
+    MOVE_VOLUMES;
 
     public ProblemStep of(String target) {
       return new ProblemStep(this, target);

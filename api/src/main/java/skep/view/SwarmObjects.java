@@ -123,8 +123,10 @@ public record SwarmObjects(
           changes.add(new ObjectChange(now.revision, object.updatedAt(), false, object, ""));
         }
       }
+      // Some kinds arrive only as events, so a reading that lacks them says nothing about them.
+      boolean isRead = kind.isReadable() || kind.equals(Volume.KIND);
       for (var object : before.values()) {
-        if (!after.containsKey(object.id())) {
+        if (isRead && !after.containsKey(object.id())) {
           changes.add(new ObjectChange(now.revision, object.updatedAt(), true, object, ""));
         }
       }

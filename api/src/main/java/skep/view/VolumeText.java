@@ -185,6 +185,11 @@ public final class VolumeText {
     return "skep volume home %s %s".formatted(volume.name(), homes(volume));
   }
 
+  /// The command that moves the volumes off a node and drains it, also if it is drained already.
+  public static String moveCommand(String node) {
+    return "skep node drain --move-volumes " + node;
+  }
+
   /// The volume's problem, or its leftover or diverged copies, with the command that says more.
   public static Optional<String> warning(VolumeInfo volume) {
     return (volume.problem().isEmpty()
@@ -251,8 +256,14 @@ public final class VolumeText {
                     .formatted(home.node(), command + home.node() + service));
           }
         }
-        case "drained", "paused" ->
-            lines.add("run tasks there again: skep node activate " + home.node());
+        case "drained", "paused" -> {
+          var move =
+              home.nodeState().equals("drained")
+                  ? moveCommand(home.node())
+                  : "skep volume mv " + volume.name();
+          lines.add("move the data, if another node can take it: " + move);
+          lines.add("run tasks there again: skep node activate " + home.node());
+        }
         case CopyInfo.REMOVED ->
             lines.add("let the host %s join the swarm again".formatted(home.node()));
         default -> lines.add("bring %s back; its tasks then continue".formatted(home.node()));

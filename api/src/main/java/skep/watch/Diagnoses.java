@@ -106,7 +106,8 @@ record Diagnoses(
     var needed = neededBySubjects(lost);
     var moving = needed.stream().filter(it -> StandbyText.runningMove(it).isPresent()).findFirst();
     var cure = VolumeCure.first(needed, project, nodes, now);
-    var remedy = "Start %s or restore its network.".formatted(node.name());
+    var repair = "If it runs and stays down, `%s` repairs it.".formatted(Problem.repairOfHosts());
+    var remedy = "Start %s or restore its network. %s".formatted(node.name(), repair);
     var command = "skep node wait " + node.name();
     var engineFix = NodeHealth.engineFix(node);
     if (engineFix.isPresent()) {
@@ -120,7 +121,8 @@ record Diagnoses(
                 .formatted(cure.get().command(), cure.get().text());
       }
     } else if (cure.isPresent()) {
-      remedy = "Start %s if you can. Otherwise %s.".formatted(node.name(), cure.get().text());
+      remedy =
+          "Start %s if you can. %s Otherwise %s.".formatted(node.name(), repair, cure.get().text());
       command = cure.get().command();
     } else if (moving.isPresent()) {
       remedy = "The data of %s is being put on another node.".formatted(moving.get().name());

@@ -99,6 +99,7 @@ public final class ProblemList {
     services.stream().filter(row -> row.state() == ServiceState.FAILING).forEach(list::service);
     nodes.forEach(node -> CopiedHosts.problem(node, reports.data()).ifPresent(list.problems::add));
     nodes.forEach(list::resources);
+    nodes.forEach(list::outdatedManager);
     list.managers();
     new IngressProblems(services, list.absent, certificates, reports, now)
         .all()
@@ -258,11 +259,16 @@ public final class ProblemList {
         VolumeCure.first(lost, services, nodes, now)
             .map(
                 cure ->
-                    "start %s if you can; otherwise %s: %s"
-                        .formatted(node.name(), cure.text(), cure.command()))
+                    "start %s if you can, and repair it with `%s` if it stays down; otherwise %s: %s"
+                        .formatted(
+                            node.name(), Problem.repairOfHosts(), cure.text(), cure.command()))
             .orElse(
-                "check that %s is on and reachable, then run skep doctor there"
-                    .formatted(node.name()));
+                "check that %s is on and reachable, then run skep doctor there%s"
+                    .formatted(
+                        node.name(),
+                        state == NodeState.DOWN
+                            ? "; `%s` repairs a host that runs".formatted(Problem.repairOfHosts())
+                            : ""));
     if (node.isRebooting()) {
       fix = "it is rebooting, so wait for it: skep node wait " + node.name();
     }
@@ -296,9 +302,12 @@ public final class ProblemList {
     return names.isEmpty() ? "" : prefix + String.join(", ", names);
   }
 
-  /// Data and services come first, because removing the node gives up what is on it.
+  /// The steps that lose nothing come first. Removing the node is last, because that gives up what
+  /// is on it.
   private List<ProblemStep> stepsWithout(Node node, List<String> waiting, List<Problem> caused) {
     var steps = new ArrayList<ProblemStep>();
+    steps.add(StepKind.START_HOST.of(node.id()));
+    steps.add(StepKind.REPAIR_HOST.of(node.id()));
     waiting.forEach(service -> steps.add(StepKind.MEET_CONSTRAINTS.of(service)));
     reports.data().volumes().stream()
         .filter(volume -> hasHomeOn(volume, node))
@@ -317,6 +326,23 @@ public final class ProblemList {
   private void resources(Node node) {
     if (!isAbsent(node.id())) {
       problems.addAll(NodeHealth.resourceProblems(node));
+    }
+  }
+
+  private void outdatedManager(Node node) {
+    if (node.description().outdatedManager().isPresent() && !isAbsent(node.id())) {
+      var cause = "was a manager before the swarm was recovered, and only runs tasks now";
+      problems.add(
+          new Problem(
+              ProblemKind.MANAGER_OUTDATED,
+              node.id(),
+              node.name(),
+              Tone.WARNING,
+              cause,
+              node.name() + " " + cause,
+              Problem.repairOfHosts(),
+              List.of(),
+              List.of(StepKind.REPAIR_HOST.of(node.id()))));
     }
   }
 
@@ -370,6 +396,7 @@ public final class ProblemList {
     if (ServiceSteps.isPausedByPort(health)) {
       advice += "; `skep restart %s` resumes the update".formatted(name);
     }
+    var drained = ServiceSteps.drainedHome(health, reports.data(), nodes);
     var problem =
         new Problem(
             health.state() == ServiceState.PAUSED
@@ -385,10 +412,11 @@ public final class ProblemList {
                 .map(TaskHealth::task)
                 .filter(OomText::isFatal)
                 .map(OomText::fix)
+                .or(() -> drained.map(node -> VolumeText.moveCommand(node.name())))
                 .orElse(
                     (isFailing && !lacksPort ? "skep service logs " : "skep service why ") + name),
             affected,
-            ServiceSteps.of(health, reports.data()));
+            ServiceSteps.of(health, reports.data(), drained));
     add(problem, nodesBehind(problem));
   }
 

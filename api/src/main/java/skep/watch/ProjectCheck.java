@@ -23,6 +23,7 @@ import skep.model.TaskImage;
 import skep.spec.DataMounts;
 import skep.spec.ProjectData;
 import skep.view.BackupText;
+import skep.view.Problem;
 import skep.view.ProblemKind;
 import skep.view.ProjectStatus;
 import skep.view.ProjectStatus.StatusEntry;
@@ -299,7 +300,10 @@ public final class ProjectCheck {
     } else if (status.tolerance() == 0) {
       var text =
           "the swarm needs three managers to survive the loss of one, and has " + status.voters();
-      sheet.add(StatusTopic.SWARM, "", NOTE, text, "skep node promote NODE");
+      boolean hasFormerManagers =
+          nodes.values().stream().anyMatch(it -> it.description().outdatedManager().isPresent());
+      var next = hasFormerManagers ? Problem.repairOfHosts() : "skep node promote NODE";
+      sheet.add(StatusTopic.SWARM, "", NOTE, text, next);
     }
   }
 

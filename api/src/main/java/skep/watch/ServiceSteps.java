@@ -2,6 +2,11 @@ package skep.watch;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import skep.model.Constraint;
+import skep.model.Node;
+import skep.model.Node.Availability;
+import skep.model.NodeAbility;
 import skep.model.StatusTexts;
 import skep.model.Task.TaskState;
 import skep.view.OomText;
@@ -9,6 +14,7 @@ import skep.view.ProblemStep;
 import skep.view.ProblemStep.StepKind;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
+import skep.view.StandbyText;
 import skep.view.TaskHealth;
 
 /// The steps that repair a service that fails, waits or is paused.
@@ -16,7 +22,28 @@ final class ServiceSteps {
 
   private ServiceSteps() {}
 
-  static List<ProblemStep> of(ServiceHealth health, SwarmData data) {
+  /// The drained node whose volumes hold the service back, if another node could take them.
+  static Optional<Node> drainedHome(ServiceHealth health, SwarmData data, List<Node> nodes) {
+    var constraints = health.service().spec().taskTemplate().placement().constraints();
+    var able = nodes.stream().filter(node -> NodeAbility.of(node).takesWork()).toList();
+    boolean hasTarget =
+        able.stream()
+            .filter(node -> node.spec().availability() == Availability.ACTIVE)
+            .anyMatch(node -> Constraint.allMet(constraints, node));
+    return able.stream()
+        .filter(
+            node ->
+                health.isHeld() && hasTarget && node.spec().availability() == Availability.DRAIN)
+        .filter(
+            node ->
+                data.volumesOf(health.name()).stream()
+                    .filter(volume -> StandbyText.runningMove(volume).isEmpty())
+                    .anyMatch(volume -> ProblemList.hasHomeOn(volume, node)))
+        .findFirst();
+  }
+
+  /// @param drained see [#drainedHome]
+  static List<ProblemStep> of(ServiceHealth health, SwarmData data, Optional<Node> drained) {
     var name = health.name();
 
     var steps = new ArrayList<ProblemStep>();
@@ -25,6 +52,7 @@ final class ServiceSteps {
     if (health.service().rollout().isHeld()) {
       steps.add(StepKind.REPAIR_DEPENDENCY.of(name));
     } else if (health.isHeld()) {
+      drained.ifPresent(node -> steps.add(StepKind.MOVE_VOLUMES.of(node.id())));
       data.volumesOf(name).forEach(volume -> steps.add(StepKind.RECOVER_VOLUME.of(volume.name())));
     } else if (isKilled) {
       steps.add(StepKind.RAISE_MEMORY.of(name));

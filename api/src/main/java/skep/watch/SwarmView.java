@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.pcollections.TreePMap;
 import skep.client.IngressPort;
@@ -13,13 +14,16 @@ import skep.client.NodeUsage.UsageReport;
 import skep.client.RouteInfo;
 import skep.client.SwarmStatus;
 import skep.model.ClusterObject;
+import skep.model.Node;
 import skep.model.Task;
 import skep.view.EventLine;
 import skep.view.Problem;
 import skep.view.QuorumState;
+import skep.view.ServiceHealth;
 import skep.view.SwarmHealth;
 import skep.view.SwarmObjects;
 import skep.view.SwarmObjects.ObjectChange;
+import skep.view.TaskHealth;
 import skep.view.Tone;
 
 /// State of a swarm, as seen through one daemon.
@@ -232,9 +236,45 @@ public record SwarmView(
         .isPresent();
   }
 
-  /// Raft id of the leader; empty when unknown.
+  /// Whether the states of nodes and tasks are up to date. Only a leader learns of their changes.
+  public boolean isCurrent(Instant now) {
+    return connection instanceof DaemonConnection.Live
+        && !isSilent(now)
+        && status.filter(SwarmStatus::writable).isPresent();
+  }
+
+  /// The names of the services whose running tasks were all on managers that do not answer. Without
+  /// a quorum nothing replaces these tasks, and nothing is known of the workers.
+  public List<String> servicesOutOfReach() {
+    var unreachable =
+        status.stream()
+            .flatMap(known -> known.managers().stream())
+            .filter(manager -> !manager.reachable())
+            .map(SwarmStatus.Manager::id)
+            .toList();
+    Predicate<TaskHealth> isOutOfReach =
+        row ->
+            row.task()
+                .nodeId()
+                .flatMap(objects::node)
+                .flatMap(Node::managerStatus)
+                .filter(manager -> unreachable.contains(manager.raftId()))
+                .isPresent();
+    return health.services().stream()
+        .filter(
+            service -> {
+              var running =
+                  service.tasks().stream().filter(TaskHealth::hasRunningContainer).toList();
+              return !running.isEmpty() && running.stream().allMatch(isOutOfReach);
+            })
+        .map(ServiceHealth::name)
+        .toList();
+  }
+
+  /// Raft id of the leader; empty before the first status. While there is no leader, it is no
+  /// manager's id, because a node's own status tells only who led when it was read.
   private String leader() {
-    return status.flatMap(SwarmStatus::leader).orElse("");
+    return status.map(known -> known.leader().orElse("nobody")).orElse("");
   }
 
   private SwarmView loaded(SwarmObjects read, Instant now) {

@@ -23,7 +23,6 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
 import skep.project.origin.OriginList;
-import skep.shell.context.DaemonApi;
 import skep.shell.flags.TimeFlag;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
@@ -31,6 +30,7 @@ import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Console;
 import skep.shell.kit.Console.Keyboard;
+import skep.shell.kit.SystemPacer.InterruptiblePacer;
 import skep.shell.kit.Terminals;
 import skep.shell.names.CurrentProject;
 import skep.shell.names.ShortNames;
@@ -116,22 +116,16 @@ public final class DashCommand {
       boolean isReadOnly,
       Optional<Instant> at)
       throws IOException {
-    var demo =
-        context.nodeEntry() instanceof NodeEntries entries
-            ? entries.demoAt(context.api())
-            : Optional.<InteractiveDemo>empty();
-    show(context, device, isPlain, isReadOnly, at, demo);
+    show(context, device, isPlain, isReadOnly, at);
     return Exit.OK;
   }
 
-  /// @param demo that the daemon belongs to, if it runs in this process
   static Dashboard.Departure show(
       CommandContext context,
       TerminalDevice device,
       boolean isPlain,
       boolean isReadOnly,
-      Optional<Instant> at,
-      Optional<InteractiveDemo> demo)
+      Optional<Instant> at)
       throws IOException {
     var size = device.size();
     var least = DashView.SMALLEST;
@@ -141,36 +135,44 @@ public final class DashCommand {
               .formatted(size.width(), size.height(), least.width(), least.height()),
           "enlarge it, or use commands: `skep node ls`, `skep service ls`");
     }
-    if (!(context.api() instanceof DaemonApi daemon)) {
+    if (!(context.listener() instanceof Program.Caller(var program, var shell))) {
       throw new UserError(Exit.UNREACHABLE, "there is no daemon to follow", "");
     }
+    // `--context NAME dash` in a shell does not move that shell.
+    var swarm =
+        shell
+            .filter(it -> it.now().equals(program))
+            .orElseGet(() -> new CurrentContext(program, InterruptiblePacer::new));
     var environment = context.console().environment();
     var notices = new ArrayList<String>();
-    demo.ifPresent(running -> notices.add(running.greeting()));
+    program.demo().ifPresent(running -> notices.add(running.greeting()));
     var setup =
         new Dashboard.Setup(
-            daemon.client(),
-            new DashboardCommands(context, daemon),
+            new DashboardCommands(swarm, context.console()),
             keys(environment, notices),
             isReadOnly,
             isPlain || !Terminals.isUnicode(environment),
             notices,
-            daemon.title(),
-            demo.map(running -> running),
-            at,
-            () -> projects(context));
-    try (var _ = daemon.notes().mute();
+            at);
+    if (shell.isEmpty() && !swarm.current().isLocal()) {
+      // A login may ask for a password, which it cannot do once the screen is taken.
+      context.warn("connecting to " + swarm.current().name() + " ...");
+      var _ = swarm.current().connect();
+    }
+    try (var _ = swarm.noteTo(silent(context.console()));
         var screen = DashScreen.open(device, environment)) {
       return Dashboard.run(setup, screen);
     }
   }
 
-  private static LocalProjects projects(CommandContext context) {
+  /// A console with the same environment that prints nothing and asks nobody.
+  static Console silent(Console console) {
     var silence = new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
-    var console =
-        new Console(silence, silence, false, context.console().environment(), Keyboard.NOBODY);
-    var api = context.api() instanceof DaemonApi daemon ? daemon.telling(_ -> {}) : context.api();
-    var quiet = context.with(console).with(api);
+    return new Console(silence, silence, false, console.environment(), Keyboard.NOBODY);
+  }
+
+  /// @param quiet prints nothing
+  static LocalProjects projects(CommandContext quiet) {
     Optional<String> current = Optional.empty();
     try {
       current = CurrentProject.stack(quiet).filter(stack -> ShortNames.isDeployed(quiet, stack));

@@ -7,10 +7,7 @@ import skep.client.UnreachableException;
 import skep.client.UserRequests;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.model.User.UserRole;
-import skep.shell.context.DaemonApi;
 import skep.shell.context.DaemonEndpoint;
-import skep.shell.kit.CommandContext;
 import skep.shell.kit.CommandTable;
 import skep.shell.kit.Console;
 import skep.shell.kit.Shell;
@@ -21,8 +18,6 @@ import skep.shell.line.LineShell;
 import skep.shell.line.LineShell.LocalShell;
 import skep.shell.line.Names;
 import skep.shell.line.ProcessShell;
-import skep.shell.names.ProjectFinder;
-import skep.shell.names.ShortNames;
 import skep.shell.prompt.HistoryFile;
 import skep.tui.live.Dashboard;
 import skep.tui.model.Popup;
@@ -33,18 +28,17 @@ final class DashboardCommands implements Dashboard.CommandRunner {
   /// Commands that would want the screen for themselves.
   private static final List<String> FACES = List.of("daemon", "demo", "dash", "top", "repl");
 
-  private final CommandContext context;
-  private final DaemonApi daemon;
+  private final CurrentContext swarm;
+  private final Console terminal;
   private final CommandTable table = Commands.table();
   private final LineShell lines;
 
-  /// The user's, once a completion has read it.
-  private volatile UserRole role = UserRole.ADMIN;
-
-  DashboardCommands(CommandContext context, DaemonApi daemon) {
-    this.context = context;
-    this.daemon = daemon;
+  /// @param terminal for commands that take the screen
+  DashboardCommands(CurrentContext swarm, Console terminal) {
+    this.swarm = swarm;
+    this.terminal = terminal;
     this.lines = new LineShell(table, this::command, new Behind());
+    lines.add(swarm.builtin());
     lines
         .jobs()
         .printTo(
@@ -57,26 +51,50 @@ final class DashboardCommands implements Dashboard.CommandRunner {
 
   @Override
   public Outcome run(String line, Dialog dialog) {
-    return DashConsole.run(
-        console -> lines.typed(line, console), context.console().environment(), dialog);
+    return DashConsole.run(console -> typed(line, console), terminal.environment(), dialog);
+  }
+
+  /// A connection that needs a password meanwhile asks where the command does. Its notes are
+  /// dropped, because the header shows which manager answers.
+  private int typed(String line, Console console) {
+    try (var _ = swarm.noteTo(DashCommand.silent(terminal).with(console.keyboard()))) {
+      return swarm.connectingAfter(() -> lines.typed(line, console));
+    }
+  }
+
+  @Override
+  public Dashboard.Connection connection() {
+    var program = swarm.now();
+    var quiet = program.context(DashCommand.silent(swarm.here(terminal)), new InterruptiblePacer());
+    return new Dashboard.Connection(
+        program.client(),
+        program.link().pin().switches(),
+        quiet.api().title(),
+        program.demo().map(it -> it),
+        () -> DashCommand.projects(quiet));
   }
 
   @Override
   public Outcome ask(List<String> command) {
-    return DashConsole.run(console -> command(command, console), context.console().environment());
+    return DashConsole.run(console -> command(command, console), terminal.environment());
   }
 
   @Override
   public Outcome lend(String line) {
-    int exit = lines.typed(line, context.console());
+    int exit = typed(line, terminal);
     return new Outcome(exit, "", exit == 0 ? "" : lines.lastErrors());
   }
 
   @Override
   public List<Popup.Candidate> complete(String line) {
+    var program = swarm.now();
     var completer = new Completer(table, Shell.GLOBALS, lines.builtinSummaries());
     return completer
-        .complete(line, line.length(), ShellCompletion.inProject(names(), context))
+        .complete(
+            line,
+            line.length(),
+            ShellCompletion.inProject(
+                names(program), program.context(terminal, new InterruptiblePacer())))
         .stream()
         .map(DashboardCommands::candidate)
         .toList();
@@ -84,13 +102,13 @@ final class DashboardCommands implements Dashboard.CommandRunner {
 
   @Override
   public List<String> history() {
-    return HistoryFile.lines(context.console().environment());
+    return HistoryFile.lines(terminal.environment());
   }
 
   @Override
   public void remember(String line) {
     try {
-      HistoryFile.add(line, context.console().environment());
+      HistoryFile.add(line, terminal.environment());
     } catch (IOException e) {
       System.getLogger(DashboardCommands.class.getName())
           .log(System.Logger.Level.DEBUG, "the history could not be written", e);
@@ -107,24 +125,18 @@ final class DashboardCommands implements Dashboard.CommandRunner {
       console.warn("error: the editor needs the terminal; select the service and press E");
       return Exit.USAGE.code();
     }
-    var own =
-        new CommandContext(
-            console,
-            daemon.telling(console::warn),
-            new InterruptiblePacer(),
-            context.daemonStarter(),
-            context.nodeEntry(),
-            context.release());
-    return new Shell(table, own, ShortNames.resolver(ProjectFinder.LOCAL), role).run(words);
+    return swarm.run(words, console);
   }
 
-  private Names names() {
+  private Names names(Program program) {
     try {
       var names =
-          ShellCompletion.names(
-              daemon.client(), DaemonEndpoint.known(context.console().environment()));
-      var user = daemon.isLocal() ? names.user() : UserRequests.self(daemon.client());
-      role = user.role();
+          ShellCompletion.names(program.client(), DaemonEndpoint.known(terminal.environment()));
+      var user =
+          program.endpoint().socket().isPresent()
+              ? names.user()
+              : UserRequests.self(program.client());
+      program.noteRole(user.role());
       return names.withUser(user);
     } catch (ApiException | UnreachableException _) {
       // what the command table says is offered all the same

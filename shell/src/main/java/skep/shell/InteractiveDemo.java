@@ -61,9 +61,8 @@ final class InteractiveDemo implements Dashboard.DemoNodes {
     console.warn("deploying a sample stack ...");
     try (var stack = new SampleStack()) {
       var running = new InteractiveDemo(demo, stack);
-      var endpoint =
-          new DaemonEndpoint(CONTEXT, DaemonEndpoint.local(demo.socket()).ways(), List.of());
-      var program = new Program(console, endpoint, version, Optional.of(running));
+      var endpoint = new DaemonEndpoint(CONTEXT, DaemonEndpoint.local(demo.socket()).ways());
+      var program = new Program(console, endpoint, version, Optional.of(running)).pinned();
       var file = stack.writeTo(demo.directory());
       quietly(program, "stack", "deploy", "--detach", "-c", file.toString(), SampleStack.NAME);
       try {
@@ -84,8 +83,7 @@ final class InteractiveDemo implements Dashboard.DemoNodes {
               TtyDevice.open(),
               false,
               false,
-              Optional.empty(),
-              Optional.of(running));
+              Optional.empty());
       if (departure == Dashboard.Departure.TO_PROMPT) {
         running.prompt(program);
       }

@@ -9,15 +9,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 import skep.base.Failures;
 import skep.bootstrap.host.FactsScript;
-import skep.client.ApiClient;
 import skep.cluster.node.DaemonMain;
 import skep.cluster.node.Demo;
-import skep.common.Api;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.shell.context.ConnectionNotes;
+import skep.shell.context.ConnectionConsole;
 import skep.shell.context.DaemonApi;
 import skep.shell.context.DaemonEndpoint;
+import skep.shell.context.DaemonLink;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.CommandContext.NodeEntry;
 import skep.shell.kit.Console;
@@ -66,11 +65,6 @@ public final class NodeEntries implements NodeEntry {
     }
   }
 
-  /// The demo of this process, if `api` leads to it.
-  Optional<InteractiveDemo> demoAt(Api api) {
-    return running.filter(demo -> demo.socket().toString().equals(api.place()));
-  }
-
   @Override
   public int demo(List<String> arguments) {
     if (running.isPresent()) {
@@ -103,12 +97,10 @@ public final class NodeEntries implements NodeEntry {
   }
 
   private int command(Demo demo, List<String> words) {
-    var api =
-        new DaemonApi(
-            ApiClient.unix(demo.socket()),
-            DaemonEndpoint.local(demo.socket()),
-            console::warn,
-            new ConnectionNotes(console::warn));
+    var link =
+        DaemonLink.of(
+            DaemonEndpoint.local(demo.socket()), new ConnectionConsole(console), () -> "");
+    var api = new DaemonApi(link, console::warn);
     var context = new CommandContext(console, api, new SystemPacer(), () -> {}, this, version);
     return new Shell(Commands.table(), context).run(words);
   }

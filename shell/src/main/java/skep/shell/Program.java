@@ -34,17 +34,17 @@ import skep.common.Pacer;
 import skep.common.UserDirectories;
 import skep.model.User.UserRole;
 import skep.shell.ShellCompletion.DaemonNames;
-import skep.shell.context.ClaimedName;
-import skep.shell.context.ConnectionNotes;
+import skep.shell.context.ConnectionConsole;
 import skep.shell.context.DaemonApi;
 import skep.shell.context.DaemonEndpoint;
-import skep.shell.context.RemoteDaemon;
+import skep.shell.context.DaemonLink;
 import skep.shell.context.TrainingLogin;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.CommandContext.DaemonStarter;
 import skep.shell.kit.CommandTable;
 import skep.shell.kit.Console;
 import skep.shell.kit.Console.Keyboard;
+import skep.shell.kit.ContextListener;
 import skep.shell.kit.Shell;
 import skep.shell.kit.SystemPacer;
 import skep.shell.names.ProjectFinder;
@@ -61,10 +61,8 @@ public final class Program {
   private static final String TRAIN = "__train";
 
   private final Console console;
-  private final DaemonEndpoint endpoint;
-  private final Optional<RemoteDaemon> remote;
-  private final ApiClient client;
-  private final ConnectionNotes notes;
+  private final DaemonLink link;
+  private final ConnectionConsole notes;
   private final Supplier<String> version;
 
   /// The demo that runs in this process.
@@ -87,24 +85,38 @@ public final class Program {
       DaemonEndpoint endpoint,
       Supplier<String> version,
       Optional<InteractiveDemo> demo) {
+    this(console, new ConnectionConsole(console), endpoint, version, demo);
+  }
+
+  private Program(
+      Console console,
+      ConnectionConsole notes,
+      DaemonEndpoint endpoint,
+      Supplier<String> version,
+      Optional<InteractiveDemo> demo) {
+    this(
+        console,
+        notes,
+        DaemonLink.of(
+            endpoint,
+            notes,
+            () ->
+                DaemonService.hint(
+                    endpoint.socket().orElseThrow(), console.environment(), BootUnit.ofThisHost())),
+        version,
+        demo);
+  }
+
+  Program(
+      Console console,
+      ConnectionConsole notes,
+      DaemonLink link,
+      Supplier<String> version,
+      Optional<InteractiveDemo> demo) {
     this.demo = demo;
     this.console = console;
-    this.endpoint = endpoint;
-    this.notes = new ConnectionNotes(console::warn);
-    var socket = endpoint.socket();
-    this.remote =
-        socket.isPresent()
-            ? Optional.empty()
-            : Optional.of(new RemoteDaemon(endpoint, console, notes));
-    var anonymous =
-        remote.isPresent()
-            ? remote.get().client()
-            : ApiClient.unix(
-                socket.orElseThrow(),
-                () ->
-                    DaemonService.hint(
-                        socket.orElseThrow(), console.environment(), BootUnit.ofThisHost()));
-    this.client = anonymous.withPerson(ClaimedName.of(console.environment()));
+    this.notes = notes;
+    this.link = link;
     this.version = version;
   }
 
@@ -112,9 +124,11 @@ public final class Program {
   /// @return exit code
   public int run(List<String> words) {
     var first = words.isEmpty() ? "" : words.getFirst();
-    remote.ifPresent(RemoteDaemon::prepare);
+    if (link.endpoint().socket().isEmpty()) {
+      link.remote().prepare();
+    }
     if (first.equals(COMPLETE)) {
-      remote.ifPresent(RemoteDaemon::stayInBackground);
+      link.remote().stayInBackground();
       var names = new DaemonNames(client(), console.environment(), startedNanos);
       return new ShellCompletion(
               table(),
@@ -127,7 +141,15 @@ public final class Program {
     }
     return first.isEmpty() || first.startsWith("-") || first.equals("repl")
         ? new ScriptsAndPrompt(this).run(words)
-        : command(words, console.with(JLinePager.orProgram()), new SystemPacer());
+        : (staysOpen(words) ? pinned() : this)
+            .command(words, console.with(JLinePager.orProgram()), new SystemPacer());
+  }
+
+  /// Whether the command connects again and again until it is stopped, as `logs -f` does.
+  private static boolean staysOpen(List<String> words) {
+    return words.contains("forward")
+        || ((words.contains("logs") || words.contains("events"))
+            && (words.contains("-f") || words.contains("--follow")));
   }
 
   /// Whether the JVM is to write down what it has learned at its end.
@@ -149,9 +171,14 @@ public final class Program {
   /// @param own where it prints
   /// @param pacer how it is interrupted
   int command(List<String> words, Console own, Pacer pacer) {
+    return command(words, own, pacer, Optional.empty());
+  }
+
+  /// @param shell that goes on after the command
+  int command(List<String> words, Console own, Pacer pacer, Optional<CurrentContext> shell) {
     return new Shell(
             Commands.table(words),
-            context(own, pacer),
+            context(own, pacer, shell),
             ShortNames.resolver(ProjectFinder.LOCAL),
             role)
         .run(words);
@@ -161,26 +188,54 @@ public final class Program {
     role = known;
   }
 
-  /// The same program for another daemon, or with another console.
-  Program with(Console other, DaemonEndpoint daemon) {
-    return new Program(other, daemon, version, demo);
+  /// The same program for another daemon.
+  Program with(DaemonEndpoint daemon) {
+    return new Program(console, notes, daemon, version, demo);
+  }
+
+  /// The same program for a process that stays open; see [DaemonLink#pinned].
+  Program pinned() {
+    return link.pin().isArmed() ? this : new Program(console, notes, link.pinned(), version, demo);
   }
 
   CommandContext context(Console own, Pacer pacer) {
-    var api = new DaemonApi(client(), endpoint, own::warn, notes);
+    return context(own, pacer, Optional.empty());
+  }
+
+  private CommandContext context(Console own, Pacer pacer, Optional<CurrentContext> shell) {
+    var api = new DaemonApi(link, own::warn);
     return new CommandContext(
         own,
         api,
         pacer,
         starter(api, pacer, own),
         new NodeEntries(own, own.environment(), version, demo),
-        version);
+        version,
+        new Caller(this, shell));
+  }
+
+  /// The program that runs a command, and the shell in which it does, if any.
+  record Caller(Program program, Optional<CurrentContext> shell) implements ContextListener {
+    @Override
+    public void contextWritten(String name) {
+      shell.ifPresent(it -> it.contextWritten(name));
+    }
+
+    @Override
+    public void contextChosen(String name) {
+      shell.ifPresent(it -> it.contextChosen(name));
+    }
+
+    @Override
+    public void contextRemoved(String name) {
+      shell.ifPresent(it -> it.contextRemoved(name));
+    }
   }
 
   /// A remote context never starts a daemon.
   private DaemonStarter starter(Api api, Pacer pacer, Console own) {
     var environment = own.environment();
-    return endpoint
+    return endpoint()
         .socket()
         .map(
             socket ->
@@ -190,7 +245,20 @@ public final class Program {
   }
 
   ApiClient client() {
-    return client;
+    return link.client();
+  }
+
+  DaemonLink link() {
+    return link;
+  }
+
+  ConnectionConsole notes() {
+    return notes;
+  }
+
+  /// The demo of this process, if this program leads to it.
+  Optional<InteractiveDemo> demo() {
+    return demo.filter(it -> endpoint().socket().equals(Optional.of(it.socket())));
   }
 
   CommandTable table() {
@@ -202,7 +270,7 @@ public final class Program {
   }
 
   DaemonEndpoint endpoint() {
-    return endpoint;
+    return link.endpoint();
   }
 
   /// `skep __train [nodes | shell | dash]`: does a little of everything people do, so that a JVM
@@ -287,9 +355,9 @@ public final class Program {
           Files.writeString(project, PROJECT);
           IN_PROJECT.forEach(faces::run);
           Files.createDirectories(UserDirectories.of(environment).runtime());
-          var distant = faces.with(console, TrainingLogin.keep(socket, environment));
+          var distant = faces.with(TrainingLogin.keep(socket, environment));
           // If the keeper fails, no real login may take its place.
-          distant.remote.ifPresent(RemoteDaemon::stayInBackground);
+          distant.link.remote().stayInBackground();
           OVER_SSH.forEach(distant::run);
         }
         if (kind.equals("shell")) {

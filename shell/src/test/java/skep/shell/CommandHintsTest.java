@@ -13,7 +13,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.model.User.UserRole;
-import skep.shell.ScriptsAndPrompt.CurrentContext;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.kit.CommandHints;
 import skep.shell.kit.Console;

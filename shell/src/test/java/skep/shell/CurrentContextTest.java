@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -17,10 +18,15 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.model.ModelJson;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.kit.Console;
+import skep.shell.kit.SystemPacer;
+import skep.shell.line.LineShell;
+import skep.shell.line.ProcessShell;
 
 /// Two swarms on two sockets, known as `one` and `two`; `both` names a socket without a daemon
 /// first.
 class CurrentContextTest {
+  private static final String NAMES = "node ls --format name";
+
   @TempDir Path directory;
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -43,8 +49,13 @@ class CurrentContextTest {
     var node = ModelJson.write(Views.node(name, "ready"));
     daemon.answer("/nodes", "[" + node + "]");
     daemon.answer("/info", info(name, "active"));
+    daemon.answer("/swarm", swarm(name));
     daemon.answer("/skep/status", ModelJson.write(Views.status(3)));
     return daemon;
+  }
+
+  private static String swarm(String id) {
+    return "{\"ID\":\"%s\"}".formatted(id);
   }
 
   private String url(String name) {
@@ -56,6 +67,11 @@ class CurrentContextTest {
   }
 
   private int line(String script, boolean isTerminal) {
+    return program(DaemonEndpoint.local(directory.resolve("none")), isTerminal)
+        .run(List.of("-c", script));
+  }
+
+  private Program program(DaemonEndpoint endpoint, boolean isTerminal) {
     var console =
         new Console(
             new PrintStream(out, false, UTF_8),
@@ -63,9 +79,26 @@ class CurrentContextTest {
             isTerminal,
             Map.of("HOME", directory.toString()),
             FakeKeyboard.NOBODY);
-    var faces =
-        new Program(console, DaemonEndpoint.local(directory.resolve("none")), () -> "1.2.3");
-    return faces.run(List.of("-c", script));
+    return new Program(console, endpoint, () -> "1.2.3");
+  }
+
+  /// A shell that stays open while [#line] starts other processes.
+  private CurrentContext open(String... flags) {
+    var endpoint = DaemonEndpoint.of(List.of(flags), Map.of("HOME", directory.toString()));
+    return new CurrentContext(program(endpoint, false), SystemPacer::new);
+  }
+
+  /// @return what it has printed on both streams
+  private String type(CurrentContext shell, String line) {
+    out.reset();
+    err.reset();
+    var console = shell.now().console();
+    var lines = new LineShell(Commands.table(), shell, new ProcessShell());
+    shell.builtins().forEach(lines::add);
+    lines.typed(line, console);
+    console.out().flush();
+    console.err().flush();
+    return printed() + output();
   }
 
   private String printed() {
@@ -130,7 +163,7 @@ class CurrentContextTest {
   @Test
   void after_a_host_has_left_the_others_answer() {
     one.answer("/info", info("one", "active"));
-    two.answer("/info", info("two", "active"));
+    two.answer("/swarm", swarm("one"));
     one.answer("/swarm/leave", "");
     one.when("/swarm/leave", () -> one.answer("/info", info("one", "inactive")));
     line("context create all --host " + url("one") + " --host " + url("two"));
@@ -197,6 +230,72 @@ class CurrentContextTest {
     assertThat(printed()).isEmpty();
     assertThat(output())
         .contains("error: cannot connect to the skep daemon at " + directory.resolve("two"));
+  }
+
+  @Test
+  void an_open_shell_does_not_follow_another_process_to_another_swarm() {
+    line("context use one");
+    var shell = open();
+    assertThat(type(shell, NAMES)).isEqualTo("one\n");
+
+    line("context use two");
+    assertThat(type(shell, NAMES)).isEqualTo("one\n");
+
+    line("context rm one; context create one --host " + url("two"));
+    assertThat(type(shell, NAMES)).isEqualTo("one\n");
+  }
+
+  @Test
+  void an_open_shell_tries_the_hosts_that_another_process_has_added() throws IOException {
+    two.answer("/swarm", swarm("one"));
+    line("context use one");
+    var shell = open();
+    assertThat(type(shell, NAMES)).isEqualTo("one\n");
+
+    line(
+        "context rm one; context create one --host %s --host %s".formatted(url("one"), url("two")));
+    one.close();
+    Files.delete(directory.resolve("one"));
+
+    assertThat(type(shell, NAMES)).startsWith("two\n");
+  }
+
+  @Test
+  void another_swarm_behind_the_same_context_gets_no_request_until_use() throws IOException {
+    var asked = new AtomicInteger();
+    two.when("/nodes", asked::incrementAndGet);
+    line("context use one");
+    var shell = open();
+    type(shell, NAMES);
+    line("context rm one; context create one --host " + url("two"));
+    one.close();
+    Files.delete(directory.resolve("one"));
+
+    assertThat(type(shell, NAMES))
+        .contains("another swarm answers there now; `use one` switches to it");
+    assertThat(asked).hasValue(0);
+
+    assertThat(type(shell, "use one; " + NAMES)).isEqualTo("two\n");
+  }
+
+  @Test
+  void a_swarm_that_a_flag_has_chosen_stays_chosen() {
+    var shell = open("--context", "one");
+
+    assertThat(type(shell, "context use two; " + NAMES))
+        .startsWith("two\none\n")
+        .contains("this process stays with one");
+    assertThat(type(shell, "use two; " + NAMES)).isEqualTo("two\n");
+  }
+
+  @Test
+  void a_shell_uses_the_context_that_it_has_made_again_itself() {
+    var shell = open("--context", "one");
+    type(shell, NAMES);
+
+    assertThat(type(shell, "context rm one; " + NAMES)).contains("the context one was removed");
+    assertThat(type(shell, "context create one --host " + url("two") + "; " + NAMES))
+        .endsWith("two\n");
   }
 
   @Test

@@ -28,7 +28,7 @@ final class DashDriver {
 
   DashDriver(Instant now) {
     var settings =
-        new DashModel.Settings(false, false, false, false, ZoneOffset.UTC, "", DemoMode.NONE);
+        new DashModel.Settings(false, false, false, false, ZoneOffset.UTC, "", "", DemoMode.NONE);
     model = DashModel.start(new Size(160, 45), KeyMap.DEFAULT, settings, now);
   }
 

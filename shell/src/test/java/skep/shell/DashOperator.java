@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import skep.client.RevisionInfo;
 import skep.cluster.sim.VirtualSwarm;
 import skep.model.ModelJson;
-import skep.shell.context.DaemonApi;
+import skep.shell.kit.SystemPacer.InterruptiblePacer;
 import skep.tui.lists.Fetched;
 import skep.tui.live.Dashboard.CommandRunner.Dialog;
 import skep.tui.model.DashCall;
@@ -54,7 +54,10 @@ final class DashOperator {
   }
 
   private DashboardCommands commands() {
-    return new DashboardCommands(Run.context(environment), new DaemonApi(swarm.client(1), _ -> {}));
+    var plain = Run.context(environment);
+    var program = LocalProgram.over(swarm.client(1), plain.console());
+    return new DashboardCommands(
+        new CurrentContext(program, InterruptiblePacer::new), plain.console());
   }
 
   void awaitScreen(String text) {

@@ -122,11 +122,11 @@ final class DashProjectsTest {
     operator.awaitScreen("node4  DOWN");
     swarm.await(
         dash::screen,
-        () -> operator.refresh().type("i").screen().contains("1  promote the standby copy"));
-    assertThat(operator.press("1", "data")).contains("Type the name");
+        () -> operator.refresh().type("i").screen().contains("3  promote the standby copy"));
+    assertThat(operator.press("3", "data")).contains("Type the name");
     dash.type("\n");
-    operator.awaitScreen("2  remove node4");
-    operator.press("2node4\n");
+    operator.awaitScreen("4  remove node4");
+    operator.press("4node4\n");
     swarm.skep("service wait shop_db").exits(0);
     operator.awaitScreen("HEALTHY");
   }

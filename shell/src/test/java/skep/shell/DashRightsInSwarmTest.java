@@ -13,8 +13,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.client.ApiClient;
 import skep.cluster.sim.VirtualSwarm;
-import skep.shell.context.DaemonApi;
-import skep.shell.kit.CommandContext;
 import skep.shell.user.SampleKeys;
 import skep.tui.cells.Area.Size;
 
@@ -75,13 +73,7 @@ final class DashRightsInSwarmTest {
   private void open(ApiClient client) {
     var plain = Run.context(Map.of("HOME", directory.toString(), "LANG", "C.UTF-8"));
     var context =
-        new CommandContext(
-            plain.console(),
-            new DaemonApi(client, _ -> {}),
-            plain.pacer(),
-            plain.daemonStarter(),
-            plain.nodeEntry(),
-            plain.release());
+        LocalProgram.over(client, plain.console()).context(plain.console(), plain.pacer());
     Thread.ofPlatform()
         .daemon(true)
         // The test ends it by hanging up.

@@ -29,9 +29,6 @@ import skep.model.Cluster;
 import skep.model.ClusterObject.Version;
 import skep.model.ClusterSpec;
 import skep.model.ModelJson;
-import skep.shell.context.DaemonApi;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.CommandContext.NodeEntry;
 import skep.shell.kit.Console;
 import skep.tui.cells.Area.Size;
 
@@ -259,9 +256,8 @@ final class DashRunTest {
                 "LANG",
                 "C.UTF-8"),
             FakeKeyboard.NOBODY);
-    var api = new DaemonApi(ApiClient.unix(socket()), console::warn);
     var context =
-        new CommandContext(console, api, new Standing(), () -> {}, new Nothing(), () -> "1.2.3");
+        LocalProgram.over(ApiClient.unix(socket()), console).context(console, new Standing());
     dash =
         CompletableFuture.supplyAsync(
             () -> {
@@ -313,18 +309,6 @@ final class DashRunTest {
     @Override
     public Watch onInterrupt(Runnable farewell) {
       return () -> {};
-    }
-  }
-
-  private static final class Nothing implements NodeEntry {
-    @Override
-    public int daemon(List<String> arguments) {
-      return 0;
-    }
-
-    @Override
-    public int demo(List<String> arguments) {
-      return 0;
     }
   }
 }

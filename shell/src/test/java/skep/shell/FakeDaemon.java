@@ -35,6 +35,7 @@ public final class FakeDaemon implements AutoCloseable {
   private final CopyOnWriteArrayList<OutputStream> streams = new CopyOnWriteArrayList<>();
   private final AtomicLong revision = new AtomicLong(1);
   private volatile Duration delay = Duration.ZERO;
+  private volatile String epoch = "1";
 
   public FakeDaemon(Path socket) throws IOException {
     server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
@@ -89,6 +90,12 @@ public final class FakeDaemon implements AutoCloseable {
     return revision.get();
   }
 
+  /// Changes what responses say of the swarm's log, and tells no stream.
+  void jump(String toEpoch, long toRevision) {
+    epoch = toEpoch;
+    revision.set(toRevision);
+  }
+
   /// How many follow.
   int followers() {
     return streams.size();
@@ -133,8 +140,8 @@ public final class FakeDaemon implements AutoCloseable {
   }
 
   private String head(String length) {
-    return "HTTP/1.1 200 OK\r\nSkep-Revision: %d\r\nSkep-Linearizable: true\r\n%s\r\n\r\n"
-        .formatted(revision.get(), length);
+    return "HTTP/1.1 200 OK\r\nSkep-Revision: %d\r\nSkep-Epoch: %s\r\nSkep-Linearizable: true\r\n%s\r\n\r\n"
+        .formatted(revision.get(), epoch, length);
   }
 
   private static void chunk(OutputStream out, byte[] bytes) throws IOException {

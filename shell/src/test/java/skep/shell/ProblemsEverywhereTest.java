@@ -527,7 +527,7 @@ final class ProblemsEverywhereTest {
 
   private static DashModel dashboard(SwarmView view) {
     var settings =
-        new DashModel.Settings(false, false, false, false, ZoneOffset.UTC, "", DemoMode.NONE);
+        new DashModel.Settings(false, false, false, false, ZoneOffset.UTC, "", "", DemoMode.NONE);
     var model = DashModel.start(new Size(120, 30), KeyMap.DEFAULT, settings, NOW);
     return DashUpdate.update(model, new DashEvent.SwarmChanged(view)).model();
   }

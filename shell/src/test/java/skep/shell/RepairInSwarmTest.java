@@ -116,22 +116,23 @@ final class RepairInSwarmTest {
             skep("volume inspect -f '{{if .Standby}}{{if .Standby.AsOf}}whole{{end}}{{end}}' copied")
                 .contains("whole"));
     swarm.killHost(4);
-    awaitStep("1  promote the standby copy of copied");
+    awaitStep("3  promote the standby copy of copied");
+    assertThat(dash.screen()).contains("1  start node4 yourself", "2  repair node4 over SSH");
     assertThat(dash.screen()).contains("Loses what was written after", "Loses ALL its data");
 
-    assertThat(operator.press("1", "wrong"))
+    assertThat(operator.press("3", "wrong"))
         .containsSubsequence("LOST: everything", "Type the name");
     assertThat(dash.screen()).contains("error: not confirmed", "FAILED");
     assertThat(dash.model().echo().text()).startsWith("exit 9: error: not confirmed");
 
-    operator.press("\n1", "copied");
+    operator.press("\n3", "copied");
     assertThat(dash.screen()).contains("copied is on node", "done");
     dash.type("\n");
-    operator.awaitScreen("1  start single EMPTY");
-    assertThat(operator.press("1node2\n", "single")).contains("starts EMPTY on node2");
+    operator.awaitScreen("3  start single EMPTY");
+    assertThat(operator.press("3node2\n", "single")).contains("starts EMPTY on node2");
     dash.type("\n");
-    operator.awaitScreen("2  remove node4");
-    operator.press("2node4\n");
+    operator.awaitScreen("4  remove node4");
+    operator.press("4node4\n");
 
     skep("service wait copied");
     skep("service wait single");

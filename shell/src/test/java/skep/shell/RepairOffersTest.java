@@ -96,13 +96,13 @@ final class RepairOffersTest {
     keys("job fails", "i1y", "job run --detach web", "run the job again");
     keys("no node fits", "i1n2\n", "node update --label-add gpu=yes n2", "gpu=yes");
     keys("data waits for a decision", "i1y", "volume home data n2", "use the copy of data on n2");
-    keys("idle node dies", "i1new\n", "bootstrap replace n2 root@new", "root@new");
+    keys("idle node dies", "i3new\n", "bootstrap replace n2 root@new", "root@new");
     keys(
         "node of a pinned task dies",
-        "i1y",
+        "i3y",
         "service update --detach --constraint-rm node.hostname==n2 web",
         "No ready node meets it");
-    keys("node with the data dies after an update", "i2new\n", "bootstrap replace n2 root@new", "");
+    keys("node with the data dies after an update", "i4new\n", "bootstrap replace n2 root@new", "");
     REMEDIES.put("most requests fail", BUG);
     keys("requests fail after an update", "by", ROLLBACK, "nginx:1.27 -> nginx:1.26");
     REMEDIES.put(
@@ -140,19 +140,19 @@ final class RepairOffersTest {
     add(
         "dead host with a standby copy",
         () -> deadHome(STANDBY.formatted("ready") + "," + BACKUP.formatted("s3:b")),
-        new ByKeys("i1", "volume promote data", "written after 11:58:00 (2m"));
+        new ByKeys("i3", "volume promote data", "written after 11:58:00 (2m"));
     add(
         "dead host whose standby copy is dead too",
         () -> deadHome(STANDBY.formatted("down") + "," + BACKUP.formatted("s3:b")),
-        new ByKeys("i1", "volume restore --node m1 data", "written after 03:00:00 (9h"));
+        new ByKeys("i3", "volume restore --node m1 data", "written after 03:00:00 (9h"));
     add(
         "dead host with its backups",
         () -> deadHome(BACKUP.formatted("/backups")),
-        new ByKeys("i1m1\n", "volume home --empty data m1", "--empty"));
+        new ByKeys("i3m1\n", "volume home --empty data m1", "--empty"));
     add(
         "dead host is not replaced",
         () -> new FaultySwarm().nodeDown().view(),
-        new ByKeys("i2n2\n", "node rm n2", "No service needs data on it"));
+        new ByKeys("i4n2\n", "node rm n2", "No service needs data on it"));
     add(
         "data has diverged",
         () ->

@@ -3,16 +3,22 @@ package skep.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.model.ModelJson;
+import skep.text.JsonText;
+import skep.watch.SteppedWatch;
 import skep.watch.SwarmView;
 import skep.watch.SwarmView.DaemonConnection;
 import skep.watch.SwarmWatch;
@@ -65,6 +71,49 @@ class SwarmWatchTest {
       assertThat(view.health().nodes().getFirst().word()).isEqualTo("DOWN");
       assertThat(view.objects().clusterName()).isEqualTo("prod");
     }
+  }
+
+  /// The stream of changes stays open and silent in each case.
+  @ParameterizedTest
+  @CsvSource({
+    "a recovery,               2, 10, c, 1",
+    "a restore,                1,  5, c, 1",
+    "another swarm,            1, 10, d, 1",
+    "changes that do not come, 1, 11, c, 3",
+  })
+  void a_view_that_does_not_fit_the_swarm_is_loaded_again(
+      String cause, String epoch, long revision, String swarm, int heartbeats) throws Exception {
+    var now = new AtomicReference<>(Instant.EPOCH.plusSeconds(1));
+    try (var daemon = new FakeDaemon(socket);
+        var watch = new SteppedWatch(ApiClient.unix(socket), now::get, (_, _) -> () -> {})) {
+      show(daemon, "1", 10, "c", "ready");
+      watch.beat();
+      daemon.answer("/nodes", ModelJson.write(List.of(Views.node("m1", "down"))));
+      assertThat(watch.beat().health().nodes().getFirst().word())
+          .as("while it fits")
+          .isEqualTo("ready");
+
+      show(daemon, epoch, revision, swarm, "down");
+      var view = SwarmView.UNKNOWN;
+      for (int i = 0; i < heartbeats; i++) {
+        now.updateAndGet(time -> time.plusSeconds(1));
+        view = watch.beat();
+      }
+
+      assertThat(view.health().nodes().getFirst().word()).as(cause).isEqualTo("DOWN");
+    }
+  }
+
+  private static void show(
+      FakeDaemon daemon, String epoch, long revision, String swarm, String state) {
+    daemon.jump(epoch, revision);
+    var status = JsonText.read(ModelJson.write(Views.status(3)));
+    daemon.answer(
+        "/skep/status",
+        JsonText.write(
+            status.with("Revision", revision).with("ClusterID", swarm).with("Linearizable", true)));
+    daemon.answer("/swarm", "{\"ID\":\"%s\"}".formatted(swarm));
+    daemon.answer("/nodes", ModelJson.write(List.of(Views.node("m1", state))));
   }
 
   private SwarmView first(Predicate<SwarmView> wanted) throws InterruptedException {

@@ -68,13 +68,14 @@ public final class Views {
         {"ClusterID":"c","Source":"m1","Now":"2026-01-01T12:00:00Z","AsOf":"2026-01-01T12:00:00Z",
          "Linearizable":true,"Revision":7,"State":"%s","Self":"r1","Role":"leader","Term":12,
          %s "LeaderlessMs":0,"CommitIndex":1,"LastIndex":1,"Voters":3,"Reachable":%d,"Quorum":2,
-         "Tolerance":%d,"Writable":true,"Warnings":[],"Managers":[%s]}\
+         "Tolerance":%d,"Writable":%s,"Warnings":[],"Managers":[%s]}\
         """
             .formatted(
                 state,
                 reachable > 1 ? "\"Leader\":\"r1\"," : "",
                 reachable,
                 Math.max(0, reachable - 2),
+                reachable > 1,
                 String.join(",", managers)));
   }
 

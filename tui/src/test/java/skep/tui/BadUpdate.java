@@ -88,7 +88,7 @@ public final class BadUpdate {
     }
     objects.add(ModelJson.read(Cluster.class, "{\"ID\":\"c\",\"Spec\":{\"Name\":\"prod\"}}"));
     var settings =
-        new DashModel.Settings(false, false, true, false, ZoneOffset.UTC, "", DemoMode.NONE);
+        new DashModel.Settings(false, false, true, false, ZoneOffset.UTC, "", "", DemoMode.NONE);
     var model = DashModel.start(size, KeyMap.DEFAULT, settings, SampleSwarm.NOW);
     model =
         SampleSwarm.withNews(

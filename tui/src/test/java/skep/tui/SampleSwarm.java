@@ -117,7 +117,7 @@ public final class SampleSwarm {
 
   public static DashModel dashboard(Size size, SwarmStatus status) {
     var settings =
-        new DashModel.Settings(false, false, false, false, ZoneOffset.UTC, "", DemoMode.NONE);
+        new DashModel.Settings(false, false, false, false, ZoneOffset.UTC, "", "", DemoMode.NONE);
     var model = DashModel.start(size, KeyMap.DEFAULT, settings, NOW.minusSeconds(30));
     model = withNews(model, observed(status));
     model = withNews(model, new SwarmNews.Loaded(swarm()));

@@ -38,7 +38,7 @@ public final class SwarmOfSize {
     }
     objects.add(ModelJson.read(Cluster.class, "{\"ID\":\"c\",\"Spec\":{\"Name\":\"prod\"}}"));
     var settings =
-        new DashModel.Settings(false, false, false, false, ZoneOffset.UTC, "", DemoMode.NONE);
+        new DashModel.Settings(false, false, false, false, ZoneOffset.UTC, "", "", DemoMode.NONE);
     var model = DashModel.start(size, KeyMap.DEFAULT, settings, SampleSwarm.NOW);
     return SampleSwarm.withNews(
         model,

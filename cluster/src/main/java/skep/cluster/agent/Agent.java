@@ -75,6 +75,7 @@ public final class Agent {
   private final TreeMap<String, FileSpec> fileData = new TreeMap<>();
 
   private NodeDescription description;
+  private boolean isManagerOutdated;
   private Optional<TlsInfo> tlsInfo;
   private Optional<EventLoop.Timer> describeTimer = Optional.empty();
   private Optional<EventLoop.Timer> reportTimer = Optional.empty();
@@ -158,6 +159,15 @@ public final class Agent {
           ingress.start();
           overlay.onDataPath(this::describeAgain);
           describe();
+        });
+  }
+
+  /// Reports that the swarm has begun a later epoch without this node's manager.
+  public void managerOutdated() {
+    loop.execute(
+        () -> {
+          isManagerOutdated = true;
+          describeAgain();
         });
   }
 
@@ -322,6 +332,7 @@ public final class Agent {
         .withHostname(given.hostname().isEmpty() ? config.hostname() : given.hostname())
         .withDataPath(overlay.dataPath().map(path -> path.at(config.dataPath())))
         .withTlsInfo(tlsInfo)
+        .withOutdatedManager(Optional.of(isManagerOutdated))
         .withEngineOutage(isDescribed ? runner.outage() : runner.outage().or(given::engineOutage))
         .withHeapBytes(config.heapBytes())
         .withSkepVersion(config.skepVersion())

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import skep.client.SwarmEvent;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.cluster.manager.Store;
@@ -126,7 +127,10 @@ public final class EventLog implements Store.Listener {
   }
 
   /// Changes after revision `since`; empty when some of them are no longer kept.
-  public synchronized Optional<LineSource> since(long since) {
+  ///
+  /// @param hasBookmarks whether a line with only a revision tells the reader that it has all
+  ///   changes up to there. Without it, a reader cannot tell hidden changes from missing ones
+  public synchronized Optional<LineSource> since(long since, boolean hasBookmarks) {
     if (since < oldestRevision) {
       return Optional.empty();
     }
@@ -137,7 +141,9 @@ public final class EventLog implements Store.Listener {
         break;
       }
     }
-    return Optional.of(new Reader(first, since, Long.MAX_VALUE, Instant.MAX, EventLog::line));
+    var reader = new Reader(first, since, Long.MAX_VALUE, Instant.MAX, EventLog::line);
+    reader.bookmark = hasBookmarks ? since : Long.MAX_VALUE;
+    return Optional.of(reader);
   }
 
   /// Kept changes written at `from` or later. For people, who prefer what is known to an error
@@ -231,6 +237,9 @@ public final class EventLog implements Store.Listener {
     private long position;
     private boolean closed;
 
+    /// The revision of the last bookmark. A reader that gets none is never behind it.
+    private long bookmark = Long.MAX_VALUE;
+
     /// @param line text of a change; empty: not sent
     Reader(
         long position,
@@ -249,7 +258,21 @@ public final class EventLog implements Store.Listener {
     public Optional<List<String>> next(Duration atMost) throws InterruptedException {
       var found = await(atMost);
       // Outside the lock, because writing JSON must not delay the store's listener.
-      return found.map(list -> list.stream().map(line).flatMap(Optional::stream).toList());
+      return found.map(
+          list ->
+              Stream.concat(
+                      list.stream().map(line).flatMap(Optional::stream), nextBookmark().stream())
+                  .toList());
+    }
+
+    private Optional<String> nextBookmark() {
+      synchronized (EventLog.this) {
+        if (isOver() || position < nextNumber || newest <= bookmark) {
+          return Optional.empty();
+        }
+        bookmark = newest;
+        return Optional.of("{\"bookmark\":" + bookmark + "}");
+      }
     }
 
     private Optional<List<Change>> await(Duration atMost) throws InterruptedException {
@@ -257,7 +280,7 @@ public final class EventLog implements Store.Listener {
         long deadline = System.nanoTime() + Math.min(atMost.toNanos(), nanosLeft());
         while (!isOver() && position >= nextNumber) {
           long leftMs = (deadline - System.nanoTime()) / 1_000_000;
-          if (leftMs <= 0) {
+          if (leftMs <= 0 || newest > bookmark) {
             return Optional.of(List.of());
           }
           EventLog.this.wait(leftMs);

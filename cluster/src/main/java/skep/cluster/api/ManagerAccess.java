@@ -27,6 +27,11 @@ public interface ManagerAccess {
   /// When {@link #state} was last known to be up to date: at the last message from a leader.
   Instant asOf();
 
+  /// The epoch of the swarm that this manager belongs to.
+  default Epoch epoch() {
+    return Epoch.FIRST;
+  }
+
   /// The group as this manager sees it.
   GroupView group();
 

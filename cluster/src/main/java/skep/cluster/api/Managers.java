@@ -11,6 +11,9 @@ import skep.view.QuorumState;
 
 /// What handlers need to know about managers: their names, and how current their data is.
 public final class Managers {
+  /// Header with the epoch of the answering manager. Revisions of different epochs are unrelated.
+  public static final String EPOCH = "Skep-Epoch";
+
   private Managers() {}
 
   /// Adds headers with the age of the data to `response`.
@@ -33,6 +36,7 @@ public final class Managers {
         .withHeader("Skep-As-Of", asOf.toString())
         .withHeader("Skep-Source", hostname(manager))
         .withHeader("Skep-Linearizable", String.valueOf(now))
+        .withHeader(EPOCH, manager.epoch().toString())
         .withHeader("Skep-Revision", String.valueOf(state.revision()));
   }
 

@@ -90,6 +90,15 @@ public interface NodeControl {
     /// Makes this host, which must not be in a swarm, the only manager of the swarm in the backup,
     /// in a new epoch.
     CompletableFuture<Recovered> restore(RestoreRequest request);
+
+    /// Refused outside a swarm, and on a locked manager.
+    CompletableFuture<MemberState> memberState();
+
+    /// Issues the ticket for a node that the swarm has left behind. Refused on a worker.
+    CompletableFuture<RejoinTicket> rejoinTicket(String nodeId);
+
+    /// Completes when this node takes part in its swarm again.
+    CompletableFuture<Void> rejoin(RejoinTicket ticket);
   }
 
   /// This node's knowledge of its own membership.

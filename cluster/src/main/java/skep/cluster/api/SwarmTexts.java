@@ -24,7 +24,7 @@ public final class SwarmTexts {
       "Swarm is encrypted and locked. Please unlock it first or use `--force` to ignore this"
           + " message.";
   public static final String EXPIRED =
-      "Swarm certificates have expired. To replace them, leave the swarm and join again.";
+      "Swarm certificates have expired. To replace them, run \"skep bootstrap apply\" where the swarm was set up, or leave the swarm and join again.";
   public static final String EXPIRED_ANYWHERE =
       EXPIRED
           + " If they have expired on all managers, first restart skep on one of those, and run"

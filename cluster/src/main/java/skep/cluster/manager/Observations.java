@@ -112,7 +112,8 @@ final class Observations {
             ModelJson.bytes(reported.shortages()).length <= SHORTAGE_BYTES_MAX
                 ? reported.shortages()
                 : List.of(),
-            reported.engineOutage());
+            reported.engineOutage(),
+            reported.outdatedManager());
   }
 
   /// Limits texts to a readable length, and times to a range that arithmetic cannot overflow.
@@ -249,6 +250,8 @@ final class Observations {
             isKnown(Feature.SILENT_ENGINES) ? reported.engineOutage() : Optional.empty())
         .withDataPath(
             reported.dataPath().map(it -> isKnown(Feature.NODE_SUBNETS) ? it : it.withoutSubnets()))
+        .withOutdatedManager(
+            isKnown(Feature.OUTDATED_MANAGERS) ? reported.outdatedManager() : Optional.empty())
         .withDevices(isKnown(Feature.NODE_DEVICES) ? reported.devices() : List.of())
         .withSkepVersion(
             isKnown(Feature.NODE_VERSIONS) ? reported.skepVersion() : Optional.empty());

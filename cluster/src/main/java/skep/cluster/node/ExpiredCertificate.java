@@ -30,7 +30,7 @@ record ExpiredCertificate(NodeIdentity identity, List<String> managers, InstantS
         identity.role() == NodeRole.MANAGER
             ? "Swarm certificates have expired, and no manager with a valid one answers. If no such"
                 + " manager is left, run \"skep swarm recover\" on one manager; \"skep swarm backup"
-                + " FILE\" works too. On all other nodes, leave the swarm and join again."
+                + " FILE\" works too. Then \"skep bootstrap apply\" brings the other nodes back."
             : SwarmTexts.EXPIRED_ANYWHERE;
     return alternativeToRecovery()
         .orElseGet(

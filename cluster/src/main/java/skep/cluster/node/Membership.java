@@ -379,6 +379,9 @@ final class Membership {
             cause -> steps.failed(steps.agentPause, cause));
     // The parts are stored first, because messages to the agent are about them.
     setParts(new Parts(tls, saved, manager, agent, renewal, trust));
+    if (isOutdated) {
+      agent.managerOutdated();
+    }
     agent.start();
   }
 
@@ -436,6 +439,15 @@ final class Membership {
     LOG.log(Level.ERROR, why);
     isOutdated = true;
     setCondition(LocalState.ERROR, why);
+    parts.ifPresent(now -> now.agent().managerOutdated());
+  }
+
+  /// Starts a stopped member again from its files, which [Rejoining] has changed.
+  void restart() throws IOException {
+    isOutdated = false;
+    lostRaftId = "";
+    steps.reset();
+    startUnlocked();
   }
 
   /// Leaves the containers running, and all files.

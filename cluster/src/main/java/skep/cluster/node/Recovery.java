@@ -12,7 +12,9 @@ import skep.client.ManagerReport.Survey;
 import skep.client.SwarmRequests.InitRequest;
 import skep.client.SwarmRequests.Recovered;
 import skep.client.SwarmRequests.RestoreRequest;
+import skep.cluster.api.MemberState;
 import skep.cluster.api.NodeControl.RecoveryControl;
+import skep.cluster.api.RejoinTicket;
 import skep.cluster.ca.NodeIdentity;
 import skep.cluster.ca.RandomIds;
 import skep.cluster.node.Membership.Parts;
@@ -134,6 +136,25 @@ final class Recovery implements RecoveryControl {
           member.finish();
           tell(restoring.oldManagers());
           return new Recovered(restoring.identity().nodeId(), restoring.epoch(), "");
+        });
+  }
+
+  @Override
+  public CompletableFuture<MemberState> memberState() {
+    return thread.run(new Rejoining(directory, member, clock)::state);
+  }
+
+  @Override
+  public CompletableFuture<RejoinTicket> rejoinTicket(String nodeId) {
+    return thread.run(() -> Rejoining.ticket(manager(running()), nodeId));
+  }
+
+  @Override
+  public CompletableFuture<Void> rejoin(RejoinTicket ticket) {
+    return thread.run(
+        () -> {
+          new Rejoining(directory, member, clock).rejoin(ticket);
+          return null;
         });
   }
 

@@ -73,7 +73,7 @@ class EventLogTest {
     put("a");
     write(draft -> draft.remove(Service.KIND, "a"));
 
-    var lines = log.since(0).orElseThrow().next(NO_WAIT);
+    var lines = log.since(0, false).orElseThrow().next(NO_WAIT);
 
     assertThat(events(lines))
         .containsExactly("1 create service a", "2 update service a", "3 remove service a");
@@ -98,7 +98,7 @@ class EventLogTest {
   void text_beyond_ascii_arrives_as_it_was_written() throws InterruptedException {
     put("Größe ’Ā’ 蜂");
 
-    var lines = log.since(0).orElseThrow().next(NO_WAIT);
+    var lines = log.since(0, false).orElseThrow().next(NO_WAIT);
 
     var event = ModelJson.read(SwarmEvent.class, lines.orElseThrow().getFirst());
     var service = ModelJson.read(Service.class, event.object());
@@ -109,7 +109,7 @@ class EventLogTest {
   void a_stream_goes_on_after_the_revision_it_was_asked_from() throws InterruptedException {
     put("a");
     put("b");
-    var reader = log.since(1).orElseThrow();
+    var reader = log.since(1, false).orElseThrow();
 
     assertThat(events(reader.next(NO_WAIT))).containsExactly("2 create service b");
     assertThat(reader.next(NO_WAIT)).contains(List.of());
@@ -119,7 +119,7 @@ class EventLogTest {
 
   @Test
   void a_revision_still_to_come_is_waited_for() throws InterruptedException {
-    var reader = log.since(1).orElseThrow();
+    var reader = log.since(1, false).orElseThrow();
 
     put("a");
     assertThat(events(reader.next(NO_WAIT))).isEmpty();
@@ -129,19 +129,19 @@ class EventLogTest {
 
   @Test
   void what_fell_out_is_gone_for_new_readers_and_ends_slow_ones() throws InterruptedException {
-    var slow = log.since(0).orElseThrow();
+    var slow = log.since(0, false).orElseThrow();
     for (var id : List.of("a", "b", "c", "d")) {
       put(id);
     }
 
-    assertThat(log.since(0)).isEmpty();
-    assertThat(events(log.since(1).orElseThrow().next(NO_WAIT))).hasSize(3);
+    assertThat(log.since(0, false)).isEmpty();
+    assertThat(events(log.since(1, false).orElseThrow().next(NO_WAIT))).hasSize(3);
     assertThat(slow.next(NO_WAIT)).isEmpty();
   }
 
   @Test
   void a_waiting_reader_wakes_for_a_change_and_for_its_close() {
-    var reader = log.since(0).orElseThrow();
+    var reader = log.since(0, false).orElseThrow();
     var first = CompletableFuture.supplyAsync(() -> next(reader));
     put("a");
     assertThat(events(first.join())).containsExactly("1 create service a");
@@ -167,7 +167,7 @@ class EventLogTest {
     SampleSwarm.fill(draft);
     log2.applied(ClusterState.EMPTY, state, draft.batch());
 
-    var text = String.join("\n", log2.since(0).orElseThrow().next(NO_WAIT).orElseThrow());
+    var text = String.join("\n", log2.since(0, false).orElseThrow().next(NO_WAIT).orElseThrow());
 
     assertThat(text).contains("\"kind\":\"cluster\"").doesNotContain("token").doesNotContain("key");
   }
@@ -185,7 +185,7 @@ class EventLogTest {
       large.applied(before, state, draft.batch());
     }
 
-    assertThat(large.since(5)).isEmpty();
-    assertThat(large.since(20)).isPresent();
+    assertThat(large.since(5, false)).isEmpty();
+    assertThat(large.since(20, false)).isPresent();
   }
 }

@@ -147,7 +147,7 @@ class MadeUpKindTest {
     manager.write(draft -> draft.remove(Moon.KIND, "m1"));
 
     List<String> lines;
-    try (var source = manager.events().since(1).orElseThrow()) {
+    try (var source = manager.events().since(1, false).orElseThrow()) {
       lines = source.next(Duration.ofSeconds(5)).orElseThrow();
     }
 

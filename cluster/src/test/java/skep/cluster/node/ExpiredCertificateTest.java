@@ -93,9 +93,11 @@ final class ExpiredCertificateTest extends NodesTest {
     assertThat(api("m1").get("/services").body()).contains("web");
     assertThat(others).noneMatch(id -> isIn("m1", id, NodeState.READY));
     for (var name : List.of("m2", "w1")) {
-      daemon(name).node().leave(true).join();
-      join(name, name.equals("m2") ? tokens.manager() : tokens.worker());
-      await(name + " is back", () -> isIn("m1", info(name).nodeId(), NodeState.READY));
+      var id = others.get(name.equals("m2") ? 0 : 1);
+      assertThat(daemon(name).node().recoveryControl().memberState().join().hasExpired()).isTrue();
+      var ticket = daemon("m1").node().recoveryControl().rejoinTicket(id).join();
+      daemon(name).node().recoveryControl().rejoin(ticket).join();
+      await(name + " is back under its id", () -> isIn("m1", id, NodeState.READY));
     }
   }
 

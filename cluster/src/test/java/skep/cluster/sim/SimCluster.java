@@ -1,5 +1,7 @@
 package skep.cluster.sim;
 
+import static java.util.stream.Collectors.joining;
+
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,6 +28,8 @@ import skep.cluster.manager.Store;
 import skep.cluster.overlay.Overlay;
 import skep.cluster.session.SessionLink.SessionConnector;
 import skep.core.requests.ControlRequest;
+import skep.core.requests.NewEpoch;
+import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.model.Cluster;
 import skep.model.ClusterObject.Version;
@@ -53,10 +57,16 @@ final class SimCluster {
 
   private Consumer<Manager> onManagerStart = _ -> {};
   private Agents agents = Host::startSimulatedAgent;
+  private Epoch epoch = Epoch.FIRST;
 
   /// The parts of one manager, from its start until its loop crashes.
   record Manager(
-      String host, SimLoop loop, Store store, LeaderLoop leader, Dispatcher dispatcher) {}
+      String host,
+      SimLoop loop,
+      Store store,
+      LeaderLoop leader,
+      Dispatcher dispatcher,
+      Epoch epoch) {}
 
   final SimVisitors visitors;
 
@@ -168,6 +178,34 @@ final class SimCluster {
     hosts.values().forEach(host -> host.manager().ifPresent(listener));
   }
 
+  /// As `swarm recover` does it: the daemon lives on, and gets a new manager. The other managers
+  /// must not run. When they start again, they only run tasks.
+  void recover(Host survivor) {
+    var state = survivor.manager().orElseThrow().store().state();
+    var self = NewEpoch.remaining(state, nodeId(survivor.name));
+    beginEpoch(survivor, state, NewEpoch.afterLostQuorum(state, self, world.now()));
+  }
+
+  /// The same with an earlier state, so that the swarm's revision goes back.
+  void restore(Host survivor, ClusterState backup) {
+    var self = NewEpoch.remaining(backup, nodeId(survivor.name));
+    beginEpoch(survivor, backup, NewEpoch.fromBackup(backup, self, world.now()));
+  }
+
+  private void beginEpoch(Host survivor, ClusterState from, Batch first) {
+    for (var host : hosts.values()) {
+      if (host.isManager && !host.equals(survivor)) {
+        host.isManager = false;
+        host.isOutdated = true;
+      }
+    }
+    survivor.managerLoop().crash();
+    network.processDied(survivor.managerLoop(), false);
+    epoch = epoch.next("epoch" + epoch.number());
+    group.beginEpoch(survivor.name, from, first);
+    survivor.startManager();
+  }
+
   /// Asks the manager that leads now, if any answers.
   Optional<CompletableFuture<String>> submit(String requestId, ControlRequest request) {
     return group
@@ -238,7 +276,14 @@ final class SimCluster {
   /// One machine: its engine lives as long as the machine, its daemon dies and starts again.
   final class Host {
     final String name;
-    final boolean isManager;
+    boolean isManager;
+
+    /// Whether it has the log of a manager from an earlier epoch.
+    boolean isOutdated;
+
+    /// How often its daemon has started.
+    int starts;
+
     final SimEngine engine;
 
     /// The last write in each volume on its disk.
@@ -308,13 +353,14 @@ final class SimCluster {
         managerLoop.skewWallClock(clockSkew);
         var store = group.start(name, managerLoop);
         var leader = new LeaderLoop(managerLoop, store, ids(name));
-        var dispatcher = new Dispatcher(managerLoop, store, leader, Epoch.FIRST);
-        manager = new Manager(name, managerLoop, store, leader, dispatcher);
+        var dispatcher = new Dispatcher(managerLoop, store, leader, epoch);
+        manager = new Manager(name, managerLoop, store, leader, dispatcher, epoch);
         onManagerStart.accept(manager);
       }
     }
 
     private void startAgent() {
+      starts++;
       agentLoop = world.process(name + " agent");
       ingress = new SimIngress(world, name, visitors);
       session = new SessionState.Searching("new", world.now());
@@ -354,6 +400,9 @@ final class SimCluster {
                 }
               });
       agent.start();
+      if (isOutdated) {
+        agent.managerOutdated();
+      }
     }
 
     /// kill -9 of the daemon, or the power of the whole machine.

@@ -28,12 +28,15 @@ final class SimGroup {
   private final SimScheduler world;
   private final SimNetwork network;
   private final Random random;
-  private final List<String> voters;
+  private List<String> voters;
   private final Map<String, Member> alive = new TreeMap<>();
   private final List<Batch> log = new ArrayList<>();
 
   /// State after each prefix of the log: `states.get(n)` after n batches.
   private final List<ClusterState> states = new ArrayList<>(List.of(ClusterState.EMPTY));
+
+  /// The number of batches in the snapshot with which the present epoch began.
+  private int epochBegin;
 
   private long term;
   private @Nullable String leader;
@@ -79,6 +82,21 @@ final class SimGroup {
 
   void stopped(String host) {
     alive.remove(host);
+  }
+
+  /// Continues with one voter, whose manager has to be started again.
+  ///
+  /// @param from the state that the epoch takes over, which may be an earlier one
+  void beginEpoch(String voter, ClusterState from, Batch first) {
+    if (!(StoreFsm.apply(from, first) instanceof StoreFsm.Outcome.Applied(var state))) {
+      throw new AssertionError("the first batch of an epoch has a conflict");
+    }
+    log.add(first);
+    states.add(state);
+    epochBegin = log.size();
+    voters = List.of(voter);
+    alive.clear();
+    leader = null;
   }
 
   private void tick() {
@@ -173,7 +191,7 @@ final class SimGroup {
     private final String host;
     private final SimLoop loop;
     private final List<Listener> listeners = new ArrayList<>();
-    private int applied;
+    private int applied = epochBegin;
     private Optional<String> knownLeader = Optional.empty();
     private long knownTerm;
 

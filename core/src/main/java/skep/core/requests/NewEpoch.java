@@ -13,8 +13,8 @@ import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
 
 /// Changes of the state at the start of a new epoch with one manager: the other managers become
-/// workers, and the state of every node and its volumes is unknown. Services, running tasks, tokens
-/// and keys stay unchanged.
+/// workers and are marked as outdated, and the state of every node and its volumes is unknown.
+/// Services, running tasks, tokens and keys stay unchanged.
 public final class NewEpoch {
 
   /// Docker's text.
@@ -60,7 +60,14 @@ public final class NewEpoch {
         node.status().state() == NodeState.DOWN
             ? node.status()
             : unseen.withAddr(node.status().addr()).withCopies(node.status().copies());
-    return node.withSpec(worker).withStatus(status).withManagerStatus(Optional.empty());
+    var description =
+        node.managerStatus().isPresent()
+            ? node.description().withOutdatedManager(Optional.of(true))
+            : node.description();
+    return node.withSpec(worker)
+        .withDescription(description)
+        .withStatus(status)
+        .withManagerStatus(Optional.empty());
   }
 
   /// The node of the remaining manager.

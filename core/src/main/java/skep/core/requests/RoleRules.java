@@ -47,8 +47,15 @@ final class RoleRules {
     }
   }
 
-  /// @throws ControlException when the node's version of skep cannot read the managers' log
+  /// @throws ControlException when the node still has the log of an earlier epoch, or its version
+  ///   of skep cannot read the managers' log
   void mayBecomeManager(Node node) {
+    if (node.description().outdatedManager().isPresent()) {
+      throw ControlException.rpc(
+              Kind.PRECONDITION,
+              node.name() + " cannot be a manager: it still has its state from before the recovery")
+          .withHint("start its host if it is off, then: skep bootstrap apply");
+    }
     int own = node.description().level();
     int needed = Math.max(draft.state().level(), draft.batch().level());
     if (own < needed) {

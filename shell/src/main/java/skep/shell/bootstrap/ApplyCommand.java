@@ -92,6 +92,9 @@ final class ApplyCommand {
     boolean isNewKey = !HostProbe.newKeys(bootstrap.sights()).isEmpty();
     if (!plan.isEmpty() || !former.isEmpty() || isNewKey) {
       say(PlanText.summary(plan, bootstrap, former, leaving));
+      if (context.console().isForPerson()) {
+        PlanText.effects(plan, bootstrap).forEach(this::say);
+      }
       Bootstrap.requireYes(bootstrap.mayChange("Go on? [y/N] "));
       // what an ordinary login could not see may change the picture
       bootstrap.complete();

@@ -21,6 +21,7 @@ import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.plan.BootstrapPlan;
 import skep.bootstrap.plan.FirewallPlan;
 import skep.bootstrap.plan.HostReport;
+import skep.bootstrap.plan.LeftBehind;
 import skep.bootstrap.plan.Preflight;
 import skep.bootstrap.plan.Preflight.HostProblem;
 import skep.bootstrap.plan.Preflight.PortTry;
@@ -34,6 +35,7 @@ import skep.model.Node.NodeRole;
 import skep.shell.bootstrap.HostRoster.HostSource;
 import skep.shell.bootstrap.HostRoster.MatchedHost;
 import skep.shell.context.AskedSecrets;
+import skep.shell.context.DaemonApi;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.OutputFlags;
@@ -95,7 +97,7 @@ final class Bootstrap implements AutoCloseable {
   /// @param inventory has no hosts if only the swarm knows them
   static Bootstrap of(
       CommandContext context, Arguments arguments, Inventory inventory, HostSource source) {
-    var secrets = new AskedSecrets(context.console(), HostsOptions.password(context, arguments));
+    var secrets = new AskedSecrets(context::console, HostsOptions.password(context, arguments));
     var places = places(context);
     var config =
         SshConfig.ofSystem(
@@ -196,7 +198,22 @@ final class Bootstrap implements AutoCloseable {
   }
 
   private void keep(List<HostReport> reports) {
-    sights = HostNames.named(this, reports);
+    sights = HostNames.named(this, LeftBehind.marked(reports));
+    requirePinnedSwarm();
+  }
+
+  /// These commands have logins of their own, which the pin of a shell's connection does not guard.
+  private void requirePinnedSwarm() {
+    if (context.api() instanceof DaemonApi api && api.place().equals(inventory.cluster())) {
+      var pinned = api.pin().id();
+      var found = managers().stream().map(host -> host.member().orElseThrow().swarm()).toList();
+      if (!pinned.isEmpty() && !found.isEmpty() && !found.contains(pinned)) {
+        throw new UserError(
+            Exit.CONFLICT,
+            "nothing was changed on the hosts of " + inventory.cluster(),
+            api.pin().refusal());
+      }
+    }
   }
 
   /// The name that people see for a host of the inventory.
@@ -229,6 +246,10 @@ final class Bootstrap implements AutoCloseable {
       keep(probe.inspect());
       merge();
       confirmKeys();
+      var withManagers = LeftBehind.withFormerManagers(inventory, sights, chosen);
+      if (!withManagers.equals(inventory)) {
+        use(withManagers, chosen);
+      }
       keep(probe.addressed(sights));
       tries = probe.ports(sights);
     } catch (HostException e) {

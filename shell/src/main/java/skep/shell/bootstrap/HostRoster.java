@@ -145,7 +145,10 @@ record HostRoster(HostList list, List<Node> nodes) {
                     source == HostSource.FILE
                         ? "; the inventory lacks it, so it is not changed"
                         : ""));
-      } else if (isListed && present.role() != entry.role() && source != HostSource.WORDS) {
+      } else if (isListed
+          && present.role() != entry.role()
+          && source != HostSource.WORDS
+          && host.node().flatMap(node -> node.description().outdatedManager()).isEmpty()) {
         notes.add(
             "%s is a %s now and stays one, although the inventory says %s"
                 .formatted(host.text(), word(present.role()), word(entry.role())));

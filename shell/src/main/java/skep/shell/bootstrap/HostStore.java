@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import skep.bootstrap.host.RemoteHost;
-import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.common.Api;
@@ -15,12 +14,11 @@ import skep.common.UserError;
 import skep.common.VersionConflicts;
 import skep.model.HostList;
 import skep.model.ModelJson;
-import skep.shell.context.ClaimedName;
-import skep.shell.context.ConnectionNotes;
+import skep.shell.context.ConnectionConsole;
 import skep.shell.context.Contexts;
 import skep.shell.context.DaemonApi;
 import skep.shell.context.DaemonEndpoint;
-import skep.shell.context.RemoteDaemon;
+import skep.shell.context.DaemonLink;
 import skep.shell.context.RemoteDaemon.ApiOverSsh;
 import skep.shell.kit.CommandContext;
 
@@ -39,15 +37,11 @@ record HostStore(Api api) {
     if (context.api().place().equals(name) || ways(context, name).isEmpty()) {
       return new HostStore(context.api());
     }
-    var endpoint = new DaemonEndpoint(name, ways(context, name), List.of());
-    var socket = endpoint.socket();
-    var notes = new ConnectionNotes(context::warn);
-    var client =
-        socket.isPresent()
-            ? ApiClient.unix(socket.get())
-            : new RemoteDaemon(endpoint, context.console(), notes).client();
-    var named = client.withPerson(ClaimedName.of(context.console().environment()));
-    return new HostStore(new DaemonApi(named, endpoint, context::warn, notes));
+    var endpoint = new DaemonEndpoint(name, ways(context, name));
+    var link =
+        DaemonLink.of(
+            endpoint, new ConnectionConsole(context.console()), () -> "is its daemon running?");
+    return new HostStore(new DaemonApi(link, context::warn));
   }
 
   /// The managers of a context; none if it does not exist.

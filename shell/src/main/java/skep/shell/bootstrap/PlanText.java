@@ -1,5 +1,7 @@
 package skep.shell.bootstrap;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.StringJoiner;
 import skep.bootstrap.inventory.HostEntry;
@@ -54,6 +56,7 @@ final class PlanText {
       parts.add("skep on " + touched.size());
     }
     add(parts, bootstrap, plan, FirewallPlan.ALLOW, "keep ports open in the firewall of ");
+    add(parts, bootstrap, plan, BootstrapPlan.REJOIN, "bring back ");
     add(parts, bootstrap, plan, "version.roll", "restart ");
     if (!leaving.isEmpty()) {
       parts.add("remove " + bootstrap.shown(leaving));
@@ -68,6 +71,42 @@ final class PlanText {
       parts.add("workers " + names(bootstrap, inventory.workers()));
     }
     return parts.toString();
+  }
+
+  /// What the plan installs and changes, in plain words, one line for each kind of change.
+  static List<String> effects(BootstrapPlan plan, Bootstrap bootstrap) {
+    var hosts = new LinkedHashMap<String, List<String>>();
+    for (var step : plan.steps()) {
+      hosts.computeIfAbsent(effect(step), _ -> new ArrayList<>()).add(step.host());
+    }
+    var byHosts = new LinkedHashMap<String, List<String>>();
+    hosts.forEach(
+        (text, names) ->
+            byHosts
+                .computeIfAbsent(bootstrap.shown(names.stream().distinct()), _ -> new ArrayList<>())
+                .add("  - " + text));
+    var lines = new ArrayList<String>();
+    byHosts.forEach(
+        (names, texts) -> {
+          lines.add("On " + names + ":");
+          lines.addAll(texts);
+        });
+    return lines;
+  }
+
+  private static String effect(BootstrapStep step) {
+    return switch (step.id()) {
+      case "docker.install" -> "install Docker from the distribution's packages";
+      case "runtime.bring" -> "copy a Java runtime to /opt/skep";
+      case "version.bring", "version.activate" -> "copy skep to /opt/skep";
+      case "launcher.install" -> "install the command /usr/local/bin/skep";
+      case "docker.context" -> "add a Docker context named skep";
+      case "service.install", "service.start" ->
+          "run the skep daemon as root, now and at every boot, with its data in /var/lib/skep";
+      case "version.roll" -> "restart the skep daemon; containers keep running";
+      case "node.label" -> "label the node";
+      default -> step.title();
+    };
   }
 
   private static void add(

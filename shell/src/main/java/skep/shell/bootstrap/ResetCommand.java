@@ -13,7 +13,6 @@ import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.run.UndoRunner;
 import skep.common.Exit;
-import skep.common.UserDirectories;
 import skep.common.UserError;
 import skep.shell.context.Contexts;
 import skep.shell.kit.Arguments;
@@ -172,7 +171,7 @@ final class ResetCommand {
     var inventory = bootstrap.inventory();
     var addresses = inventory.hosts().stream().map(HostEntry::address).toList();
     try {
-      var contexts = new Contexts(UserDirectories.of(context.console().environment()));
+      var contexts = Contexts.of(context);
       if (contexts.read(inventory.cluster()).stream()
           .flatMap(saved -> saved.managers().stream())
           .allMatch(way -> addresses.contains(way.host()))) {

@@ -39,7 +39,7 @@ final class SavedSwarm {
     this.context = context;
     this.bootstrap = bootstrap;
     this.places = UserDirectories.of(context.console().environment());
-    this.contexts = new Contexts(places);
+    this.contexts = Contexts.of(context);
   }
 
   /// Runs of this machine for the same swarm keep each other out; ends with the process.

@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
+import skep.bootstrap.host.HostFacts.MemberStanding;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.inventory.Inventory.Role;
@@ -22,9 +23,11 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.SwarmReads;
 import skep.client.UnreachableException;
+import skep.cluster.api.MemberState;
 import skep.common.VersionConflicts;
 import skep.model.Cluster;
 import skep.model.Cluster.JoinTokens;
+import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
@@ -67,17 +70,57 @@ final class SwarmOverSsh implements SwarmAdmin {
     }
     // The first release has no address pool, and the record would fill in the default one.
     var cluster = JsonText.read(info).at("Swarm.Cluster");
-    return new SwarmMembership(
-        self.localNodeState(),
-        self.nodeId(),
-        self.cluster().map(Cluster::id).orElse(""),
-        self.controlAvailable(),
-        version,
-        self.error(),
-        labels,
-        self.nodeAddr(),
-        new PoolSettings(
-            cluster.get("DefaultAddrPool").texts(), (int) cluster.get("SubnetSize").number()));
+    var member =
+        self.localNodeState().equals("inactive")
+            ? Optional.<MemberState>empty()
+            : memberState(host);
+    var membership =
+        new SwarmMembership(
+            self.localNodeState(),
+            member.map(MemberState::nodeId).orElse(self.nodeId()),
+            member.map(MemberState::clusterId).or(() -> self.cluster().map(Cluster::id)).orElse(""),
+            self.controlAvailable(),
+            version,
+            self.error(),
+            labels,
+            self.nodeAddr(),
+            new PoolSettings(
+                cluster.get("DefaultAddrPool").texts(), (int) cluster.get("SubnetSize").number()),
+            member
+                .map(it -> new MemberStanding(it.epoch().number(), it.hasLog(), Optional.empty()))
+                .orElse(MemberStanding.UNKNOWN));
+    if (member.filter(MemberState::isOutdated).isPresent()) {
+      return membership.leftBehind(MemberStanding.Lapse.EARLIER_EPOCH);
+    }
+    return member.filter(MemberState::hasExpired).isPresent()
+        ? membership.leftBehind(MemberStanding.Lapse.EXPIRED)
+        : membership;
+  }
+
+  /// Empty if the daemon is locked, is still joining, or is of a version before 0.8.0.
+  private static Optional<MemberState> memberState(RemoteHost host) throws HostException {
+    return answer(
+        () -> {
+          try {
+            return Optional.of(
+                ModelJson.read(MemberState.class, read(host, ApiPath.of("skep", "member"))));
+          } catch (ApiException _) {
+            return Optional.empty();
+          }
+        });
+  }
+
+  @Override
+  public void rejoin(RemoteHost host, RemoteHost manager) throws HostException {
+    var id = membership(host).node();
+    var ticket = answer(() -> write(manager, ApiPath.of("skep", "nodes", id, "rejoin-ticket"), ""));
+    post(host, ApiPath.of("skep", "rejoin"), ticket);
+    await(
+        () -> {
+          var node = ask(manager, swarm -> swarm.node(id));
+          return isReady(node) && node.description().outdatedManager().isEmpty();
+        },
+        "its node is not ready");
   }
 
   @Override

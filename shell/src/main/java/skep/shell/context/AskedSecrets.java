@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import skep.bootstrap.ssh.Secrets;
 import skep.shell.kit.Console;
 import skep.shell.kit.Console.Keyboard;
@@ -15,31 +16,29 @@ import skep.shell.kit.Console.Keyboard;
 public final class AskedSecrets implements Secrets {
   private static final int MAX_ATTEMPTS = 3;
 
-  private final Console console;
-  private final Keyboard keyboard;
+  private final Supplier<Console> console;
   private final Optional<char[]> given;
   private final Map<String, char[]> known = new HashMap<>();
 
   /// @param given the password that came on standard input
-  public AskedSecrets(Console console, Optional<char[]> given) {
+  public AskedSecrets(Supplier<Console> console, Optional<char[]> given) {
     this.console = console;
-    this.keyboard = console.keyboard();
     this.given = given.map(char[]::clone);
   }
 
   /// Whether a password can be had when a host wants one.
   public boolean canAnswer() {
-    return given.isPresent() || keyboard.canAskSecret();
+    return given.isPresent() || keyboard().canAskSecret();
   }
 
   @Override
   public synchronized Optional<char[]> passphrase(Path key, Check check) {
     var kept = Optional.ofNullable(known.get("key " + key));
-    if (kept.isPresent() || !keyboard.canAskSecret()) {
+    if (kept.isPresent() || !keyboard().canAskSecret()) {
       return kept;
     }
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      var secret = keyboard.secret("Passphrase of " + key + ": ");
+      var secret = keyboard().secret("Passphrase of " + key + ": ");
       if (secret.length > 0 && check.isRight(secret)) {
         known.put("key " + key, secret);
         return Optional.of(secret);
@@ -55,10 +54,10 @@ public final class AskedSecrets implements Secrets {
     if (attempt == 0 && kept.isPresent()) {
       return kept;
     }
-    if (!keyboard.canAskSecret()) {
+    if (!keyboard().canAskSecret()) {
       return Optional.empty();
     }
-    var secret = keyboard.secret(question.endsWith(":") ? question + " " : question + ": ");
+    var secret = keyboard().secret(question.endsWith(":") ? question + " " : question + ": ");
     // A one-time code after the password must not replace it.
     if (attempt == 0 || question.toLowerCase(Locale.ROOT).contains("password")) {
       known.put(user, secret);
@@ -79,14 +78,14 @@ public final class AskedSecrets implements Secrets {
 
   @Override
   public synchronized Optional<char[]> once(String prompt) {
-    return keyboard.canAskSecret()
-        ? Optional.of(keyboard.secret(prompt + " ")).filter(secret -> secret.length > 0)
+    return keyboard().canAskSecret()
+        ? Optional.of(keyboard().secret(prompt + " ")).filter(secret -> secret.length > 0)
         : Optional.empty();
   }
 
   @Override
   public void notice(String text) {
-    console.warn(text);
+    console.get().warn(text);
   }
 
   @Override
@@ -96,15 +95,20 @@ public final class AskedSecrets implements Secrets {
     if (host.isEmpty() && kept.isPresent()) {
       return kept;
     }
-    if (!keyboard.canAskSecret()) {
+    if (!keyboard().canAskSecret()) {
       return Optional.empty();
     }
     var secret =
-        keyboard.secret(
-            host.isEmpty()
-                ? "sudo password of %s (asked once, kept in memory): ".formatted(user)
-                : "sudo password of " + host + ": ");
+        keyboard()
+            .secret(
+                host.isEmpty()
+                    ? "sudo password of %s (asked once, kept in memory): ".formatted(user)
+                    : "sudo password of " + host + ": ");
     known.put(name, secret);
     return secret.length == 0 ? Optional.empty() : Optional.of(secret);
+  }
+
+  private Keyboard keyboard() {
+    return console.get().keyboard();
   }
 }

@@ -19,7 +19,6 @@ import skep.base.Failures;
 import skep.base.ProcessDirectory;
 import skep.bootstrap.relay.ConnectionBridge;
 import skep.common.Exit;
-import skep.common.UserDirectories;
 import skep.common.UserError;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
@@ -153,7 +152,7 @@ public final class ContextCommands {
 
   private static Exit with(CommandContext context, Action action) {
     try {
-      return action.run(new Contexts(UserDirectories.of(context.console().environment())));
+      return action.run(Contexts.of(context));
     } catch (IOException e) {
       throw new UserError(
           Exit.FAILED,
@@ -187,8 +186,10 @@ public final class ContextCommands {
     contexts.write(new Contexts.Context(name, ways, keepsConnection(arguments, ways)));
     if (arguments.isOn(KEEP.name())) {
       try {
-        var endpoint = new DaemonEndpoint(name, ways, List.of());
-        new RemoteDaemon(endpoint, context.console(), new ConnectionNotes(context::warn))
+        new RemoteDaemon(
+                new DaemonEndpoint(name, ways),
+                new ConnectionConsole(context.console()),
+                new SwarmPin(name))
             .dial()
             .close();
       } catch (IOException e) {

@@ -12,13 +12,25 @@ import skep.bootstrap.inventory.HostEntry.Login;
 import skep.common.UserDirectories;
 import skep.common.UserError;
 import skep.model.User;
+import skep.shell.kit.CommandContext;
+import skep.shell.kit.ContextListener;
 import skep.text.JsonText;
 import skep.text.Value;
 
 /// The swarms that an operator knows by name, a file each, and which one is in use.
 ///
 /// @param places where they are kept
-public record Contexts(UserDirectories places) {
+/// @param listener is told of each change
+public record Contexts(UserDirectories places, ContextListener listener) {
+  /// For reading.
+  public Contexts(UserDirectories places) {
+    this(places, ContextListener.NONE);
+  }
+
+  /// For a command that may change them.
+  public static Contexts of(CommandContext command) {
+    return new Contexts(UserDirectories.of(command.environment()), command.listener());
+  }
 
   /// A swarm and its ways in.
   ///
@@ -129,6 +141,7 @@ public record Contexts(UserDirectories places) {
   public void use(String name) throws IOException {
     Files.createDirectories(places.config());
     AtomicFile.atTargetOf(current()).permissionsByUmask().write(name + "\n");
+    listener.contextChosen(name);
   }
 
   public Optional<Context> read(String name) throws IOException {
@@ -154,6 +167,7 @@ public record Contexts(UserDirectories places) {
   public void write(Context context) throws IOException {
     Files.createDirectories(directory());
     AtomicFile.atTargetOf(file(context.name())).write(JsonText.write(json(context)) + "\n");
+    listener.contextWritten(context.name());
   }
 
   public void remove(String name) throws IOException {
@@ -165,6 +179,7 @@ public record Contexts(UserDirectories places) {
     if (inUse().filter(name::equals).isPresent()) {
       Files.deleteIfExists(current());
     }
+    listener.contextRemoved(name);
   }
 
   static Value json(Context context) {

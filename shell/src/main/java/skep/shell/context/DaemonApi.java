@@ -2,6 +2,7 @@ package skep.shell.context;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -34,33 +35,39 @@ public final class DaemonApi implements Api {
   /// Keeps a response from outlasting a question to the user.
   private static final Duration PREFETCH_AGE_MAX = Duration.ofSeconds(3);
 
+  /// After one of these requests, the daemon is in the swarm that the user has asked for.
+  private static final List<String> ENTERING_A_SWARM =
+      List.of("/swarm/init", "/swarm/join", "/skep/restore");
+
   private final ApiClient client;
   private final boolean isLocal;
   private final String place;
   private final String title;
   private final Consumer<String> warnings;
-  private final ConnectionNotes notes;
+  private final SwarmPin pin;
   private final Map<String, Prefetched> prefetched = new ConcurrentHashMap<>();
   private final AtomicLong leaderResponses = new AtomicLong();
   private boolean hasWarned;
 
-  /// @param endpoint where `client` leads to
   /// @param warnings receives the warnings that accompany a response
-  /// @param notes of the client's connection
-  public DaemonApi(
-      ApiClient client, DaemonEndpoint endpoint, Consumer<String> warnings, ConnectionNotes notes) {
+  public DaemonApi(DaemonLink link, Consumer<String> warnings) {
+    this(link.client(), link.endpoint(), warnings, link.pin());
+  }
+
+  private DaemonApi(
+      ApiClient client, DaemonEndpoint endpoint, Consumer<String> warnings, SwarmPin pin) {
     this(
         client,
         endpoint.socket().isPresent(),
         endpoint.socket().map(Path::toString).orElseGet(endpoint::title),
         endpoint.context().isEmpty() && endpoint.socket().isPresent() ? "" : endpoint.title(),
         warnings,
-        notes);
+        pin);
   }
 
   /// A daemon of which nothing else is known.
   public DaemonApi(ApiClient client, Consumer<String> warnings) {
-    this(client, false, "its socket", "", warnings, new ConnectionNotes(warnings));
+    this(client, false, "its socket", "", warnings, new SwarmPin(""));
   }
 
   private DaemonApi(
@@ -69,8 +76,8 @@ public final class DaemonApi implements Api {
       String place,
       String title,
       Consumer<String> warnings,
-      ConnectionNotes notes) {
-    this.notes = notes;
+      SwarmPin pin) {
+    this.pin = pin;
     this.client = client;
     this.isLocal = isLocal;
     this.place = place;
@@ -78,13 +85,8 @@ public final class DaemonApi implements Api {
     this.warnings = warnings;
   }
 
-  /// The same daemon, for somebody else.
-  public DaemonApi telling(Consumer<String> others) {
-    return new DaemonApi(client, isLocal, place, title, others, notes);
-  }
-
-  public ConnectionNotes notes() {
-    return notes;
+  public SwarmPin pin() {
+    return pin;
   }
 
   @Override
@@ -100,11 +102,6 @@ public final class DaemonApi implements Api {
   @Override
   public String title() {
     return title;
-  }
-
-  /// What it calls, for who follows streams.
-  public ApiClient client() {
-    return client;
   }
 
   @Override
@@ -162,7 +159,11 @@ public final class DaemonApi implements Api {
             || text.startsWith("/skep/re")
             || text.startsWith("/skep/images/");
     var timed = isLong ? client.withTimeout(MEMBERSHIP_TIMEOUT) : client;
-    return timed.post(text, json, requestId).body();
+    var response = timed.post(text, json, requestId).body();
+    if (ENTERING_A_SWARM.contains(text)) {
+      pin.release();
+    }
+    return response;
   }
 
   @Override

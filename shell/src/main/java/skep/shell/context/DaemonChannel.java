@@ -29,7 +29,8 @@ record DaemonChannel(
 
   /// A channel whose daemon has responded.
   ///
-  /// @param isOutsider whether the daemon says that it is in no swarm
+  /// @param isOutsider whether the daemon says that it is in no swarm, or cannot take part in its
+  ///   own, as after a recovery without it
   record Probed(DaemonChannel channel, boolean isOutsider) {}
 
   /// A probe that has been started.
@@ -61,7 +62,7 @@ record DaemonChannel(
       return () -> {
         try {
           var body = response.get().body();
-          return new Probed(this, readsInfo && isInactive(body));
+          return new Probed(this, readsInfo && isOutsider(body));
         } catch (ApiException e) {
           if (isOfUser) {
             var reason = e.status() == UNAUTHORIZED ? Reason.AUTHENTICATION : Reason.FAILED;
@@ -79,8 +80,9 @@ record DaemonChannel(
     }
   }
 
-  private static boolean isInactive(String info) {
-    return JsonText.read(info).at("Swarm.LocalNodeState").text().equals("inactive");
+  private static boolean isOutsider(String info) {
+    var state = JsonText.read(info).at("Swarm.LocalNodeState").text();
+    return state.equals("inactive") || state.equals("error");
   }
 
   private HostException noDaemon() {

@@ -21,7 +21,9 @@ import skep.text.ClosestWord;
 /// @param context its name; empty: none
 /// @param ways to the daemon: one unix socket, or managers over SSH, tried in order
 /// @param words of the command line, without `--context`
-public record DaemonEndpoint(String context, List<Contexts.Way> ways, List<String> words) {
+/// @param isChosen whether a flag or a variable names it
+public record DaemonEndpoint(
+    String context, List<Contexts.Way> ways, List<String> words, boolean isChosen) {
   static final String UNIX = "unix://";
   private static final String SSH = "ssh://";
   private static final String LOCAL = UNIX + "/run/skep/skep.sock";
@@ -34,9 +36,14 @@ public record DaemonEndpoint(String context, List<Contexts.Way> ways, List<Strin
     words = List.copyOf(words);
   }
 
+  /// Without a command line.
+  public DaemonEndpoint(String context, List<Contexts.Way> ways) {
+    this(context, ways, List.of(), false);
+  }
+
   /// A daemon of this machine.
   public static DaemonEndpoint local(Path socket) {
-    return new DaemonEndpoint("", List.of(way(UNIX + socket)), List.of());
+    return new DaemonEndpoint("", List.of(way(UNIX + socket)));
   }
 
   /// @throws UserError when there is no such context, or a host that cannot be understood
@@ -51,24 +58,25 @@ public record DaemonEndpoint(String context, List<Contexts.Way> ways, List<Strin
     }
     var host = environment.getOrDefault("SKEP_HOST", "");
     if (named.isEmpty() && !host.isEmpty()) {
-      return new DaemonEndpoint("", List.of(way(host)), words);
+      return new DaemonEndpoint("", List.of(way(host)), words, true);
     }
     var contexts = new Contexts(UserDirectories.of(environment));
     try {
       var chosen = named.or(() -> present(environment.getOrDefault("SKEP_CONTEXT", "")));
       var name = chosen.isPresent() ? chosen : contexts.inUse();
       if (name.isEmpty() || name.get().equals(DEFAULT)) {
-        return new DaemonEndpoint("", List.of(way(LOCAL)), words);
+        return new DaemonEndpoint("", List.of(way(LOCAL)), words, chosen.isPresent());
       }
       var context = contexts.read(name.get());
       if (context.isEmpty() && chosen.isEmpty()) {
         // its file is gone: nobody has asked for it now
-        return new DaemonEndpoint("", List.of(way(LOCAL)), words);
+        return new DaemonEndpoint("", List.of(way(LOCAL)), words, chosen.isPresent());
       }
       return new DaemonEndpoint(
           name.get(),
           context.orElseThrow(() -> unknown(name.get(), names(environment))).managers(),
-          words);
+          words,
+          chosen.isPresent());
     } catch (IOException e) {
       throw new UserError(Exit.FAILED, "cannot read contexts: " + Failures.message(e), "");
     }
@@ -108,9 +116,10 @@ public record DaemonEndpoint(String context, List<Contexts.Way> ways, List<Strin
             + String.join(", ", known));
   }
 
-  /// Without the command line.
-  public DaemonEndpoint alone() {
-    return new DaemonEndpoint(context, ways, List.of());
+  /// Whether both are the same context or address. The hosts of a context may differ.
+  public boolean isSameAs(DaemonEndpoint other) {
+    return context.equals(other.context)
+        && (context.isEmpty() ? ways.equals(other.ways) : socket().equals(other.socket()));
   }
 
   /// Its name when the user has given none.

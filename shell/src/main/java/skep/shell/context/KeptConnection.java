@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import skep.base.Closeables;
 import skep.base.Hashes;
@@ -41,13 +42,14 @@ final class KeptConnection {
 
   private final Contexts.Way way;
   private final Map<String, String> environment;
-  private final boolean asksMembership;
+  private final BooleanSupplier asksMembership;
   private final Path directory;
   private final Path socket;
   private Optional<DaemonDialer.Connection> prepared = Optional.empty();
 
   /// @param asksMembership whether there are other managers to choose from
-  KeptConnection(Contexts.Way way, Map<String, String> environment, boolean asksMembership) {
+  KeptConnection(
+      Contexts.Way way, Map<String, String> environment, BooleanSupplier asksMembership) {
     this.way = way;
     this.environment = environment;
     this.asksMembership = asksMembership;
@@ -106,7 +108,10 @@ final class KeptConnection {
       prepared = Optional.of(connection);
       connection
           .out()
-          .write(asksMembership ? LoginKeeper.COMMAND_ASKING_MEMBERSHIP : LoginKeeper.COMMAND);
+          .write(
+              asksMembership.getAsBoolean()
+                  ? LoginKeeper.COMMAND_ASKING_MEMBERSHIP
+                  : LoginKeeper.COMMAND);
     } catch (IOException _) {
       // It has just ended, or was killed.
     }

@@ -1,6 +1,7 @@
 package skep.shell.context;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,11 +21,12 @@ import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
 import skep.common.UserDirectories;
 import skep.shell.context.DaemonChannel.Probed;
-import skep.shell.kit.Console;
 
 /// The daemon of the first manager of an endpoint that can be logged in to over SSH, whose daemon
 /// answers and belongs to a swarm. Connects when it is first asked something, and again when that
-/// link has broken or that host has left its swarm. It prefers a login that is kept.
+/// link has broken or that host has left its swarm. It prefers a login that is kept. With an armed
+/// pin it passes over hosts of other swarms, and reads the context's hosts again before it
+/// connects.
 public final class RemoteDaemon implements DaemonDialer {
   /// The user may have to type a passphrase.
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(60);
@@ -37,22 +39,24 @@ public final class RemoteDaemon implements DaemonDialer {
 
   private final DaemonEndpoint endpoint;
   private final Map<String, String> environment;
-  private final ConnectionNotes notes;
+  private final ConnectionConsole console;
+  private final SwarmPin pin;
   private final Map<Contexts.Way, KeptConnection> kept = new HashMap<>();
 
   /// Begins with the one that answered last, because a dead host costs a timeout.
-  private final List<Contexts.Way> ways;
+  private volatile List<Contexts.Way> ways;
 
   private Secrets secrets;
   private boolean startsKeepers = true;
   private volatile Optional<DaemonChannel> connected = Optional.empty();
   private long askedNanos;
 
-  public RemoteDaemon(DaemonEndpoint endpoint, Console console, ConnectionNotes notes) {
+  RemoteDaemon(DaemonEndpoint endpoint, ConnectionConsole console, SwarmPin pin) {
     this.endpoint = endpoint;
-    this.notes = notes;
-    this.ways = new ArrayList<>(endpoint.ways());
-    this.environment = console.environment();
+    this.console = console;
+    this.pin = pin;
+    this.ways = endpoint.ways();
+    this.environment = console.get().environment();
     this.secrets = new AskedSecrets(console, Optional.empty());
   }
 
@@ -66,6 +70,32 @@ public final class RemoteDaemon implements DaemonDialer {
                 : "see `skep bootstrap status`, or name another swarm: --context",
             this)
         .withConnectTimeout(CONNECT_TIMEOUT);
+  }
+
+  /// The host that answered last, or else the first.
+  public Contexts.Way way() {
+    return ways.getFirst();
+  }
+
+  /// The hosts that the context has now. If it is gone or cannot be read, those that were known.
+  List<Contexts.Way> savedWays() {
+    try {
+      return context()
+          .map(Contexts.Context::managers)
+          .filter(saved -> !saved.isEmpty())
+          .orElse(endpoint.ways());
+    } catch (IOException _) {
+      return endpoint.ways();
+    }
+  }
+
+  /// Takes the hosts that the context has now, and leaves a host that is no longer among them.
+  public synchronized void followContext() {
+    var saved = savedWays();
+    if (!saved.contains(way())) {
+      connected.ifPresent(this::forget);
+    }
+    ways = Stream.concat(ways.stream().filter(saved::contains), saved.stream()).distinct().toList();
   }
 
   /// Has a kept login checked now, so that the first request need not wait for that. Does not
@@ -124,15 +154,34 @@ public final class RemoteDaemon implements DaemonDialer {
         recheck(channel);
       }
     }
+    if (connected.isPresent() && !isPinned(connected.get())) {
+      forget(connected.get());
+    }
     if (connected.isEmpty()) {
+      if (pin.isArmed()) {
+        followContext();
+      }
       connected = Optional.of(connect());
       askedNanos = System.nanoTime();
     }
     return connected.get();
   }
 
+  /// If it is not, the next connection says why.
+  private boolean isPinned(DaemonChannel channel) throws InterruptedIOException {
+    try {
+      pin.check(channel);
+      return true;
+    } catch (IOException _) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw Failures.interrupted("interrupted");
+      }
+      return false;
+    }
+  }
+
   private boolean hasChoice() {
-    return endpoint.ways().size() > 1;
+    return ways.size() > 1;
   }
 
   private void recheck(DaemonChannel channel) {
@@ -154,21 +203,27 @@ public final class RemoteDaemon implements DaemonDialer {
     boolean keeps = keeps();
     var passed = new StringBuilder();
     var outsider = Optional.<DaemonChannel>empty();
-    for (var way : keeps ? keptFirst() : List.copyOf(ways)) {
+    for (var way : keeps ? keptFirst() : ways) {
       try {
         var probed = open(way, keeps);
         if (!probed.isOutsider()) {
+          requirePinned(probed.channel());
           outsider.ifPresent(DaemonChannel::close);
           if (!passed.isEmpty()) {
-            notes.print(way.url() + " answers, not" + passed);
+            console.get().warn("note: " + way.url() + " answers, not" + passed);
           }
           if (keeps && !probed.channel().isOfUser()) {
             linkForLauncher(way);
           }
-          Collections.rotate(ways, -ways.indexOf(way));
+          var rotated = new ArrayList<>(ways);
+          Collections.rotate(rotated, -ways.indexOf(way));
+          ways = List.copyOf(rotated);
           return probed.channel();
         }
-        passed.append("\n      ").append(way.url()).append(": it is in no swarm");
+        passed
+            .append("\n      ")
+            .append(way.url())
+            .append(": it is in no swarm, or cannot take part in its own");
         if (outsider.isEmpty()) {
           outsider = Optional.of(probed.channel());
         } else {
@@ -179,10 +234,21 @@ public final class RemoteDaemon implements DaemonDialer {
       }
     }
     if (outsider.isPresent()) {
-      notes.print("no host of " + endpoint.title() + " that answers is in a swarm" + passed);
+      console
+          .get()
+          .warn("note: no host of " + endpoint.title() + " that answers is in a swarm" + passed);
       return outsider.get();
     }
     throw new IOException("no manager can be reached" + passed);
+  }
+
+  private void requirePinned(DaemonChannel channel) throws HostException {
+    try {
+      pin.check(channel);
+    } catch (IOException e) {
+      channel.close();
+      throw new HostException(Reason.FAILED, Failures.message(e), "");
+    }
   }
 
   private Contexts contexts() {
@@ -202,7 +268,7 @@ public final class RemoteDaemon implements DaemonDialer {
     return way.url().startsWith(DaemonEndpoint.UNIX)
         ? Optional.empty()
         : Optional.of(
-            kept.computeIfAbsent(way, _ -> new KeptConnection(way, environment, hasChoice())));
+            kept.computeIfAbsent(way, _ -> new KeptConnection(way, environment, this::hasChoice)));
   }
 
   private List<Contexts.Way> keptFirst() {

@@ -31,7 +31,7 @@ public final class TrainingLogin implements ManagerLogin {
     var contexts = new Contexts(UserDirectories.of(environment));
     contexts.write(new Contexts.Context(CONTEXT, List.of(way)));
     contexts.use(CONTEXT);
-    var socket = new KeptConnection(way, environment, false).socket();
+    var socket = new KeptConnection(way, environment, () -> false).socket();
     try {
       var _ = new LoginKeeper(new TrainingLogin(daemon), socket, InstantSource.system());
     } catch (HostException e) {

@@ -19,18 +19,30 @@ public record CommandContext(
     Pacer pacer,
     DaemonStarter daemonStarter,
     NodeEntry nodeEntry,
-    Supplier<String> release)
+    Supplier<String> release,
+    ContextListener listener)
     implements ProjectContext {
   private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(5);
 
+  /// For a command after which nothing goes on.
+  public CommandContext(
+      Console console,
+      Api api,
+      Pacer pacer,
+      DaemonStarter daemonStarter,
+      NodeEntry nodeEntry,
+      Supplier<String> release) {
+    this(console, api, pacer, daemonStarter, nodeEntry, release, ContextListener.NONE);
+  }
+
   /// The same command with another place for its output.
   public CommandContext with(Console other) {
-    return new CommandContext(other, api, pacer, daemonStarter, nodeEntry, release);
+    return new CommandContext(other, api, pacer, daemonStarter, nodeEntry, release, listener);
   }
 
   /// The same command with another way to the swarm.
   public CommandContext with(Api other) {
-    return new CommandContext(console, other, pacer, daemonStarter, nodeEntry, release);
+    return new CommandContext(console, other, pacer, daemonStarter, nodeEntry, release, listener);
   }
 
   /// The same command with requests that are repeated within its timeout. Compose's `--timeout` is
@@ -58,7 +70,7 @@ public record CommandContext(
   /// The same command with the requests and pauses of `other`.
   public CommandContext through(ProjectContext other) {
     return new CommandContext(
-        console, other.api(), other.pacer(), daemonStarter, nodeEntry, release);
+        console, other.api(), other.pacer(), daemonStarter, nodeEntry, release, listener);
   }
 
   @Override

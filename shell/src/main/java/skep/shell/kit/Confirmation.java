@@ -3,6 +3,8 @@ package skep.shell.kit;
 import static skep.shell.kit.Command.Option.flag;
 import static skep.shell.kit.Command.Option.value;
 
+import java.util.List;
+import java.util.function.Predicate;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.project.origin.OriginOptions;
@@ -32,10 +34,13 @@ public final class Confirmation {
   /// Comes back when it was confirmed, or need not be since nothing is going to happen.
   ///
   /// @param what it happens to: a swarm, a node
+  /// @param aliases other names that confirm it too
   /// @throws UserError with exit code 9 when it was not; nothing was changed then
-  public static void severe(CommandContext context, Arguments arguments, String what, String name) {
+  public static void severe(
+      CommandContext context, Arguments arguments, String what, String name, String... aliases) {
+    Predicate<String> isName = typed -> typed.equals(name) || List.of(aliases).contains(typed);
     if (arguments.has("--confirm")) {
-      if (!arguments.text("--confirm").equals(name)) {
+      if (!isName.test(arguments.text("--confirm"))) {
         throw refused(
             "\"%s\" is not the name of this %s".formatted(arguments.text("--confirm"), what));
       }
@@ -53,7 +58,7 @@ public final class Confirmation {
     }
     context.console().out().flush();
     var question = "Type the name of the %s (%s) to go on: ".formatted(what, name);
-    if (!keyboard.line(question).equals(name)) {
+    if (!isName.test(keyboard.line(question))) {
       throw refused("not confirmed");
     }
   }

@@ -77,7 +77,7 @@ public record ConsoleInterface(Console console) implements UserInterface {
   }
 
   /// Asks a question whose default is no.
-  boolean confirms(String question) {
+  public boolean confirms(String question) {
     flush();
     return List.of("y", "yes").contains(word(SafeText.line(question) + " [y/N] "));
   }

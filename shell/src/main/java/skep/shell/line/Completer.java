@@ -22,7 +22,7 @@ import skep.view.SafeText;
 /// Offers what can follow. Pure: the same table, names and text give the same candidates.
 public final class Completer {
   private static final List<String> SWALLOWED = List.of("skep", "docker");
-  private static final String DAILY_GROUP = "daily commands (type a letter for the others)";
+  private static final String OTHER_COMMANDS = " (type a letter for the others)";
 
   private final CommandTable table;
   private final SequencedMap<String, String> builtins;
@@ -100,11 +100,18 @@ public final class Completer {
   }
 
   /// For a line without a word: `up` and the daily commands of the help, if the role may run them.
-  public List<Candidate> daily(UserRole role) {
+  ///
+  /// @param isAtBeginning whether there is no swarm yet, so that the ways to one are offered
+  public List<Candidate> suggested(UserRole role, boolean isAtBeginning) {
     var offered = positions.first("", role);
-    return Stream.concat(Stream.of("up"), ProgramHelp.DAILY.stream())
+    var words =
+        isAtBeginning
+            ? Stream.of("bootstrap", "demo")
+            : Stream.concat(Stream.of("up"), ProgramHelp.DAILY.stream());
+    var group = (isAtBeginning ? "ways to begin" : "daily commands") + OTHER_COMMANDS;
+    return words
         .flatMap(word -> offered.stream().filter(each -> each.value().equals(word)))
-        .map(each -> Candidate.of(each.value(), each.description(), DAILY_GROUP))
+        .map(each -> Candidate.of(each.value(), each.description(), group))
         .toList();
   }
 

@@ -10,22 +10,28 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.Wait;
+import skep.model.VolumeMove;
 import skep.project.volume.VolumeClient;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
+import skep.shell.kit.Confirmation;
+import skep.shell.kit.ConsoleInterface;
 import skep.shell.kit.Failure;
 import skep.shell.kit.ForEachName;
 import skep.shell.volume.Evacuation;
 import skep.text.GoDuration;
 import skep.text.Value;
 import skep.view.NodeData;
+import skep.view.VolumeText;
 
 /// The commands of `skep node` that Docker has no words for.
 public final class NodeTools {
@@ -49,7 +55,8 @@ public final class NodeTools {
                 flag(
                     "--wait",
                     "",
-                    "Wait until the tasks run elsewhere; refuses if a volume holds one there"))
+                    "Wait until the tasks run elsewhere; refuses if a volume holds one there"),
+                Confirmation.YES)
             .examples("skep node drain n1 --wait", "skep node drain n1 n2 --move-volumes --wait")
             .dryRunEach()
             .runs(NodeTools::runDrain),
@@ -99,11 +106,18 @@ public final class NodeTools {
               if (arguments.isOn("--move-volumes") && !moveVolumes(context, arguments, name)) {
                 return;
               }
-              var data = NodeCommands.dataOn(context, NodeCommands.fetch(context, name));
+              var data = afterOffer(context, arguments, name);
               if (arguments.isOn("--wait")) {
                 refuseHeldTasks(data);
               }
               new VolumeClient(context).warn(data.drainEffects());
+              if (asks(context, arguments, data)) {
+                Confirmation.ask(
+                    context,
+                    "Drain %s anyway, and stop %s?"
+                        .formatted(name, String.join(", ", data.heldTasks())),
+                    "`%s` keeps them running".formatted(VolumeText.moveCommand(name)));
+              }
               held.addAll(data.heldTasks());
               drained.put(name, setAvailability(context, name, "drain"));
               context.line(name);
@@ -123,13 +137,53 @@ public final class NodeTools {
     return waited == Exit.OK ? exit : waited;
   }
 
-  /// @return false after a dry run with moves, since a preview of the drain would not include them
-  private static boolean moveVolumes(CommandContext context, Arguments arguments, String name) {
+  /// Whether a person can be asked about the tasks that the drain would stop for their volumes.
+  private static boolean asks(CommandContext context, Arguments arguments, NodeData data) {
+    return !data.heldTasks().isEmpty()
+        && context.console().keyboard().isAttended()
+        && !arguments.isOn("--yes")
+        && !arguments.isOn("--dry-run");
+  }
+
+  /// Offers to move the volumes that hold tasks on the node, and returns the data that is left.
+  private static NodeData afterOffer(CommandContext context, Arguments arguments, String name) {
+    var data = NodeCommands.dataOn(context, NodeCommands.fetch(context, name));
+    if (!asks(context, arguments, data)) {
+      return data;
+    }
+    var evacuation = evacuation(context, arguments, name);
+    List<VolumeMove> moves;
+    try {
+      moves = evacuation.plan();
+    } catch (ApiException | UserError e) {
+      var why =
+          e instanceof ApiException refusal ? ApiException.reason(refusal) : Failures.message(e);
+      context.warn("The volumes of %s cannot move: %s".formatted(name, why));
+      return data;
+    }
+    var question =
+        "%s would stop with the drain. First move %s?"
+            .formatted(
+                String.join(", ", data.heldTasks()),
+                moves.stream().map(Evacuation::describe).collect(Collectors.joining(", and ")));
+    if (moves.isEmpty() || !new ConsoleInterface(context.console()).confirms(question)) {
+      return data;
+    }
+    evacuation.run();
+    return NodeCommands.dataOn(context, NodeCommands.fetch(context, name));
+  }
+
+  private static Evacuation evacuation(CommandContext context, Arguments arguments, String name) {
     var leaving =
         arguments.positionals().stream()
             .map(each -> NodeCommands.fetch(context, each).id())
             .toList();
-    var evacuation = new Evacuation(context, NodeCommands.fetch(context, name).id(), "", leaving);
+    return new Evacuation(context, NodeCommands.fetch(context, name).id(), "", leaving);
+  }
+
+  /// @return false after a dry run with moves, since a preview of the drain would not include them
+  private static boolean moveVolumes(CommandContext context, Arguments arguments, String name) {
+    var evacuation = evacuation(context, arguments, name);
     if (!arguments.isOn("--dry-run")) {
       evacuation.run();
       return true;

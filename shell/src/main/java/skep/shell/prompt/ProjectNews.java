@@ -51,15 +51,19 @@ final class ProjectNews {
   List<String> after(SwarmView view, Instant now) {
     var news = ofRoutes(view.routes());
     hasSeenRoutes |= view.status().filter(status -> status.writable()).isPresent();
+    var newest = new TreeMap<String, Long>();
     for (var service : view.objects().services().values()) {
-      long version = service.version().index();
-      if (!service.stack().isEmpty()
-          && service.updatedAt().isAfter(start.minus(RECENT))
-          && version > versions.getOrDefault(service.stack(), -1L)) {
-        versions.put(service.stack(), version);
-        due.putIfAbsent(service.stack(), now);
+      if (!service.stack().isEmpty() && service.updatedAt().isAfter(start.minus(RECENT))) {
+        newest.merge(service.stack(), service.version().index(), Math::max);
       }
     }
+    // After a restore, a changed service can have a lower version than before.
+    newest.forEach(
+        (stack, version) -> {
+          if (!version.equals(versions.put(stack, version))) {
+            due.putIfAbsent(stack, now);
+          }
+        });
     due.entrySet().stream()
         .min(Map.Entry.comparingByValue())
         .filter(next -> !next.getValue().isAfter(now))

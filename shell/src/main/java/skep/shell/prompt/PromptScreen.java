@@ -39,6 +39,7 @@ import skep.shell.line.StoredNameList;
 import skep.shell.line.StoredNameList.StoredKind;
 import skep.shell.line.UserNames;
 import skep.shell.prompt.Repl.ReplParts;
+import skep.shell.prompt.SwarmConnection.Site;
 import skep.shell.user.UserCommands;
 import skep.view.SafeText;
 import skep.view.TerminalAlert;
@@ -273,6 +274,11 @@ final class PromptScreen implements AutoCloseable {
       hasWelcomed = true;
     }
     Welcome.of(now, of).forEach(this::tell);
+  }
+
+  /// Whether the user has no swarm yet.
+  synchronized boolean isAtBeginning() {
+    return reach.site() == Site.FRESH && !(view.connection() instanceof DaemonConnection.Live);
   }
 
   /// Names for Tab. It waits a little for those of this machine's daemon, but never for a network.
@@ -525,7 +531,13 @@ final class PromptScreen implements AutoCloseable {
             List.of(
                 reach.name() + " cannot be reached: " + lost.why(),
                 "`use CONTEXT` asks another swarm, `context show " + reach.name() + "` its hosts.");
-        case DaemonConnection.Lost _ when reach.isMember() ->
+        case DaemonConnection.Lost _ when reach.site() == Site.FRESH ->
+            List.of(
+                "There is no swarm yet. Ways to begin:",
+                "  bootstrap apply USER@HOST   make a swarm of Linux hosts, over SSH",
+                "  demo                        try a swarm inside one process, without Docker",
+                "  swarm init                  make a swarm of this machine");
+        case DaemonConnection.Lost _ when reach.site() == Site.MEMBER ->
             List.of("No daemon answers here: " + reach.client().hint());
         case DaemonConnection.Lost _ -> begin("No daemon answers here.", " (starts the daemon)");
       };
@@ -537,6 +549,7 @@ final class PromptScreen implements AutoCloseable {
           "  swarm init             make a swarm of this host" + how,
           "  swarm join --token ... become a part of one (`swarm join-token worker` there"
               + " tells how)",
+          "  bootstrap apply ...    make a swarm of other hosts, over SSH",
           "  demo                   try a swarm inside one process, without Docker");
     }
   }

@@ -40,6 +40,7 @@ import skep.base.Failures;
 import skep.bootstrap.run.Journal.Entry;
 import skep.common.Exit;
 import skep.common.UserError.FileTrouble;
+import skep.shell.context.ConnectionConsole;
 import skep.shell.kit.CommandTable;
 import skep.shell.kit.Console;
 import skep.shell.line.Builtins.Builtin;
@@ -62,6 +63,7 @@ public final class Repl implements AutoCloseable {
   private final PromptScreen surface;
   private final Console console;
   private final Foreground foreground;
+  private final ConnectionConsole.Redirection notes;
   private int lastExit;
 
   /// Runs a shell at this process's terminal until it is left.
@@ -127,7 +129,7 @@ public final class Repl implements AutoCloseable {
     boolean isAscii = parts.isAscii() || !terminal.encoding().equals(UTF_8);
     var keyboard = new TerminalKeyboard(terminal);
     this.surface = new PromptScreen(editor, terminal, parts, isAscii);
-    parts.swarms().noteTo(surface.notes(keyboard));
+    this.notes = parts.swarms().noteTo(surface.notes(keyboard));
     this.shell = new LineShell(parts.table(), parts.commands(), parts.local());
     var out = new PrintStream(terminal.output(), false, UTF_8);
     this.console =
@@ -162,7 +164,7 @@ public final class Repl implements AutoCloseable {
   private void prepareEditor() {
     var completer = new Completer(parts.table(), parts.globals(), shell.builtinSummaries());
     editor.setParser(new LanguageParser());
-    editor.setCompleter(new TabCompleter(completer, surface::names));
+    editor.setCompleter(new TabCompleter(completer, surface::names, surface::isAtBeginning));
     editor.setHighlighter(
         new LineHighlighter(
             new WordKinds(parts.table(), shell.builtins().keySet()),
@@ -258,7 +260,8 @@ public final class Repl implements AutoCloseable {
     var exit = new AtomicInteger(Exit.FAILED.code());
     long began = System.nanoTime();
     var asked = line.endsWith(" ?") ? line.substring(0, line.length() - 1) + "--help" : line;
-    foreground.run(() -> exit.set(shell.typed(asked, console)));
+    foreground.run(
+        () -> exit.set(parts.swarms().connectingAfter(() -> shell.typed(asked, console))));
     surface.ran(System.nanoTime() - began);
     surface.follow(parts.swarms().current());
     return exit.get();
@@ -313,6 +316,7 @@ public final class Repl implements AutoCloseable {
     surface.setBusy(true);
     parts.commands().run(List.of("dash"), console);
     surface.setBusy(false);
+    surface.follow(parts.swarms().current());
     editor.callWidget(LineReader.REDRAW_LINE);
     return true;
   }
@@ -360,6 +364,7 @@ public final class Repl implements AutoCloseable {
 
   @Override
   public void close() {
+    notes.close();
     surface.close();
     editor.close();
     try {

@@ -63,6 +63,13 @@ public final class StatusLine {
     if (status.quorumState() != QuorumState.HEALTHY) {
       parts.add(status.state());
     }
+    var lost = view.servicesOutOfReach();
+    if (view.isWithoutQuorum() && !lost.isEmpty()) {
+      parts.add(
+          "probably DOWN: "
+              + lost.getFirst()
+              + (lost.size() > 1 ? " and %d more".formatted(lost.size() - 1) : ""));
+    }
     var problems = view.problemList(now);
     if (!problems.isEmpty() && !view.isWithoutQuorum()) {
       parts.add(
@@ -79,14 +86,19 @@ public final class StatusLine {
     if (!nodes.isEmpty()) {
       long ready =
           nodes.stream().filter(row -> row.node().status().state() == NodeState.READY).count();
-      parts.add("nodes " + ready + "/" + nodes.size());
+      parts.add("nodes " + (view.isCurrent(now) ? ready : "?") + "/" + nodes.size());
     }
-    services(view.health().services(), parts);
+    services(view.health().services(), view.isCurrent(now), parts);
     parts.add("via " + live.via() + " " + live.latency().toMillis() + "ms");
   }
 
-  private static void services(List<ServiceHealth> services, List<String> parts) {
+  private static void services(
+      List<ServiceHealth> services, boolean isCurrent, List<String> parts) {
     if (services.isEmpty()) {
+      return;
+    }
+    if (!isCurrent) {
+      parts.add("services " + services.size() + ": unknown");
       return;
     }
     long failing = services.stream().filter(row -> row.state() == ServiceState.FAILING).count();

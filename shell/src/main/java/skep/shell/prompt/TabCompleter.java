@@ -3,6 +3,7 @@ package skep.shell.prompt;
 import java.io.File;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jline.reader.Candidate;
 import org.jline.reader.Completer;
@@ -23,7 +24,11 @@ final class TabCompleter implements Completer {
   private final skep.shell.line.Completer completer;
   private final Supplier<Names> names;
 
-  TabCompleter(skep.shell.line.Completer completer, Supplier<Names> names) {
+  private final BooleanSupplier isAtBeginning;
+
+  TabCompleter(
+      skep.shell.line.Completer completer, Supplier<Names> names, BooleanSupplier isAtBeginning) {
+    this.isAtBeginning = isAtBeginning;
     this.completer = completer;
     this.names = names;
   }
@@ -37,7 +42,10 @@ final class TabCompleter implements Completer {
     var known = names.get();
     boolean isBlank =
         place.wanted() == Wanted.WORD && place.words().isEmpty() && place.current().isEmpty();
-    var offered = isBlank ? completer.daily(known.user().role()) : completer.complete(place, known);
+    var offered =
+        isBlank
+            ? completer.suggested(known.user().role(), isAtBeginning.getAsBoolean())
+            : completer.complete(place, known);
     int width = offered.stream().mapToInt(found -> found.value().length()).max().orElse(0);
     int columns = reader.getTerminal().getWidth();
     int order = 0;

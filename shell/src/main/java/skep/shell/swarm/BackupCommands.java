@@ -207,13 +207,12 @@ public final class BackupCommands {
         """
         Swarm %s restored to revision %d of %s: it goes on in epoch %d with this node (%s) as its only manager.
 
-        Its other nodes are Down until they come back. Managers and workers that do not know this host's \
-        address join again: type on each
+        Its other nodes are Down until they come back. Next: bring them back with their volumes, from a \
+        machine that reaches all hosts over SSH, this one too:
 
-            skep swarm leave --force
+            skep bootstrap apply
 
-        and then the line that 'skep swarm join-token worker' (or manager) shows. 'skep node ls' shows the old \
-        rows; 'skep node rm' removes them.\
+        'skep node rm' removes the nodes that are gone for good.\
         """
             .formatted(
                 backup.clusterName(),

@@ -24,6 +24,7 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
+import skep.view.Problem;
 
 /// `skep swarm recover` and `skep swarm transfer-leader`: what can be done about a group of
 /// managers.
@@ -62,7 +63,14 @@ public final class RecoveryCommands {
     var self = survey.row(survey.self()).orElseThrow();
     context.line("");
     context.console().out().print(effects(survey, self));
-    Confirmation.severe(context, arguments, "swarm", survey.clusterName());
+    // The prompt and the dashboard call a swarm by the name of its context.
+    var title = context.api().title();
+    Confirmation.severe(
+        context,
+        arguments,
+        "swarm",
+        title.isEmpty() ? survey.clusterName() : title,
+        survey.clusterName());
     var path = ApiPath.of("skep", "recover");
     var response =
         context
@@ -179,12 +187,15 @@ public final class RecoveryCommands {
     var others = others(survey);
     if (!others.isEmpty()) {
       lines.add("");
-      lines.add("To bring %s back, type there when it runs again:".formatted(names(others)));
+      lines.add(
+          "Next: start %s if you can. This command then brings each host back, with its volumes:"
+              .formatted(names(others)));
       lines.add("");
-      lines.add("    skep swarm leave --force");
-      lines.add("    skep swarm join --token TOKEN " + self.addr());
+      lines.add("    " + Problem.repairOfHosts());
       lines.add("");
-      lines.add("'skep swarm join-token manager' shows the token. If it is gone for good:");
+      lines.add(
+          "Without SSH, run `skep swarm leave --force` on such a host, and let it join again.");
+      lines.add("Remove what is gone for good:");
       lines.add("");
       lines.add(
           "    skep node rm --force "

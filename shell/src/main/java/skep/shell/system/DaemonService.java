@@ -161,12 +161,23 @@ public final class DaemonService implements DaemonStarter {
   /// What to do when the daemon of a socket does not answer. Only a host that is in no swarm is
   /// told to make one.
   public static String hint(Path socket, Map<String, String> environment, BootUnit unit) {
+    if (isFresh(socket, environment, unit)) {
+      return "there is no swarm yet: `skep bootstrap apply USER@HOST` makes one over SSH, `skep demo` shows one, and `skep swarm init` makes one of this machine";
+    }
     if (!mayBeMember(socket, environment, unit)) {
       return "is the daemon running? start it with `skep daemon`, and a swarm with `skep swarm"
           + " init`";
     }
     var start = isHosts(socket, environment) ? command(unit) : "skep daemon";
     return "this host's daemon is off: start it with `" + start + "`";
+  }
+
+  /// Whether this machine is no node and was not set up to become one, such as a laptop.
+  public static boolean isFresh(Path socket, Map<String, String> environment, BootUnit unit) {
+    return isHosts(socket, environment)
+        && !mayBeMember(socket, environment, unit)
+        && !unit.isInstalled()
+        && !unit.isEnabled();
   }
 
   /// Whether a host is in a swarm, as its files tell. They may be hidden from this user: a host has

@@ -43,6 +43,7 @@ public enum DoctorCheck {
       ProblemKind.NODE_SILENT,
       ProblemKind.ENGINE_SILENT,
       ProblemKind.ROLE_CHANGE_STUCK,
+      ProblemKind.MANAGER_OUTDATED,
       ProblemKind.HOST_COPIED),
   DISKS("disks", CheckScope.LISTED, ProblemKind.DISK_FULL),
   RESOURCES("resources", CheckScope.LISTED, ProblemKind.RESOURCE_SHORT),

@@ -57,6 +57,9 @@ public final class EventsCommand {
   /// Where a broken stream is taken up again: `since` of the API.
   private long revision;
 
+  /// Where a stream begins that cannot be taken up by its revision.
+  private Instant from;
+
   private EventsCommand(CommandContext context, Arguments arguments) {
     this.context = context;
     this.arguments = arguments;
@@ -68,6 +71,7 @@ public final class EventsCommand {
             : Optional.of(Template.compile(format));
     var pacer = context.pacer();
     var since = arguments.parsed("--since", this::time);
+    this.from = since.orElse(arguments.isOn("--follow") ? pacer.now() : Instant.EPOCH);
     this.until =
         arguments.parsed(
             "--until", text -> TimeFlag.parseEnd(text, since, pacer.now(), pacer.zone()));
@@ -127,19 +131,13 @@ public final class EventsCommand {
   }
 
   private ApiPath first() {
-    var path = ApiPath.of("skep", "events").with("from", TimeFlag.seconds(from()));
+    var path = ApiPath.of("skep", "events").with("from", TimeFlag.seconds(from));
     path.with("start", "1");
     return arguments.isOn("--follow") ? path.with("follow", "1") : path;
   }
 
-  private Instant from() {
-    return arguments
-        .parsed("--since", this::time)
-        .orElse(arguments.isOn("--follow") ? context.pacer().now() : Instant.EPOCH);
-  }
-
   private void reportStart(Instant start) {
-    if (from().isBefore(start) && (arguments.has("--since") || !arguments.isOn("--follow"))) {
+    if (from.isBefore(start) && (arguments.has("--since") || !arguments.isOn("--follow"))) {
       context.warn(
           "Events begin at %s. `skep changes` keeps changes and failures for longer."
               .formatted(start.truncatedTo(ChronoUnit.SECONDS)));
@@ -148,7 +146,12 @@ public final class EventsCommand {
 
   /// Continues after the last event that was shown, if the daemon still has it.
   private LineFeed reopened() {
-    if (revision > 0) {
+    if (revision == 0) {
+      return context.api().stream(first());
+    }
+    // After a restore or a recovery the revisions may begin again below the last one.
+    var status = context.api().swarm().status();
+    if (!status.writable() || status.revision() >= revision) {
       try {
         return context.api().stream(
             ApiPath.of("skep", "events").with("since", String.valueOf(revision)));
@@ -156,10 +159,10 @@ public final class EventsCommand {
         if (e.status() != 410) {
           throw e;
         }
-        context.warn("--- some events are missing here ---");
-        revision = 0;
       }
     }
+    context.warn("--- some events are missing here ---");
+    revision = 0;
     return context.api().stream(first());
   }
 
@@ -177,6 +180,7 @@ public final class EventsCommand {
             continue;
           }
           revision = event.get("revision").number();
+          from = Instant.parse(event.get("time").text()).plusNanos(1);
           if (isLate(event)) {
             return Optional.empty();
           }

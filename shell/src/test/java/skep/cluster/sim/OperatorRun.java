@@ -91,6 +91,7 @@ final class OperatorRun implements Operator.Terminal {
   private final ShopSite site;
   private final ShopHosts hosts;
   private final SimDaemons daemons;
+  private final OpenView dashboard;
   private final Optional<Host> inPlace;
   private final boolean hasOneManager;
   private final boolean hasStandby;
@@ -132,6 +133,7 @@ final class OperatorRun implements Operator.Terminal {
     hosts = new ShopHosts(world, cluster, site, inPlace);
     daemons = new SimDaemons(world, cluster, (task, _, _) -> site.probe(task.taskId()));
     invariants = new OperatorInvariants(world, cluster, site);
+    dashboard = new OpenView(world, cluster, daemons);
     world.afterEveryEvent(() -> threads.values().forEach(SimThread::poll));
   }
 
@@ -178,6 +180,8 @@ final class OperatorRun implements Operator.Terminal {
         }
       }
       heal();
+      dashboard.requireCurrent();
+      beginEpoch();
     } finally {
       threads.values().forEach(SimThread::cancel);
       hosts.close();
@@ -573,8 +577,47 @@ final class OperatorRun implements Operator.Terminal {
     invariants.checkData();
   }
 
+  /// Even seeds end with a recovery, and odd ones with a restore. The advice has to bring the old
+  /// managers back, and the project has to be healthy with all its data.
+  private void beginEpoch() {
+    var backup = Optional.of(cluster.committed()).filter(_ -> world.seed() % 2 == 1);
+    await(byOtherUser("node update --label-add later=yes " + home));
+    script.add("# the swarm is " + (backup.isPresent() ? "restored" : "recovered"));
+    invariants.changed();
+    var lost = NewEpochs.play(world, cluster, backup);
+    lost.forEach(site::equip);
+    pause(NOTICED);
+    dashboard.requireCurrent();
+    var visit = new Operator(this).closingGaps().attend("doctor");
+    require(
+        cluster.hosts().values().stream().noneMatch(it -> it.isRunning() && it.isOutdated),
+        Check.HEALED,
+        "old managers stay outdated:\n%s",
+        visit);
+    pause(NOTICED);
+    dashboard.requireCurrent();
+    require(site.failedShare(5) == 0, Check.HEALED, "requests fail in the new epoch");
+    invariants.checkData();
+  }
+
+  /// The simulation has no SSH, so this stands for `bootstrap apply`.
+  private Screen rejoin(String line) {
+    for (var host : cluster.hosts().values()) {
+      if (host.isOutdated && host.isRunning()) {
+        host.isOutdated = false;
+        host.die(false);
+        start(host);
+      }
+    }
+    pause(Duration.ofSeconds(10));
+    return new Screen(line, 0, "");
+  }
+
   @Override
   public Screen type(String line) {
+    if (line.equals("bootstrap apply")) {
+      return rejoin(line);
+    }
     if (line.equals(STATUS)) {
       daemons.listening().stream()
           .filter(it -> cluster.group().leader().equals(Optional.of(it.manager.host())))

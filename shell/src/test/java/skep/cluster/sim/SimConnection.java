@@ -314,7 +314,11 @@ final class SimConnection implements Api, Pacer {
 
   /// The request as a daemon reads it from its socket.
   static ApiRequest requestOf(String method, ApiPath path, String body) {
-    var uri = URI.create(path.toString());
+    return requestOf(method, path.toString(), body);
+  }
+
+  static ApiRequest requestOf(String method, String path, String body) {
+    var uri = URI.create(path);
     var query = new TreeMap<String, String>();
     if (uri.getRawQuery() != null) {
       for (var parameter : uri.getRawQuery().split("&")) {
@@ -344,7 +348,7 @@ final class SimConnection implements Api, Pacer {
     return text.toString();
   }
 
-  private static Optional<List<String>> available(LineSource source) {
+  static Optional<List<String>> available(LineSource source) {
     try {
       return source.next(Duration.ZERO);
     } catch (InterruptedException e) {

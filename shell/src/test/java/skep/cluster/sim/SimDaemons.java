@@ -47,7 +47,12 @@ final class SimDaemons {
   }
 
   private void started(SimCluster.Manager manager) {
-    daemons.put(manager.host(), new Daemon(manager));
+    var daemon = new Daemon(manager);
+    var before = daemons.put(manager.host(), daemon);
+    if (before != null) {
+      // After a recovery, the streams of the old manager are still open.
+      before.node.manager = Optional.of(daemon);
+    }
     new UrlChecker(
             manager.loop(),
             manager.store(),
@@ -104,11 +109,11 @@ final class SimDaemons {
   }
 
   final class Daemon extends SimManager {
+    private final FakeNode node = new FakeNode();
     private final SwarmApi api;
 
     private Daemon(SimCluster.Manager manager) {
       super(manager);
-      var node = new FakeNode();
       node.manager = Optional.of(this);
       this.api = Endpoints.alone(node, world::now);
     }

@@ -9,6 +9,7 @@ import skep.cluster.api.ManagerAccess;
 import skep.core.requests.ControlRequest;
 import skep.core.store.ClusterState;
 import skep.model.Cluster.JoinTokens;
+import skep.model.Epoch;
 import skep.model.HistoryEntry.Author;
 import skep.view.GroupView;
 
@@ -30,6 +31,11 @@ abstract class SimManager implements ManagerAccess {
   @Override
   public ClusterState state() {
     return manager.store().state();
+  }
+
+  @Override
+  public Epoch epoch() {
+    return manager.epoch();
   }
 
   @Override

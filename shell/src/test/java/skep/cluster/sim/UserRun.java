@@ -67,6 +67,7 @@ final class UserRun {
   private final SimContainers containers;
   private final UserInvariants invariants;
   private final MaintenanceOracle maintenance;
+  private final OpenView dashboard;
   private final User ann = new User("ann");
   private final User bob = new User("bob");
   private final Set<String> drained = new TreeSet<>();
@@ -76,6 +77,9 @@ final class UserRun {
 
   private Instant harmedUntil = Instant.EPOCH;
   private int issued;
+
+  /// A restore takes back what the invariants have recorded.
+  private boolean isRestored;
 
   /// @param directory for the releases
   UserRun(long seed, Path directory, Set<Check> checks) {
@@ -94,6 +98,7 @@ final class UserRun {
     invariants = new UserInvariants(world, cluster, project, containers, script, checks);
     maintenance = new MaintenanceOracle(world, invariants, script);
     containers.runIn(cluster, invariants);
+    dashboard = new OpenView(world, cluster, daemons);
   }
 
   String script() {
@@ -111,7 +116,9 @@ final class UserRun {
   void run() {
     world.afterEveryEvent(
         () -> {
-          invariants.afterEvent();
+          if (!isRestored) {
+            invariants.afterEvent();
+          }
           disturbCanary();
           ann.poll();
           bob.poll();
@@ -136,6 +143,8 @@ final class UserRun {
       bob.think();
       awaitUsers();
       heal();
+      dashboard.requireCurrent();
+      beginEpoch();
     } finally {
       ann.cancel();
       bob.cancel();
@@ -143,6 +152,9 @@ final class UserRun {
   }
 
   private void checkRegularly() {
+    if (isRestored) {
+      return;
+    }
     invariants.checkWaitingStarts();
     maintenance.checkRegularly();
     world.schedule(Duration.ofSeconds(5), this::checkRegularly);
@@ -183,6 +195,27 @@ final class UserRun {
         invariants.fail(Check.HEALED, "after the last up, %s runs %s", service, serving);
       }
     }
+  }
+
+  /// Even seeds end with a recovery, and odd ones with a restore. A change must then arrive in the
+  /// open view.
+  private void beginEpoch() {
+    var backup = Optional.of(cluster.committed()).filter(_ -> world.seed() % 2 == 1);
+    var release = project.releases().getLast();
+    var label = "node update --label-add epoch=%s " + invariants.members().getFirst().name;
+    alone(new Typed(Kind.NODE, release, label.formatted("old")));
+    script.add(
+        "# most managers are lost, and the swarm is "
+            + (backup.isPresent() ? "restored" : "recovered"));
+    script.saw(backup.isPresent() ? Situation.SWARM_RESTORED : Situation.SWARM_RECOVERED);
+    isRestored = backup.isPresent();
+    invariants.troubled(Duration.ofMinutes(1));
+    NewEpochs.play(world, cluster, backup);
+    dashboard.requireCurrent();
+    if (alone(new Typed(Kind.NODE, release, label.formatted("new"))) != 0) {
+      invariants.fail(Check.HEALED, "the new epoch takes no change");
+    }
+    dashboard.requireCurrent();
   }
 
   /// @param release in whose directory it is typed

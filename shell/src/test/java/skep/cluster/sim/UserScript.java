@@ -39,7 +39,9 @@ final class UserScript {
     CUT_OFF_WHILE_WAITING,
     LEADER_DIED,
     NODE_DRAINED,
-    NODE_REMOVED
+    NODE_REMOVED,
+    SWARM_RECOVERED,
+    SWARM_RESTORED
   }
 
   UserScript(SimScheduler world) {

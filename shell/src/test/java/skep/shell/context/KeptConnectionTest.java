@@ -123,7 +123,7 @@ final class KeptConnectionTest {
   }
 
   private KeptConnection connection() {
-    return new KeptConnection(WAY, environment, false);
+    return new KeptConnection(WAY, environment, () -> false);
   }
 
   private void keep() throws Exception {
@@ -143,7 +143,7 @@ final class KeptConnectionTest {
   }
 
   private Secrets typing(String password) {
-    return new AskedSecrets(console(), Optional.of(password.toCharArray()));
+    return new AskedSecrets(this::console, Optional.of(password.toCharArray()));
   }
 
   /// In steps, because a jump of the clock means that the machine has slept.
@@ -171,7 +171,8 @@ final class KeptConnectionTest {
     var endpoint = DaemonEndpoint.of(List.of("--context", "prod"), environment);
 
     for (int i = 0; i < 3; i++) {
-      var remote = new RemoteDaemon(endpoint, console(), new ConnectionNotes(_ -> {}));
+      var remote =
+          new RemoteDaemon(endpoint, new ConnectionConsole(console()), new SwarmPin("test"));
       remote.prepare();
       assertThat(nodes(remote)).isEqualTo("[1]");
     }
@@ -288,7 +289,7 @@ final class KeptConnectionTest {
     for (var way : List.of(WAY, new Way(WAY.url(), "/other", WAY.jump(), "", WAY.config()))) {
       for (var agent : List.of("/a", "/b")) {
         var own = Map.of("HOME", home.toString(), "SSH_AUTH_SOCK", agent);
-        sockets.add(new KeptConnection(way, own, false).socket());
+        sockets.add(new KeptConnection(way, own, () -> false).socket());
       }
     }
 
@@ -312,7 +313,7 @@ final class KeptConnectionTest {
   @Test
   void a_tab_never_logs_in() {
     var endpoint = DaemonEndpoint.of(List.of("--context", "prod"), environment);
-    var remote = new RemoteDaemon(endpoint, console(), new ConnectionNotes(_ -> {}));
+    var remote = new RemoteDaemon(endpoint, new ConnectionConsole(console()), new SwarmPin("test"));
 
     remote.stayInBackground();
 
@@ -323,7 +324,7 @@ final class KeptConnectionTest {
   void nothing_is_kept_at_a_path_that_no_socket_can_have() throws HostException {
     var deep = Map.of("HOME", home.resolve("a".repeat(100)).toString());
 
-    assertThat(new KeptConnection(WAY, deep, false).start(Secrets.NONE)).isEmpty();
+    assertThat(new KeptConnection(WAY, deep, () -> false).start(Secrets.NONE)).isEmpty();
   }
 
   @Test

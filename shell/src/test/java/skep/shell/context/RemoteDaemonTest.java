@@ -1,14 +1,15 @@
 package skep.shell.context;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -21,8 +22,8 @@ import skep.shell.kit.Console;
 final class RemoteDaemonTest {
   @TempDir Path directory;
 
-  private final List<String> printed = new ArrayList<>();
-  private final ConnectionNotes notes = new ConnectionNotes(printed::add);
+  private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+  private final ConnectionConsole notes = new ConnectionConsole(console(printed));
 
   @Test
   void a_cancelled_request_keeps_the_connection_that_others_share() throws IOException {
@@ -36,7 +37,7 @@ final class RemoteDaemonTest {
       remote.dial().close();
     }
 
-    assertThat(printed).singleElement().asString().contains("second answers, not");
+    assertThat(notes()).singleElement().asString().contains("second answers, not");
   }
 
   @Test
@@ -53,21 +54,21 @@ final class RemoteDaemonTest {
       remote.dial().close();
     }
 
-    assertThat(printed.getLast()).contains("third answers, not", "second").doesNotContain("first");
+    assertThat(notes().getLast()).contains("third answers, not", "second").doesNotContain("first");
   }
 
   @Test
-  void muted_notes_are_dropped() throws IOException {
+  void notes_go_where_they_are_redirected_to() throws IOException {
     try (var _ = manager("second")) {
-      try (var _ = notes.mute()) {
+      try (var _ = notes.redirect(console(OutputStream.nullOutputStream()))) {
         remote().dial().close();
       }
-      assertThat(printed).isEmpty();
+      assertThat(notes()).isEmpty();
 
       remote().dial().close();
     }
 
-    assertThat(printed).hasSize(1);
+    assertThat(notes()).hasSize(1);
   }
 
   private FakeDaemon manager(String name) throws IOException {
@@ -81,8 +82,15 @@ final class RemoteDaemonTest {
         Stream.of("first", "second", "third")
             .map(name -> new Contexts.Way("unix://" + directory.resolve(name), "", "", "", ""))
             .toList();
-    var silence = new PrintStream(OutputStream.nullOutputStream());
-    var console = new Console(silence, silence, false, Map.of(), Console.Keyboard.NOBODY);
-    return new RemoteDaemon(new DaemonEndpoint("", ways, List.of()), console, notes);
+    return new RemoteDaemon(new DaemonEndpoint("", ways), notes, new SwarmPin("test"));
+  }
+
+  private List<String> notes() {
+    return Stream.of(printed.toString(UTF_8).split("note: ")).filter(it -> !it.isEmpty()).toList();
+  }
+
+  private static Console console(OutputStream output) {
+    var stream = new PrintStream(output, true, UTF_8);
+    return new Console(stream, stream, false, Map.of(), Console.Keyboard.NOBODY);
   }
 }

@@ -49,17 +49,17 @@ final class RoleCompletionTest {
 
   @Test
   void an_empty_line_has_the_daily_commands_of_the_role() {
-    assertThat(COMPLETER.daily(UserRole.ADMIN))
+    assertThat(COMPLETER.suggested(UserRole.ADMIN, false))
         .extracting(Completer.Candidate::value)
         .startsWith("up")
         .contains("env", "rollback")
         .doesNotContain("service", "version")
         .as("they fit 24 rows, with a title, the prompt and the status line")
         .hasSizeLessThan(20);
-    assertThat(COMPLETER.daily(UserRole.DEPLOY))
+    assertThat(COMPLETER.suggested(UserRole.DEPLOY, false))
         .extracting(Completer.Candidate::value)
         .contains("up", "rollback");
-    assertThat(COMPLETER.daily(UserRole.VIEW))
+    assertThat(COMPLETER.suggested(UserRole.VIEW, false))
         .extracting(Completer.Candidate::value)
         .contains("logs", "releases")
         .doesNotContain("up", "env", "rollback", "down");

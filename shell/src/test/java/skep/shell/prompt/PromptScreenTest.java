@@ -24,6 +24,7 @@ import skep.shell.CommandsForTests;
 import skep.shell.FakeDaemon;
 import skep.shell.SampleSwarm;
 import skep.shell.Views;
+import skep.shell.context.ConnectionConsole;
 import skep.shell.kit.Console;
 import skep.shell.line.Names;
 import skep.shell.line.ProcessShell;
@@ -105,14 +106,17 @@ class PromptScreenTest {
   }
 
   private SwarmConnection connection(String node) {
-    return new SwarmConnection(node, true, true, ApiClient.unix(directory.resolve(node)));
+    return new SwarmConnection(
+        node, SwarmConnection.Site.MEMBER, ApiClient.unix(directory.resolve(node)), 0);
   }
 
   private ReplParts parts(String node) {
     var swarms =
         new Swarms() {
           @Override
-          public void noteTo(Console notes) {}
+          public ConnectionConsole.Redirection noteTo(Console notes) {
+            return () -> {};
+          }
 
           @Override
           public SwarmConnection current() {

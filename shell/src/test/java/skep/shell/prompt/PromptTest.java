@@ -6,8 +6,11 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import skep.model.ClusterObject;
+import skep.model.ModelJson;
+import skep.model.Node;
 import skep.shell.Views;
 import skep.shell.line.LiveNames;
 import skep.shell.line.Names;
@@ -23,6 +26,24 @@ class PromptTest {
 
   private static String status(SwarmView view, int columns) {
     return StatusLine.of(view, "prod", Views.NOW, ZoneOffset.UTC, columns);
+  }
+
+  @Test
+  void without_a_quorum_the_status_row_counts_nothing_as_ready() {
+    var raft = ModelJson.read(Node.ManagerStatus.class, "{\"RaftID\":\"r2\"}");
+    var view =
+        Views.view(
+            Views.status(1),
+            Views.node("m1", "ready"),
+            Views.node("m2", "ready").withManagerStatus(Optional.of(raft)),
+            Views.service("web", 1),
+            Views.service("db", 1),
+            Views.task("web", 1, "m2", "running", "running", ""),
+            Views.task("db", 1, "m1", "running", "running", ""));
+
+    assertThat(status(view, 200))
+        .contains("NO QUORUM  probably DOWN: web  ", "nodes ?/2", "services 2: unknown")
+        .doesNotContain(" ok");
   }
 
   private static SwarmView lost(SwarmView before, String why, boolean isAnswered) {

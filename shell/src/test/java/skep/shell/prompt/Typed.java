@@ -13,6 +13,7 @@ import org.jline.terminal.impl.DumbTerminal;
 import skep.client.ApiClient;
 import skep.shell.CommandsForTests;
 import skep.shell.SampleSwarm;
+import skep.shell.context.ConnectionConsole;
 import skep.shell.kit.Console;
 import skep.shell.line.LineShell.LocalShell;
 import skep.shell.line.ProcessShell;
@@ -57,17 +58,19 @@ record Typed(int exit, String screen) {
     private final SwarmConnection reach =
         new SwarmConnection(
             "prod",
-            true,
-            false,
+            SwarmConnection.Site.INSTALLED,
             ApiClient.over(
                 "nowhere",
                 "",
                 () -> {
                   throw new IOException("nobody is there");
-                }));
+                }),
+            0);
 
     @Override
-    public void noteTo(Console notes) {}
+    public ConnectionConsole.Redirection noteTo(Console notes) {
+      return () -> {};
+    }
 
     @Override
     public SwarmConnection current() {

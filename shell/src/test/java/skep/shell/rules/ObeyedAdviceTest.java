@@ -187,12 +187,27 @@ final class ObeyedAdviceTest {
 
   @Obeys("service-pending")
   @Test
-  void the_drained_home_of_a_volume_is_activated() throws IOException {
+  void the_data_moves_off_a_drained_home() throws IOException {
     database("node1", 1);
-    ok("node update --availability drain node1");
+    ok("node drain --yes node1");
+    shop.await(ProblemKind.SERVICE_PENDING);
+    assertThat(shop.skep("why db").out())
+        .containsSubsequence("--move-volumes node1", "node activate node1", "--empty");
 
-    shop.chooseFirst(ProblemKind.SERVICE_PENDING, "why db");
+    assertThat(shop.obey(ProblemKind.SERVICE_PENDING, "status"))
+        .containsExactly("node drain --move-volumes node1");
+
+    assertThat(swarm.engine(1).running()).isEmpty();
     assertThat(rows()).hasContent("first");
+  }
+
+  @Obeys("service-pending")
+  @Test
+  void the_only_node_is_not_told_to_move_its_data() throws IOException {
+    database("node1", 0);
+    ok("node drain --yes node1");
+
+    assertThat(shop.await(ProblemKind.SERVICE_PENDING).fix()).doesNotContain("--move-volumes");
   }
 
   @Obeys("deployment-stalled")

@@ -68,12 +68,12 @@ class RecoveryCommandsTest {
             The swarm goes on in epoch 2 with h-m1 as its only manager.
             The previous data of this manager is kept in /var/lib/skep/kept-20260101T000000.000Z
 
-            To bring h-m2 back, type there when it runs again:
+            Next: start h-m2 if you can. This command then brings each host back, with its volumes:
 
-                skep swarm leave --force
-                skep swarm join --token TOKEN 10.0.0.1:2377
+                skep bootstrap apply
 
-            'skep swarm join-token manager' shows the token. If it is gone for good:
+            Without SSH, run `skep swarm leave --force` on such a host, and let it join again.
+            Remove what is gone for good:
 
                 skep node rm --force n-m2
 

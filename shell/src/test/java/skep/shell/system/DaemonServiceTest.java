@@ -193,7 +193,10 @@ class DaemonServiceTest {
 
   @Test
   void a_member_whose_daemon_is_off_is_not_told_to_make_a_swarm() throws IOException {
-    assertThat(DaemonService.hint(SOCKET, Map.of(), unit())).contains("skep swarm init");
+    assertThat(DaemonService.hint(SOCKET, Map.of(), unit()))
+        .containsSubsequence("skep bootstrap apply USER@HOST", "skep demo", "skep swarm init");
+    assertThat(DaemonService.hint(SOCKET, Map.of("SKEP_STATE", "/nowhere"), unit()))
+        .contains("`skep daemon`");
 
     Files.createDirectories(root.resolve("var/lib/skep/certificates"));
 

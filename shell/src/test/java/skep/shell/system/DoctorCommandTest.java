@@ -207,7 +207,7 @@ class DoctorCommandTest {
 
             3 problems, 4 notes, 5 not checked
              X nodes: n4 is down: heartbeat failure
-                 check that n4 is on and reachable, then run skep doctor there
+                 check that n4 is on and reachable, then run skep doctor there; `skep bootstrap apply` repairs a host that runs
              X manager: m3 does not take part
                  on m3: skep info
              X networks: app on m1: ip link add: exit 2

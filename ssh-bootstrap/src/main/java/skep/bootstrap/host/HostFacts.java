@@ -165,6 +165,7 @@ public record HostFacts(
   /// @param labels of the node
   /// @param address that the node advertises; empty if unknown
   /// @param pool of the swarm; without ranges if unknown
+  /// @param standing in the swarm, by the node's own report or by comparison with the other hosts
   public record SwarmMembership(
       String state,
       String node,
@@ -174,7 +175,8 @@ public record HostFacts(
       String error,
       SortedMap<String, String> labels,
       String address,
-      PoolSettings pool) {
+      PoolSettings pool,
+      MemberStanding standing) {
 
     public SwarmMembership {
       labels = new TreeMap<>(labels);
@@ -182,6 +184,38 @@ public record HostFacts(
 
     public boolean isMember() {
       return !state.equals("inactive");
+    }
+
+    /// The same member, which no longer counts as a manager.
+    public SwarmMembership leftBehind(MemberStanding.Lapse lapse) {
+      var lapsed = new MemberStanding(standing.epoch(), standing.hasLog(), Optional.of(lapse));
+      return new SwarmMembership(
+          state, node, swarm, false, version, error, labels, address, pool, lapsed);
+    }
+  }
+
+  /// Whether a member has kept up with its swarm.
+  ///
+  /// @param epoch number of the newest epoch that it has seen; 0 if its version does not tell
+  /// @param hasLog whether it is a manager, or was one when it last took part
+  /// @param lapse why it has to rejoin; empty if it does not
+  public record MemberStanding(long epoch, boolean hasLog, Optional<Lapse> lapse) {
+    public static final MemberStanding UNKNOWN = new MemberStanding(0, false, Optional.empty());
+
+    /// Why a swarm has left a member behind.
+    public enum Lapse {
+      EARLIER_EPOCH("the swarm was recovered or restored without it"),
+      EXPIRED("its certificate has expired");
+
+      private final String text;
+
+      Lapse(String text) {
+        this.text = text;
+      }
+
+      public String text() {
+        return text;
+      }
     }
   }
 }

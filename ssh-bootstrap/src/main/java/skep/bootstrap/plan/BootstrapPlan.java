@@ -19,6 +19,9 @@ public record BootstrapPlan(List<Stage> stages) {
   /// Id of the step that installs rsync and restic. Its failure is only a warning.
   public static final String OPTIONAL_PROGRAMS = "copy-programs.install";
 
+  /// Id of the step that brings back a node which its swarm has left behind.
+  public static final String REJOIN = "swarm.rejoin";
+
   private static final String VERSIONS = "/opt/skep/versions/";
 
   /// Label by which commands for nodes know the names of the inventory.
@@ -74,6 +77,7 @@ public record BootstrapPlan(List<Stage> stages) {
     }
     var stages = new ArrayList<Stage>();
     add(stages, "prepare the hosts", true, prepare);
+    add(stages, "bring nodes back", false, rejoins(sights));
     add(stages, "roll to another version", false, rolled(roll, sights));
     membership(inventory, sights, stages);
     return new BootstrapPlan(stages);
@@ -84,6 +88,24 @@ public record BootstrapPlan(List<Stage> stages) {
     if (!steps.isEmpty()) {
       stages.add(new Stage(title, isParallel, steps));
     }
+  }
+
+  private static List<BootstrapStep> rejoins(List<HostReport> sights) {
+    var steps = new ArrayList<BootstrapStep>();
+    for (var sight : sights) {
+      var manager = sight.member().flatMap(member -> LeftBehind.manager(member, sights));
+      if (manager.isPresent()) {
+        var cause = sight.member().orElseThrow().standing().lapse().orElseThrow().text();
+        steps.add(
+            swarm(
+                sight,
+                REJOIN,
+                "rejoin the swarm, with its volumes",
+                cause,
+                new Work.Rejoin(manager.get())));
+      }
+    }
+    return steps;
   }
 
   /// Workers first, then managers. The leader comes last, which is determined during the run.
@@ -144,7 +166,9 @@ public record BootstrapPlan(List<Stage> stages) {
       if (!entry.name().equals(facts.get().platform().hostname())) {
         wanted.put(INVENTORY_NAME, entry.name());
       }
-      if (!has.entrySet().containsAll(wanted.entrySet())) {
+      // A node that was left behind cannot read its labels, but keeps them.
+      boolean isLeftBehind = member.flatMap(known -> known.standing().lapse()).isPresent();
+      if (!isLeftBehind && !has.entrySet().containsAll(wanted.entrySet())) {
         labels.add(
             swarm(
                 sight,

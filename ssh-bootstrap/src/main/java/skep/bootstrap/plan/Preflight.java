@@ -162,7 +162,7 @@ public final class Preflight {
               room(name, facts);
               docker(name, facts);
               swarmPorts(name, facts);
-              facts.skep().membership().ifPresent(m -> standing(name, m));
+              facts.skep().membership().ifPresent(m -> standing(name, m, sights));
             });
   }
 
@@ -350,7 +350,10 @@ public final class Preflight {
     }
   }
 
-  private void standing(String name, SwarmMembership membership) {
+  private void standing(String name, SwarmMembership membership, List<HostReport> sights) {
+    if (LeftBehind.manager(membership, sights).isPresent()) {
+      return; // The plan brings it back.
+    }
     if (membership.state().equals("error") || membership.state().equals("locked")) {
       problem(
           name,

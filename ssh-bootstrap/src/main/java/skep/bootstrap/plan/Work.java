@@ -33,6 +33,11 @@ public sealed interface Work {
   /// Joins a host to the swarm.
   record Join(Role role, String advertise, int port) implements Work {}
 
+  /// Brings back a member that its swarm has left behind, under its old id.
+  ///
+  /// @param manager name of the host that issues the ticket
+  record Rejoin(String manager) implements Work {}
+
   /// Promotes a worker to a manager.
   record Promote() implements Work {}
 

@@ -53,6 +53,7 @@ final class StepRunner {
           case Work.Bring bring -> bring(host, step, bring);
           case Work.Found found -> found(host, step, found);
           case Work.Join join -> join(host, step, join);
+          case Work.Rejoin rejoin -> rejoin(host, rejoin);
           case Work.Promote _ -> promote(host, step);
           case Work.Label label -> label(host, label);
           case Work.Roll roll -> roll(host, step, roll);
@@ -187,6 +188,11 @@ final class StepRunner {
             ? health -> hasVote(before, health)
             : SwarmAdmin.Health::isWritable);
     note(host, step, "done");
+    return true;
+  }
+
+  private boolean rejoin(RemoteHost host, Work.Rejoin work) throws HostException {
+    context.admin().rejoin(host, context.host(work.manager()));
     return true;
   }
 

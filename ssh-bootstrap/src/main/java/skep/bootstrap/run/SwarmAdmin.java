@@ -21,6 +21,11 @@ public interface SwarmAdmin {
   void join(RemoteHost host, Work.Join work, RemoteHost manager, String address)
       throws HostException;
 
+  /// Returns when the swarm lists the host's node as ready, and no longer as outdated.
+  ///
+  /// @param manager host of a manager of the newest epoch
+  void rejoin(RemoteHost host, RemoteHost manager) throws HostException;
+
   void promote(RemoteHost manager, String node) throws HostException;
 
   void label(RemoteHost manager, String node, Work.Label work) throws HostException;

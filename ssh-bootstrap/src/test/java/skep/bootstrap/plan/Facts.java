@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import skep.bootstrap.host.HostFacts;
 import skep.bootstrap.host.HostFacts.Address;
 import skep.bootstrap.host.HostFacts.DockerFacts;
+import skep.bootstrap.host.HostFacts.MemberStanding;
 import skep.bootstrap.host.HostFacts.SkepFacts;
 import skep.bootstrap.host.HostFacts.Sudo;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
@@ -71,7 +72,8 @@ final class Facts {
                 "",
                 new TreeMap<>(),
                 "",
-                PoolSettings.DEFAULT)));
+                PoolSettings.DEFAULT,
+                MemberStanding.UNKNOWN)));
   }
 
   /// With only the operator's own runtime.

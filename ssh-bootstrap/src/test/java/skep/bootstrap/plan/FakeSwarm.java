@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
+import skep.bootstrap.host.HostFacts.MemberStanding;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.inventory.Inventory.Role;
@@ -64,7 +65,8 @@ final class FakeSwarm implements SwarmAdmin {
         "",
         labels.getOrDefault(name, new TreeMap<>()),
         "",
-        PoolSettings.DEFAULT);
+        PoolSettings.DEFAULT,
+        MemberStanding.UNKNOWN);
   }
 
   @Override
@@ -84,6 +86,11 @@ final class FakeSwarm implements SwarmAdmin {
     fake(manager).call(() -> managers.contains(running(manager).name()));
     fake(host)
         .call(() -> (work.role() == Role.MANAGER ? managers : workers).add(running(host).name()));
+  }
+
+  @Override
+  public void rejoin(RemoteHost host, RemoteHost manager) {
+    throw new UnsupportedOperationException("this swarm is never recovered");
   }
 
   @Override

@@ -14,6 +14,7 @@ import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.HostFacts;
 import skep.bootstrap.host.HostFacts.DockerFacts;
+import skep.bootstrap.host.HostFacts.MemberStanding;
 import skep.bootstrap.host.HostFacts.Sudo;
 import skep.bootstrap.host.PortScripts.Reach;
 import skep.bootstrap.inventory.HostEntry;
@@ -296,7 +297,8 @@ class PreflightTest {
                                         "",
                                         new TreeMap<>(),
                                         "",
-                                        PoolSettings.DEFAULT)))))
+                                        PoolSettings.DEFAULT,
+                                        MemberStanding.UNKNOWN)))))
             .toList();
 
     assertThat(texts(Facts.faults(inventory, sights, List.of(), RELEASE, false)))

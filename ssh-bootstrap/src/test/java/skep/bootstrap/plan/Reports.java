@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import skep.bootstrap.host.FactsScript;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts;
+import skep.bootstrap.host.HostFacts.MemberStanding;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory.Role;
@@ -31,7 +32,17 @@ final class Reports {
   static HostFacts member(HostFacts facts, String address) {
     var pool = new PoolSettings(List.of("10.0.0.0/8"), 24);
     return facts.withMembership(
-        new SwarmMembership("active", "n", "s", true, "1", "", new TreeMap<>(), address, pool));
+        new SwarmMembership(
+            "active",
+            "n",
+            "s",
+            true,
+            "1",
+            "",
+            new TreeMap<>(),
+            address,
+            pool,
+            MemberStanding.UNKNOWN));
   }
 
   static HostReport of(String name, String address, HostFacts facts) {

@@ -27,6 +27,9 @@ public final class Repairs {
   /// Steps are chosen by a digit, and a host's last two must stay in reach.
   private static final int STEPS_BEFORE_HOST = 7;
 
+  /// Starting and repairing a host come before the steps that rescue its data.
+  private static final int HARMLESS_STEPS = 2;
+
   /// @param advice what to do that no step does; may be empty if there are steps
   /// @param steps in the order in which to try them
   public record Repair(String advice, List<RepairStep> steps) {
@@ -58,7 +61,7 @@ public final class Repairs {
       if (step.kind() == ProblemStep.StepKind.REPLACE_NODE) {
         steps = new ArrayList<>(steps.stream().distinct().limit(STEPS_BEFORE_HOST).toList());
       }
-      var part = part(step, steps.isEmpty());
+      var part = part(step, steps.size() > HARMLESS_STEPS);
       advice = advice.isEmpty() ? part.advice() : advice;
       steps.addAll(part.steps());
     }
@@ -81,6 +84,7 @@ public final class Repairs {
               : "if the host can be started, start it: then nothing is lost";
       case ENGINE_SILENT -> "restart Docker on its host";
       case NODE_SILENT -> "wait until it reports or counts as down";
+      case MANAGER_OUTDATED -> "";
       case ROLE_CHANGE_STUCK -> "see `skep swarm status`";
       case DISK_FULL ->
           problem.fix().equals(NodeHealth.FREE_DISK)
@@ -118,8 +122,8 @@ public final class Repairs {
     return !volume.problem().isEmpty() || !volume.copies(CopyRole.LEFTOVER).isEmpty();
   }
 
-  /// @param isFirst whether no step precedes it
-  private Repair part(ProblemStep step, boolean isFirst) {
+  /// @param followsRescue whether earlier steps rescue something from a lost host
+  private Repair part(ProblemStep step, boolean followsRescue) {
     var target = step.target();
     boolean isSwarm = target.equals(VolumeBackup.OF_SWARM);
     var backup = isSwarm ? "swarm backup" : "volume backup";
@@ -135,7 +139,31 @@ public final class Repairs {
       case CHANGE_IMAGE -> forService(target, row -> new Repair("", newImage(row)));
       case START_AGAIN -> forService(target, row -> new Repair("", restart(row)));
       case RECOVER_VOLUME -> new Repair("", data(rows.swarm().data().volume(target).stream()));
-      case REPLACE_NODE -> new Repair("", host(rows.health().node(target).orElseThrow(), isFirst));
+      case REPLACE_NODE -> new Repair("", host(node(target), followsRescue));
+      case START_HOST ->
+          new Repair(
+              "",
+              new RepairStep(
+                  "start %s yourself, and wait for it".formatted(node(target).name()),
+                  "Loses nothing. Start the host at your provider, or restore its network.",
+                  "node wait " + word(rows, node(target)),
+                  Start.ASKS));
+      case REPAIR_HOST ->
+          new Repair(
+              "",
+              new RepairStep(
+                  "repair %s over SSH, if its host runs".formatted(node(target).name()),
+                  "Keeps its volumes. Shows its plan first.",
+                  "bootstrap apply",
+                  Start.ASKS));
+      case MOVE_VOLUMES ->
+          new Repair(
+              "",
+              new RepairStep(
+                  "move the volumes of %s to other nodes".formatted(node(target).name()),
+                  "Loses nothing. Their services then run there.",
+                  "node drain --move-volumes " + word(rows, node(target)),
+                  Start.CONFIRM));
       case PRUNE ->
           new Repair(
               "",
@@ -194,16 +222,20 @@ public final class Repairs {
     return found.map(repair).orElse(new Repair(""));
   }
 
-  private List<RepairStep> host(NodeHealth node, boolean isFirst) {
+  private NodeHealth node(String id) {
+    return rows.health().node(id).orElseThrow();
+  }
+
+  private List<RepairStep> host(NodeHealth node, boolean followsRescue) {
     var steps = new ArrayList<RepairStep>();
     var name = word(rows, node);
     var left = rows.dataOn(node).removalEffects();
     var loss =
-        isFirst
-            ? (left.isEmpty()
+        followsRescue
+            ? "Its data is not copied: rescue it first, with the steps above."
+            : left.isEmpty()
                 ? "No service needs data on it."
-                : "Note: " + String.join("; ", left) + ".")
-            : "Its data is not copied: do the steps above first.";
+                : "Note: " + String.join("; ", left) + ".";
     steps.add(
         new RepairStep(
             "replace %s with a new host ...".formatted(node.name()),

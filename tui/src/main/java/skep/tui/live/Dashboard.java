@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -19,13 +20,8 @@ import java.util.function.Supplier;
 import skep.base.Failures;
 import skep.base.ProcessDirectory;
 import skep.client.ApiClient;
-import skep.client.ApiException;
-import skep.client.UnreachableException;
-import skep.client.UserRequests;
 import skep.tui.cells.Frame;
 import skep.tui.keys.KeyMap;
-import skep.tui.lists.DashUser;
-import skep.tui.lists.Ref;
 import skep.tui.model.DashCall;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
@@ -37,15 +33,12 @@ import skep.tui.model.Popup;
 import skep.tui.model.TimeKeys;
 import skep.tui.screens.DashView;
 import skep.tui.terminal.DashScreen;
-import skep.watch.SwarmWatch;
 
 /// The loop: takes an event, updates the model, makes the resulting calls and draws. Ends only when
 /// the user leaves, or the terminal goes away.
 public final class Dashboard {
   /// Between two drawings that no key asked for.
   private static final Duration PACE = Duration.ofMillis(150);
-
-  private static final Duration USER_INTERVAL = Duration.ofSeconds(5);
 
   private static final int QUEUE = 10_000;
   private static final int AT_ONCE = 500;
@@ -55,23 +48,33 @@ public final class Dashboard {
   ///
   /// @param isPlain whether only ASCII may be drawn
   /// @param notices messages to show at the start, such as mistakes in the keymap
-  /// @param context name of the swarm on this machine; empty: it has none
-  /// @param demo the swarm's nodes, if it is the demo of this process
   /// @param at a past time to open on
-  /// @param projects called once, on a thread that may block
   public record Setup(
-      ApiClient client,
       CommandRunner desk,
       KeyMap keys,
       boolean isReadOnly,
       boolean isPlain,
       List<String> notices,
-      String context,
-      Optional<DemoNodes> demo,
-      Optional<Instant> at,
-      Supplier<LocalProjects> projects) {
+      Optional<Instant> at) {
     public Setup {
       notices = List.copyOf(notices);
+    }
+  }
+
+  /// The swarm that commands are for.
+  ///
+  /// @param switches how often the user has moved on to another swarm behind the same client
+  /// @param context name of the swarm on this machine; empty: it has none
+  /// @param demo the swarm's nodes, if it is the demo of this process
+  /// @param projects called on a thread that may block
+  public record Connection(
+      ApiClient client,
+      int switches,
+      String context,
+      Optional<DemoNodes> demo,
+      Supplier<LocalProjects> projects) {
+    boolean isSameAs(Connection other) {
+      return client.equals(other.client) && switches == other.switches;
     }
   }
 
@@ -94,12 +97,8 @@ public final class Dashboard {
 
   private final Setup setup;
   private final DashScreen screen;
-  private final LinkedBlockingQueue<DashEvent> events = new LinkedBlockingQueue<>(QUEUE);
-  private final SwarmWatch watch;
-  private final LogFeed logs;
-  private final DetailPoller poller;
+  private final LinkedBlockingQueue<Posted> events = new LinkedBlockingQueue<>(QUEUE);
   private final CommandWorker worker;
-  private final RecordPoller record;
   private final ExecutorService commands = workers("dash-commands", 1);
 
   /// What is only read does not wait for a command that takes long.
@@ -108,6 +107,7 @@ public final class Dashboard {
   private final ExecutorService demoKeys = workers("dash-demo", 1);
 
   private Departure departure = Departure.QUIT;
+  private SwarmFeeds feeds;
   private DashModel model;
 
   /// What a person sees, and so clicks on.
@@ -119,21 +119,45 @@ public final class Dashboard {
   private Dashboard(Setup setup, DashScreen screen) throws IOException {
     this.setup = setup;
     this.screen = screen;
-    this.watch =
-        SwarmWatch.of(setup.client(), true, swarm -> post(new DashEvent.SwarmChanged(swarm)));
     this.worker = new CommandWorker(setup.desk(), commands, this::post);
-    this.logs = new LogFeed(setup.client(), this::post);
-    this.poller = new DetailPoller(setup.client(), setup.desk(), this::post);
-    this.record = new RecordPoller(setup.client(), this::post);
+    this.feeds = feeds(setup.desk().connection());
     var settings =
         new DashModel.Settings(
-                setup.isReadOnly(), false, true, false, ZoneId.systemDefault(), "", DemoMode.NONE)
-            .withContext(setup.context())
-            .withDemo(setup.demo().map(DemoNodes::mode).orElse(DemoMode.NONE));
+            setup.isReadOnly(),
+            false,
+            true,
+            false,
+            ZoneId.systemDefault(),
+            feeds.connection.context(),
+            feeds.connection.client().hint(),
+            feeds.demoMode());
     this.model =
         DashModel.start(screen.size(), setup.keys(), settings, Instant.now())
             .remembering(setup.desk().history());
     setup.at().ifPresent(time -> model = TimeKeys.to(model, time));
+  }
+
+  private SwarmFeeds feeds(Connection connection) {
+    return new SwarmFeeds(
+        connection,
+        setup.desk(),
+        questions,
+        event -> post(new Posted(event, Optional.of(connection))));
+  }
+
+  /// Moves to the swarm that commands are for, if this command has changed that.
+  private void ended(DashEvent.Ran command) throws IOException {
+    var connection = setup.desk().connection();
+    if (connection.isSameAs(feeds.connection)) {
+      update(command);
+      return;
+    }
+    feeds.close();
+    feeds = feeds(connection);
+    update(
+        new DashEvent.Switched(
+            command, connection.context(), connection.client().hint(), feeds.demoMode()));
+    feeds.start(TimeKeys.query(model));
   }
 
   private ExecutorService workers(String name, int threads) {
@@ -155,8 +179,19 @@ public final class Dashboard {
     return dashboard.departure;
   }
 
-  /// To be called when the terminal's size may have changed; any thread may.
+  /// @param source of an event about a swarm. The event is dropped if that swarm is no longer shown
+  private record Posted(DashEvent event, Optional<Connection> source) {
+    Posted(DashEvent event) {
+      this(event, Optional.empty());
+    }
+  }
+
+  /// Any thread may call it.
   private void post(DashEvent event) {
+    post(new Posted(event));
+  }
+
+  private void post(Posted event) {
     try {
       events.put(event);
     } catch (InterruptedException e) {
@@ -166,12 +201,9 @@ public final class Dashboard {
 
   private void loop() throws IOException {
     setup.notices().forEach(text -> post(new DashEvent.Noticed(text)));
-    screen.watch(() -> events.offer(new DashEvent.Resized(model.size())));
+    screen.watch(() -> events.offer(new Posted(new DashEvent.Resized(model.size()))));
     var keys = Thread.ofPlatform().daemon(true).name("dash-input").start(this::readKeys);
-    var identity = Thread.ofPlatform().daemon(true).name("dash-user").start(this::readUser);
-    watch.start();
-    record.start(TimeKeys.query(model));
-    questions.execute(() -> post(new DashEvent.ProjectsFound(setup.projects().get())));
+    feeds.start(TimeKeys.query(model));
     try {
       draw();
       boolean isDue = false;
@@ -182,10 +214,13 @@ public final class Dashboard {
         handle(new DashEvent.Ticked(Instant.now()));
         boolean isUrgent = event.isEmpty();
         isDue = true;
-        for (int i = 0; event.isPresent() && !isOver && i < AT_ONCE; i++) {
-          isUrgent |= isUrgent(event.get());
-          handle(event.get());
-          event = Optional.ofNullable(events.poll());
+        var batch = new ArrayList<Posted>(event.stream().toList());
+        events.drainTo(batch, AT_ONCE);
+        for (var posted : batch) {
+          if (!isOver && posted.source().orElse(feeds.connection).equals(feeds.connection)) {
+            isUrgent |= isUrgent(posted.event());
+            handle(posted.event());
+          }
         }
         if (isUrgent || System.nanoTime() - drawn >= PACE.toNanos()) {
           draw();
@@ -199,39 +234,13 @@ public final class Dashboard {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      watch.close();
-      poller.close();
-      record.close();
-      logs.close();
+      feeds.close();
       // An interrupt means Ctrl-C, which stops services or a job. A closed terminal must not.
       commands.shutdown();
       questions.shutdownNow();
       // An interrupt would leave a node half stopped.
       demoKeys.shutdown();
       keys.interrupt();
-      identity.interrupt();
-    }
-  }
-
-  /// A user's rights may change at any time. An operator stays one.
-  private void readUser() {
-    try {
-      while (true) {
-        try {
-          var user = UserRequests.self(setup.client());
-          if (user.name().isEmpty()) {
-            var nodeId = setup.client().membership().nodeId();
-            post(new DashEvent.Identified(new DashUser(user, nodeId)));
-            return;
-          }
-          post(new DashEvent.Identified(new DashUser(user, "")));
-        } catch (ApiException | UnreachableException | IllegalArgumentException _) {
-          // the watch reports it
-        }
-        Thread.sleep(USER_INTERVAL);
-      }
-    } catch (InterruptedException _) {
-      // the dashboard has ended
     }
   }
 
@@ -249,6 +258,7 @@ public final class Dashboard {
           DashEvent.Resized _,
           DashEvent.Completed _,
           DashEvent.Ran _,
+          DashEvent.Switched _,
           DashEvent.ProjectsFound _,
           DashEvent.Identified _,
           DashEvent.Noticed _ ->
@@ -264,11 +274,17 @@ public final class Dashboard {
   }
 
   private void handle(DashEvent event) throws IOException {
-    var actual =
-        event instanceof DashEvent.Resized ? new DashEvent.Resized(screen.resize()) : event;
-    var step = DashUpdate.update(model, actual);
+    switch (event) {
+      case DashEvent.Resized _ -> update(new DashEvent.Resized(screen.resize()));
+      case DashEvent.Ran command -> ended(command);
+      default -> update(event);
+    }
+  }
+
+  private void update(DashEvent event) throws IOException {
+    var step = DashUpdate.update(model, event);
     model = step.model();
-    record.want(TimeKeys.query(model));
+    feeds.want(TimeKeys.query(model));
     for (var call : step.calls()) {
       carryOut(call);
     }
@@ -286,24 +302,11 @@ public final class Dashboard {
       case DashCall.Answer(var text) -> worker.answer(text);
       case DashCall.Stop _ -> worker.stop();
       case DashCall.Complete(var line) -> questions.execute(() -> complete(line));
-      case DashCall.Explain(var about, var command) ->
-          questions.execute(() -> explain(about, command));
-      case DashCall.ReadLastWords(var task) ->
-          questions.execute(() -> post(new DashEvent.LastWords(task, logs.lastWords(task))));
-      case DashCall.ReadErrorLine(var id) ->
-          questions.execute(() -> post(new DashEvent.LastWords(id, logs.errorLine(id))));
+      case DashCall.Read read -> feeds.carryOut(read);
       case DashCall.Copy(var text) -> screen.copy(text);
       case DashCall.Alert(var text) -> screen.alert(text);
       case DashCall.Lend(var line) -> lend(line);
-      case DashCall.OpenLogs(var about) -> logs.open(about);
-      case DashCall.OpenPastLogs(var about, var name, var until) -> logs.open(about, name, until);
-      case DashCall.PreviewLogs(var preview) -> logs.open(preview);
-      case DashCall.CloseLogs _ -> logs.close();
-      case DashCall.Poll(var request) -> request.ifPresentOrElse(poller::open, poller::close);
-      case DashCall.Refresh _ -> {
-        watch.refresh();
-        record.refresh();
-      }
+
       case DashCall.Save(var name, var lines) -> save(name, lines);
       case DashCall.Mouse(var isOn) -> screen.mouse(isOn);
       case DashCall.Redraw _ -> screen.forget();
@@ -311,8 +314,10 @@ public final class Dashboard {
         screen.suspend();
         post(new DashEvent.Resized(model.size()));
       }
-      case DashCall.KillNode(var name) -> demoKeys.execute(() -> kill(name));
-      case DashCall.ReviveNodes _ -> demoKeys.execute(this::revive);
+      case DashCall.KillNode(var name) ->
+          feeds.connection.demo().ifPresent(demo -> demoKeys.execute(() -> kill(demo, name)));
+      case DashCall.ReviveNodes _ ->
+          feeds.connection.demo().ifPresent(demo -> demoKeys.execute(() -> revive(demo)));
       case DashCall.ToPrompt _ -> {
         departure = Departure.TO_PROMPT;
         isOver = true;
@@ -321,9 +326,9 @@ public final class Dashboard {
     }
   }
 
-  private void kill(String name) {
+  private void kill(DemoNodes demo, String name) {
     try {
-      setup.demo().orElseThrow().kill(name);
+      demo.kill(name);
       post(
           new DashEvent.Noticed(
               "killed %s: it counts as down after about 15 s; %s revives it"
@@ -333,9 +338,9 @@ public final class Dashboard {
     }
   }
 
-  private void revive() {
+  private void revive(DemoNodes demo) {
     try {
-      var names = setup.demo().orElseThrow().revive();
+      var names = demo.revive();
       post(
           new DashEvent.Noticed(
               names.isEmpty() ? "no node was killed" : "revived " + String.join(", ", names)));
@@ -360,12 +365,6 @@ public final class Dashboard {
 
   private void complete(String line) {
     post(new DashEvent.Completed(line, setup.desk().complete(line)));
-  }
-
-  private void explain(Ref about, List<String> command) {
-    var outcome = setup.desk().ask(command);
-    var output = outcome.exit() == 0 ? outcome.out() : outcome.err();
-    post(new DashEvent.Explained(about, output.strip().lines().toList()));
   }
 
   private void save(String name, List<String> lines) {
@@ -396,7 +395,7 @@ public final class Dashboard {
     } catch (IOException e) {
       if (!isOver) {
         broken = Optional.of(e);
-        events.offer(new DashEvent.Noticed(""));
+        events.offer(new Posted(new DashEvent.Noticed("")));
       }
     }
   }
@@ -414,6 +413,9 @@ public final class Dashboard {
       /// Waits for the answer; empty if the user has stopped the command.
       Optional<String> ask(String prompt, boolean isSecret);
     }
+
+    /// The swarm that commands are for now.
+    Connection connection();
 
     /// Runs one command line, without its leading `skep`, to its end.
     Outcome run(String line, Dialog dialog);

@@ -46,7 +46,8 @@ final class ActionRequest {
 
   ProposedAction proposal(Verb verb) {
     return switch (verb) {
-      case DRAIN -> drain();
+      case DRAIN -> actions.hasDataToMove(targets) ? moveAndDrain() : drain();
+      case DRAIN_WITHOUT_DATA -> drain();
       case PAUSE -> pause();
       case ACTIVATE -> activate();
       case PROMOTE -> promote();
@@ -71,6 +72,7 @@ final class ActionRequest {
       case REMOVE_SECRET -> removeFile("secret");
       case REMOVE_CONFIG -> removeFile("config");
       case RUN_JOB -> runJob();
+      case MOVE_VOLUME -> VolumeActions.move(names.getFirst(), typed);
       case HOME_VOLUME -> VolumeActions.home(sight, names.getFirst(), typed);
       case PROMOTE_VOLUME -> VolumeActions.promote(sight, names.getFirst());
       case PRUNE_VOLUME -> VolumeActions.prune(sight, names.getFirst());
@@ -93,6 +95,24 @@ final class ActionRequest {
   private ProposedAction drain() {
     return plain("drain " + list, drainEffects(), availability("drain", names))
         .previewing(new Rehearse(targets.stream().map(Ref::id).toList(), true));
+  }
+
+  private ProposedAction moveAndDrain() {
+    var effects = new ArrayList<String>();
+    for (var data : actions.nodes(targets).stream().map(sight::dataOn).toList()) {
+      if (!data.heldTasks().isEmpty()) {
+        effects.add(
+            "volume %s moves to another node, and %s stops until its last changes are copied"
+                .formatted(
+                    String.join(", ", data.holdingVolumes()), String.join(", ", data.heldTasks())));
+      }
+    }
+    effects.add("then the other tasks move");
+    return plain(
+            "move the volumes of %s, and drain it".formatted(list),
+            effects,
+            List.of("node drain --move-volumes " + list))
+        .watched();
   }
 
   private ProposedAction pause() {

@@ -16,6 +16,9 @@ public final class CommandRuns {
   /// How the shell begins the line of an error.
   public static final Pattern ERROR = Pattern.compile("^(error|Error response from daemon): ");
 
+  /// How a command begins a line that tells the user what to do next.
+  private static final Pattern ADVICE = Pattern.compile("^(hint|Next): ");
+
   /// `env set` up to its first value, and all that follows.
   private static final Pattern VALUES =
       Pattern.compile(
@@ -117,13 +120,20 @@ public final class CommandRuns {
   }
 
   /// What a command printed. One line is shown in the message line. More waits there for a key, and
-  /// is opened at once only for a person who still waits for it.
+  /// is opened at once only for a person who still waits for it. Advice is awaited until a key is
+  /// pressed.
   static DashStep ran(DashModel model, DashEvent.Ran ran) {
     var queue = ran.isLent() ? List.<String>of() : model.transcript().queue();
     if (ran.exit() == 0 && !queue.isEmpty()) {
       var next = Transcript.of(queue.getFirst(), queue.subList(1, queue.size()));
       return start(model, next.withIsWatched(false));
     }
+    return ended(model, ran);
+  }
+
+  /// The same, without the commands that are queued.
+  static DashStep ended(DashModel model, DashEvent.Ran ran) {
+    var queue = ran.isLent() ? List.<String>of() : model.transcript().queue();
     var all =
         new ArrayList<>(
             (ran.out() + (ran.err().isBlank() ? "" : "\n" + ran.err())).strip().lines().toList());
@@ -146,8 +156,10 @@ public final class CommandRuns {
             .withTranscript(
                 ran.isLent() ? model.transcript() : model.transcript().ended(ran.exit()));
     boolean isAwaited =
-        model.popup() instanceof Popup.None && model.now().isBefore(echo.awaitedUntil());
-    return DashStep.of(isAwaited && hasMore ? opened(after) : after);
+        model.now().isBefore(echo.awaitedUntil())
+            || (model.transcript().isWatched() && all.stream().anyMatch(ADVICE.asPredicate()));
+    return DashStep.of(
+        isAwaited && hasMore && model.popup() instanceof Popup.None ? opened(after) : after);
   }
 
   /// Of a failed command only an error is quoted: its other lines say what it was going to do.

@@ -8,6 +8,8 @@ import skep.tui.lists.Ref;
 
 /// Call that an update asks the event loop to make.
 public sealed interface DashCall {
+  /// A call that reads from the swarm that is shown.
+  sealed interface Read extends DashCall {}
 
   /// A command line, without the leading `skep`. Nothing else can change the swarm.
   record Run(String line) implements DashCall {}
@@ -25,31 +27,31 @@ public sealed interface DashCall {
   record Lend(String line) implements DashCall {}
 
   /// Follows the logs of a service or task, and no others; answered by [DashEvent.Logged].
-  record OpenLogs(Ref about) implements DashCall {}
+  record OpenLogs(Ref about) implements Read {}
 
   /// The same for the minutes before `until`, without following.
   ///
   /// @param name of a service; the id in `about` if the service is gone
-  record OpenPastLogs(Ref about, String name, Instant until) implements DashCall {}
+  record OpenPastLogs(Ref about, String name, Instant until) implements Read {}
 
   /// Like [OpenLogs], but only once the cursor has rested on the row.
-  record PreviewLogs(LogPreview preview) implements DashCall {}
+  record PreviewLogs(LogPreview preview) implements Read {}
 
-  record CloseLogs() implements DashCall {}
+  record CloseLogs() implements Read {}
 
   /// Repeats this request, and no other; answered by [DashEvent.Polled].
   ///
   /// @param request empty: none
-  record Poll(Optional<Fetched.Request> request) implements DashCall {}
+  record Poll(Optional<Fetched.Request> request) implements Read {}
 
   /// Reads the last line that a failed task has logged; answered by [DashEvent.LastWords].
-  record ReadLastWords(String taskId) implements DashCall {}
+  record ReadLastWords(String taskId) implements Read {}
 
   /// Reads the commonest recent error line of a service; answered by [DashEvent.LastWords].
-  record ReadErrorLine(String serviceId) implements DashCall {}
+  record ReadErrorLine(String serviceId) implements Read {}
 
   /// Runs a command that explains an object; answered by [DashEvent.Explained].
-  record Explain(Ref about, List<String> command) implements DashCall {
+  record Explain(Ref about, List<String> command) implements Read {
     public Explain {
       command = List.copyOf(command);
     }
@@ -62,7 +64,7 @@ public sealed interface DashCall {
   record Alert(String text) implements DashCall {}
 
   /// Reads everything again, and tries at once when there is no daemon.
-  record Refresh() implements DashCall {}
+  record Refresh() implements Read {}
 
   record Save(String name, List<String> lines) implements DashCall {
     public Save {

@@ -30,6 +30,11 @@ public sealed interface DashEvent {
   /// Something in the swarm changed, or is known now.
   record SwarmChanged(SwarmView swarm) implements DashEvent {}
 
+  /// A command has ended, after which commands are for another swarm.
+  ///
+  /// @param context its name on this machine; empty: it has none
+  record Switched(Ran command, String context, String hint, DemoMode demo) implements DashEvent {}
+
   /// Lines of the logs that are open.
   record Logged(Ref about, List<LogEntry> entries) implements DashEvent {
     public Logged {

@@ -96,6 +96,7 @@ public record DashModel(
   /// @param isLeaving whether the next interrupt leaves the dashboard
   /// @param zone of the user
   /// @param context name of the swarm on this machine; empty: it has none
+  /// @param hint what to do when no daemon answers
   @RecordBuilder
   public record Settings(
       boolean isReadOnly,
@@ -104,6 +105,7 @@ public record DashModel(
       boolean isLeaving,
       ZoneId zone,
       String context,
+      String hint,
       DemoMode demo)
       implements SettingsBuilder.With {}
 
@@ -136,6 +138,17 @@ public record DashModel(
         now,
         Optional.empty(),
         false);
+  }
+
+  /// Keeps only what belongs to the user: the settings, and the command that has switched.
+  DashModel switched(String context, String hint, DemoMode demo) {
+    var fresh =
+        start(size, keys, settings.withContext(context).withHint(hint).withDemo(demo), now)
+            .remembering(history)
+            .withHidesLogPane(hidesLogPane)
+            .withEcho(echo)
+            .withTranscript(transcript);
+    return popup instanceof Popup.CommandWindow ? fresh.withPopup(popup) : fresh;
   }
 
   /// What the screen shows of the swarm.

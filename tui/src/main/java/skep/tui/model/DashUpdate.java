@@ -56,6 +56,9 @@ public final class DashUpdate {
   private static DashStep happened(DashModel model, DashEvent event) {
     return switch (event) {
       case DashEvent.Pressed(var key) -> pressed(model, key);
+      // The commands that are queued were meant for the old swarm.
+      case DashEvent.Switched(var ran, var context, var hint, var demo) ->
+          CommandRuns.ended(model.switched(context, hint, demo), ran);
       case DashEvent.ProjectsFound(var projects) -> DashStep.of(inProject(model, projects));
       case DashEvent.Identified(var user) -> DashStep.of(model.withUser(user));
       case DashEvent.Clicked(ClickTarget.KeyHint(var key)) ->

@@ -363,7 +363,7 @@ final class Keys {
     if (model.here().view() != View.OVERVIEW || key.name().length() != 1) {
       return Optional.empty();
     }
-    return RecoveryAdvice.of(model.swarm()).stream()
+    return RecoveryAdvice.of(model.swarm(), model.settings()).stream()
         .filter(way -> key.name().equals(String.valueOf(way.number())))
         .filter(way -> !model.settings().isReadOnly() || way.command().isEmpty())
         .findFirst();

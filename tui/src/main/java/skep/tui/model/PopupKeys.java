@@ -128,7 +128,7 @@ final class PopupKeys {
       case "Esc" -> DashStep.of(cancelled(model));
       case "Enter" ->
           confirm.line().text().equals(proposal.name())
-              ? CommandRuns.run(model, proposal.commands())
+              ? started(model, proposal)
               : DashStep.of(cancelled(model));
       default ->
           DashStep.of(model.withPopup(new Popup.Confirm(proposal, confirm.line().typed(key))));

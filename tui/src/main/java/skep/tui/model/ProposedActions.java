@@ -43,6 +43,7 @@ public final class ProposedActions {
     var project = new ProjectActions(sight, first.id());
     boolean isOne = targets.size() == 1;
     return switch (verb) {
+      case DRAIN_WITHOUT_DATA -> hasDataToMove(targets);
       case RUN_JOB -> isJobs(targets);
       case STOP ->
           services(targets).stream().anyMatch(row -> row.desired() > 0 && isReplicated(row));
@@ -59,6 +60,12 @@ public final class ProposedActions {
       case PREVIEW_UP, UP -> targets.stream().anyMatch(this::isProject);
       default -> true;
     };
+  }
+
+  /// Whether volumes hold tasks on these nodes, while another node could take them.
+  boolean hasDataToMove(List<Ref> nodes) {
+    return nodes(nodes).stream().anyMatch(row -> !sight.dataOn(row).heldTasks().isEmpty())
+        && sight.nodes().stream().anyMatch(row -> row.isReady() && !nodes.contains(Ref.of(row)));
   }
 
   /// Whether `skep up` has deployed the stack.
@@ -100,7 +107,7 @@ public final class ProposedActions {
           services(targets).stream().allMatch(this::isReplicated) ? "" : "global";
       case PROMOTE -> all(targets, NodeRole.MANAGER) ? "is a manager" : "";
       case DEMOTE -> all(targets, NodeRole.WORKER) ? "is a worker" : "";
-      case DRAIN -> all(targets, Availability.DRAIN) ? "is drained" : "";
+      case DRAIN, DRAIN_WITHOUT_DATA -> all(targets, Availability.DRAIN) ? "is drained" : "";
       case PAUSE -> all(targets, Availability.PAUSE) ? "is paused" : "";
       case ACTIVATE -> all(targets, Availability.ACTIVE) ? "is active" : "";
       case LEAD -> leads(targets) ? "is the leader" : "";
@@ -118,7 +125,7 @@ public final class ProposedActions {
                   .allMatch(ref -> isProject(ref) && projects.upFlags().containsKey(ref.id()))
               ? ""
               : "only from its directory";
-      case PROMOTE_VOLUME, HOME_VOLUME, PRUNE_VOLUME, REMOVE_VOLUME ->
+      case MOVE_VOLUME, PROMOTE_VOLUME, HOME_VOLUME, PRUNE_VOLUME, REMOVE_VOLUME ->
           VolumeActions.refusal(sight, verb, targets);
       case ROLL_BACK ->
           services(targets).stream().allMatch(row -> row.service().previousSpec().isPresent())
@@ -282,6 +289,10 @@ public final class ProposedActions {
 
     ProposedAction previewing(Request request) {
       return new ProposedAction(title, effects, commands, name, Optional.of(request), isWatched);
+    }
+
+    ProposedAction watched() {
+      return new ProposedAction(title, effects, commands, name, preview, true);
     }
 
     public boolean isSevere() {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import skep.client.SwarmStatus;
+import skep.text.ShellWords;
 import skep.tui.model.ProposedActions.ProposedAction;
 import skep.view.Quorum;
 import skep.watch.SwarmView;
@@ -21,11 +22,12 @@ public final class RecoveryAdvice {
   private RecoveryAdvice() {}
 
   /// Empty while there is a quorum, or nothing is known.
-  public static List<Way> of(SwarmView swarm) {
+  public static List<Way> of(SwarmView swarm, DashModel.Settings settings) {
+    var name = settings.context().isEmpty() ? swarm.objects().clusterName() : settings.context();
     return swarm
         .status()
         .filter(_ -> swarm.isWithoutQuorum())
-        .map(status -> ways(status, swarm.objects().clusterName()))
+        .map(status -> ways(status, name))
         .orElse(List.of());
   }
 
@@ -57,24 +59,26 @@ public final class RecoveryAdvice {
             "ask every manager what it knows; changes nothing",
             SURVEY,
             new ProposedAction(
-                "ask every manager what it knows",
-                List.of("Shows who answers and whose log is newest. Changes nothing."),
-                List.of(SURVEY),
-                "")));
+                    "ask every manager what it knows",
+                    List.of("Shows who answers and whose log is newest. Changes nothing."),
+                    List.of(SURVEY),
+                    "")
+                .watched()));
     ways.add(
         new Way(
             3,
             "gone for good: %s; go on with %s alone".formatted(missing, status.source()),
             "swarm recover --from " + status.source(),
             new ProposedAction(
-                "go on with %s alone".formatted(status.source()),
-                List.of(
-                    "Starts a new epoch with one manager, from its log at index %d."
-                        .formatted(status.lastIndex()),
-                    "May lose: writes %s never saw. %s must join again by hand."
-                        .formatted(status.source(), missing)),
-                List.of("swarm recover --from self --confirm " + cluster),
-                cluster.isEmpty() ? "recover" : cluster)));
+                    "go on with %s alone".formatted(status.source()),
+                    List.of(
+                        "Starts a new epoch with one manager, from its log at index %d."
+                            .formatted(status.lastIndex()),
+                        "May lose: writes %s never saw. `skep bootstrap apply` brings %s back later."
+                            .formatted(status.source(), missing)),
+                    List.of("swarm recover --from self --confirm " + ShellWords.quoted(cluster)),
+                    cluster.isEmpty() ? "recover" : cluster)
+                .watched()));
     return ways;
   }
 }

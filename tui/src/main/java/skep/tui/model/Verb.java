@@ -7,6 +7,7 @@ import skep.tui.lists.Ref;
 /// Verbs of the actions menu.
 public enum Verb {
   DRAIN('d', "drain: its tasks move elsewhere", Ref.Kind.NODE),
+  DRAIN_WITHOUT_DATA('s', "drain, and stop the services of its volumes", Ref.Kind.NODE),
   PAUSE('p', "pause: no new tasks", Ref.Kind.NODE),
   ACTIVATE('a', "activate: tasks again", Ref.Kind.NODE),
   PROMOTE('m', "promote to manager", Ref.Kind.NODE),
@@ -41,6 +42,7 @@ public enum Verb {
   REMOVE_NETWORK('r', "remove", Ref.Kind.NETWORK),
   REMOVE_SECRET('r', "remove", Ref.Kind.SECRET),
   REMOVE_CONFIG('r', "remove", Ref.Kind.CONFIG),
+  MOVE_VOLUME('m', "move it to another node ...", Ref.Kind.VOLUME),
   PROMOTE_VOLUME('s', "continue from its standby copy", Ref.Kind.VOLUME),
   HOME_VOLUME('h', "choose its home ...", Ref.Kind.VOLUME),
   PRUNE_VOLUME('p', "delete the copies set aside", Ref.Kind.VOLUME),
@@ -79,6 +81,7 @@ public enum Verb {
       case VARIABLE -> "NAME=value (not for secrets)";
       case RUN_ONCE -> "command";
       case HOME_VOLUME -> "node with the right copy";
+      case MOVE_VOLUME -> "node (empty: skep chooses)";
       case LABEL -> "label key=value";
       case DIFF_STACK, DEPLOY_STACK -> "compose files";
       default -> "";
@@ -91,6 +94,7 @@ public enum Verb {
       case SCALE -> typed.matches("\\d{1,6}") ? "" : "a number, please";
       case IMAGE -> typed.matches("\\S+") ? "" : "type an image";
       case HOME_VOLUME -> typed.matches("\\w[\\w.-]*") ? "" : "type the name of a node";
+      case MOVE_VOLUME -> typed.matches("(\\w[\\w.-]*)?") ? "" : "type the name of a node";
       case VARIABLE -> typed.matches("[^\\s=]+=.*") ? "" : "type NAME=value";
       case RUN_ONCE -> typed.isEmpty() ? "type a command" : "";
       case LABEL -> typed.matches("[^\\s=]+=\\S*") ? "" : "type key=value";

@@ -12,7 +12,7 @@ import skep.tui.model.ProposedActions.ProposedAction;
 import skep.view.StandbyText;
 import skep.view.VolumeText;
 
-/// Entries of the actions menu for a volume. Each needs the volume's name typed.
+/// Entries of the actions menu for a volume. Those that give up data need its name typed.
 final class VolumeActions {
   private VolumeActions() {}
 
@@ -37,6 +37,17 @@ final class VolumeActions {
           volume.copies().stream().anyMatch(CopyInfo::isPrunable) ? "" : "none to delete";
       default -> volume.type() == VolumeType.LOCAL ? "" : "is " + volume.type().wire();
     };
+  }
+
+  /// @param node empty if the leader chooses
+  static ProposedAction move(String name, String node) {
+    return ActionRequest.plain(
+            "move %s to %s".formatted(name, node.isEmpty() ? "another node" : node),
+            List.of(
+                "its services stop until its last changes are copied, and then run there",
+                "the old copy is set aside, not deleted"),
+            List.of(("volume mv " + quoted(name) + " " + node).strip()))
+        .watched();
   }
 
   static ProposedAction home(DashRows rows, String name, String node) {

@@ -68,7 +68,7 @@ public final class DashView {
     boolean isPast = sight.time().isPast();
     if (sight.swarm().objects().isEmpty()) {
       LoadingScreen.draw(frame, area, model);
-    } else if (isOver && !isPast && !RecoveryAdvice.of(sight.swarm()).isEmpty()) {
+    } else if (isOver && !isPast && !RecoveryAdvice.of(sight.swarm(), model.settings()).isEmpty()) {
       QuorumLostScreen.draw(frame, area, model, sight);
       return;
     } else if (isOver) {
@@ -137,18 +137,26 @@ public final class DashView {
             case DaemonConnection.Opening _, DaemonConnection.Live _ ->
                 List.of(Line.of("connecting ...", Style.DIM));
             case DaemonConnection.Lost lost ->
-                List.of(
-                    Line.of("No swarm answers here yet", Style.STRONG),
-                    Line.of(lost.why(), Style.BAD),
-                    Line.EMPTY,
-                    Line.of("This screen keeps trying; it leaves only when you do (q).", Style.DIM),
-                    Line.of("A swarm to try: skep demo", Style.DIM));
+                unanswered(lost, model.settings().hint(), area.width() - 8);
           };
       int y = area.y() + Math.max(1, (area.height() - lines.size()) / 2);
       for (var line : lines) {
         int x = area.x() + Math.max(2, (area.width() - line.width()) / 2);
         line.draw(frame, x, y++, area.right() - 2);
       }
+    }
+
+    private static List<Line> unanswered(DaemonConnection.Lost lost, String hint, int width) {
+      var lines = new ArrayList<Line>();
+      lines.add(Line.of("No swarm answers here yet", Style.STRONG));
+      TablePane.wrapped(lost.why(), width).forEach(text -> lines.add(Line.of(text, Style.BAD)));
+      lines.add(Line.EMPTY);
+      if (!lost.isAnswered()) {
+        TablePane.wrapped(hint, width).forEach(text -> lines.add(Line.of(text, Style.ACCENT)));
+      }
+      lines.add(
+          Line.of("Press : to type a command. This screen keeps trying; q leaves.", Style.DIM));
+      return lines;
     }
   }
 
@@ -197,24 +205,33 @@ public final class DashView {
         manager(manager, status).draw(frame, 2, y++, area.right() - 2);
       }
       y++;
-      var needed = "%d of %d".formatted(status.quorum(), status.voters());
-      for (var text :
-          TablePane.wrapped(
-              "Running tasks keep running, and published ports answer. No scheduling, scaling,"
-                  + " failover or ingress change until %s managers answer.".formatted(needed),
-              area.width() - 4)) {
-        frame.put(2, y++, area.right() - 2, text, Style.STRONG);
+      var lost = sight.swarm().servicesOutOfReach();
+      if (!lost.isEmpty()) {
+        var text = "PROBABLY DOWN, with all tasks on unreachable nodes: " + String.join(", ", lost);
+        y = paragraph(frame, area, y, text, Style.BAD);
       }
+      var frozen =
+          "Tasks on hosts that run are not stopped. Nothing is scheduled, scaled or failed over until %d of %d managers answer."
+              .formatted(status.quorum(), status.voters());
+      y = paragraph(frame, area, y, frozen, Style.STRONG);
       frame.put(2, y++, "Ways out, safest first:", Style.HEADING);
-      for (var way : RecoveryAdvice.of(sight.swarm())) {
+      for (var way : RecoveryAdvice.of(sight.swarm(), model.settings())) {
         y = way(frame, area, y, way);
       }
       var rest = area.below(y - area.y());
       frame.horizontal(0, area.width() - 1, rest.y());
       if (rest.height() > 1) {
-        services(frame, rest, sight, status);
-        frame.fade(rest);
+        services(frame, rest, sight, status, lost);
       }
+    }
+
+    /// Draws at most three rows, so that the ways out stay on the screen. Returns the next row.
+    private static int paragraph(Frame frame, Area area, int from, String text, Style style) {
+      int y = from;
+      for (var line : TablePane.wrapped(text, area.width() - 4).stream().limit(3).toList()) {
+        frame.put(2, y++, area.right() - 2, line, style);
+      }
+      return y;
     }
 
     private static Line manager(SwarmStatus.Manager manager, SwarmStatus status) {
@@ -261,9 +278,10 @@ public final class DashView {
       return y;
     }
 
-    private static void services(Frame frame, Area area, DashRows sight, SwarmStatus status) {
+    private static void services(
+        Frame frame, Area area, DashRows sight, SwarmStatus status, List<String> lost) {
       var age = sight.age(status.asOf());
-      frame.put(2, area.y(), " Services (stale, %s) ".formatted(age), Style.TITLE);
+      frame.put(2, area.y(), " Services (stale, %s) ".formatted(age), Style.DIM);
       int y = area.y() + 1;
       for (var row : sight.services()) {
         if (y >= area.bottom()) {
@@ -275,9 +293,10 @@ public final class DashView {
                 .map(task -> task.node())
                 .distinct()
                 .collect(Collectors.joining(" "));
-        Line.of(row.name())
+        var style = lost.contains(row.name()) ? Style.BAD : Style.DIM;
+        Line.of(row.name() + " ", style)
             .to(15)
-            .plus("%d/%d?  ".formatted(row.running(), row.desired()), Style.WARN)
+            .plus("?/%d  ".formatted(row.desired()), style)
             .plus(nodes.isEmpty() ? "" : "last known on " + nodes, Style.DIM)
             .draw(frame, 2, y++, area.right() - 2);
       }

@@ -210,7 +210,7 @@ final class Footer {
       add(hints, model, Action.Do.OUTPUT, isAsking ? "ANSWER THE QUESTION" : "watch or stop it");
     }
     if (here.view() == View.OVERVIEW
-        && !RecoveryAdvice.of(sight.swarm()).isEmpty()
+        && !RecoveryAdvice.of(sight.swarm(), model.settings()).isEmpty()
         && sight.rights().toAdminister().isEmpty()) {
       hints.add(new Hint("1-3", "ways out (ask first)"));
     }

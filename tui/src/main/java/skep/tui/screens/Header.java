@@ -48,7 +48,9 @@ final class Header {
         .plus(
             "  "
                 + sight.swarm().status().map(status -> quorum(status).getFirst().text()).orElse("")
-                + "  %d tasks run".formatted(running));
+                + (sight.swarm().isCurrent(sight.now())
+                    ? "  %d tasks run".formatted(running)
+                    : "  tasks unknown"));
   }
 
   private static List<Part> parts(DashModel model, DashRows sight) {
@@ -63,10 +65,14 @@ final class Header {
       parts.addAll(past(sight));
       return parts;
     }
-    // A paused screen holds an old view on purpose.
+    // A paused screen holds an old view on purpose. The header is green only if both views are.
     boolean isSilent = model.swarm().isSilent(model.now());
     var current = model.withHeld(Optional.empty()).sight();
-    parts.add(isSilent ? SILENT : abovePage(state(current), model, current));
+    var state = abovePage(state(current), model, current);
+    if (state.style() == Style.GOOD && model.held().isPresent()) {
+      state = abovePage(state(sight), model, sight);
+    }
+    parts.add(isSilent ? SILENT : state);
     boolean isCurrent = !isSilent && swarm.connection() instanceof DaemonConnection.Live;
     swarm
         .status()

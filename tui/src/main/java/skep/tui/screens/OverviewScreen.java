@@ -45,7 +45,8 @@ final class OverviewScreen {
   private OverviewScreen() {}
 
   static void draw(Frame frame, Area area, DashModel model, DashRows sight) {
-    var summary = sight.time().isPast() ? pastSummary(sight) : summary(sight, area.width() - 4);
+    var summary =
+        sight.time().isPast() ? pastSummary(sight) : summary(model, sight, area.width() - 4);
     summary.draw(frame, 2, area.y(), area.right() - 2);
     panes(frame, troubles(frame, area.below(1), model, sight), model, sight);
   }
@@ -63,9 +64,15 @@ final class OverviewScreen {
   }
 
   /// Numbers of everything; the load goes first when there is no room.
-  private static Line summary(DashRows sight, int width) {
+  private static Line summary(DashModel model, DashRows sight, int width) {
     if (sight.swarm().connection() instanceof DaemonConnection.Lost lost) {
       return Line.of(lost.why(), Style.BAD);
+    }
+    if (!model.swarm().isCurrent(model.now())) {
+      return Line.of("NODES ", Style.HEADING)
+          .plus(sight.nodes().size() + ": unknown", Style.WARN)
+          .plus("  SERVICES ", Style.HEADING)
+          .plus(sight.services().size() + ": unknown", Style.WARN);
     }
     var counts = Line.of("NODES ", Style.HEADING).plus(sight.nodes().size() + ": " + nodes(sight));
     long running = sight.nodes().stream().mapToLong(NodeHealth::running).sum();

@@ -117,6 +117,34 @@ final class QuestionsTest {
     assertThat(calls(typed(locked, ":swarm recover --dry-run"), "Enter")).hasSize(1);
   }
 
+  @Test
+  void a_recovery_asks_for_the_name_in_the_header_and_shows_its_output() {
+    var lost = SampleSwarm.withoutQuorum(new Size(80, 24));
+    var asked = pressed(lost.withSettings(lost.settings().withContext("prod")), "3");
+
+    assertThat(screen(asked)).contains("Type prod");
+    assertThat(calls(typed(asked, "prod"), "Enter"))
+        .containsExactly(new DashCall.Run("swarm recover --from self --confirm prod"));
+    assertThat(pressed(typed(asked, "prod"), "Enter").popup()).isEqualTo(Popup.CommandWindow.OPEN);
+    assertThat(pressed(lost, "2", "y").popup()).isEqualTo(Popup.CommandWindow.OPEN);
+  }
+
+  @Test
+  void advice_opens_unless_the_user_has_moved_on() {
+    var done = new DashEvent.Ran(LINE, 0, "done\nNext: skep up\n", "", false);
+
+    assertThat(screen(after(running, done))).contains("Next: skep up");
+    assertThat(screen(after(pressed(running, "2"), done))).doesNotContain("Next: skep up");
+  }
+
+  @Test
+  void without_a_quorum_nothing_is_said_to_answer_and_lost_services_are_named() {
+    var lost = SampleSwarm.withoutQuorum(new Size(120, 36));
+
+    assertThat(lost.swarm().servicesOutOfReach()).isNotEmpty();
+    assertThat(screen(lost)).contains("PROBABLY DOWN").doesNotContain("ports answer");
+  }
+
   private static DashModel printed(DashModel model, String... lines) {
     return after(model, new DashEvent.Printed(List.of(lines)));
   }

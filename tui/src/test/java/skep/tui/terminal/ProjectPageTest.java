@@ -69,7 +69,7 @@ final class ProjectPageTest {
     objects.addAll(list(json, "/tasks", Task.class));
     objects.addAll(list(json, "/certificates", Certificate.class));
     var settings =
-        new DashModel.Settings(false, false, false, false, ZoneOffset.UTC, "", DemoMode.NONE);
+        new DashModel.Settings(false, false, false, false, ZoneOffset.UTC, "", "", DemoMode.NONE);
     var model =
         SampleSwarm.withNews(
             DashModel.start(size, KeyMap.DEFAULT, settings, SampleSwarm.NOW),

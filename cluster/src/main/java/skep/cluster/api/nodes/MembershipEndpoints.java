@@ -20,6 +20,7 @@ import skep.cluster.api.Call;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.NodeControl;
 import skep.cluster.api.NodeControl.NodeInfo;
+import skep.cluster.api.RejoinTicket;
 import skep.cluster.api.Route;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
@@ -60,7 +61,10 @@ public record MembershipEndpoints(NodeControl node, String version) {
         Route.node("GET", "/skep/survey", _ -> survey()),
         Route.node("POST", "/skep/recover", this::recover),
         Route.node("GET", "/skep/backup", _ -> backup()),
-        Route.node("POST", RESTORE, this::restore));
+        Route.node("POST", RESTORE, this::restore),
+        Route.node("GET", "/skep/member", _ -> memberState()),
+        Route.node("POST", "/skep/nodes/{id}/rejoin-ticket", this::rejoinTicket),
+        Route.node("POST", "/skep/rejoin", this::rejoin));
   }
 
   private CompletableFuture<ApiResponse> ping(Call call) {
@@ -178,6 +182,24 @@ public record MembershipEndpoints(NodeControl node, String version) {
     return node.recoveryControl()
         .restore(call.body(RestoreRequest.class))
         .thenApply(restored -> ApiResponse.json(200, restored));
+  }
+
+  private CompletableFuture<ApiResponse> memberState() {
+    return node.recoveryControl().memberState().thenApply(state -> ApiResponse.json(200, state));
+  }
+
+  private CompletableFuture<ApiResponse> rejoinTicket(Call call) {
+    requireEarnest(call, "issuing a ticket");
+    return node.recoveryControl()
+        .rejoinTicket(call.id())
+        .thenApply(ticket -> ApiResponse.json(200, ticket));
+  }
+
+  private CompletableFuture<ApiResponse> rejoin(Call call) {
+    requireEarnest(call, "rejoining");
+    return node.recoveryControl()
+        .rejoin(call.body(RejoinTicket.class))
+        .thenApply(_ -> ApiResponse.empty(200));
   }
 
   private CompletableFuture<ApiResponse> readdress(Call call) {

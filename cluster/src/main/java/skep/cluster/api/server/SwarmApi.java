@@ -257,7 +257,8 @@ public final class SwarmApi {
     if (refusal.isPresent()) {
       return asLeaderDecides(here, call, refusal.get());
     }
-    var response = fromHere(answerer, call, info, here);
+    var response =
+        fromHere(answerer, call, info, here).thenApply(it -> ManagerStream.of(it, node, here));
     return ReadFilter.of(call, here.state())
         .map(filter -> response.thenApplyAsync(whole -> filter.apply(route, whole), executor))
         .orElse(response);

@@ -41,7 +41,7 @@ public record EventEndpoints(InstantSource clock) {
     }
     long since = call.request().query("since").map(EventEndpoints::revision).orElse(log.newest());
     var response =
-        log.since(since)
+        log.since(since, call.flag("bookmarks"))
             .map(ApiResponse::lines)
             .orElseGet(
                 () ->

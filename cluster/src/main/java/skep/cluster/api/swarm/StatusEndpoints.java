@@ -76,7 +76,10 @@ public final class StatusEndpoints {
                 isChecked
                     ? checks.problems(table.status()).thenApply(table::withProblems)
                     : CompletableFuture.completedFuture(table))
-        .thenApply(table -> ApiResponse.json(200, table.status()));
+        .thenApply(
+            table ->
+                ApiResponse.json(200, table.status())
+                    .withHeader(Managers.EPOCH, here.epoch().toString()));
   }
 
   /// The problems in the status.

@@ -167,10 +167,12 @@ public final class RouteRoles {
         GET /skep/image-sources/{id}
         GET /skep/logins
         GET /skep/logins/own
+        GET /skep/member
         GET /skep/middlewares
         POST /skep/middlewares
         DELETE /skep/middlewares/{id}
         POST /skep/nodes/{id}/await
+        POST /skep/nodes/{id}/rejoin-ticket
         GET /skep/outgoing
         GET /skep/probes
         POST /skep/readdress
@@ -181,6 +183,7 @@ public final class RouteRoles {
         POST /skep/registry-check
         GET /skep/registry-distribution
         GET /skep/rehearsal-state
+        POST /skep/rejoin
         DELETE /skep/replaced-data/{id}
         POST /skep/restore
         GET /skep/routes/logs

@@ -234,6 +234,11 @@ public final class AgentRuntime implements AutoCloseable {
     return loop.hasFailed() || means.ingress().hasFailed() || means.overlay().hasFailed();
   }
 
+  /// Tells the swarm that this node's manager is outdated.
+  public void managerOutdated() {
+    agent.managerOutdated();
+  }
+
   /// Tells the swarm of the node's new certificate.
   public void certified(TlsInfo info) {
     agent.certified(info);

@@ -414,7 +414,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
     return isReadOnly;
   }
 
-  /// The epoch of the swarm this manager belongs to.
+  @Override
   public Epoch epoch() {
     return epoch;
   }
@@ -534,7 +534,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
 
     /// Message for the operator of an outdated manager.
     public static String text(Epoch own, Epoch newest) {
-      return "this manager is outdated: its data is of epoch %d, and the swarm was recovered without it in epoch %d. The manager is stopped; its containers and its data are kept. To come back: \"skep swarm leave --force\" (sets its data aside), then \"skep swarm join\" with a token of the swarm"
+      return "this manager is outdated: its data is of epoch %d, and the swarm was recovered without it in epoch %d. The manager is stopped; its containers and its data are kept. To come back: \"skep bootstrap apply\" where the swarm was set up; or \"skep swarm leave --force\" here (sets its data aside), then \"skep swarm join\" with a token of the swarm"
           .formatted(own.number(), newest.number());
     }
   }

@@ -1,0 +1,145 @@
+package skep.cluster.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static skep.base.testing.Await.await;
+
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import skep.client.SwarmRequests.RestoreRequest;
+import skep.model.ModelJson;
+import skep.model.Node.NodeRole;
+import skep.model.Node.NodeState;
+import skep.view.Problem;
+import skep.view.ProblemKind;
+import skep.watch.SwarmView;
+import skep.watch.SwarmWatch;
+
+/// Nodes that their swarm has left behind return under their old ids.
+@Tag("lab")
+final class RejoinTest extends NodesTest {
+  private String m2 = "";
+
+  @BeforeEach
+  void form() throws Exception {
+    start("m1");
+    daemon("m1").node().init(init("m1", false)).join();
+    start("m2");
+    join("m2", tokens().manager());
+    m2 = info("m2").nodeId();
+  }
+
+  @Test
+  void a_manager_from_before_a_recovery_is_a_problem_until_it_has_rejoined() throws Exception {
+    var view = new AtomicReference<>(SwarmView.UNKNOWN);
+    try (var watch = SwarmWatch.of(api("m1"), false, view::set)) {
+      watch.start();
+      await(
+          "the view has both managers",
+          () -> roles(view.get()).equals(List.of("manager", "manager")));
+      taken("m2").close();
+      await("the majority is lost", () -> view.get().isWithoutQuorum());
+
+      post("m1", "/skep/recover", "");
+
+      await("the open view follows", () -> roles(view.get()).equals(List.of("manager", "worker")));
+      start("m2");
+      await(
+          "it is a problem", () -> kinds(view.get()).equals(List.of(ProblemKind.MANAGER_OUTDATED)));
+      assertThatThrownBy(this::promote)
+          .hasMessageContaining("still has its state from before the recovery");
+
+      rejoin("m2", m2, "m1");
+
+      await("the problem has ended", () -> kinds(view.get()).isEmpty());
+      try (var files = Files.walk(directory("m2"))) {
+        assertThat(files)
+            .as("the old log")
+            .anyMatch(file -> file.toString().matches(".*/aside-.*/raft.log"));
+      }
+      promote();
+      await("it votes", () -> view.get().status().orElseThrow().reachable() == 2);
+      assertThat(info("m2").nodeId()).isEqualTo(m2);
+    }
+  }
+
+  @Test
+  void the_nodes_of_a_restored_swarm_learn_where_it_is() throws Exception {
+    start("w1");
+    join("w1", tokens().worker());
+    var w1 = info("w1").nodeId();
+    var backup = daemon("m1").node().recoveryControl().backup().join();
+    EmbeddedNodes.closeAll(List.of(taken("m1"), taken("m2")));
+    start("n1");
+    daemon("n1")
+        .node()
+        .recoveryControl()
+        .restore(new RestoreRequest(address("n1"), address("n1"), backup))
+        .join();
+    start("m2");
+
+    rejoin("w1", w1, "n1");
+    rejoin("m2", m2, "n1");
+
+    await(
+        "both are ready", () -> isIn("n1", w1, NodeState.READY) && isIn("n1", m2, NodeState.READY));
+    await(
+        "none is outdated",
+        () -> state("n1").node(m2).orElseThrow().description().outdatedManager().isEmpty());
+  }
+
+  @Test
+  void a_ticket_is_only_for_one_node_that_is_missing() throws Exception {
+    start("w1");
+    join("w1", tokens().worker());
+    var w1 = info("w1").nodeId();
+    await("it is ready", () -> isIn("m1", w1, NodeState.READY));
+    assertThatThrownBy(() -> ticket("m1", w1))
+        .hasMessageContaining("takes part in the swarm already");
+    taken("w1").close();
+    await("it is missing", () -> !isIn("m1", w1, NodeState.READY));
+
+    var ticket = ticket("m1", w1);
+
+    assertThatThrownBy(() -> post("m2", "/skep/rejoin", ticket))
+        .hasMessageContaining("the ticket is for another node");
+    assertThat(info("m2").error()).isEmpty();
+  }
+
+  private void rejoin(String name, String id, String manager) {
+    post(name, "/skep/rejoin", ticket(manager, id));
+  }
+
+  private String ticket(String manager, String id) {
+    return post(manager, "/skep/nodes/%s/rejoin-ticket".formatted(id), "");
+  }
+
+  private void promote() {
+    var node = state("m1").node(m2).orElseThrow();
+    post(
+        "m1",
+        "/nodes/%s/update?version=%d".formatted(m2, node.version().index()),
+        ModelJson.write(node.spec().withRole(NodeRole.MANAGER)));
+  }
+
+  private String post(String name, String path, String body) {
+    return api(name).post(path, body, UUID.randomUUID().toString()).body();
+  }
+
+  private static List<String> roles(SwarmView view) {
+    return view.objects().nodes().values().stream()
+        .map(node -> node.spec().role().wire())
+        .sorted()
+        .toList();
+  }
+
+  private static List<ProblemKind> kinds(SwarmView view) {
+    return view.problemList(Instant.now()).stream().map(Problem::kind).toList();
+  }
+}
