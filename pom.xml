@@ -34,17 +34,17 @@
     <avaje.jsonb.version>3.11</avaje.jsonb.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <docker.java.version>3.7.1</docker.java.version>
-    <jackson.version>2.23.0</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <jetty.version>12.1.15</jetty.version>
+    <jetty.version>12.1.16</jetty.version>
     <jsch.version>2.28.8</jsch.version>
     <jgroups.version>5.5.7.Final</jgroups.version>
     <jline.version>3.30.17</jline.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jsr305.version>3.0.2</jsr305.version>
     <lanterna.version>3.1.5</lanterna.version>
-    <microraft.version>0.7</microraft.version>
-    <netty.tcnative.version>2.0.86.Final</netty.tcnative.version>
+    <microraft.version>0.9</microraft.version>
+    <netty.tcnative.version>2.0.87.Final</netty.tcnative.version>
     <cron.utils.version>9.2.1</cron.utils.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
@@ -52,7 +52,7 @@
     <record.builder.version>52</record.builder.version>
     <slf4j.version>2.0.20</slf4j.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.4.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <errorprone.version>2.52.0</errorprone.version>
     <jacoco.version>0.8.15</jacoco.version>
     <junit.version>6.1.3</junit.version>
@@ -266,7 +266,7 @@
       <dependency>
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
-        <version>1.6.0-1</version>
+        <version>1.6.0-3</version>
       </dependency>
       <dependency>
         <!-- tar and gzip; docker-java needs both anyway -->

@@ -1,4 +1,4 @@
-# What .ci/run, .ci/turn and .ci/slow share. They source it in the project's directory.
+# What the scripts in this directory share. They source it in the project's directory.
 # shellcheck shell=bash
 
 me=.ci/${0##*/}
@@ -6,12 +6,22 @@ cache=${XDG_CACHE_HOME:-$HOME/.cache}/skep
 export MAVEN_ARGS="${MAVEN_ARGS:---batch-mode}"
 mkdir -p target
 
-# The classes that needed their second try, one a line.
+# The classes of the current part that needed their second try, one a line.
 unstable=target/unstable.txt
 
-# Exists while a piece has a failure that Surefire's reports do not show, so that a timeout cannot hide it.
-# shellcheck disable=SC2034 # for .ci/slow and .ci/turn
+# Exists while a part has a failure that Surefire's reports do not show, so that a timeout cannot hide it.
 unreported=target/unreported-failure
+
+# Why tests have failed, also in a first try. The summary repeats it, because a CI service may keep only
+# the end of the output.
+causes=target/failure-causes.txt
+
+# Each commit tries other seeds, and each run of one commit the same ones.
+seed_of_commit() {
+  local commit
+  commit=$(git rev-parse HEAD) || return
+  echo $((16#${commit:0:7}))
+}
 
 is_installed() { # PACKAGE
   [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null)" = installed ]
@@ -64,6 +74,7 @@ run_tests() { # COMMAND...
   rm -rf ./*/target/surefire-reports
   "$@" </dev/null || status=$?
   .ci/reports times
+  .ci/reports causes >>"$causes"
   .ci/reports skips || return
   [ -z "$(.ci/reports failed)" ] || return 1
   return "$status"
@@ -75,6 +86,7 @@ run_tests() { # COMMAND...
 second_try() { # LOG MAVEN_ARGUMENT...
   local log=$1 failed class again
   shift
+  touch "$unreported" # The second try deletes the reports of the first.
   .ci/reports skips || return
   mapfile -t failed < <(.ci/reports failed)
   if [ "${#failed[@]}" = 0 ] || [ "${#failed[@]}" -gt 2 ] || grep -q SurefireBooterForkException "$log"; then
@@ -91,4 +103,53 @@ second_try() { # LOG MAVEN_ARGUMENT...
   done
   echo "$me: UNSTABLE: ${failed[*]} failed first; the second run passed"
   printf '%s\n' "${failed[@]}" >>"$unstable"
+  rm "$unreported"
+}
+
+# Exits with 124 at the limit. `timeout` makes a process group, which Ctrl-C does not reach, so this
+# shell passes signals on.
+run_limited() { # SECONDS COMMAND...
+  local code=0 process
+  env --default-signal=INT,QUIT timeout --kill-after=30 "$@" </dev/null &
+  process=$!
+  trap 'kill "$process" 2>/dev/null; exit 130' INT TERM HUP
+  wait "$process" || code=$?
+  # A test JVM that was stopped still has to take its lab down.
+  for _ in {1..30}; do
+    if ((code == 124)) && pgrep --pgroup "$process" java >/dev/null; then sleep 1; fi
+  done
+  trap - INT TERM HUP
+  return "$code"
+}
+
+# Runs one part with the classes of the last build, and records its result for the commit. A part is
+# `seeds`, `lab` or the number of a piece. Sets `result` to passed, unstable, failed or stopped.
+run_part() { # PART SECONDS
+  local part=$1 limit=$2 command code=0 classes seconds commit
+  case $part in
+    lab | seeds) command=(".ci/$part") ;;
+    *) command=(.ci/slow --built "$part") ;;
+  esac
+  seconds=$(.ci/pieces seconds "$part")
+  commit=$(.ci/pieces commit)
+  rm -rf "$unreported" "$unstable" ./*/target/surefire-reports
+  run_limited "$limit" "${command[@]}" || code=$?
+  # Slow machines stop the lab tier in every run, before it has come to its second try.
+  if [[ $part == lab && $code == 124 && ! -e $unreported && -n $(.ci/reports failed) ]]; then
+    .ci/reports causes >>"$causes"
+    run_limited 300 .ci/lab --second-try || touch "$unreported"
+  fi
+  classes=$(.ci/reports failed | xargs) || classes=
+  if ((code == 0)) && [[ -e $unstable ]]; then
+    result=unstable classes=$(xargs <"$unstable")
+  elif ((code == 0)); then
+    result=passed
+  elif ((code == 124 && limit < 4 * seconds)) && [[ ! -e $unreported && -z $classes ]]; then
+    # With more time than that, the part would count as hung.
+    result=stopped
+    [[ ! -e $unstable ]] || result=unstable classes="$(xargs <"$unstable"); the rest was NOT RUN"
+  else
+    result=failed classes=${classes:-exit code $code}
+  fi
+  .ci/pieces add "$commit" "$part" "$result" "$classes"
 }

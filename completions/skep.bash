@@ -169,8 +169,8 @@ _skep() {
     takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap reboot')
-    flags='--cluster --ssh-config --host-keys --password-stdin --yes -y --format --if-required --timeout --dry-run --help'
-    takes=' --cluster --ssh-config --host-keys --format --timeout '
+    flags='--cluster --ssh-config --host-keys --password-stdin --yes -y --format --if-required --balancer-wait --ignore-clusters --timeout --dry-run --help'
+    takes=' --cluster --ssh-config --host-keys --format --balancer-wait --timeout '
     ;;
   'bootstrap replace')
     flags='--cluster --ssh-config --host-keys --password-stdin --install-docker --open-firewall --yes -y --jar --runtime --format --move-volumes --verbose --dry-run --help'
@@ -236,7 +236,7 @@ _skep() {
     takes=' --ansi --confirm --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose create')
-    flags='--all-resources --ansi --build --compatibility --confirm --detach -d --dry-run --env-file --file -f --force-recreate --images-from --in-place --keep-data --movable --no-ansi --no-backups --no-build --no-deps --no-in-place --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-pull --remove-orphans --reset --restore --restore-at --restore-from --restore-skip --scale --send --share-data --start-empty --use-directory --verbose --wait --with-registry-auth --yes -y --help'
+    flags='--all-resources --ansi --build --compatibility --confirm --detach -d --dry-run --env-file --file -f --force-recreate --ignore-clusters --images-from --in-place --keep-data --movable --no-ansi --no-backups --no-build --no-deps --no-in-place --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-pull --remove-orphans --reset --restore --restore-at --restore-from --restore-skip --scale --send --share-data --start-empty --use-directory --verbose --wait --with-registry-auth --yes -y --help'
     takes=' --ansi --confirm --env-file --file -f --images-from --parallel --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-skip --scale --send '
     ;;
   'compose down')
@@ -344,7 +344,7 @@ _skep() {
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose up')
-    flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --canary --canary-share --compatibility --confirm --detach -d --dry-run --env-file --exit-code-from --file -f --force-recreate --images-from --in-place --interrupt --keep-data --menu --movable --no-ansi --no-attach --no-backups --no-build --no-color --no-deps --no-in-place --no-log-prefix --no-recreate --no-start --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --renew-anon-volumes -V --reset --restore --restore-at --restore-from --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --use-directory --verbose --wait --wait-timeout --with-registry-auth --yes -y --help'
+    flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --canary --canary-share --compatibility --confirm --detach -d --dry-run --env-file --exit-code-from --file -f --force-recreate --ignore-clusters --images-from --in-place --interrupt --keep-data --menu --movable --no-ansi --no-attach --no-backups --no-build --no-color --no-deps --no-in-place --no-log-prefix --no-recreate --no-start --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --renew-anon-volumes -V --reset --restore --restore-at --restore-from --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --use-directory --verbose --wait --wait-timeout --with-registry-auth --yes -y --help'
     takes=' --ansi --attach --canary --canary-share --confirm --env-file --exit-code-from --file -f --images-from --no-attach --parallel --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-skip --scale --send --timeout -t --wait-timeout '
     ;;
   'compose version')
@@ -517,7 +517,7 @@ _skep() {
     takes=' --format '
     ;;
   'node drain')
-    flags='--deadline --dry-run --move-volumes --wait --yes --help'
+    flags='--deadline --dry-run --ignore-clusters --move-volumes --wait --yes --help'
     takes=' --deadline '
     ;;
   'node inspect')
@@ -628,7 +628,7 @@ _skep() {
     flags='--all --dry-run --help'
     ;;
   'service restart')
-    flags='--confirm --detach -d --dry-run --timeout --help'
+    flags='--confirm --detach -d --dry-run --ignore-clusters --timeout --help'
     takes=' --confirm --timeout '
     ;;
   'service revisions')
@@ -694,7 +694,7 @@ _skep() {
     takes=' --timeout '
     ;;
   'stack rollback')
-    flags='--detach -d --dry-run --quiet -q --timeout --to --yes --help'
+    flags='--detach -d --dry-run --ignore-clusters --quiet -q --timeout --to --yes --help'
     takes=' --timeout --to '
     ;;
   'stack services')
@@ -898,11 +898,11 @@ _skep() {
     takes=' --file -f --format --project-directory --project-name -p '
     ;;
   'restart')
-    flags='--confirm --detach -d --dry-run --timeout --help'
+    flags='--confirm --detach -d --dry-run --ignore-clusters --timeout --help'
     takes=' --confirm --timeout '
     ;;
   'rollback')
-    flags='--confirm --detach -d --dry-run --file -f --project-directory --project-name -p --quiet -q --timeout --to --yes --help'
+    flags='--confirm --detach -d --dry-run --file -f --ignore-clusters --project-directory --project-name -p --quiet -q --timeout --to --yes --help'
     takes=' --confirm --file -f --project-directory --project-name -p --timeout --to '
     ;;
   'run')
@@ -939,7 +939,7 @@ _skep() {
     takes=' --prefix '
     ;;
   'up')
-    flags='--canary --confirm --dry-run --env-file --file -f --force-recreate --no-build --no-deps --no-wait --profile --project-name -p --pull --quiet -q --remove-orphans --timeout --yes -y --images-from --keep-data --no-backups --share-data --start-empty --in-place --movable --no-in-place --use-directory --restore --restore-at --restore-from --restore-skip --build --canary-share --detach -d --interrupt --progress --project-directory --reset --send --wait --with-registry-auth --help'
+    flags='--canary --confirm --dry-run --env-file --file -f --force-recreate --no-build --no-deps --no-wait --profile --project-name -p --pull --quiet -q --remove-orphans --timeout --yes -y --images-from --keep-data --no-backups --share-data --start-empty --in-place --movable --no-in-place --use-directory --restore --restore-at --restore-from --restore-skip --build --canary-share --detach -d --ignore-clusters --interrupt --progress --project-directory --reset --send --wait --with-registry-auth --help'
     takes=' --canary --confirm --env-file --file -f --profile --project-name -p --pull --timeout --images-from --restore-at --restore-from --restore-skip --canary-share --progress --project-directory --send --scale '
     ;;
   'version')

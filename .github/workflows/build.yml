@@ -29,9 +29,12 @@ jobs:
       - name: Install the linters
         run: |
           sudo apt-get update
-          sudo apt-get install -y shellcheck mypy
+          sudo apt-get install -y shellcheck
+          pipx install mypy==2.3.0
           pipx install ruff==0.16.9
       - run: ./mvnw verify
+      - run: .ci/selftest
+        if: ${{ !cancelled() }}
       - run: .ci/lint
         if: ${{ !cancelled() }}
 

@@ -11,9 +11,9 @@
   </parent>
   <artifactId>skep-microraft</artifactId>
   <name>MicroRaft, patched</name>
-  <description>MicroRaft 0.7, compiled from its sources jar with the patches in this directory, one for each defect. Each
-    says what goes wrong and which seed of RaftSimulationTest shows it. This module goes when a release of MicroRaft has
-    them all.</description>
+  <description>MicroRaft 0.9, compiled from its sources jar with the patches in this directory, one for each defect. Each
+    says what goes wrong, which seed of RaftSimulationTest first showed it, and what the published version does. This
+    module goes when a release of MicroRaft has them all.</description>
 
   <dependencies>
     <dependency>

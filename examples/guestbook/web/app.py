@@ -9,8 +9,8 @@ from contextlib import closing
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import parse_qs
 
-import psycopg2  # type: ignore[import]
-import redis  # type: ignore[import]
+import psycopg2  # type: ignore
+import redis  # type: ignore
 
 TITLE = "Guestbook"
 BODY_BYTES_MAX = 4096

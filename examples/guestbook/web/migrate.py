@@ -2,7 +2,7 @@
 
 import os
 
-import psycopg2  # type: ignore[import]
+import psycopg2  # type: ignore
 
 with psycopg2.connect(os.environ["DATABASE_URL"]) as db, db.cursor() as cursor:
     cursor.execute("create table if not exists entries (id serial primary key, text text)")

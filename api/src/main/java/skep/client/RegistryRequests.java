@@ -71,7 +71,7 @@ public final class RegistryRequests {
 
     /// Whether the registry refused the login. Engines give some refusals other statuses.
     public boolean isRefusal() {
-      return status != 200 && (status == 401 || isRefusal(text));
+      return status != 200 && (status == 401 || status == 403 || isRefusal(text));
     }
 
     /// Whether an Engine's error says that a registry refused the login.
@@ -81,7 +81,8 @@ public final class RegistryRequests {
               "authentication required",
               "no basic auth credentials",
               "denied:",
-              "pull access denied",
+              "access denied",
+              "registry: denied",
               "403 forbidden",
               "http 403")
           .anyMatch(error.toLowerCase(Locale.ROOT)::contains);

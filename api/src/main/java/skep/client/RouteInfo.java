@@ -10,8 +10,8 @@ import skep.model.StatusTexts;
 /// One HTTP route with its tasks, and its traffic on each node (`GET /skep/routes`).
 ///
 /// @param route host name and path; empty for labels from which no route can be made
-/// @param tls how the certificate is had; empty: plain HTTP
-/// @param options beyond that, as labels take them
+/// @param tls the source of the certificate; empty: plain HTTP
+/// @param options the route's other options, in the syntax of its label
 /// @param state one of the constants here
 /// @param notes why the route is not served, or not as requested
 /// @param requestsPerSecond answered on all nodes
@@ -20,6 +20,8 @@ import skep.model.StatusTexts;
 /// @param active requests that are not answered yet
 /// @param maintenance the project or host name whose maintenance applies; empty: none
 /// @param failingSince when the errors of a failing route began, if that is known
+/// @param isWorse whether a failing route fails clearly more requests than under the last good
+///   release; false with too little evidence
 @Json
 public record RouteInfo(
     @Json.Property("Route") String route,
@@ -37,13 +39,14 @@ public record RouteInfo(
     @Json.Property("Tasks") List<RouteTask> tasks,
     @Json.Property("Nodes") List<RequestsOfNode> nodes,
     @Json.Property("Maintenance") String maintenance,
-    @Json.Property("FailingSince") Optional<Instant> failingSince) {
+    @Json.Property("FailingSince") Optional<Instant> failingSince,
+    @Json.Property("Worse") boolean isWorse) {
 
   /// Nodes answer the route.
   public static final String SERVING = "serving";
 
-  /// A clear or lasting share of the latest requests got a status of 500 or more. The notes say how
-  /// many.
+  /// A clear or lasting share of the latest requests got a status of 500 or more, or the leader's
+  /// own last request has failed. The notes say which.
   public static final String FAILING = "failing";
 
   /// Nodes respond with the maintenance page, and nothing else is wrong.
@@ -73,7 +76,7 @@ public record RouteInfo(
   /// Firewalls keep clients from some nodes, or from port 80 of an HTTPS route.
   public static final String PARTLY_BLOCKED = "partly blocked";
 
-  /// A service publishes port 80 or 443 and is asked instead.
+  /// The route gets no requests, because a service publishes port 80 or 443 itself.
   public static final String SLEEPING = "sleeping";
 
   /// An older service has the same route, or nothing can be made of the labels.
@@ -87,6 +90,44 @@ public record RouteInfo(
     notes = Fields.list(notes);
     tasks = Fields.list(tasks);
     nodes = Fields.list(nodes);
+  }
+
+  /// Without a comparison with the last good release.
+  public RouteInfo(
+      String route,
+      String serviceId,
+      String service,
+      int targetPort,
+      String tls,
+      List<String> options,
+      String state,
+      List<String> notes,
+      double requestsPerSecond,
+      double errorsPerSecond,
+      int p95Millis,
+      long active,
+      List<RouteTask> tasks,
+      List<RequestsOfNode> nodes,
+      String maintenance,
+      Optional<Instant> failingSince) {
+    this(
+        route,
+        serviceId,
+        service,
+        targetPort,
+        tls,
+        options,
+        state,
+        notes,
+        requestsPerSecond,
+        errorsPerSecond,
+        p95Millis,
+        active,
+        tasks,
+        nodes,
+        maintenance,
+        failingSince,
+        false);
   }
 
   /// Without the start of its errors.

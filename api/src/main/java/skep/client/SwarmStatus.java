@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import skep.client.ApiClient.ApiAnswer;
+import skep.model.ClusterInfo;
 import skep.model.Fields;
 import skep.model.SharedHost;
 import skep.model.SuspectRelease;
@@ -179,19 +180,32 @@ public record SwarmStatus(
   /// @param releases that can be blamed for trouble
   /// @param listsReleases false from earlier versions
   /// @param sharedHosts services whose replicas could be spread
+  /// @param clusters of services, with their members
   @Json
   public record ReportedHealth(
       @Json.Property("Problems") List<ReportedProblem> problems,
       @Json.Property("WaitingNotices") Optional<Long> waitingNotices,
       @Json.Property("Releases") List<SuspectRelease> releases,
       @Json.Property("ListsReleases") boolean listsReleases,
-      @Json.Property("SharedHosts") List<SharedHost> sharedHosts) {
+      @Json.Property("SharedHosts") List<SharedHost> sharedHosts,
+      @Json.Property("Clusters") List<ClusterInfo> clusters) {
     @Json.Creator
     public ReportedHealth {
       problems = Fields.list(problems);
       waitingNotices = Fields.option(waitingNotices);
       releases = Fields.list(releases);
       sharedHosts = Fields.list(sharedHosts);
+      clusters = Fields.list(clusters);
+    }
+
+    /// Without clusters.
+    public ReportedHealth(
+        List<ReportedProblem> problems,
+        Optional<Long> waitingNotices,
+        List<SuspectRelease> releases,
+        boolean listsReleases,
+        List<SharedHost> sharedHosts) {
+      this(problems, waitingNotices, releases, listsReleases, sharedHosts, List.of());
     }
 
     /// Without releases.

@@ -6,7 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import skep.compose.ComposeNode.Mapping;
+import skep.model.ClusterInfo;
 import skep.model.StandbyPolicy;
 import skep.model.Volume;
 import skep.spec.ProjectBackup;
@@ -65,7 +67,8 @@ record BackupRules(ComposeProject project) {
     return service.with("deploy", deploy.with("labels", new Mapping(all, place)));
   }
 
-  /// Gives the label to each volume that is the project's own, holds data and has not decided.
+  /// Gives the label to each volume that is the project's own, holds data and has not decided. The
+  /// members of a cluster are each other's copies.
   private Mapping withStandby(Mapping file, ComposeNode settings, Map<String, String> labels) {
     var interval = settings.text(ProjectBackup.STANDBY);
     if (interval.isEmpty()) {
@@ -77,11 +80,21 @@ record BackupRules(ComposeProject project) {
     StandbyPolicy.fault(label, interval)
         .ifPresent(fault -> project.faults().fault(place, "", fault.replace(label, key)));
     var excluded = ProjectBackup.of(labels).orElseThrow().excluded();
+    var ofMembers =
+        file.fields("services").values().stream()
+            .filter(
+                service ->
+                    Stream.concat(Stream.of(service), service.mapping("deploy").stream())
+                        .anyMatch(part -> part.fields("labels").containsKey(ClusterInfo.LABEL)))
+            .flatMap(service -> service.items("volumes").stream())
+            .map(mount -> mount.text("source"))
+            .toList();
     var volumes = new LinkedHashMap<>(file.fields("volumes"));
     volumes.replaceAll(
         (name, volume) -> {
           var own = new LinkedHashMap<>(volume.fields("labels"));
           if (StackSpecs.isExternal(volume)
+              || ofMembers.contains(name)
               || volume
                   .mapping("labels")
                   .filter(it -> it.text(Volume.SCRATCH_LABEL).equalsIgnoreCase("true"))

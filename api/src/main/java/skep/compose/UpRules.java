@@ -22,6 +22,7 @@ import skep.compose.ComposeMounts.VolumesFrom;
 import skep.compose.ComposeNode.Mapping;
 import skep.compose.ComposeNode.Scalar;
 import skep.compose.ComposeNode.Sequence;
+import skep.model.ClusterInfo;
 import skep.model.ComposeLabels;
 import skep.model.ErrorThreshold;
 import skep.model.PortConfig;
@@ -68,6 +69,7 @@ final class UpRules {
               changed =
                   withServiceLabel(
                       name, changed, ComposeLabels.UNHEALTHY, ComposeLabels::unhealthyProblem);
+              changed = withServiceLabel(name, changed, ClusterInfo.LABEL, _ -> Optional.empty());
               changed = withRouteLabels(name, withMark(withRestartPolicy(changed)));
               changed = RolloutRules.withLabels(name, changed, faults);
               warnOfInternalPorts(name, changed, file);

@@ -355,6 +355,11 @@ public record Deployment(
 
   @Override
   public Feature feature() {
+    if (urlCheck.stream()
+        .flatMap(it -> it.baselines().stream())
+        .anyMatch(UrlCheck.UrlBaseline::hasOutage)) {
+      return Feature.DOWN_URLS;
+    }
     if (urlCheck.filter(check -> !check.baselines().isEmpty()).isPresent()) {
       return Feature.RELEASE_EVIDENCE;
     }

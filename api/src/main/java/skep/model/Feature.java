@@ -132,6 +132,9 @@ public record Feature(String name, int level) {
 
   // The changes of the next release all have level 47.
   public static final Feature OUTDATED_MANAGERS = new Feature("an outdated manager", 47);
+  public static final Feature DOWN_URLS = new Feature("a URL that is down", 47);
+  public static final Feature BOOT_IDS = new Feature("a node's boot id and health checks", 47);
+  public static final Feature CLUSTERS = new Feature("the label " + ClusterInfo.LABEL, 47);
 
   /// The feature level of this version. The first format change after a release raises it by one.
   public static final int LEVEL = 47;

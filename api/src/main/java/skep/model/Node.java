@@ -45,8 +45,11 @@ public record Node(
   /// knows.
   public static final String ADDRESS_LABEL = "skep.address";
 
-  /// Label that `skep bootstrap reboot` sets while it is this node's turn.
+  /// Label with the node's [RebootTurn].
   public static final String REBOOT_LABEL = "skep.rebooting";
+
+  /// Label of a node that `skep bootstrap` has drained in order to remove it.
+  public static final String REMOVAL_LABEL = "skep.removing";
 
   /// Start of every address in the tunnel.
   private static final String IN_TUNNEL = "198.18.";

@@ -27,6 +27,10 @@ import java.util.TreeMap;
 ///   versions, and while a manager runs one
 /// @param outdatedManager present if the node was a manager before a recovery or restore, and still
 ///   has that log (skep's field); absent from earlier versions, and while a manager runs one
+/// @param bootId the kernel's id of the host's current boot (skep's field); absent from earlier
+///   versions, and while a manager runs one
+/// @param healthCheckSeconds how often something asks the node's health path, in steps of 5 s
+///   (skep's field); absent if nothing does, and whenever `bootId` is
 @Json
 @RecordBuilder
 public record NodeDescription(
@@ -44,7 +48,9 @@ public record NodeDescription(
     @Json.Property("SkepVersion") Optional<String> skepVersion,
     @Json.Property("SkepShortages") List<ResourceUse> shortages,
     @Json.Property("SkepEngineOutage") Optional<EngineOutage> engineOutage,
-    @Json.Property("SkepOutdatedManager") Optional<Boolean> outdatedManager)
+    @Json.Property("SkepOutdatedManager") Optional<Boolean> outdatedManager,
+    @Json.Property("SkepBootID") Optional<String> bootId,
+    @Json.Property("SkepHealthCheckSeconds") Optional<Integer> healthCheckSeconds)
     implements NodeDescriptionBuilder.With {
 
   @Json.Creator
@@ -63,6 +69,8 @@ public record NodeDescription(
     shortages = Fields.list(shortages);
     engineOutage = Fields.option(engineOutage);
     outdatedManager = Fields.option(outdatedManager).filter(isOutdated -> isOutdated);
+    bootId = Fields.option(bootId);
+    healthCheckSeconds = Fields.option(healthCheckSeconds);
   }
 
   /// The components of version 0.7.0.
@@ -96,6 +104,8 @@ public record NodeDescription(
         skepVersion,
         shortages,
         engineOutage,
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -77,6 +77,8 @@ public record RehearsalReport(
   /// @param bindMounts writable ones on the lost nodes
   /// @param images pushed images that no other node has
   /// @param moves tasks that start elsewhere; only in a named verdict
+  /// @param clusters those with fewer healthy members than before, as `STACK/NAME`; their services
+  ///   are not among `services`
   @Json
   public record FailureVerdict(
       @Json.Property("Nodes") List<String> nodes,
@@ -89,8 +91,10 @@ public record RehearsalReport(
       @Json.Property("PerNodeVolumes") List<LostData> perNodeVolumes,
       @Json.Property("BindMounts") List<LostData> bindMounts,
       @Json.Property("Images") List<LostImage> images,
-      @Json.Property("Moves") List<MovedTask> moves) {
+      @Json.Property("Moves") List<MovedTask> moves,
+      @Json.Property("Clusters") List<ShortService> clusters) {
 
+    @Json.Creator
     public FailureVerdict {
       nodes = Fields.list(nodes);
       label = Fields.text(label);
@@ -100,6 +104,35 @@ public record RehearsalReport(
       bindMounts = Fields.list(bindMounts);
       images = Fields.list(images);
       moves = Fields.list(moves);
+      clusters = Fields.list(clusters);
+    }
+
+    /// Without clusters.
+    public FailureVerdict(
+        List<String> nodes,
+        String label,
+        boolean isDrain,
+        int managersLeft,
+        boolean quorumHolds,
+        List<ShortService> services,
+        List<LostVolume> volumes,
+        List<LostData> perNodeVolumes,
+        List<LostData> bindMounts,
+        List<LostImage> images,
+        List<MovedTask> moves) {
+      this(
+          nodes,
+          label,
+          isDrain,
+          managersLeft,
+          quorumHolds,
+          services,
+          volumes,
+          perNodeVolumes,
+          bindMounts,
+          images,
+          moves,
+          List.of());
     }
   }
 

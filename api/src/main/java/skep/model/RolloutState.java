@@ -18,9 +18,11 @@ import skep.model.Task.TaskState;
 /// that applies of [Held], [Paused], [InCanary], [Rolling] and [Settled]. The methods also report
 /// the forms that the case covers.
 ///
-/// Only managers have canaries and trials. So [Service#rollout] shows a canary as [Rolling], and
-/// its [#canary], [#trial], [#comparison], [#serving] and [#specsInUse] throw
-/// [IllegalStateException].
+/// It is also the only reader of the status text of an update.
+///
+/// Only managers have canaries and trials, so [Service#rollout] shows a canary as [Rolling]. The
+/// deprecated methods need them, and throw [IllegalStateException] for such a view. skep calls them
+/// only through a type that clients cannot get.
 public sealed interface RolloutState {
   /// The new template waits for the service's dependencies.
   record Held(DeployHold cause, Forms forms) implements RolloutState {}
@@ -124,16 +126,63 @@ public sealed interface RolloutState {
     return isRollback() && ComposeOrder.of(forms().service.spec()).isOneShot();
   }
 
+  /// The status text while the update waits for a canary. A client has no other sign of one.
+  default Optional<String> canaryText() {
+    return statusText().filter(StatusTexts::isCanary);
+  }
+
+  /// The status text of a rollback that the leader has begun by itself, with its cause.
+  default Optional<String> automaticRollbackText() {
+    return statusText().filter(StatusTexts::isAutomaticRollback);
+  }
+
+  /// The status text of an update in which a task stops first, although start-first was planned.
+  default Optional<String> stopsFirstText() {
+    return statusText().filter(StatusTexts::isStopsFirst);
+  }
+
+  /// Why a paused update or rollback has failed, without the words that say that it is paused.
+  default String pauseCause() {
+    return statusText().orElse("").replaceFirst("^\\w+ paused: ", "");
+  }
+
+  /// Whether the status text names a port that a task could not bind.
+  default boolean namesBindFailure() {
+    return statusText().filter(StatusTexts::isBindFailure).isPresent();
+  }
+
+  /// What has become of the update, if the failure of this task has ended it: `update paused`.
+  default Optional<String> outcomeDueTo(String taskId) {
+    var cause = " due to failure or early termination of task " + taskId;
+    return statusText()
+        .filter(text -> text.endsWith(cause))
+        .map(text -> text.substring(0, text.length() - cause.length()));
+  }
+
+  private Optional<String> statusText() {
+    return forms().service.updateStatus().map(UpdateStatus::message);
+  }
+
   /// The canary that keeps the rollout from going on: one that is open, or has failed.
+  ///
+  /// @deprecated only managers know this
+  @Deprecated
   default Optional<Canary> canary() {
     return forms().hidden().canary();
   }
 
   /// The trial of the service's current version.
+  ///
+  /// @deprecated only managers know this
+  @Deprecated
   default Optional<Trial> trial() {
     return forms().hidden().trial();
   }
 
+  /// The comparison of that trial.
+  ///
+  /// @deprecated only managers know this
+  @Deprecated
   default Optional<Comparison> comparison() {
     return trial().flatMap(Trial::comparison);
   }
@@ -146,6 +195,9 @@ public sealed interface RolloutState {
   /// The spec that serves while the current version is held, has a canary, is being rolled out or
   /// is paused. Refills, holds and automatic rollbacks all start from it. An update that began
   /// before trials were stored has the spec of the tasks that still run.
+  ///
+  /// @deprecated only managers know this
+  @Deprecated
   default Optional<ServiceSpec> serving() {
     boolean isKnown = canary().isPresent() || trial().filter(Trial::previousServes).isPresent();
     var previous = forms().service.previousSpec();
@@ -154,6 +206,9 @@ public sealed interface RolloutState {
 
   /// The spec that is still [#serving] after the current version has failed: its update is paused,
   /// or a dependency for which it was held has failed.
+  ///
+  /// @deprecated only managers know this
+  @Deprecated
   default Optional<ServiceSpec> servingAfterFailure() {
     boolean hasFailed = hold().map(DeployHold::hasFailed).orElse(isPaused() && !isRollback());
     return hasFailed ? serving() : Optional.empty();
@@ -178,6 +233,9 @@ public sealed interface RolloutState {
 
   /// The specs that run, or may run without a further request: the service's own, the one that
   /// serves, the one to which a running update can roll back, and those of unfinished tasks.
+  ///
+  /// @deprecated only managers know this
+  @Deprecated
   default List<ServiceSpec> specsInUse() {
     var spec = forms().service.spec();
     var target = forms().service.previousSpec().filter(_ -> isUpdating() && !isRollback());

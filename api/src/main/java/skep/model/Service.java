@@ -431,6 +431,7 @@ public record Service(
         .and(schedule().isEmpty() && scheduleStatus.isEmpty() ? Feature.NONE : Feature.SCHEDULES)
         .and(usesTimeLimit() ? Feature.TIME_LIMITS : Feature.NONE)
         .and(spec.dependsOn().isEmpty() ? Feature.NONE : Feature.DEPENDS_ON)
+        .and(labels().containsKey(ClusterInfo.LABEL) ? Feature.CLUSTERS : Feature.NONE)
         .and(hold.isEmpty() ? Feature.NONE : Feature.ORDERED_DEPLOYS)
         .and(confinedAuthServers.isEmpty() ? Feature.NONE : Feature.CONFINED_AUTH)
         .and(replacedImages.isEmpty() ? Feature.NONE : Feature.REPLACED_IMAGES)

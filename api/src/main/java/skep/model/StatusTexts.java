@@ -41,6 +41,7 @@ public final class StatusTexts {
   private static final String WITHOUT_PORT = " is started without its port on ";
   private static final String CANARY = "a canary gets ";
   private static final String AFTER_RELEASE = "after release ";
+  private static final String PROBE_FAILED = "skep's own last request failed";
   private static final String STOPS_FIRST = " stops before its successor starts: ";
 
   /// The kernel's words for a full disk, and those of a node that keeps its reserve.
@@ -109,6 +110,15 @@ public final class StatusTexts {
 
   public static boolean isAfterRelease(String routeNote) {
     return routeNote.startsWith(AFTER_RELEASE);
+  }
+
+  /// The note of a route that fails only the leader's own requests, as far as is known.
+  public static String probeFailed(String reply) {
+    return PROBE_FAILED + ": " + reply;
+  }
+
+  public static boolean isProbeFailure(String routeNote) {
+    return routeNote.startsWith(PROBE_FAILED);
   }
 
   public static boolean isProxyDown(String text) {

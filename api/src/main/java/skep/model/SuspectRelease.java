@@ -14,6 +14,8 @@ import java.util.Optional;
 /// @param judgedAt when its rollout ended; absent while that runs
 /// @param services names of the services that differ from the good release
 /// @param unproven those of them whose rollout has not succeeded
+/// @param brokenUrls those that responded well to the leader before the release, have failed its
+///   check, and still fail: `https://shop.example`, `port 8080`
 @Json
 public record SuspectRelease(
     @Json.Property("Stack") String stack,
@@ -22,10 +24,35 @@ public record SuspectRelease(
     @Json.Property("Since") Instant since,
     @Json.Property("JudgedAt") Optional<Instant> judgedAt,
     @Json.Property("Services") List<String> services,
-    @Json.Property("Unproven") List<String> unproven) {
+    @Json.Property("Unproven") List<String> unproven,
+    @Json.Property("BrokenUrls") List<String> brokenUrls) {
+  @Json.Creator
   public SuspectRelease {
     judgedAt = Fields.option(judgedAt);
     services = Fields.list(services);
     unproven = Fields.list(unproven);
+    brokenUrls = Fields.list(brokenUrls);
+  }
+
+  /// Without broken URLs.
+  public SuspectRelease(
+      String stack,
+      String name,
+      Instant goodFrom,
+      Instant since,
+      Optional<Instant> judgedAt,
+      List<String> services,
+      List<String> unproven) {
+    this(stack, name, goodFrom, since, judgedAt, services, unproven, List.of());
+  }
+
+  /// Whether the route with this host name and path is among the broken URLs.
+  public boolean hasBrokenRoute(String route) {
+    return brokenUrls.contains("http://" + route) || brokenUrls.contains("https://" + route);
+  }
+
+  /// The same for a published TCP port.
+  public boolean hasBrokenPort(int published) {
+    return brokenUrls.contains("port " + published);
   }
 }

@@ -39,6 +39,8 @@ import skep.model.ServiceSpec.EndpointSpec;
 /// @param stopTimeout given by the request that stops it, in place of its spec's grace period
 ///   (skep's field), see [#stopGrace]
 /// @param order that its node has yet to carry out (skep's field)
+/// @param ignoresCluster present if the operator lets it be stopped although other members of its
+///   cluster are unwell (skep's field)
 @Json
 @RecordBuilder
 public record Task(
@@ -63,7 +65,8 @@ public record Task(
     @Json.Property("GenericResources") List<GenericResource> genericResources,
     @Json.Property("SkepNetworkOf") Optional<String> networkOf,
     @Json.Property("SkepStopTimeout") Optional<Duration> stopTimeout,
-    @Json.Property("SkepOrder") Optional<ContainerOrder> order)
+    @Json.Property("SkepOrder") Optional<ContainerOrder> order,
+    @Json.Property("SkepIgnoresCluster") Optional<Boolean> ignoresCluster)
     implements ClusterObject, TaskBuilder.With {
   public static final ObjectKind<Task> KIND =
       new ObjectKind<>("Task", "TASK", Task.class, Access.READ)
@@ -98,6 +101,57 @@ public record Task(
     networkOf = Fields.option(networkOf);
     stopTimeout = Fields.option(stopTimeout);
     order = Fields.option(order);
+    ignoresCluster = Fields.option(ignoresCluster);
+  }
+
+  /// A task that follows the rules of its cluster, if it has one.
+  public Task(
+      String id,
+      Version version,
+      Instant createdAt,
+      Instant updatedAt,
+      String serviceId,
+      String serviceName,
+      int slot,
+      Optional<String> nodeId,
+      TaskSpec spec,
+      EndpointSpec endpoint,
+      Version specVersion,
+      TaskStatus status,
+      TaskState desiredState,
+      Optional<Instant> startAfter,
+      int attempt,
+      List<NetworkAttachment> networks,
+      Optional<JobIteration> jobIteration,
+      SortedMap<String, String> serviceLabels,
+      List<GenericResource> genericResources,
+      Optional<String> networkOf,
+      Optional<Duration> stopTimeout,
+      Optional<ContainerOrder> order) {
+    this(
+        id,
+        version,
+        createdAt,
+        updatedAt,
+        serviceId,
+        serviceName,
+        slot,
+        nodeId,
+        spec,
+        endpoint,
+        specVersion,
+        status,
+        desiredState,
+        startAfter,
+        attempt,
+        networks,
+        jobIteration,
+        serviceLabels,
+        genericResources,
+        networkOf,
+        stopTimeout,
+        order,
+        Optional.empty());
   }
 
   /// A task without a stop timeout and an order.
@@ -448,6 +502,9 @@ public record Task(
     var feature = spec.feature().and(PortConfig.feature(endpoint.ports()));
     if (order.isPresent() || !status.manual().equals(ManualState.NONE)) {
       feature = feature.and(Feature.STOPPED_CONTAINERS);
+    }
+    if (ignoresCluster.isPresent()) {
+      feature = feature.and(Feature.CLUSTERS);
     }
     if (status.restarts().count() > 0) {
       feature = feature.and(Feature.LOCAL_RESTARTS);

@@ -55,25 +55,51 @@ public record UrlCheck(
   /// @param failsProbes whether a later release has failed the leader's requests, and stayed
   /// @param failsVisitors the same for the requests of visitors
   /// @param hasWorked whether it gave the leader a good response before the release. This is stored
-  ///   only for a URL that would otherwise not have to work
+  ///   only for a URL that would otherwise not have to work, or that has failed since
+  /// @param wasDown whether it gave the leader only failures before the release, and no earlier
+  ///   release had broken it
+  /// @param failure of the leader's requests to the tasks that serve, until one gets a good
+  ///   response; for people
   @Json
+  @RecordBuilder
   public record UrlBaseline(
       @Json.Property("Url") String url,
       @Json.Property("Requests") long requests,
       @Json.Property("Failed") long failed,
       @Json.Property("FailsProbes") boolean failsProbes,
       @Json.Property("FailsVisitors") boolean failsVisitors,
-      @Json.Property("Worked") boolean hasWorked) {
+      @Json.Property("Worked") boolean hasWorked,
+      @Json.Property("WasDown") boolean wasDown,
+      @Json.Property("Failure") Optional<String> failure)
+      implements UrlBaselineBuilder.With {
+    @Json.Creator
     public UrlBaseline {
       url = Fields.text(url);
+      failure = Fields.option(failure);
+    }
+
+    /// For a URL that was not seen to be down.
+    public UrlBaseline(
+        String url,
+        long requests,
+        long failed,
+        boolean failsProbes,
+        boolean failsVisitors,
+        boolean hasWorked) {
+      this(url, requests, failed, failsProbes, failsVisitors, hasWorked, false, Optional.empty());
     }
 
     public UrlBaseline asWorking() {
-      return new UrlBaseline(url, requests, failed, failsProbes, failsVisitors, true);
+      return withHasWorked(true);
     }
 
     public boolean isFailing() {
       return failsProbes || failsVisitors;
+    }
+
+    /// Whether the leader has seen the URL down, before the release or since.
+    public boolean hasOutage() {
+      return wasDown || failure.isPresent();
     }
   }
 

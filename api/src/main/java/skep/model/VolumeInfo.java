@@ -18,6 +18,7 @@ import java.util.SortedMap;
 /// @param backup absent without a backup and without a plan
 /// @param pausedAt since when its standby copy and scheduled backups are paused, because the volume
 ///   was replaced
+/// @param cluster name of the cluster of which one member has its data in it, see [ClusterInfo]
 @Json
 public record VolumeInfo(
     @Json.Property("Name") String name,
@@ -33,9 +34,11 @@ public record VolumeInfo(
     @Json.Property("Move") Optional<VolumeMove> move,
     @Json.Property("Replaced") List<RetiredCopy> replaced,
     @Json.Property("Backup") Optional<BackupInfo> backup,
-    @Json.Property("PausedAt") Optional<Instant> pausedAt) {
+    @Json.Property("PausedAt") Optional<Instant> pausedAt,
+    @Json.Property("Cluster") Optional<String> cluster) {
   @Json.Creator
   public VolumeInfo {
+    cluster = Fields.option(cluster);
     pausedAt = Fields.option(pausedAt);
     driver = Fields.text(driver);
     options = Fields.map(options);
@@ -47,6 +50,40 @@ public record VolumeInfo(
     move = Fields.option(move);
     replaced = Fields.list(replaced);
     backup = Fields.option(backup);
+  }
+
+  /// A volume that belongs to no cluster.
+  public VolumeInfo(
+      String name,
+      String driver,
+      SortedMap<String, String> options,
+      SortedMap<String, String> labels,
+      VolumeType type,
+      VolumeState state,
+      String problem,
+      List<String> services,
+      List<CopyInfo> copies,
+      Optional<StandbyInfo> standby,
+      Optional<VolumeMove> move,
+      List<RetiredCopy> replaced,
+      Optional<BackupInfo> backup,
+      Optional<Instant> pausedAt) {
+    this(
+        name,
+        driver,
+        options,
+        labels,
+        type,
+        state,
+        problem,
+        services,
+        copies,
+        standby,
+        move,
+        replaced,
+        backup,
+        pausedAt,
+        Optional.empty());
   }
 
   /// A volume whose copies are not paused.
@@ -135,7 +172,8 @@ public record VolumeInfo(
         move,
         replaced,
         backup,
-        pausedAt);
+        pausedAt,
+        cluster);
   }
 
   /// How a volume affects the placement of tasks.

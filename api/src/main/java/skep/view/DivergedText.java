@@ -61,7 +61,9 @@ public final class DivergedText {
     var lines = new ArrayList<String>();
     for (var copy : copies(volume)) {
       lines.add("save the diverged data of %s: %s".formatted(copy.node(), backup(volume, copy)));
-      lines.add("go back to it, without the writes since it was given up: " + copy.use());
+      if (volume.cluster().isEmpty()) {
+        lines.add("go back to it, without the writes since it was given up: " + copy.use());
+      }
     }
     if (!lines.isEmpty()) {
       lines.add("delete it: " + prune(volume));

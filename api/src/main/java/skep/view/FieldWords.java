@@ -156,6 +156,7 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       backup.  backup
       compose.backup.  backup
       client-address  client address
+      cluster  cluster
       error-threshold  error threshold
       hold-time  hold time
       schedule  schedule  CRON
@@ -225,7 +226,7 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       host.ports network.first network.own-address network.id resolver wanted-name masked-ports
       volume.created-by image.digests image.pull-error marker marker.volume marker.created-by
       marker.created-at health-order outlives-stop handover.probe-for handover.awaited-ports
-      handover.early-check-ports restart-order replaced-image rebooting reboot-due
+      handover.early-check-ports restart-order replaced-image rebooting reboot-due removing
       """;
 
   private static final String SKEP_LABEL = "Labels.skep.";

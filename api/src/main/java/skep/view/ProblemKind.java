@@ -27,6 +27,10 @@ public enum ProblemKind {
   ROLE_CHANGE_STUCK(Subject.NODE),
   /// The node was a manager before a recovery or restore, and cannot become one again by itself.
   MANAGER_OUTDATED(Subject.NODE),
+  /// The node runs, but has been paused for its reboot for too long.
+  REBOOT_UNFINISHED(Subject.NODE),
+  /// The node was drained for its removal, and is still in the swarm.
+  REMOVAL_UNFINISHED(Subject.NODE),
   /// A disk has little space or few inodes left.
   DISK_FULL(Subject.DISK),
   /// A host is short of something else that the node needs, such as process ids.

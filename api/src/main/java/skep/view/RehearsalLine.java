@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import skep.model.ClusterInfo;
 import skep.model.RehearsalReport;
 import skep.model.RehearsalReport.FailureVerdict;
 import skep.model.RehearsalReport.LostImage;
@@ -61,6 +62,7 @@ public record RehearsalLine(Effect effect, String subject, String reason) {
               ""));
     }
     verdict.services().forEach(service -> lines.add(of(service)));
+    verdict.clusters().forEach(cluster -> lines.add(ofCluster(cluster)));
     verdict.volumes().forEach(volume -> lines.add(of(volume)));
     verdict.images().forEach(image -> lines.add(of(image)));
     for (var data : verdict.perNodeVolumes()) {
@@ -81,6 +83,12 @@ public record RehearsalLine(Effect effect, String subject, String reason) {
     return service.running() == 0
         ? new RehearsalLine(Effect.DOWN, service.name(), reason)
         : new RehearsalLine(Effect.SHORT, replicas(service), reason);
+  }
+
+  private static RehearsalLine ofCluster(ShortService cluster) {
+    boolean hasMajority = ClusterInfo.isMajority(cluster.running(), cluster.wanted());
+    return new RehearsalLine(
+        hasMajority ? Effect.SHORT : Effect.DOWN, "cluster " + replicas(cluster), cluster.reason());
   }
 
   private static RehearsalLine of(LostVolume volume) {

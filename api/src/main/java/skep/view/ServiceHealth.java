@@ -528,19 +528,14 @@ public record ServiceHealth(
     if (service.rollout() instanceof Held(var hold, _)) {
       return "the update " + hold.message();
     }
-    var message = service.updateStatus().map(UpdateStatus::message).orElse("");
-    int at = message.indexOf(" due to failure or early termination of task ");
-    return tasks.stream()
-        .filter(row -> at > 0 && message.endsWith(" " + row.task().id()) && !row.error().isEmpty())
-        .findFirst()
-        .map(
-            row ->
-                "%s: %s failed: %s"
-                    .formatted(
-                        message.substring(0, at),
-                        row.name(),
-                        row.error().replaceFirst("^task: ", "")))
-        .orElse(message);
+    for (var row : tasks) {
+      var outcome = service.rollout().outcomeDueTo(row.task().id());
+      if (outcome.isPresent() && !row.error().isEmpty()) {
+        var error = row.error().replaceFirst("^task: ", "");
+        return "%s: %s failed: %s".formatted(outcome.get(), row.name(), error);
+      }
+    }
+    return service.updateStatus().map(UpdateStatus::message).orElse("");
   }
 
   /// Why a scheduled run has failed although none of its tasks has; empty otherwise.

@@ -105,9 +105,14 @@ public final class StandbyText {
 
   /// Whether the data at the home is lost or out of reach, and a standby copy can take its place.
   public static boolean isPromotable(VolumeInfo volume) {
-    return isLost(volume)
+    return needsOlderData(volume)
         && volume.standby().flatMap(StandbyInfo::asOf).isPresent()
         && runningMove(volume).isEmpty();
+  }
+
+  /// A member of a cluster gets the current data from the others.
+  private static boolean needsOlderData(VolumeInfo volume) {
+    return isLost(volume) && volume.cluster().isEmpty();
   }
 
   /// Whether the data at the home is gone or out of reach.
@@ -122,7 +127,7 @@ public final class StandbyText {
     return volume
         .backup()
         .flatMap(BackupInfo::last)
-        .filter(last -> isLost(volume) && last.isRestorable())
+        .filter(last -> needsOlderData(volume) && last.isRestorable())
         .filter(
             last ->
                 !last.isOnNode()

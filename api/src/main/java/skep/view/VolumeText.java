@@ -218,6 +218,7 @@ public final class VolumeText {
     fields.put("Overdue:", StandbyText.trouble(volume, now).orElse(""));
     fields.put("Move:", volume.move().map(move -> StandbyText.move(move, now)).orElse(""));
     fields.put("Used by:", String.join(", ", volume.services()));
+    fields.put("Cluster:", volume.cluster().orElse(""));
     fields.put("Driver:", volume.driver());
     fields.put("Options:", pairs(volume.options()));
     fields.put("Labels:", pairs(volume.labels()));
@@ -250,7 +251,7 @@ public final class VolumeText {
     for (var home : homes) {
       switch (home.nodeState()) {
         case CopyInfo.READY -> {
-          if (volume.state() == VolumeState.MISSING) {
+          if (volume.state() == VolumeState.MISSING && volume.cluster().isEmpty()) {
             lines.add(
                 "if you put the files back on %s yourself, `%s` accepts them"
                     .formatted(home.node(), command + home.node() + service));
@@ -269,6 +270,12 @@ public final class VolumeText {
         default -> lines.add("bring %s back; its tasks then continue".formatted(home.node()));
       }
     }
+    if (volume.cluster().isPresent()) {
+      lines.add(
+          "while a majority of cluster %s is healthy, let this member copy the data from the others: %sNODE --empty"
+              .formatted(volume.cluster().get(), command));
+      return lines;
+    }
     StandbyText.backupOffer(volume, now).ifPresent(lines::add);
     var offer = StandbyText.offer(volume, now);
     offer.ifPresent(
@@ -282,9 +289,7 @@ public final class VolumeText {
                 .formatted(copy.node(), command + copy.node() + service));
       }
     }
-    if (offer.isEmpty()) {
-      lines.add("start without the data: " + command + "NODE --empty" + service);
-    }
+    lines.add("start without the data: " + command + "NODE --empty" + service);
     return lines;
   }
 

@@ -10,6 +10,7 @@ import skep.client.RevisionInfo;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Node;
+import skep.model.RebootTurn;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.VolumeState;
 import skep.view.NodeHealth;
@@ -113,7 +114,7 @@ record Diagnoses(
     if (engineFix.isPresent()) {
       remedy = "The host itself answers.";
       command = engineFix.get();
-    } else if (node.isRebooting() && moving.isEmpty()) {
+    } else if (new RebootTurn(node).isOnTime(now) && moving.isEmpty()) {
       remedy = REBOOTING;
       if (cure.isPresent()) {
         remedy +=
@@ -127,6 +128,8 @@ record Diagnoses(
     } else if (moving.isPresent()) {
       remedy = "The data of %s is being put on another node.".formatted(moving.get().name());
       command = "skep volume inspect --pretty " + moving.get().name();
+    } else if (!needed.isEmpty() && needed.stream().allMatch(it -> it.cluster().isPresent())) {
+      remedy += " " + VolumeCure.replacement(node) + ".";
     } else if (!needed.isEmpty()) {
       remedy +=
           " No standby copy or backup can replace its data now. If the host is lost for good, `skep volume inspect --pretty %s` lists what else you can do."
@@ -238,7 +241,9 @@ record Diagnoses(
         var remedy =
             engineFix.isPresent()
                 ? "Its Docker Engine is at fault."
-                : node.isRebooting() ? REBOOTING : "Start it or restore its network.";
+                : new RebootTurn(node).isOnTime(now)
+                    ? REBOOTING
+                    : "Start it or restore its network.";
         var command = engineFix.orElse("skep node wait " + node.name());
         return Optional.of(new Diagnosis(cause, remedy, command, failures, absence));
       }

@@ -17,6 +17,7 @@ import skep.model.Certificate.CertificateSource;
 import skep.model.Node;
 import skep.model.PortConfig;
 import skep.model.StatusTexts;
+import skep.model.SuspectRelease;
 import skep.view.Problem;
 import skep.view.ProblemKind;
 import skep.view.ProblemStep.StepKind;
@@ -170,7 +171,9 @@ record IngressProblems(
             .filter(node -> !StatusTexts.isProxyDown(node.text()))
             .toList();
     if (failed.isEmpty()) {
-      return Optional.empty();
+      return reports.releases().orElse(List.of()).stream()
+          .flatMap(release -> brokenPort(port, release).stream())
+          .findFirst();
     }
     var name = port.publishedPort() + "/" + port.protocol();
     var why = failed.getFirst().text();
@@ -184,6 +187,26 @@ record IngressProblems(
             why + " on " + where,
             "%s is failed on %s: %s".formatted(name, where, why),
             "skep ingress inspect --pretty " + name,
+            List.of(port.service()),
+            List.of()));
+  }
+
+  /// The tasks behind the port have failed the leader's requests since the release.
+  static Optional<Problem> brokenPort(IngressPort port, SuspectRelease release) {
+    if (!port.protocol().equals("tcp") || !release.hasBrokenPort(port.publishedPort())) {
+      return Optional.empty();
+    }
+    var name = port.publishedPort() + "/tcp";
+    var cause = "skep's own last request failed";
+    return Optional.of(
+        new Problem(
+            ProblemKind.PORT_FAILING,
+            name,
+            name,
+            Tone.BAD,
+            cause,
+            name + ": " + cause,
+            "skep service logs " + port.service(),
             List.of(port.service()),
             List.of()));
   }

@@ -24,6 +24,7 @@ import skep.model.Constraint;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.NodeAbility;
+import skep.model.RebootTurn;
 import skep.model.ScheduleStatus;
 import skep.model.StatusTexts;
 import skep.model.TaskCause;
@@ -100,6 +101,7 @@ public final class ProblemList {
     nodes.forEach(node -> CopiedHosts.problem(node, reports.data()).ifPresent(list.problems::add));
     nodes.forEach(list::resources);
     nodes.forEach(list::outdatedManager);
+    nodes.forEach(node -> UnfinishedWork.problem(node, now).ifPresent(list.problems::add));
     list.managers();
     new IngressProblems(services, list.absent, certificates, reports, now)
         .all()
@@ -233,7 +235,8 @@ public final class ProblemList {
         isConnected ? NodeAbility.of(node).reason() : NodeHealth.cause(node.status().message());
     var engineFix = NodeHealth.engineFix(node);
     // Such a node returns with its data, whereas a copy would lose writes.
-    boolean isExpectedBack = engineFix.isPresent() || node.isRebooting();
+    boolean isRebooting = new RebootTurn(node).isOnTime(now);
+    boolean isExpectedBack = engineFix.isPresent() || isRebooting;
     var promotable =
         reports.data().volumes().stream()
             .filter(
@@ -242,6 +245,7 @@ public final class ProblemList {
             .toList();
     var rest =
         (detail.isEmpty() ? "" : ": " + detail)
+            + (node.isRebooting() && !isRebooting ? "; its reboot is overdue" : "")
             + (waiting.isEmpty()
                 ? ""
                 : "; %s %s for it"
@@ -269,7 +273,10 @@ public final class ProblemList {
                         state == NodeState.DOWN
                             ? "; `%s` repairs a host that runs".formatted(Problem.repairOfHosts())
                             : ""));
-    if (node.isRebooting()) {
+    if (state == NodeState.DOWN && lost.stream().anyMatch(it -> it.cluster().isPresent())) {
+      fix += ". " + VolumeCure.replacement(node);
+    }
+    if (isRebooting) {
       fix = "it is rebooting, so wait for it: skep node wait " + node.name();
     }
     var kind =

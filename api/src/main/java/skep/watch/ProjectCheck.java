@@ -78,6 +78,7 @@ public final class ProjectCheck {
     check.release(screen);
     project.services().forEach(check::replacedImage);
     check.health();
+    check.clusters().forEach(ClusterCheck::addLines);
     check.data();
     check.alerts();
     check.swarm();
@@ -107,12 +108,13 @@ public final class ProjectCheck {
         screen.isPresent()
             ? ReleaseText.of(revision, records.revisions(), now).line(screen.getAsInt() - MARGINS)
             : describe(revision);
+    var serving = serving(screen.isPresent());
     if (revision.deployment().isEmpty()) {
-      sheet.add(StatusTopic.RELEASE, NOTE, text + ": changed without a deployment" + serving());
+      sheet.add(StatusTopic.RELEASE, NOTE, text + ": changed without a deployment" + serving);
       return;
     }
     var deployment = revision.deployment().get();
-    var result = deployment.outcome() + details(deployment) + deadline(deployment) + serving();
+    var result = deployment.outcome() + details(deployment) + deadline(deployment) + serving;
     text += screen.isPresent() ? "; " + StatusTexts.forPerson(result) : ": " + result;
     if (screen.isPresent()
         && (deployment.verdict() == Deployment.DeploymentVerdict.ROLLED_BACK
@@ -145,13 +147,13 @@ public final class ProjectCheck {
             BackupText.ago(revision.createdAt(), now));
   }
 
-  /// `; shop_web runs 4 (1a2b3c4)`
-  private String serving() {
+  /// `; shop_web still runs release 4 (1a2b3c4)`. Programs get the released `shop_web runs 4`.
+  private String serving(boolean isForPerson) {
     return records.revisions().reversed().stream()
         .filter(revision -> !revision.serving().isEmpty())
         .map(
             revision ->
-                "; %s %s %s"
+                (isForPerson ? "; %s still %s release %s" : "; %s %s %s")
                     .formatted(
                         String.join(", ", revision.serving()),
                         revision.serving().size() == 1 ? "runs" : "run",
@@ -245,6 +247,20 @@ public final class ProjectCheck {
     return !down.isEmpty() || !paused.isEmpty();
   }
 
+  /// Without those whose services are all stopped.
+  private List<ClusterCheck> clusters() {
+    var started =
+        project.services().stream()
+            .filter(row -> row.state() != ServiceState.STOPPED)
+            .map(ServiceHealth::name)
+            .toList();
+    return swarm.status().flatMap(SwarmStatus::health).stream()
+        .flatMap(health -> health.clusters().stream())
+        .filter(it -> it.members().stream().anyMatch(member -> started.contains(member.service())))
+        .map(cluster -> new ClusterCheck(cluster, swarm, sheet))
+        .toList();
+  }
+
   private void data() {
     if (sheet.isUnread(StatusTopic.DATA, "skep volume ls")) {
       return;
@@ -253,13 +269,23 @@ public final class ProjectCheck {
     var known = swarm.data().volumes();
     var data = ProjectData.of(services.stream().map(Service::spec).toList(), known);
     var paths = new PathProtection(project, data);
+    var backedUp =
+        data.items().stream()
+            .filter(
+                item -> item.volume().isPresent() && VolumeProtection.isBackedUp(item, paths, now))
+            .map(ProjectData.DataItem::name)
+            .toList();
+    var covered =
+        clusters().stream().flatMap(it -> it.coveredVolumes(backedUp::contains).stream()).toList();
+    int nodes = swarm.objects().nodes().size();
     var lines = new ArrayList<StatusEntry>();
     for (var item : data.items()) {
       if (item.volume().isEmpty()) {
         paths.line(item).ifPresent(lines::add);
       } else if (item.volume().get().services().stream().anyMatch(sheet::hasService)) {
         lines.add(
-            sheet.explained(VolumeProtection.of(item, paths, swarm.objects().nodes().size(), now)));
+            sheet.explained(
+                VolumeProtection.of(item, paths, nodes, covered.contains(item.name()), now)));
       }
     }
     lines.forEach(sheet::add);

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import skep.client.RouteInfo;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.RebootTurn;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.StatusTexts;
@@ -26,6 +27,9 @@ import skep.view.UpdateBlame;
 
 /// Decides whether a release is to blame for what fails now. Nothing else advises a rollback: every
 /// interface reads the result from the [Problem].
+///
+/// A URL's failures count against a release only by a comparison with the last good one: the URL
+/// responded well to the leader then and does not now, or it fails clearly more visitors.
 ///
 /// @param problems the whole list, without blame
 record ReleaseBlame(
@@ -101,7 +105,9 @@ record ReleaseBlame(
         switch (problem.kind()) {
           // Any service of the release may have broken the route.
           case ROUTE_FAILING ->
-              isOnProbation(release, failingSince(problem)) && !wasStopped(release, row);
+              (release.hasBrokenRoute(problem.id()) || failsMoreVisitors(release, problem))
+                  && !wasStopped(release, row);
+          case PORT_FAILING -> isBrokenPort(release, problem) && !wasStopped(release, row);
           case SERVICE_FAILING, SERVICE_PENDING, UPDATE_PAUSED -> hasBroken(release, row);
           case DEPLOYMENT_STALLED -> release.unproven().contains(row.name());
           default -> false;
@@ -128,17 +134,18 @@ record ReleaseBlame(
   }
 
   /// A route stays a problem for a while after its errors have ended. They are then not the
-  /// release's, which may be what has ended them. Earlier managers do not tell when errors began.
-  private Instant failingSince(Problem problem) {
+  /// release's, which may be what has ended them.
+  private boolean failsMoreVisitors(SuspectRelease release, Problem problem) {
     return reports.routes().stream()
-        .filter(route -> route.route().equals(problem.id()))
-        .map(
-            route -> {
-              boolean hasEnded = reports.releases().isPresent() && route.errorsPerSecond() == 0;
-              return route.failingSince().orElse(hasEnded ? Instant.MIN : now);
-            })
-        .findFirst()
-        .orElse(now);
+        .filter(route -> route.route().equals(problem.id()) && route.isWorse())
+        .filter(route -> route.failingSince().isPresent() || route.errorsPerSecond() > 0)
+        .anyMatch(route -> isOnProbation(release, route.failingSince().orElse(now)));
+  }
+
+  /// The problem of a port that a node cannot open is another one, and is not the release's.
+  private boolean isBrokenPort(SuspectRelease release, Problem problem) {
+    return reports.ports().stream()
+        .anyMatch(port -> IngressProblems.brokenPort(port, release).equals(Optional.of(problem)));
   }
 
   private static boolean isOnProbation(SuspectRelease release, Instant time) {
@@ -208,7 +215,7 @@ record ReleaseBlame(
   /// A node counts as Down only after some time. Its session and the other managers tell earlier.
   private boolean isMissed(Node node) {
     return node.status().state() != NodeState.READY
-        || node.isRebooting()
+        || new RebootTurn(node).isOnTime(now)
         || problems.stream().anyMatch(problem -> reportsAbsence(problem, node))
         || reports.routes().stream()
             .map(RouteInfo::nodes)
@@ -218,8 +225,10 @@ record ReleaseBlame(
 
   static boolean reportsAbsence(Problem problem, Node node) {
     return problem.name().equals(node.name())
-        && (problem.subject() == Problem.Subject.NODE
-            || problem.kind() == ProblemKind.MANAGER_UNREACHABLE);
+        && switch (problem.kind()) {
+          case NODE_DOWN, NODE_SILENT, ENGINE_SILENT, MANAGER_UNREACHABLE -> true;
+          default -> false;
+        };
   }
 
   /// Whether the node runs a task of the project, or did until that was given up after `since`. The

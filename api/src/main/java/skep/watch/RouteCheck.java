@@ -20,6 +20,7 @@ import skep.model.Certificate;
 import skep.model.CertificateChoice;
 import skep.model.RouteLabels;
 import skep.model.SeriesKind;
+import skep.model.StatusTexts;
 import skep.text.ShellWords;
 import skep.view.PlotUnit;
 import skep.view.Problem;
@@ -133,7 +134,11 @@ final class RouteCheck {
 
   private void errors() {
     var stats = "skep stats " + project.name();
-    var failing = routes.stream().filter(RouteCheck::isFailing).findFirst();
+    var failing =
+        routes.stream()
+            .filter(RouteCheck::isFailing)
+            .filter(route -> route.notes().stream().noneMatch(StatusTexts::isProbeFailure))
+            .findFirst();
     var traffic = new ArrayList<String>();
     double rate = routes.stream().mapToDouble(RouteInfo::requestsPerSecond).sum();
     double failures = routes.stream().mapToDouble(RouteInfo::errorsPerSecond).sum();

@@ -38,6 +38,8 @@ final class ServiceSteps {
             node ->
                 data.volumesOf(health.name()).stream()
                     .filter(volume -> StandbyText.runningMove(volume).isEmpty())
+                    // The other nodes of a member's cluster are usually taken.
+                    .filter(volume -> volume.cluster().isEmpty())
                     .anyMatch(volume -> ProblemList.hasHomeOn(volume, node)))
         .findFirst();
   }
@@ -79,8 +81,12 @@ final class ServiceSteps {
 
   /// The pause lasts even if a later task has got the port.
   static boolean isPausedByPort(ServiceHealth health) {
-    return health.service().rollout().isPaused()
-        && StatusTexts.isBindFailure(health.updateMessage());
+    var rollout = health.service().rollout();
+    return rollout.isPaused()
+        && (rollout.namesBindFailure()
+            || health.tasks().stream()
+                .filter(row -> rollout.outcomeDueTo(row.task().id()).isPresent())
+                .anyMatch(row -> StatusTexts.isBindFailure(row.error())));
   }
 
   private static boolean hasGivenUp(ServiceHealth health) {

@@ -26,6 +26,12 @@ record VolumeCure(String text, String command) {
         .findFirst();
   }
 
+  /// The advice for a dead host that has members of clusters.
+  static String replacement(Node node) {
+    return "If it is lost for good, `skep bootstrap replace %s USER@HOST` starts its cluster members empty on a new host"
+        .formatted(node.name());
+  }
+
   private static Optional<VolumeCure> of(
       VolumeInfo volume, List<ServiceHealth> services, Collection<Node> nodes, Instant now) {
     var able = nodes.stream().filter(it -> NodeAbility.of(it).takesWork()).map(Node::id).toList();

@@ -55,7 +55,9 @@ final class VolumeProtection {
 
   /// @param item has a volume
   /// @param nodes how many the swarm has
-  static StatusEntry of(DataItem item, PathProtection paths, int nodes, Instant now) {
+  /// @param isCovered whether the backups of another member of its cluster stand for its own
+  static StatusEntry of(
+      DataItem item, PathProtection paths, int nodes, boolean isCovered, Instant now) {
     var check = new VolumeProtection(item, paths, now);
     var volume = check.volume;
     var inspection = "skep volume inspect --pretty " + volume.name();
@@ -71,15 +73,18 @@ final class VolumeProtection {
     boolean isPlanned = volume.backup().flatMap(BackupInfo::plan).isPresent();
     boolean isUnreachable = item.coverage() == DataCoverage.UNREACHABLE;
     boolean canProtect = exemption.isEmpty() && !isUnreachable;
-    if (canProtect || isPlanned) {
+    if (isCovered && canProtect && volume.backup().map(BackupInfo::failure).orElse("").isEmpty()) {
+      check.found(NOTE, "the backups of another member cover it", "");
+    } else if (canProtect || isPlanned) {
       check.backup();
     } else if (isUnreachable) {
       check.found(GAP, PathProtection.fix(item), paths.nextForUnreachable());
     } else {
       check.found(NOTE, exemption.orElseThrow(), "");
     }
-    check.standby(canProtect, nodes, inspection);
-    check.repository(canProtect);
+    // The other members of a cluster are its copies.
+    check.standby(canProtect && volume.cluster().isEmpty(), nodes, inspection);
+    check.repository(canProtect && volume.cluster().isEmpty());
     StandbyText.runningMove(volume)
         .ifPresent(move -> check.found(NOTE, StandbyText.move(move, now), ""));
 
@@ -90,6 +95,13 @@ final class VolumeProtection {
             .filter(part -> !part.isEmpty())
             .collect(Collectors.joining("; ", (isFile ? item.shown() : volume.name()) + ": ", ""));
     return new StatusEntry(StatusTopic.DATA, volume.name(), check.state, text, check.next);
+  }
+
+  /// Whether the backups of the item's volume leave nothing to do.
+  static boolean isBackedUp(DataItem item, PathProtection paths, Instant now) {
+    var check = new VolumeProtection(item, paths, now);
+    check.backup();
+    return !check.state.needsAttention();
   }
 
   /// @param cause empty if the ages or the place say it

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import skep.base.testing.Await;
 
 class LogPatternTest {
 
@@ -15,7 +16,7 @@ class LogPatternTest {
 
   /// Without a limit the first takes hours, and the second ends the stack.
   @Test
-  @Timeout(5)
+  @Timeout(Await.LIMIT_SECONDS)
   void a_line_that_takes_too_long_counts_as_found() {
     assertThat(LogPattern.of("(.*a){20}b").isIn("a".repeat(60))).isTrue();
     assertThat(LogPattern.of("(a|b)*c").isIn("ab".repeat(8000))).isTrue();

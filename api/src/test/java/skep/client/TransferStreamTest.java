@@ -13,8 +13,10 @@ import java.nio.channels.Pipe;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import skep.base.testing.Await;
 
 class TransferStreamTest {
   private final Pipe there = Pipe.open();
@@ -77,7 +79,8 @@ class TransferStreamTest {
   }
 
   @Test
-  @Timeout(20)
+  @Timeout(Await.LIMIT_SECONDS)
+  @Tag("lab")
   void pings_do_not_extend_a_read_timeout() throws IOException {
     var a = TransferStream.over(near, "b", Duration.ofMillis(400));
     var b = TransferStream.over(far, "a", Duration.ofMillis(400));
@@ -90,6 +93,7 @@ class TransferStreamTest {
   }
 
   @Test
+  @Tag("lab")
   void a_reader_that_pauses_holds_up_the_writer_and_is_not_taken_for_dead() throws Exception {
     var a = TransferStream.over(near, "b", Duration.ofMillis(200));
     var b = TransferStream.over(far, "a", Duration.ofMillis(200));
@@ -110,7 +114,7 @@ class TransferStreamTest {
   }
 
   @Test
-  @Timeout(20)
+  @Timeout(Await.LIMIT_SECONDS)
   void a_writer_without_credit_pings_so_that_the_peer_gets_its_ack() throws IOException {
     var a = TransferStream.over(near, "b", Duration.ofHours(1));
     var _ =

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.base.testing.Await;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeProject.Source;
 import skep.model.CanaryRule;
@@ -30,7 +31,7 @@ import skep.text.JsonText;
 import skep.text.Value;
 
 /// What `skep up` makes of a project, where `stack deploy` differs, and the limits of both.
-@Timeout(30)
+@Timeout(Await.LIMIT_SECONDS)
 class ComposeAppTest {
   private static final String CONTAINER = "TaskTemplate.ContainerSpec.";
 

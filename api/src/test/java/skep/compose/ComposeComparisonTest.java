@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.Subprocess;
+import skep.base.testing.Await;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeProject.Source;
 import skep.text.JsonText;
@@ -102,7 +103,7 @@ class ComposeComparisonTest {
         Subprocess.of(program.toString(), "config", "--format", "json")
             .onlyEnvironment(ENVIRONMENT)
             .in(project)
-            .timeout(Duration.ofSeconds(30))
+            .timeout(Duration.ofSeconds(Await.LIMIT_SECONDS))
             .run()
             .requireExit();
     if (!result.isOk()) {

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -459,9 +461,16 @@ class ComposeProjectTest {
   }
 
   @Test
-  void a_long_file_is_planned_while_nobody_notices() throws Exception {
+  void ten_times_the_services_take_about_ten_times_the_work() throws Exception {
+    var _ = allocatedForReading(5); // loads the classes
+
+    assertThat(allocatedForReading(200)).isLessThan(13 * allocatedForReading(20));
+  }
+
+  /// Work is counted in allocated bytes, which the machine's load does not change.
+  private long allocatedForReading(int services) throws Exception {
     var text = new StringBuilder("services:\n");
-    for (int i = 0; i < 50; i++) {
+    for (int i = 0; i < services; i++) {
       text.append("  s").append(i).append(":\n    image: nginx:${TAG:-1}\n    environment:\n");
       for (int j = 0; j < 10; j++) {
         text.append("      KEY_").append(j).append(": \"value of ${NAME:-nobody}\"\n");
@@ -471,15 +480,10 @@ class ComposeProjectTest {
       text.append("      resources:\n        limits:\n          memory: 64m\n");
     }
     files.put("/work/stack.yml", text.toString());
-    long best = Long.MAX_VALUE;
-    for (int i = 0; i < 20; i++) {
-      long start = System.nanoTime();
-      assertThat(StackSpecs.read("demo", source("stack.yml")).services()).hasSize(50);
-      best = Math.min(best, System.nanoTime() - start);
-    }
-
-    assertThat(text.toString().lines().count()).isGreaterThan(1_100);
-    assertThat(best / 1_000_000).as("milliseconds").isLessThan(300);
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long start = threads.getCurrentThreadAllocatedBytes();
+    assertThat(StackSpecs.read("demo", source("stack.yml")).services()).hasSize(services);
+    return threads.getCurrentThreadAllocatedBytes() - start;
   }
 
   @Test

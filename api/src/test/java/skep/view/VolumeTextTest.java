@@ -21,11 +21,11 @@ final class VolumeTextTest {
           down    |         |        |            | false     | home
           down    |         | 03     | s3:h/b     | false     | restore home
           removed |         | 03     | s3:h/b     | false     | restore home
-          down    | 11      | 03     | s3:h/b     | false     | promote
-          down    | 03      | 03     | s3:h/b     | false     | promote
-          down    | 01      | 03     | s3:h/b     | false     | restore promote
-          down    | 01      | 03     | s3:h/b     | true      | promote
-          down    | 01      | 03     | /on/home   | false     | promote
+          down    | 11      | 03     | s3:h/b     | false     | promote home
+          down    | 03      | 03     | s3:h/b     | false     | promote home
+          down    | 01      | 03     | s3:h/b     | false     | restore promote home
+          down    | 01      | 03     | s3:h/b     | true      | promote home
+          down    | 01      | 03     | /on/home   | false     | promote home
           drained |         | 03     | s3:h/b     | false     | home
           """)
   void the_way_that_loses_least_comes_first(

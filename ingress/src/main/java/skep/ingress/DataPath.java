@@ -3,6 +3,7 @@ package skep.ingress;
 import io.avaje.jsonb.Json;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import skep.ingress.DataPath.PortProblem;
@@ -41,6 +42,11 @@ public interface DataPath extends AutoCloseable {
   /// One report for each HTTP route whose version is on trial.
   default List<CanaryReport> canaries() {
     return List.of();
+  }
+
+  /// How often load balancers ask the health path; empty if none does.
+  default Optional<Integer> healthCheckSeconds() {
+    return Optional.empty();
   }
 
   /// Closes all ports and all connections.

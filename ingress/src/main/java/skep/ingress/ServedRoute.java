@@ -34,6 +34,7 @@ public final class ServedRoute {
   private final AtomicLong[] responses = zeros(5);
   private final AtomicLong[] times = zeros(RouteCounters.LIMITS_MILLIS.size() + 1);
   private final AtomicLong totalMicros = new AtomicLong();
+  private final AtomicLong abandoned = new AtomicLong();
   private volatile HttpRoute route;
   private volatile ErrorPages pages = ErrorPages.BUILT_IN;
 
@@ -135,6 +136,15 @@ public final class ServedRoute {
     totalMicros.addAndGet(nanos / 1_000);
   }
 
+  /// A client has left after waiting so long for the head of a task's response.
+  ///
+  /// @return whether that was long enough to count
+  public boolean abandoned(long nanos) {
+    boolean counts = nanos >= ServedTrial.OLD_WAIT.toNanos();
+    abandoned.addAndGet(counts ? 1 : 0);
+    return counts;
+  }
+
   public RouteCounters counters() {
     var traffic = requests.traffic();
     return new RouteCounters(
@@ -145,7 +155,9 @@ public final class ServedRoute {
         traffic.bytesIn(),
         traffic.bytesOut(),
         values(times),
-        Optional.of(totalMicros.get()));
+        Optional.of(totalMicros.get()),
+        Optional.empty(),
+        abandoned.get());
   }
 
   private static AtomicLong[] zeros(int count) {

@@ -36,6 +36,7 @@ public final class ServedRoutes {
 
   private final RateLimiter rateLimiter = new RateLimiter();
   private final NodeReadiness readiness = new NodeReadiness();
+  private final HealthCheckers healthCheckers = new HealthCheckers();
   private @Nullable Passwords passwords;
   private volatile @Nullable AuthClient authClient;
   private volatile Routing<ServedRoute> routing;
@@ -81,6 +82,10 @@ public final class ServedRoutes {
 
   public NodeReadiness readiness() {
     return readiness;
+  }
+
+  public HealthCheckers healthCheckers() {
+    return healthCheckers;
   }
 
   public RateLimiter rateLimiter() {

@@ -33,6 +33,10 @@ public final class ServedTrial {
   /// A client that leaves earlier may just have gone to another page.
   private static final Duration LONG_WAIT = Duration.ofSeconds(5);
 
+  /// The same for the old version, where a mistake only favours the new one. It is well below the
+  /// timeouts of clients, which begin before the proxy's clock.
+  static final Duration OLD_WAIT = Duration.ofSeconds(1);
+
   private final String nodeId;
   private final LongSupplier random;
 
@@ -209,6 +213,7 @@ public final class ServedTrial {
       this.percent = percent;
       this.id = id;
       this.isNewVisitor = isNewVisitor;
+      split.tally().waiting(isOfNew, 1);
     }
 
     /// Empty if any of the route's own tasks is to get the request.
@@ -243,8 +248,16 @@ public final class ServedTrial {
 
     /// The client has left after waiting so long for the head of the task's response.
     public void abandoned(long nanos) {
-      if (nanos >= LONG_WAIT.toNanos()) {
+      if (nanos >= (isOfNew ? LONG_WAIT : OLD_WAIT).toNanos()) {
         count(true);
+      }
+    }
+
+    /// The request has ended. Call it for every draw.
+    public void closed() {
+      if (isOpen) {
+        isOpen = false;
+        split.tally().waiting(isOfNew, -1);
       }
     }
 
@@ -263,6 +276,7 @@ public final class ServedTrial {
       } else if (hasFailed) {
         tally.failed(new FailedVisitor(id, isOfNew, percent));
       }
+      tally.waiting(isOfNew, -1);
     }
   }
 }

@@ -30,6 +30,7 @@ final class TrialTally {
   private final List<FailedVisitor> named = new ArrayList<>();
   private CanaryCounts requests = CanaryCounts.NONE;
   private VisitorCounts visitors = VisitorCounts.NONE;
+  private long oldWaiting;
 
   TrialTally(String serviceId, Version specVersion) {
     this.serviceId = serviceId;
@@ -51,6 +52,11 @@ final class TrialTally {
   /// node, all nodes agree on one id for the address.
   synchronized long lastVisitor(String address, boolean isOfNew) {
     return lastIds.getOrDefault(isOfNew + address, (long) (isOfNew + address).hashCode());
+  }
+
+  /// A request begins (1) or ends (-1) to wait for its response.
+  synchronized void waiting(boolean isOfNew, int requests) {
+    oldWaiting += isOfNew ? 0 : requests;
   }
 
   synchronized void request(boolean isOfNew, boolean hasFailed) {
@@ -84,6 +90,6 @@ final class TrialTally {
 
   synchronized CanaryReport report() {
     var counts = requests.withVisitors(Optional.of(visitors));
-    return new CanaryReport(serviceId, specVersion, counts, List.copyOf(named));
+    return new CanaryReport(serviceId, specVersion, counts, List.copyOf(named), oldWaiting);
   }
 }

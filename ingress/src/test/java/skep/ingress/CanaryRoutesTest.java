@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.base.testing.Await;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.linux.LinuxDataPath;
 import skep.ingress.linux.ListeningSockets;
@@ -264,5 +267,34 @@ class CanaryRoutesTest extends DataPathFixture {
         assertThat(socket.getInputStream().readAllBytes()).isNotEmpty();
       }
     }
+  }
+
+  @Test
+  void a_request_that_an_old_task_keeps_waiting_has_failed_when_its_client_leaves()
+      throws Exception {
+    try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      serve(
+          "80/http,sticky",
+          TcpTask.backend("old", silent.getLocalPort()),
+          canary(7, 10, web("new", 200)));
+      var request = "GET / HTTP/1.1\r\nHost: a.test\r\nSec-Fetch-Dest: script\r\n\r\n";
+      try (var client = Client.connect(port)) {
+        client.getOutputStream().write(request.getBytes(ISO_8859_1));
+        try (var _ = silent.accept()) {
+          assertThat(path.canaries().getFirst().oldWaiting()).isEqualTo(1);
+          assertThat(counts()).isEqualTo(CanaryCounts.NONE);
+          Thread.sleep(ServedTrial.OLD_WAIT.plusMillis(50));
+          client.shutdownOutput();
+
+          Await.await(
+              "the proxy sees that the client has left",
+              () -> path.canaries().getFirst().oldWaiting() == 0);
+        }
+      }
+    }
+
+    assertThat(counts()).isEqualTo(new CanaryCounts(0, 0, 1, 1));
+    assertThat(path.routes().getFirst().abandoned()).isEqualTo(1);
+    assertThat(path.routes().getFirst().errors()).isZero();
   }
 }

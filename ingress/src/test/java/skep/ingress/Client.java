@@ -11,10 +11,11 @@ import java.net.Socket;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import skep.base.testing.Await;
 
 /// What a client of a published port does in tests.
 final class Client {
-  private static final int TIMEOUT_MILLIS = 5000;
+  private static final int TIMEOUT_MILLIS = (int) Await.LIMIT.toMillis();
 
   /// Test JVMs take pairs of ports in turn. A build of two modules at once numbers them up to 4.
   private static final AtomicInteger NEXT_PORT =

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import skep.base.testing.Await;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.linux.LinuxDataPath;
 import skep.ingress.linux.ListeningSockets;
@@ -70,7 +71,7 @@ class ClientLimitTest extends DataPathFixture {
 
   /// One that is answered, once the node has seen that earlier ones were closed.
   private Socket awaited() throws IOException {
-    long deadline = System.nanoTime() + 10_000_000_000L;
+    long deadline = System.nanoTime() + Await.LIMIT.toNanos();
     var client = answered();
     while (client.isEmpty()) {
       assertThat(System.nanoTime()).isLessThan(deadline);

@@ -20,6 +20,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import skep.base.testing.Await;
 import skep.ingress.DataPath.PortProblem;
@@ -318,6 +319,7 @@ abstract class DataPathContract extends DataPathFixture {
   }
 
   @Test
+  @Tag("lab")
   void a_silent_task_costs_one_client_the_timeout() throws IOException {
     try (var silent = new SilentServer()) {
       serve(TcpTask.backend("a", silent.port()), started(TcpTask.naming("b")));

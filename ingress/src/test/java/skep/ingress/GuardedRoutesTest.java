@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import skep.base.testing.Await;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.jdktls.JdkTls;
 import skep.ingress.linux.LinuxDataPath;
@@ -114,7 +115,7 @@ class GuardedRoutesTest extends DataPathFixture {
 
   private static Socket connect(String from, int to) throws IOException {
     var socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), to, InetAddress.ofLiteral(from), 0);
-    socket.setSoTimeout(20_000);
+    socket.setSoTimeout((int) Await.LIMIT.toMillis());
     socket.setTcpNoDelay(true);
     return socket;
   }

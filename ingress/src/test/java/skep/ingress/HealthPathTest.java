@@ -19,6 +19,7 @@ import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.testing.Await;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.linux.LinuxDataPath;
 import skep.ingress.linux.ListeningSockets;
@@ -78,7 +79,7 @@ class HealthPathTest extends DataPathFixture {
 
   private static String ask(Socket opened, String request) throws IOException {
     try (var socket = opened) {
-      socket.setSoTimeout(20_000);
+      socket.setSoTimeout((int) Await.LIMIT.toMillis());
       socket.getOutputStream().write(request.getBytes(UTF_8));
       return new String(socket.getInputStream().readAllBytes(), UTF_8);
     }
@@ -131,7 +132,7 @@ class HealthPathTest extends DataPathFixture {
     assertThat(ask(CHECK)).startsWith("HTTP/1.1 503").contains("reaches no task");
 
     started(new ServerSocket(closed, 50, LOOPBACK));
-    long end = System.nanoTime() + 10_000_000_000L;
+    long end = System.nanoTime() + Await.LIMIT.toNanos();
     while (!ask(CHECK).startsWith("HTTP/1.1 200")) {
       assertThat(end - System.nanoTime()).as("time left to recover").isPositive();
     }
@@ -176,5 +177,17 @@ class HealthPathTest extends DataPathFixture {
     public X509Certificate[] getAcceptedIssuers() {
       return new X509Certificate[0];
     }
+  }
+
+  @Test
+  void repeated_checks_are_noticed() throws Exception {
+    serve(List.of(), route("a.test", application()));
+    for (int i = 0; i < 3; i++) {
+      get("a.test", "/");
+      assertThat(path.healthCheckSeconds()).isEmpty();
+      ask(CHECK);
+    }
+
+    assertThat(path.healthCheckSeconds()).isPresent();
   }
 }

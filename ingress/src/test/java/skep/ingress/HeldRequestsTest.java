@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.base.testing.Await;
 import skep.ingress.http2.HeadEncoder;
 import skep.ingress.http2.Http2Session;
 import skep.ingress.table.IngressTable;
@@ -153,7 +154,7 @@ class HeldRequestsTest extends DataPathFixture {
     var client = held(kind);
     client.setSoTimeout(200); // longer than a round of attempts
     assertThatThrownBy(() -> response(client)).isInstanceOf(SocketTimeoutException.class);
-    client.setSoTimeout(5000);
+    client.setSoTimeout((int) Await.LIMIT.toMillis());
     assertThat(Client.ask(port, "GET /.well-known/skep/health HTTP/1.1\r\nHost: a\r\n\r\n"))
         .startsWith("HTTP/1.1 200 ");
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.http.BadMessage;
 import skep.ingress.http2.Http2Session;
@@ -11,26 +12,30 @@ import skep.ingress.http2.Http2Stream;
 import skep.ingress.http2.Http2Violation;
 
 /// One side of an HTTP/2 connection.
-record Http2Peer(Socket socket, Http2Session session) {
+///
+/// @param input keeps the start of a frame whose rest has not arrived
+record Http2Peer(Socket socket, Http2Session session, ByteBuffer input) {
+  Http2Peer(Socket socket, Http2Session session) {
+    this(socket, session, ByteBuffer.allocate(100_000));
+  }
+
   /// A stream that has changed; null at the end of the connection.
+  @SuppressWarnings("ByteBufferBackingArray") // The constructor allocates the buffer.
   @Nullable Http2Stream next() throws IOException {
-    var buffer = new byte[100_000];
-    int kept = 0;
     while (true) {
       var next = session.next();
       if (next.isPresent()) {
         return next.get();
       }
       flush();
-      int bytes = socket.getInputStream().read(buffer, kept, buffer.length - kept);
+      int bytes = socket.getInputStream().read(input.array(), input.position(), input.remaining());
       if (bytes < 0) {
         return null;
       }
-      kept += bytes;
+      int filled = input.position() + bytes;
       try {
-        int used = session.receive(buffer, 0, kept, 0);
-        System.arraycopy(buffer, used, buffer, 0, kept - used);
-        kept -= used;
+        int used = session.receive(input.array(), 0, filled, 0);
+        input.limit(filled).position(used).compact();
       } catch (Http2Violation violation) {
         throw new IOException(violation);
       }

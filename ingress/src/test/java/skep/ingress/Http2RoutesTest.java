@@ -400,7 +400,7 @@ class Http2RoutesTest extends DataPathFixture {
         CompletableFuture.supplyAsync(
             () -> {
               try (var socket = Client.connect(port)) {
-                socket.setSoTimeout(30_000);
+                socket.setSoTimeout((int) Await.LIMIT.toMillis());
                 var request = "GET /wait HTTP/1.1\r\nHost: plain.test\r\n\r\n";
                 socket.getOutputStream().write(request.getBytes(UTF_8));
                 return new String(socket.getInputStream().readAllBytes(), UTF_8);

@@ -38,6 +38,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.testing.Await;
 import skep.ingress.DataPath.DataPathSettings;
 import skep.ingress.ca.WebKey;
 import skep.ingress.jdktls.JdkTls;
@@ -137,7 +138,7 @@ class HttpsRoutesTest extends DataPathFixture {
             return 443;
           }
         };
-    below.setSoTimeout(5000);
+    below.setSoTimeout((int) Await.LIMIT.toMillis());
     var socket = (SSLSocket) client.getSocketFactory().createSocket(below, host, 443, true);
     var parameters = socket.getSSLParameters();
     parameters.setServerNames(List.of(new SNIHostName(host)));
@@ -247,7 +248,7 @@ class HttpsRoutesTest extends DataPathFixture {
 
     HoldingSocket(int port) throws IOException {
       super(InetAddress.ofLiteral("127.0.0.1"), port);
-      setSoTimeout(5000);
+      setSoTimeout((int) Await.LIMIT.toMillis());
     }
 
     @Override

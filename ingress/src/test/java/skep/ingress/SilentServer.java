@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
+import skep.base.testing.Await;
 
 /// A port that does not answer those who connect, like that of a host that lost its power: its
 /// queue is full, so the system drops what comes.
@@ -38,7 +39,7 @@ final class SilentServer implements AutoCloseable {
     for (var client : clients) {
       client.close();
     }
-    server.setSoTimeout(3000);
+    server.setSoTimeout((int) Await.LIMIT.toMillis());
     while (true) {
       try (var client = server.accept()) {
         if (client.getInputStream().read(new byte[4096]) > 0) {

@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.base.testing.Await;
 import skep.ingress.DataPath.PortProblem;
 import skep.ingress.portable.PortableDataPath;
 import skep.ingress.table.IngressTable.PublishedPort;
@@ -127,7 +128,7 @@ abstract class UdpContract extends DataPathFixture {
 
   private static DatagramSocket client() throws IOException {
     var client = new DatagramSocket();
-    client.setSoTimeout(5000);
+    client.setSoTimeout((int) Await.LIMIT.toMillis());
     return client;
   }
 

@@ -33,14 +33,14 @@ final class DashTest {
   void a_service_is_created_and_scaled_and_a_key_ends_the_dashboard() {
     try (var screen = dash()) {
       screen
-          .press(":")
+          .answer(":")
           .line("service create --detach --no-resolve-image --name web --replicas 3 nginx");
       screen.press("3").shows("web +3/3 +running");
       screen.press("a", "s", "BSpace", "6", "Enter");
       screen.shows("web 3 -> 6: 3 tasks to start").shows("cancel \\(default\\)");
-      screen.press("y").shows("web +6/6 +running");
+      screen.answer("y").shows("web +6/6 +running");
 
-      assertRestored(screen.press("q", "y"), 0);
+      assertRestored(screen.press("q").shows("Leave the dashboard").answer("y"), 0);
     }
   }
 

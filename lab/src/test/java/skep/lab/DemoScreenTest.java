@@ -10,6 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,25 +33,24 @@ final class DemoScreenTest {
           .shows(LONG, "DEMO: containers are simulated")
           .shows(LONG, "shop_web +5/5 +running .* [1-9][0-9.]*/s");
 
-      screen.shows(LONG, "REQUESTS").press("<", "<", "<").shows(LONG, "PAST: .* problems? then");
-      screen.press("=").shows(LONG, "DEMO: containers are simulated");
+      takeTheTour(screen);
 
       // Down arrives as an escape sequence. Only a request that reached a task is in its log.
       screen
           .press("3", "Down", "Down", "Down", "Down", "Enter")
           .shows(LONG, "service shop_web")
           .shows(LONG, "shop_web\\.\\d │ GET /\\S* 200")
-          .shows(LONG, "ago .* create");
+          .shows(LONG, "ago .* update rolled back");
 
-      screen.press("2", "K").shows(LONG, "not killed: node1 serves this terminal");
-      screen.press("G", "K").shows(LONG, "node5 +worker +(DISCONNECTED|DOWN)");
-      screen.press("R").shows(LONG, "revived node5").shows(LONG, "node5 +worker +ready");
+      screen.press("2").answer("K").shows(LONG, "not killed: node1 serves this terminal");
+      screen.press("G").answer("K").shows(LONG, "node5 +worker +(DISCONNECTED|DOWN)");
+      screen.answer("R").shows(LONG, "revived node5").shows(LONG, "node5 +worker +ready");
 
-      screen.press("Up", "Up").shows(LONG, "> node3 ").press("K").shows(LONG, "quorum at risk");
+      screen.press("Up", "Up").shows(LONG, "> node3 ").answer("K").shows(LONG, "quorum at risk");
       screen
           .press("Up")
           .shows(LONG, "> node2 ")
-          .press("K")
+          .answer("K")
           .shows(LONG, "NO QUORUM .* old .* READ-ONLY");
       screen.press("a").shows(LONG, "no quorum").press("Escape");
       screen
@@ -59,7 +59,7 @@ final class DemoScreenTest {
           .shows(LONG, "node2 +UNREACHABLE")
           .shows(LONG, "Ways out, safest first")
           .shows(LONG, "skep swarm recover");
-      screen.press("R").shows(LONG, "quorum ok");
+      screen.answer("R").shows(LONG, "quorum ok");
 
       screen.press("P").shows(LONG, "^demo .*›");
       screen.line("service ls --format {{.Name}}:listed").shows(LONG, "^shop_web:listed");
@@ -69,6 +69,31 @@ final class DemoScreenTest {
       assertThat(files.map(file -> file.getFileName().toString()))
           .noneMatch(name -> name.startsWith("skep-demo-"));
     }
+  }
+
+  private static void takeTheTour(Screen screen) {
+    var url = Pattern.compile("http://shop.localhost:(\\d+)").matcher(screen.text());
+    assertThat(url.find()).isTrue();
+    var visit =
+        List.of(
+            "curl",
+            "-fsS",
+            "--noproxy",
+            "*",
+            "-H",
+            "Host: shop.localhost",
+            "127.0.0.1:" + url.group(1));
+    assertThat(Result.of(LONG, visit).ok()).contains("shop_web");
+
+    screen.shows("1/5 T kills a node").answer("T").shows("Node map");
+    screen.shows(LONG, "2/5 T ships").answer("T").shows("ship a broken release").answer("y");
+    screen.shows(LONG, "3/5 T kills two managers").answer("T");
+    screen.shows(LONG, "4/5 T starts all nodes").shows("NO QUORUM");
+    assertThat(Result.of(LONG, visit).ok()).contains("shop_web");
+    screen.answer("T").shows(LONG, "5/5 T looks at last night").answer("T");
+    screen.shows(LONG, "PAST: .* problems? then").press("=").shows(LONG, "DEMO: containers");
+    screen.shows(LONG, "quorum ok");
+    assertThat(screen.text()).doesNotContain("ends tour");
   }
 
   /// Root runs it as `nobody`, from a copy that this user can read, unless the JDK is out of that

@@ -147,4 +147,24 @@ final class PipesTest {
 
     assertThat(printed).isEqualTo("error: local port 18080 is in use\n1\n1");
   }
+
+  @Test
+  void closing_the_terminal_hangs_up_its_shell_but_no_command_without_a_terminal() {
+    var printed =
+        sh(
+            """
+            runs() { skep exec web ps | grep -q "sleep $1"; }
+            skep exec web sleep 8888 & plain=$!
+            tmux -L pipes new-session -d 'skep exec -it web sh'
+            until tmux -L pipes capture-pane -p | grep -q '#'; do sleep 0.2; done
+            tmux -L pipes send-keys 'sleep 7777' Enter
+            until runs 7777 && runs 8888; do sleep 0.2; done
+            kill $plain
+            tmux -L pipes kill-server
+            while runs 7777; do sleep 0.2; done
+            runs 8888 && echo stays
+            """);
+
+    assertThat(printed).isEqualTo("stays");
+  }
 }

@@ -89,9 +89,47 @@ final class PulledImagesTest {
     revokeLogins(registry);
   }
 
-  /// Leaves on both nodes what a power cut during a pull would.
   @Test
   @Order(3)
+  void both_stores_try_the_stored_login_when_a_token_server_refuses_the_first() throws IOException {
+    var build =
+        """
+        set -e
+        docker run --name layer --network none %s sh -c 'echo private >/pulled'
+        docker commit -c 'CMD ["/bin/serve"]' layer %s; docker rm layer
+        docker push -q %2$s; docker rmi %2$s
+        """
+            .formatted(skep.image("nginx"), skep.image("private:1"));
+    skep.shell(2, build).ok();
+    try (var registry = new RegistryProxy(skep.lab())) {
+      registry.acceptOnly("job", "lasting");
+      var script =
+          """
+          set -e
+          echo lasting | skep registry login -u me --password-stdin %1$s
+          echo job | docker login -u me --password-stdin %1$s
+          skep service create -d --with-registry-auth --name job --stop-grace-period 1s \\
+            --replicas 0 --replicas-max-per-node 1 %2$s
+          docker logout %1$s
+          """
+              .formatted(registry.address(), registry.image("private:1"));
+      skep.shell(1, script).ok();
+      registry.acceptOnly("lasting");
+
+      skep.ok(1, "service", "scale", "-d", "job=2");
+
+      eventually(() -> assertThat(skep.running("job", 1) + skep.running("job", 2)).isEqualTo(2));
+      assertThat(skep.ok(1, "service", "ps", "job")).doesNotContain("Rejected");
+      assertThat(skep.run(1, "doctor").stdout()).contains("nodes").doesNotContain("the login");
+      registry.acceptOnly("another");
+      assertThat(skep.run(1, "doctor").stdout()).contains("refuses the login");
+      skep.ok(1, "service", "rm", "job");
+    }
+  }
+
+  /// Leaves on both nodes what a power cut during a pull would.
+  @Test
+  @Order(4)
   void an_interrupted_pull_is_repeated() {
     var image = skep.image("cut:1");
     skep.shell(
@@ -127,7 +165,7 @@ final class PulledImagesTest {
   }
 
   @Test
-  @Order(4)
+  @Order(5)
   void a_node_reports_the_disk_of_its_state() {
     assertThat(skep.ok(1, "node", "df", "--format", "json"))
         .doesNotContain("\"-\"")

@@ -90,7 +90,11 @@ final class QuorumTest {
 
     awaitPage(WORKER, port);
     awaitPage(WORKER, "curl -fsS -m 2 -H 'Host: site.test' http://127.0.0.1");
-    awaitPage(LEFT, call);
+    // An ARP entry of the container's old MAC address would last for over 20 s.
+    Await.within(
+        NOTICED,
+        "the page by its name",
+        () -> skep.shell(LEFT, call).stdout().contains("index page"));
     skep.startDaemon(2);
     skep.startDaemon(3);
     awaitPage(LEFT, port);

@@ -106,8 +106,9 @@ final class RebootTest {
 
     assertThat(asked.stdout().strip())
         .as(asked.stderr())
-        .matches(".*\n  " + name(database) + " +shop_db is down");
-    assertThat(asked.stderr()).contains("no reboot is required on", "use --yes");
+        .matches(
+            ".*\n  " + name(database) + " +shop_db is down\n +does not wait for load balancers .*");
+    assertThat(asked.stderr()).contains("reboot is required on", "use --yes");
   }
 
   @Test

@@ -10,10 +10,14 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// A proxy before the lab's registry with a tag that moves. It can be slow, throttle or rate-limit.
+/// A proxy before the lab's registry with a tag that moves. It can be slow, throttle or rate-limit,
+/// and it can ask for a login at a token server.
 final class RegistryProxy implements AutoCloseable {
   /// The first byte of a TLS handshake. The Engine tries HTTPS first and must learn at once that
   /// there is none.
@@ -30,6 +34,9 @@ final class RegistryProxy implements AutoCloseable {
   private volatile Duration delay = Duration.ZERO;
   private volatile long bytesPerSecond = Long.MAX_VALUE;
   private volatile long limitedUntil = System.nanoTime();
+
+  /// Empty while no login is needed.
+  private volatile Set<String> passwords = Set.of();
 
   RegistryProxy(Lab lab) throws IOException {
     upstream = URI.create("http://" + lab.image("nginx"));
@@ -65,6 +72,57 @@ final class RegistryProxy implements AutoCloseable {
     limitedUntil = System.nanoTime() + time.toNanos();
   }
 
+  /// From now on, requests need a token, which only the user `me` with one of these passwords gets.
+  void acceptOnly(String... accepted) {
+    passwords = Set.of(accepted);
+  }
+
+  String address() {
+    return image("").replace("/test/", "");
+  }
+
+  /// The response of the token server, or the demand for a token; empty if the request may pass. A
+  /// bad login is refused in GHCR's words, and a missing tag is reported in Harbor's.
+  private Optional<String> authentication(String head) {
+    if (passwords.isEmpty()) {
+      return Optional.empty();
+    }
+    if (head.startsWith("POST /token")) {
+      return Optional.of(response("404 Not Found", "", ""));
+    }
+    var login =
+        passwords.stream()
+            .map(it -> Base64.getEncoder().encodeToString(("me:" + it).getBytes(ISO_8859_1)))
+            .filter(it -> head.contains("Basic " + it) || head.contains("Bearer " + it))
+            .findAny();
+    if (head.startsWith("GET /token")) {
+      return Optional.of(
+          login
+              .map(token -> response("200 OK", "", "{\"token\":\"%s\"}".formatted(token)))
+              .orElse(response("403 Forbidden", "", error("DENIED", "denied"))));
+    }
+    if (login.isEmpty()) {
+      var challenge =
+          "WWW-Authenticate: Bearer realm=\"http://%s/token\",service=\"lab\"\r\n"
+              .formatted(address());
+      return Optional.of(
+          response(
+              "401 Unauthorized", challenge, error("UNAUTHORIZED", "authentication required")));
+    }
+    return head.contains("/manifests/skep-login-check")
+        ? Optional.of(response("404 Not Found", "", error("NOT_FOUND", "artifact not found")))
+        : Optional.empty();
+  }
+
+  private static String error(String code, String message) {
+    return "{\"errors\":[{\"code\":\"%s\",\"message\":\"%s\"}]}".formatted(code, message);
+  }
+
+  private static String response(String status, String headers, String body) {
+    return "HTTP/1.1 %s\r\n%sContent-Type: application/json\r\nContent-Length: %d\r\nConnection: close\r\n\r\n%s"
+        .formatted(status, headers, body.length(), body);
+  }
+
   private void accept() {
     try {
       while (true) {
@@ -89,6 +147,14 @@ final class RegistryProxy implements AutoCloseable {
       var lines = in.lines().takeWhile(line -> !line.isEmpty()).toList();
       var head = (char) first + String.join("\r\n", lines).replace("/moving ", "/" + version + " ");
       Thread.sleep(delay);
+      var own = authentication(head);
+      if (own.isPresent()) {
+        client.getOutputStream().write(own.get().getBytes(ISO_8859_1));
+        // A close with an unread body would reset the connection.
+        client.shutdownOutput();
+        var _ = in.skip(Long.MAX_VALUE);
+        return;
+      }
       if (head.contains("/manifests/") && System.nanoTime() - limitedUntil < 0) {
         client
             .getOutputStream()

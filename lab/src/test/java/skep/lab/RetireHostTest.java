@@ -89,19 +89,22 @@ final class RetireHostTest {
   private void promoteAndReplace(Tmux tmux) {
     tmux.await(TIMEOUT, "i repair");
     tmux.press("i");
-    assertThat(tmux.await(TIMEOUT, "1  promote the standby copy of data on " + node(1)))
+    assertThat(tmux.await(TIMEOUT, "3  promote the standby copy of data on " + node(1)))
         .contains("Loses what was written after");
-    tmux.press("1");
+    tmux.answer("3");
     assertThat(tmux.await(TIMEOUT, "Type the name of the volume")).contains("LOST: everything");
-    tmux.type("data\n");
+    tmux.type("data");
+    tmux.answer("Enter");
     assertThat(tmux.await(TIMEOUT, "Enter close")).doesNotContain("FAILED: exit");
     tmux.press("Enter");
 
-    tmux.await(TIMEOUT, "1  replace " + node(3));
-    tmux.press("1");
-    tmux.type(hosts.host(2).address() + "\n");
+    tmux.await(TIMEOUT, "3  replace " + node(3));
+    tmux.answer("3");
+    tmux.type(hosts.host(2).address());
+    tmux.answer("Enter");
     tmux.await(TIMEOUT, "[y/N]");
-    tmux.type("y\n");
+    tmux.answer("y");
+    tmux.answer("Enter");
     assertThat(tmux.await(Operator.LIMIT, "Enter close")).doesNotContain("FAILED");
     tmux.press("Enter");
     tmux.await(TIMEOUT, node(2));

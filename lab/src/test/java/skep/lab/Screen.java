@@ -1,5 +1,6 @@
 package skep.lab;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,29 @@ final class Screen implements AutoCloseable {
     return this;
   }
 
+  /// Presses the key that answers a question, as a person does: not in a burst with other keys.
+  Screen answer(String key) {
+    Tmux.apart(() -> press(key));
+    return this;
+  }
+
+  /// Pastes text, with marks if the program has asked for them.
+  Screen paste(String text) {
+    tmux("set-buffer", text);
+    tmux("paste-buffer", "-p");
+    return this;
+  }
+
+  Screen resize(int columns, int rows) {
+    tmux("resize-window", "-x", String.valueOf(columns), "-y", String.valueOf(rows));
+    return this;
+  }
+
+  /// The value of one of tmux's formats, such as `#{alternate_on}`.
+  String format(String format) {
+    return tmux("display-message", "-p", format).strip();
+  }
+
   /// Types a line, with Enter.
   Screen line(String text) {
     return type(text).press("Enter");
@@ -74,6 +98,12 @@ final class Screen implements AutoCloseable {
   /// What is on it now, without colours and blanks at the ends of lines.
   String text() {
     return tmux("capture-pane", "-p");
+  }
+
+  /// Copies all that programs write to the terminal from now on into a file.
+  Screen record(Path file) {
+    tmux("pipe-pane", "cat >'%s'".formatted(file));
+    return this;
   }
 
   /// The same with colours as escape sequences.

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 
 /// A terminal with a person at it: a shell in a tmux session of its own. Keys go in by name,
 /// screens come out as text. Every call is bounded in time.
@@ -36,6 +37,18 @@ final class Tmux implements AutoCloseable {
     var words = new ArrayList<>(List.of("send-keys"));
     words.addAll(List.of(keys));
     run(words).ok();
+  }
+
+  /// Presses the key that answers a question.
+  void answer(String key) {
+    apart(() -> press(key));
+  }
+
+  /// Runs a key press as a person does it: not in a burst with other keys.
+  static void apart(Runnable press) {
+    LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+    press.run();
+    LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
   }
 
   /// Types a text as it is.

@@ -44,6 +44,14 @@ public final class ContextFlag {
     return line;
   }
 
+  /// The line without the flag and its value.
+  static List<String> without(List<String> typed) {
+    var line = first(typed);
+    var word = line.isEmpty() ? "" : line.getFirst();
+    int length = word.equals(FLAG) ? 2 : word.startsWith(FLAG + "=") ? 1 : 0;
+    return line.subList(Math.min(length, line.size()), line.size());
+  }
+
   /// A loop, because every command passes here and a lambda is linked at each start.
   private static boolean isIn(List<String> line) {
     for (var word : line) {

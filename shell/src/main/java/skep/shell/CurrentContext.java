@@ -48,6 +48,9 @@ final class CurrentContext implements CommandRunner, Swarms {
 
   private boolean isJob;
 
+  /// The shell of a job. It follows what the job does to contexts while both are for one swarm.
+  private Optional<CurrentContext> parent = Optional.empty();
+
   /// Each with its own connection, which stays.
   private final List<Program> all = new ArrayList<>();
 
@@ -182,6 +185,9 @@ final class CurrentContext implements CommandRunner, Swarms {
   }
 
   synchronized void contextChosen(String name) {
+    parent
+        .filter(shell -> shell.now().endpoint().isSameAs(program.endpoint()))
+        .ifPresent(shell -> shell.contextChosen(name));
     if (!isChosen) {
       change(named(name));
     } else if (!named(name).isSameAs(program.endpoint())) {
@@ -196,6 +202,7 @@ final class CurrentContext implements CommandRunner, Swarms {
 
   /// Continues with this machine's daemon if a new process would.
   synchronized void contextRemoved(String name) {
+    parent.ifPresent(shell -> shell.contextRemoved(name));
     if (name.equals(program.endpoint().context())) {
       isRemoved = true;
       if (!isChosen) {
@@ -219,6 +226,7 @@ final class CurrentContext implements CommandRunner, Swarms {
     fork.environment = environment;
     fork.inJobs = inJobs;
     fork.isJob = true;
+    fork.parent = Optional.of(this);
     return fork;
   }
 

@@ -3,23 +3,24 @@ package skep.shell;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PipedInputStream;
+import java.io.PipedOutputStream;
 import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
+import skep.common.UserDirectories;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
 import skep.project.origin.OriginList;
@@ -32,17 +33,17 @@ import skep.shell.kit.Console;
 import skep.shell.kit.Console.Keyboard;
 import skep.shell.kit.SystemPacer.InterruptiblePacer;
 import skep.shell.kit.Terminals;
+import skep.shell.line.StartupFile;
 import skep.shell.names.CurrentProject;
 import skep.shell.names.ShortNames;
-import skep.tui.cells.Area.Size;
+import skep.shell.prompt.SharedTerminal;
 import skep.tui.keys.KeyMap;
 import skep.tui.keys.KeysFile;
 import skep.tui.live.Dashboard;
+import skep.tui.model.DashModel;
 import skep.tui.model.LocalProjects;
-import skep.tui.screens.DashView;
 import skep.tui.terminal.DashScreen;
 import skep.tui.terminal.TerminalDevice;
-import skep.tui.terminal.TtyDevice;
 
 /// `skep dash`: the whole swarm live in a terminal.
 public final class DashCommand {
@@ -81,8 +82,11 @@ public final class DashCommand {
               + (terminal.isEmpty() ? "not set" : terminal),
           "set TERM to what your terminal is, such as xterm-256color");
     }
-    try {
-      return open(context, TtyDevice.open(), arguments.isOn(ASCII), arguments.isOn(READ_ONLY), at);
+    try (var device = SharedTerminal.open(environment)) {
+      if (device.isDumb()) {
+        throw new IOException("the input is not one");
+      }
+      return open(context, device, arguments.isOn(ASCII), arguments.isOn(READ_ONLY), at);
     } catch (IOException e) {
       throw UserError.usage(
           "the dashboard needs a terminal: " + Failures.message(e),
@@ -128,7 +132,7 @@ public final class DashCommand {
       Optional<Instant> at)
       throws IOException {
     var size = device.size();
-    var least = DashView.SMALLEST;
+    var least = DashModel.SMALLEST;
     if (size.width() < least.width() || size.height() < least.height()) {
       throw UserError.usage(
           "the terminal is too small for the dashboard: %d x %d, it needs %d x %d"
@@ -146,9 +150,11 @@ public final class DashCommand {
     var environment = context.console().environment();
     var notices = new ArrayList<String>();
     program.demo().ifPresent(running -> notices.add(running.greeting()));
+    var commands = new DashboardCommands(swarm, context.console());
+    notices.addAll(commands.readStartupFile());
     var setup =
         new Dashboard.Setup(
-            new DashboardCommands(swarm, context.console()),
+            commands,
             keys(environment, notices),
             isReadOnly,
             isPlain || !Terminals.isUnicode(environment),
@@ -160,7 +166,7 @@ public final class DashCommand {
       var _ = swarm.current().connect();
     }
     try (var _ = swarm.noteTo(silent(context.console()));
-        var screen = DashScreen.open(device, environment)) {
+        var screen = new DashScreen(device, environment)) {
       return Dashboard.run(setup, screen);
     }
   }
@@ -174,85 +180,45 @@ public final class DashCommand {
   /// @param quiet prints nothing
   static LocalProjects projects(CommandContext quiet) {
     Optional<String> current = Optional.empty();
+    var here = CurrentProject.name(quiet.console().environment());
     try {
       current = CurrentProject.stack(quiet).filter(stack -> ShortNames.isDeployed(quiet, stack));
-      return new LocalProjects(current, OriginList.upFlags(quiet, current));
+      return new LocalProjects(current, OriginList.upFlags(quiet, current), here);
     } catch (ApiException | UnreachableException | UserError _) {
       // The dashboard itself shows what is wrong with the swarm.
-      return new LocalProjects(current, LocalProjects.NONE.upFlags());
+      return new LocalProjects(current, LocalProjects.NONE.upFlags(), here);
     }
   }
 
   /// Shows the dashboard briefly without a terminal, for [Program.Training].
   static void train(CommandContext context) throws IOException {
-    open(context, new NobodysTerminal(), false, true);
+    var keys = new PipedOutputStream();
+    try (var terminal = SharedTerminal.unseen(new PipedInputStream(keys));
+        var timer = Executors.newSingleThreadScheduledExecutor()) {
+      // Ctrl-C twice leaves every view.
+      var _ = timer.scheduleAtFixedRate(() -> pressCtrlC(keys), 2000, 100, TimeUnit.MILLISECONDS);
+      open(context, terminal, false, true);
+    }
   }
 
-  /// A terminal that shows nothing. After two seconds it presses Ctrl-C until the dashboard has
-  /// ended, which works in every view.
-  private static final class NobodysTerminal implements TerminalDevice {
-    private static final int CTRL_C = 3;
-    private static final int SILENT_READS = 20;
-
-    private final InputStream keys =
-        new InputStream() {
-          private final AtomicInteger reads = new AtomicInteger();
-
-          @Override
-          public int read() {
-            LockSupport.parkNanos(100_000_000);
-            return reads.incrementAndGet() <= SILENT_READS ? -1 : CTRL_C;
-          }
-
-          @Override
-          public int read(byte[] keys, int from, int length) {
-            int key = read();
-            if (key < 0) {
-              return -1;
-            }
-            keys[from] = (byte) key;
-            return 1;
-          }
-        };
-
-    @Override
-    public InputStream in() {
-      return keys;
+  private static void pressCtrlC(OutputStream keys) {
+    try {
+      keys.write(3);
+      keys.flush();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-
-    @Override
-    public OutputStream out() {
-      return OutputStream.nullOutputStream();
-    }
-
-    @Override
-    public Size size() {
-      return new Size(120, 40);
-    }
-
-    @Override
-    public void raw() {}
-
-    @Override
-    public void restore() {}
-
-    @Override
-    public void watch(Runnable changed) {}
-
-    @Override
-    public void suspend() {}
   }
 
   /// The keymap file, if there is one; what is wrong with it goes to `notices`.
   private static KeyMap keys(Map<String, String> environment, List<String> notices) {
-    var home = environment.getOrDefault("HOME", "");
-    var config = environment.getOrDefault("XDG_CONFIG_HOME", home + "/.config");
-    var file = Path.of(config, "skep", "keys.yaml");
-    if (!Files.isRegularFile(file)) {
-      return KeyMap.DEFAULT;
-    }
+    var file = UserDirectories.of(environment).config().resolve("keys.yaml");
     try {
-      var loaded = KeysFile.read(Files.readString(file, UTF_8));
+      var text = StartupFile.text(file);
+      if (text.isEmpty()) {
+        return KeyMap.DEFAULT;
+      }
+      var loaded = KeysFile.read(text);
       if (!loaded.complaints().isEmpty()) {
         notices.add("%s is not used: %s".formatted(file, String.join("; ", loaded.complaints())));
       }

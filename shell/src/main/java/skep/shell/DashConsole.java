@@ -3,9 +3,13 @@ package skep.shell;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import skep.common.Exit;
@@ -18,21 +22,49 @@ import skep.tui.live.Dashboard.CommandRunner.Dialog;
 /// The console of one command in the dashboard. Its output and its questions go to a dialog, in the
 /// order in which a terminal would show them.
 final class DashConsole implements Keyboard {
-  private final Dialog dialog;
+  private final Consumer<List<String>> output;
+  private final BiFunction<String, Boolean, Optional<String>> questions;
   private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
 
-  private DashConsole(Dialog dialog) {
-    this.dialog = dialog;
+  private DashConsole(
+      Consumer<List<String>> output, BiFunction<String, Boolean, Optional<String>> questions) {
+    this.output = output;
+    this.questions = questions;
   }
 
   static Dashboard.CommandRunner.Outcome run(
       ToIntFunction<Console> command, Map<String, String> environment, Dialog dialog) {
-    var console = new DashConsole(dialog);
+    var console = new DashConsole(dialog::printed, dialog::ask);
     try {
       return captured(command, environment, console, console::printed);
     } finally {
       console.send();
     }
+  }
+
+  /// Keeps nothing of the output, which may never end. Nobody can be asked.
+  static int stream(
+      ToIntFunction<Console> command,
+      Map<String, String> environment,
+      Consumer<List<String>> output) {
+    var lines = new DashConsole(output, (_, _) -> Optional.empty());
+    var both =
+        new PrintStream(
+            new OutputStream() {
+              @Override
+              public void write(int octet) {
+                lines.printed(new byte[] {(byte) octet});
+              }
+
+              @Override
+              public void write(byte[] bytes, int from, int length) {
+                lines.printed(Arrays.copyOfRange(bytes, from, from + length));
+              }
+            },
+            false,
+            UTF_8);
+    return command.applyAsInt(
+        new Console(both, both, false, environment, Keyboard.NOBODY).forPerson());
   }
 
   /// Nobody can be asked.
@@ -77,8 +109,8 @@ final class DashConsole implements Keyboard {
 
   private String ask(String prompt, boolean isSecret) {
     send();
-    return dialog
-        .ask(prompt, isSecret)
+    return questions
+        .apply(prompt, isSecret)
         .orElseThrow(() -> new UserError(Exit.INTERRUPTED, "interrupted", ""));
   }
 
@@ -97,7 +129,7 @@ final class DashConsole implements Keyboard {
 
   private synchronized void send() {
     if (pending.size() > 0) {
-      dialog.printed(pending.toString(UTF_8).lines().toList());
+      output.accept(pending.toString(UTF_8).lines().toList());
       pending.reset();
     }
   }

@@ -1,24 +1,37 @@
 package skep.shell;
 
 import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.client.UserRequests;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.shell.context.DaemonEndpoint;
+import skep.shell.flags.TimeFlag;
+import skep.shell.kit.Command;
 import skep.shell.kit.CommandTable;
 import skep.shell.kit.Console;
 import skep.shell.kit.Shell;
 import skep.shell.kit.SystemPacer.InterruptiblePacer;
+import skep.shell.line.Builtins;
 import skep.shell.line.Completer;
 import skep.shell.line.Completer.Candidate;
+import skep.shell.line.LastFailure;
+import skep.shell.line.LineSafety;
 import skep.shell.line.LineShell;
 import skep.shell.line.LineShell.LocalShell;
+import skep.shell.line.LineWords;
 import skep.shell.line.Names;
 import skep.shell.line.ProcessShell;
+import skep.shell.line.StartupFile;
 import skep.shell.prompt.HistoryFile;
+import skep.tui.lists.Fetched;
 import skep.tui.live.Dashboard;
 import skep.tui.model.Popup;
 
@@ -28,16 +41,30 @@ final class DashboardCommands implements Dashboard.CommandRunner {
   /// Commands that would want the screen for themselves.
   private static final List<String> FACES = List.of("daemon", "demo", "dash", "top", "repl");
 
+  /// Commands that hand this process's terminal to the `docker` program.
+  private static final Pattern RUNS_DOCKER =
+      Pattern.compile("compose (attach|commit|export|push|stats)");
+
+  /// `use` changes only which swarm this process asks.
+  private static final Pattern SWITCH = Pattern.compile("use [\\w.-]+");
+
   private final CurrentContext swarm;
   private final Console terminal;
   private final CommandTable table = Commands.table();
   private final LineShell lines;
+  private final LineSafety safety = new LineSafety(table);
+
+  /// The user's aliases and settings. They apply only to what the user types, so that an action
+  /// runs exactly the command that its question has shown.
+  private final LineWords habits = new LineWords(table);
 
   /// @param terminal for commands that take the screen
   DashboardCommands(CurrentContext swarm, Console terminal) {
     this.swarm = swarm;
     this.terminal = terminal;
     this.lines = new LineShell(table, this::command, new Behind());
+    var own = new Builtins(habits, new LastFailure()).all();
+    Stream.of("alias", "unalias", "set").map(own::get).forEach(lines::add);
     lines.add(swarm.builtin());
     lines
         .jobs()
@@ -88,7 +115,9 @@ final class DashboardCommands implements Dashboard.CommandRunner {
   @Override
   public List<Popup.Candidate> complete(String line) {
     var program = swarm.now();
-    var completer = new Completer(table, Shell.GLOBALS, lines.builtinSummaries());
+    var known = lines.builtinSummaries();
+    known.putAll(habits.aliases());
+    var completer = new Completer(table, Shell.GLOBALS, known);
     return completer
         .complete(
             line,
@@ -101,6 +130,55 @@ final class DashboardCommands implements Dashboard.CommandRunner {
   }
 
   @Override
+  public boolean isReading(String line) {
+    return safety.isReading(line) || SWITCH.matcher(line).matches();
+  }
+
+  @Override
+  public boolean isEndless(String line) {
+    return table.isEndless(ContextFlag.without(safety.onlyCommand(line)));
+  }
+
+  @Override
+  public boolean isForward(String line) {
+    return ContextFlag.without(safety.onlyCommand(line)).indexOf("forward") == 0;
+  }
+
+  @Override
+  public String expanded(String line) {
+    return habits.expanded(line);
+  }
+
+  /// Returns a warning for each line of the start-up file that was not used.
+  List<String> readStartupFile() {
+    return StartupFile.read(habits, terminal.environment());
+  }
+
+  @Override
+  public int stream(String line, Consumer<List<String>> output) {
+    var own = new LineShell(table, swarm, new Behind());
+    return DashConsole.stream(console -> own.typed(line, console), terminal.environment(), output);
+  }
+
+  @Override
+  public List<Fetched.Context> contexts() {
+    var endpoint = swarm.now().endpoint();
+    // The first context is this machine's daemon, which has no name in an endpoint.
+    var inUse =
+        endpoint.title().equals("local")
+            ? swarm.contexts().firstEntry().getKey()
+            : endpoint.context();
+    return swarm.contexts().entrySet().stream()
+        .map(it -> new Fetched.Context(it.getKey(), it.getValue(), it.getKey().equals(inUse)))
+        .toList();
+  }
+
+  @Override
+  public Instant time(String text, Instant now, ZoneId zone) {
+    return TimeFlag.parse(text, now, zone);
+  }
+
+  @Override
   public List<String> history() {
     return HistoryFile.lines(terminal.environment());
   }
@@ -108,7 +186,7 @@ final class DashboardCommands implements Dashboard.CommandRunner {
   @Override
   public void remember(String line) {
     try {
-      HistoryFile.add(line, terminal.environment());
+      HistoryFile.add(line, safety, terminal.environment());
     } catch (IOException e) {
       System.getLogger(DashboardCommands.class.getName())
           .log(System.Logger.Level.DEBUG, "the history could not be written", e);
@@ -120,8 +198,13 @@ final class DashboardCommands implements Dashboard.CommandRunner {
       console.warn("error: " + words.getFirst() + " does not run inside the dashboard");
       return Exit.USAGE.code();
     }
-    if (console.keyboard() instanceof DashConsole
-        && words.stream().limit(2).toList().equals(List.of("service", "edit"))) {
+    var line = table.verbFirst(ContextFlag.without(words));
+    var name = String.join(" ", line.subList(0, Math.min(2, line.size())));
+    if (RUNS_DOCKER.matcher(name).matches() && !Shell.isReading(table, line)) {
+      console.warn("error: " + name + " needs the terminal; run it at the prompt");
+      return Exit.USAGE.code();
+    }
+    if (console.keyboard() instanceof DashConsole && name.equals("service edit")) {
       console.warn("error: the editor needs the terminal; select the service and press E");
       return Exit.USAGE.code();
     }

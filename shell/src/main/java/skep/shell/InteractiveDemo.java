@@ -15,21 +15,23 @@ import skep.cluster.node.Demo;
 import skep.common.Exit;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.kit.Console;
+import skep.shell.kit.RawTerminal;
 import skep.shell.kit.SystemPacer;
 import skep.shell.kit.Terminals;
+import skep.shell.prompt.SharedTerminal;
 import skep.tui.live.Dashboard;
+import skep.tui.model.DashModel;
 import skep.tui.model.DemoMode;
-import skep.tui.screens.DashView;
-import skep.tui.terminal.TtyDevice;
 
 /// `skep demo` on a terminal: the dashboard over a sample stack, and the prompt on request.
 final class InteractiveDemo implements Dashboard.DemoNodes {
   private static final String CONTEXT = "demo";
+  private static final String CLEAR_LINE = "\r\033[K";
 
   private final Demo demo;
   private final SampleStack stack;
-  private String night = "< goes back into a made-up night";
-  private volatile DemoMode mode = DemoMode.FIRST_SCREEN;
+  private String night = "";
+  private volatile DemoMode.Kind kind = DemoMode.Kind.FIRST_SCREEN;
 
   private InteractiveDemo(Demo demo, SampleStack stack) {
     this.demo = demo;
@@ -46,30 +48,38 @@ final class InteractiveDemo implements Dashboard.DemoNodes {
         || type.equals("dumb")) {
       return false;
     }
-    try {
-      var size = TtyDevice.open().size();
-      return size.width() >= DashView.SMALLEST.width()
-          && size.height() >= DashView.SMALLEST.height();
-    } catch (IOException _) {
-      return false;
-    }
+    return RawTerminal.size()
+        .map(
+            size ->
+                size.columns() >= DashModel.SMALLEST.width()
+                    && size.rows() >= DashModel.SMALLEST.height())
+        .orElse(true);
   }
 
   /// Returns the exit code when the user ends the demo.
-  static int run(Demo demo, Console console, Supplier<String> version) throws IOException {
-    demo.isolateProcess();
-    console.warn("deploying a sample stack ...");
-    try (var stack = new SampleStack()) {
+  static int run(Console console, Supplier<String> version) throws IOException {
+    try (var stack = new SampleStack();
+        var demo =
+            Demo.start(
+                false,
+                version.get(),
+                DaemonCommands.ofThisProgram(version),
+                stack.routeAddress(),
+                joined -> progress(console, joined + " of 5 nodes have joined"));
+        var terminal = SharedTerminal.open(console.environment())) {
+      demo.isolateProcess();
+      progress(console, "deploying a sample stack");
       var running = new InteractiveDemo(demo, stack);
       var endpoint = new DaemonEndpoint(CONTEXT, DaemonEndpoint.local(demo.socket()).ways());
       var program = new Program(console, endpoint, version, Optional.of(running)).pinned();
       var file = stack.writeTo(demo.directory());
       quietly(program, "stack", "deploy", "--detach", "-c", file.toString(), SampleStack.NAME);
+      progress(console, "making up last night");
       try {
         demo.makeUpPast(SampleStack.NAME + "_web", SampleStack.NAME + "_api");
       } catch (IOException e) {
         // A full disk, for example. The present is worth seeing without it.
-        running.night = "no night to explore (" + Failures.message(e) + ")";
+        running.night = "no night to explore (" + Failures.message(e) + "); ";
       }
       // The first node cannot be killed, and an election is worth seeing. Not needed otherwise.
       program.command(
@@ -77,10 +87,11 @@ final class InteractiveDemo implements Dashboard.DemoNodes {
           into(OutputStream.nullOutputStream(), console),
           new SystemPacer());
       stack.startTraffic();
+      Console.raw(console.err(), CLEAR_LINE);
       var departure =
           DashCommand.show(
               program.context(console, new SystemPacer()),
-              TtyDevice.open(),
+              terminal,
               false,
               false,
               Optional.empty());
@@ -90,6 +101,11 @@ final class InteractiveDemo implements Dashboard.DemoNodes {
     }
     console.line("The demo has ended. For real hosts, see `skep bootstrap --help`.");
     return Exit.OK.code();
+  }
+
+  private static void progress(Console console, String text) {
+    Console.raw(console.err(), CLEAR_LINE + text + " ...");
+    console.err().flush();
   }
 
   private static void quietly(Program program, String... words) throws IOException {
@@ -105,7 +121,7 @@ final class InteractiveDemo implements Dashboard.DemoNodes {
   }
 
   private void prompt(Program program) {
-    mode = DemoMode.FROM_PROMPT;
+    kind = DemoMode.Kind.FROM_PROMPT;
     program
         .console()
         .out()
@@ -129,12 +145,12 @@ final class InteractiveDemo implements Dashboard.DemoNodes {
 
   /// The dashboard's first message.
   String greeting() {
-    return night + "; the traffic to " + stack.url() + " is real";
+    return night + "the traffic to " + stack.url() + " is real";
   }
 
   @Override
   public DemoMode mode() {
-    return mode;
+    return new DemoMode(kind, stack.routePort());
   }
 
   @Override

@@ -78,18 +78,24 @@ public final class NodeEntries implements NodeEntry {
           "unknown argument: " + options.getFirst(), "usage: skep demo [--docker] [-- COMMAND...]");
     }
     console.warn("forming a swarm of 3 managers and 2 workers in this process ...");
+    try {
+      return !isDocker && !hasCommand && InteractiveDemo.fits(console)
+          ? InteractiveDemo.run(console, version)
+          : plainDemo(isDocker, options);
+    } catch (IOException e) {
+      throw new UserError(Exit.FAILED, Failures.message(e), "");
+    }
+  }
+
+  /// @param options empty, or `--` and a command
+  private int plainDemo(boolean isDocker, List<String> options) throws IOException {
     try (var demo = Demo.start(isDocker, version.get(), DaemonCommands.ofThisProgram(version))) {
-      if (hasCommand) {
+      if (!options.isEmpty()) {
         return command(demo, options.subList(1, options.size()));
-      }
-      if (!isDocker && InteractiveDemo.fits(console)) {
-        return InteractiveDemo.run(demo, console, version);
       }
       summary(demo, isDocker);
       new CountDownLatch(1).await();
       return Exit.OK.code();
-    } catch (IOException e) {
-      throw new UserError(Exit.FAILED, Failures.message(e), "");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return Exit.INTERRUPTED.code();

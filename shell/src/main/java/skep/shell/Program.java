@@ -139,17 +139,14 @@ public final class Program {
     if (first.equals(TRAIN)) {
       return train(words.size() > 1 ? words.get(1) : "");
     }
-    return first.isEmpty() || first.startsWith("-") || first.equals("repl")
-        ? new ScriptsAndPrompt(this).run(words)
-        : (staysOpen(words) ? pinned() : this)
-            .command(words, console.with(JLinePager.orProgram()), new SystemPacer());
-  }
-
-  /// Whether the command connects again and again until it is stopped, as `logs -f` does.
-  private static boolean staysOpen(List<String> words) {
-    return words.contains("forward")
-        || ((words.contains("logs") || words.contains("events"))
-            && (words.contains("-f") || words.contains("--follow")));
+    if (first.isEmpty() || first.startsWith("-") || first.equals("repl")) {
+      return new ScriptsAndPrompt(this).run(words);
+    }
+    var table = Commands.table(words);
+    var own = console.with(JLinePager.orProgram(console.environment()));
+    // An endless command connects again and again, and another swarm may answer by then.
+    var program = table.isEndless(words) ? pinned() : this;
+    return command(table, words, program.context(own, new SystemPacer()));
   }
 
   /// Whether the JVM is to write down what it has learned at its end.
@@ -176,12 +173,11 @@ public final class Program {
 
   /// @param shell that goes on after the command
   int command(List<String> words, Console own, Pacer pacer, Optional<CurrentContext> shell) {
-    return new Shell(
-            Commands.table(words),
-            context(own, pacer, shell),
-            ShortNames.resolver(ProjectFinder.LOCAL),
-            role)
-        .run(words);
+    return command(Commands.table(words), words, context(own, pacer, shell));
+  }
+
+  private int command(CommandTable table, List<String> words, CommandContext context) {
+    return new Shell(table, context, ShortNames.resolver(ProjectFinder.LOCAL), role).run(words);
   }
 
   void noteRole(UserRole known) {

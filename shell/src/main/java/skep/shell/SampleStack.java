@@ -13,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// The demo's stack, and the clients that send HTTP requests to its published ports.
@@ -26,25 +28,46 @@ final class SampleStack implements AutoCloseable {
   private static final int LAST_PORT = 30_000;
   private static final int TIMEOUT_MS = 2000;
   private static final String HOST = "127.0.0.1";
+
+  /// Browsers and curl take every name below `localhost` for this machine.
+  private static final String ROUTE = "shop.localhost";
+
   private static final List<String> PATHS =
       List.of("/", "/products", "/products/7", "/cart", "/orders");
 
   private final int webPort;
   private final int apiPort;
+  private final OptionalInt routePort;
   private final List<Thread> clients = new ArrayList<>();
 
   SampleStack() throws IOException {
     webPort = freePorts();
     apiPort = webPort + 1;
+    // The proxy's data path needs Linux.
+    routePort =
+        System.getProperty("os.name").equals("Linux")
+            ? OptionalInt.of(webPort + 2)
+            : OptionalInt.empty();
   }
 
-  /// The first of two free ports in a row.
+  OptionalInt routePort() {
+    return routePort;
+  }
+
+  Optional<InetSocketAddress> routeAddress() {
+    return routePort.stream()
+        .mapToObj(port -> new InetSocketAddress(InetAddress.ofLiteral(HOST), port))
+        .findFirst();
+  }
+
+  /// The first of three free ports in a row.
   private static int freePorts() throws IOException {
     var address = InetAddress.ofLiteral(HOST);
     for (int attempt = 0; attempt < 100; attempt++) {
       int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT);
       try (var _ = new ServerSocket(port, 1, address);
-          var _ = new ServerSocket(port + 1, 1, address)) {
+          var _ = new ServerSocket(port + 1, 1, address);
+          var _ = new ServerSocket(port + 2, 1, address)) {
         return port;
       } catch (BindException _) {
         // taken: try another one
@@ -67,7 +90,10 @@ final class SampleStack implements AutoCloseable {
           image: shop/web:1.4
           ports: ["127.0.0.1:%d:80"]
           configs: [{source: site, target: /etc/nginx/conf.d/site.conf}]
-          deploy: {replicas: 5}
+          deploy:
+            replicas: 5
+            labels: {%s}
+            update_config: {order: start-first, failure_action: rollback}
         api:
           image: shop/api:2.1
           ports: ["127.0.0.1:%d:8080"]
@@ -90,15 +116,17 @@ final class SampleStack implements AutoCloseable {
       configs:
         site: {file: ./site.conf}
       """
-        .formatted(webPort, apiPort);
+        .formatted(
+            webPort, routePort.isPresent() ? "skep.route." + ROUTE + ": 80/http" : "", apiPort);
   }
 
   String url() {
-    return "http://" + HOST + ":" + webPort;
+    return "http://" + (routePort.isPresent() ? ROUTE : HOST) + ":" + routePort.orElse(webPort);
   }
 
   void startTraffic() {
-    clients.add(Thread.ofVirtual().name("demo-traffic").start(() -> browse(webPort, 70)));
+    clients.add(
+        Thread.ofVirtual().name("demo-traffic").start(() -> browse(routePort.orElse(webPort), 70)));
     clients.add(Thread.ofVirtual().name("demo-traffic").start(() -> browse(apiPort, 160)));
   }
 
@@ -122,8 +150,8 @@ final class SampleStack implements AutoCloseable {
       socket
           .getOutputStream()
           .write(
-              "GET %s HTTP/1.1\r\nHost: shop\r\nConnection: close\r\n\r\n"
-                  .formatted(path)
+              "GET %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n"
+                  .formatted(path, ROUTE)
                   .getBytes(UTF_8));
       socket.getInputStream().transferTo(OutputStream.nullOutputStream());
     } catch (IOException _) {

@@ -99,6 +99,11 @@ final class ScriptsAndPrompt {
     }
 
     @Override
+    public boolean confirms(String prompt) {
+      return keyboard.confirms(prompt);
+    }
+
+    @Override
     public char[] secret(String prompt) {
       return keyboard.secret(prompt);
     }

@@ -32,6 +32,13 @@ public final class SystemKeyboard implements Keyboard {
   }
 
   @Override
+  public boolean confirms(String prompt) {
+    boolean wasEarly = isAttended() && RawTerminal.discardInput();
+    return Keyboard.super.confirms(
+        wasEarly ? "\n(what was typed before this question is ignored)\n" + prompt : prompt);
+  }
+
+  @Override
   public char[] secret(String prompt) {
     return console()
         .map(terminal -> terminal.readPassword("%s", SafeText.of(prompt)))

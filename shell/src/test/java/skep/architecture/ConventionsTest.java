@@ -80,6 +80,13 @@ final class ConventionsTest {
         .flatMap(each -> each.isInterface() ? implementations(each) : Stream.of(each));
   }
 
+  /// `ApiPath.with` and `filter` change their receiver, so one caller could change a constant for
+  /// all others.
+  @Test
+  void no_api_path_is_a_constant() {
+    assertThat(MainSource.containing("static final ApiPath ").map(MainSource::name)).isEmpty();
+  }
+
   @Test
   void every_package_is_null_marked() {
     var marked =

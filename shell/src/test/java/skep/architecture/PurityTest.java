@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class PurityTest {
   private static final Packages OF_DAEMON = Layers.MODEL.and(Layers.STORE).and(Layers.DECISIONS);
   private static final Packages OF_DASHBOARD =
-      skep("tui.cells tui.keys tui.lists tui.model tui.screens");
+      skep("tui.cells tui.keys tui.lists tui.logs tui.model tui.screens");
   private static final Packages OF_BOOTSTRAP = skep("bootstrap.inventory bootstrap.plan");
   private static final List<MainClass> PURE =
       written(OF_DAEMON.and(OF_DASHBOARD).and(OF_BOOTSTRAP));
@@ -74,7 +74,7 @@ final class PurityTest {
 
   @Test
   void pure_code_uses_only_the_pure_tools() {
-    assertNoMember(PURE, "skep.base.(?!Backoff|Hashes|Failures.message$).*");
+    assertNoMember(PURE, "skep.base.(?!Backoff|Hashes|OtherSwarm|Failures.message$).*");
   }
 
   /// The order of these collections differs between JVMs, so two managers would decide differently.

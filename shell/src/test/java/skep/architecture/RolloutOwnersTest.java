@@ -14,6 +14,7 @@ import skep.architecture.OwnersTest.StoredForm;
 /// Naming a kind to remove or to measure its objects is no read.
 final class RolloutOwnersTest {
   private static final String SERVICE = "skep.model.Service";
+  private static final String STATE = "skep.model.RolloutState";
   private static final String STATES =
       "UPDATING|PAUSED|COMPLETED|ROLLING_BACK|ROLLBACK_PAUSED|ROLLED_BACK";
 
@@ -40,7 +41,16 @@ final class RolloutOwnersTest {
                 "y.KIND",
                 "l.KIND")),
         new StoredForm(
-            "the whole state's factory", "Trials", calls("skep.model.RolloutState", "of")));
+            "the kinds of an update's status text",
+            "RolloutState",
+            calls("skep.model.StatusTexts", "isCanary|isAutomaticRollback|isStopsFirst")),
+        new StoredForm(
+            "what only managers know of a rollout",
+            "ManagedRollout",
+            calls(STATE, "canary|trial|comparison|serving|specsInUse").stream()
+                .filter(name -> !name.equals("RolloutState"))
+                .toList()),
+        new StoredForm("the whole state's factory", "Trials", calls(STATE, "of")));
   }
 
   /// The type that declares a form and its generated builder only carry it.
@@ -56,6 +66,21 @@ final class RolloutOwnersTest {
   @MethodSource("forms")
   void only_its_owner_reads(StoredForm form) {
     assertThat(form.readers()).as("classes that read %s", form).containsOnly(form.owner());
+  }
+
+  /// A class that gets the text could search it, so a new one has to be listed here.
+  @Test
+  void other_classes_only_show_or_copy_the_status_text() {
+    assertThat(readers(SERVICE + "$UpdateStatus", "message"))
+        .containsExactlyInAnyOrder(
+            "RolloutState",
+            "ConvergenceWait",
+            "NoticeReconciler",
+            "PrettyService",
+            "ServiceHealth",
+            "UpdateProgress");
+    assertThat(readers("skep.view.ServiceHealth", "updateMessage"))
+        .containsExactlyInAnyOrder("CauseText", "RolloutText", "ServiceWhy");
   }
 
   @Test

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.testing.Await;
+import skep.base.testing.Seeds;
 import skep.common.Exit;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
@@ -36,7 +38,7 @@ import skep.view.SafeText;
 ///
 /// `-Dskep.seed=N` runs one line again.
 class CommandLineFuzzTest {
-  private static final int LIMIT_SECONDS = 5;
+  private static final long LIMIT_SECONDS = Await.LIMIT_SECONDS;
 
   /// Codes of commands in containers, which `service exec` passes on.
   private static final List<Integer> PASSED_ON = List.of(125, 126, 127);
@@ -126,9 +128,8 @@ class CommandLineFuzzTest {
   }
 
   private void run(int count) {
-    var one = Long.getLong("skep.seed");
     var wrong = new TreeMap<Long, String>();
-    for (long seed = one == null ? 0 : one; seed < (one == null ? count : one + 1); seed++) {
+    for (long seed : Seeds.from(0, count).toArray()) {
       var words = words(new Random(seed * 7919));
       var fault = fault(seed, words);
       if (!fault.isEmpty()) {
@@ -181,13 +182,8 @@ class CommandLineFuzzTest {
     int run();
   }
 
-  /// Once more when it took too long: this machine may have had other things to do.
   private int timed(Call call) throws ExecutionException, TimeoutException, InterruptedException {
-    try {
-      return threads.submit(call::run).get(LIMIT_SECONDS, TimeUnit.SECONDS);
-    } catch (TimeoutException _) {
-      return threads.submit(call::run).get(LIMIT_SECONDS, TimeUnit.SECONDS);
-    }
+    return threads.submit(call::run).get(LIMIT_SECONDS, TimeUnit.SECONDS);
   }
 
   private static String stack(Throwable bug) {

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.model.ModelJson;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.kit.Console;
@@ -115,6 +117,16 @@ class CurrentContextTest {
     line("use one; use two && node ls --format name & fg; node ls --format name");
 
     assertThat(printed()).isEqualTo("one\ntwo\none\n");
+  }
+
+  @Test
+  void a_shell_follows_the_context_that_its_job_chooses_unless_it_has_moved_on() {
+    line("use one; context use two & fg; node ls --format name");
+    assertThat(printed()).isEqualTo("two\ntwo\n");
+
+    out.reset();
+    line("use one; use two && context use both & fg; node ls --format name");
+    assertThat(printed()).isEqualTo("both\none\n");
   }
 
   @Test
@@ -306,5 +318,19 @@ class CurrentContextTest {
     err.reset();
     assertThat(line("--context one")).isEqualTo(2);
     assertThat(output()).startsWith("error: --context needs a name and a command\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "logs -tf web, true",
+    "service logs --follow=true web, true",
+    "logs -t forward, false"
+  })
+  void only_a_command_that_runs_on_is_pinned_to_its_swarm(String line, boolean isPinned) {
+    var program = program(DaemonEndpoint.local(directory.resolve("none")), false);
+
+    program.run(List.of(line.split(" ")));
+
+    assertThat(program.link().pin().isArmed()).isEqualTo(isPinned);
   }
 }

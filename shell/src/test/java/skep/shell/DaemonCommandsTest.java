@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.base.testing.Await;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ApiResponse.Body;
 import skep.cluster.api.ReadAccess;
@@ -217,7 +218,7 @@ class DaemonCommandsTest {
 
     frames.close();
 
-    assertThat(ended.await(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(ended.await(Await.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
   }
 
   @Test

@@ -209,7 +209,9 @@ final class DashBenchmark {
     daemon.answer("/services", ModelJson.write(allServices));
     daemon.answer("/tasks", ModelJson.write(allTasks));
     daemon.answer("/swarm", ModelJson.write(DashRunTest.cluster()));
-    daemon.answer("/skep/status", ModelJson.write(status()));
+    daemon.when(
+        "/skep/status",
+        () -> daemon.answer("/skep/status", ModelJson.write(status(daemon.revision()))));
     daemon.answer("/skep/stats", ModelJson.write(usage(nodes, allTasks)));
     return daemon;
   }
@@ -243,14 +245,14 @@ final class DashBenchmark {
     return new UsageReport(Instant.now(), used);
   }
 
-  private static SwarmStatus status() {
+  private static SwarmStatus status(long revision) {
     return new SwarmStatus(
         "c",
         "node-0",
         Instant.now(),
         Instant.now(),
         true,
-        1,
+        revision,
         "HEALTHY",
         "r",
         "leader",

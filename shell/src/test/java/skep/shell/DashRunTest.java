@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,8 +15,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,6 +36,11 @@ import skep.model.ClusterSpec;
 import skep.model.ModelJson;
 import skep.shell.kit.Console;
 import skep.tui.cells.Area.Size;
+import skep.tui.keys.KeyMap;
+import skep.tui.live.Dashboard;
+import skep.tui.live.Dashboard.CommandRunner;
+import skep.tui.model.LocalProjects;
+import skep.tui.terminal.DashScreen;
 
 /// The whole dashboard on a terminal of this test's, over a daemon of its own: what it says when
 /// things around it go wrong, and how it leaves the terminal.
@@ -240,7 +250,81 @@ final class DashRunTest {
     terminal.await("no regular expression");
   }
 
+  @Test
+  void no_keymap_is_read_through_the_working_directory() throws IOException {
+    Files.createDirectories(directory.resolve("skep"));
+    Files.writeString(directory.resolve("skep/keys.yaml"), "fly: [x]\n");
+
+    open(Path.of("").toAbsolutePath().relativize(directory).toString());
+
+    terminal.awaitRedrawn("HEALTHY");
+    assertThat(terminal.output()).doesNotContain("keys.yaml");
+  }
+
+  @Test
+  void an_empty_config_home_stands_for_the_usual_one() throws IOException {
+    Files.createDirectories(directory.resolve(".config/skep"));
+    Files.writeString(directory.resolve(".config/skep/keys.yaml"), "fly: [x]\n");
+
+    open("");
+
+    terminal.awaitRedrawn("HEALTHY");
+    assertThat(terminal.output()).contains("keys.yaml");
+  }
+
+  @Test
+  void a_late_event_of_the_old_swarm_is_dropped_after_a_switch() throws Exception {
+    var late = new CompletableFuture<String>();
+    var connection = new AtomicReference<>(connection("old", late));
+    var next = connection("staging", CompletableFuture.completedFuture("fresh"));
+    InvocationHandler shell =
+        (proxy, method, arguments) ->
+            switch (method.getName()) {
+              case "connection" -> connection.get();
+              case "run" -> {
+                connection.set(next);
+                yield new CommandRunner.Outcome(0, "switched", "");
+              }
+              default ->
+                  method.isDefault()
+                      ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                      : List.of();
+            };
+    var runner =
+        (CommandRunner)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {CommandRunner.class}, shell);
+    var setup =
+        new Dashboard.Setup(runner, KeyMap.DEFAULT, false, false, List.of(), Optional.empty());
+    try (var screen = new DashScreen(terminal, Map.of("TERM", "xterm"))) {
+      Thread.ofPlatform().daemon().start(new FutureTask<>(() -> Dashboard.run(setup, screen)));
+      terminal.await("HEALTHY");
+      terminal.type(":use staging\n");
+      terminal.awaitRedrawn("switched");
+      terminal.forget();
+      terminal.awaitRedrawn("HEALTHY");
+
+      late.complete("stale");
+
+      List.of("3", "a", "e").forEach(terminal::type);
+      terminal.awaitRedrawn("deploy fresh?");
+    }
+  }
+
+  private Dashboard.Connection connection(String name, CompletableFuture<String> project) {
+    return new Dashboard.Connection(
+        ApiClient.unix(socket()),
+        0,
+        name,
+        Optional.empty(),
+        () -> new LocalProjects(Optional.empty(), new TreeMap<>(), Optional.of(project.join())));
+  }
+
   private void open() {
+    open(directory.toString());
+  }
+
+  private void open(String configHome) {
     var console =
         new Console(
             new PrintStream(new ByteArrayOutputStream()),
@@ -250,7 +334,7 @@ final class DashRunTest {
                 "HOME",
                 directory.toString(),
                 "XDG_CONFIG_HOME",
-                directory.toString(),
+                configHome,
                 "TERM",
                 "xterm-256color",
                 "LANG",

@@ -48,6 +48,15 @@ class DocumentLinksTest {
   }
 
   @Test
+  void the_manual_links_only_to_what_the_packages_contain() throws IOException {
+    for (var page : manual()) {
+      assertThat(LINK.matcher(prose(page)).results())
+          .map(link -> page.resolveSibling(link.group(1)).normalize())
+          .allMatch(file -> file.startsWith(DOCS) || file.endsWith("CHANGELOG.md"));
+    }
+  }
+
+  @Test
   void the_index_links_every_page_of_the_manual() throws IOException {
     var links =
         manual().stream()

@@ -13,12 +13,14 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import skep.client.LogLine;
 import skep.client.SwarmEvent;
 import skep.model.ModelJson;
 
@@ -33,6 +35,7 @@ public final class FakeDaemon implements AutoCloseable {
   private final Map<String, Runnable> actions = new ConcurrentHashMap<>();
   private final Set<String> refused = ConcurrentHashMap.newKeySet();
   private final CopyOnWriteArrayList<OutputStream> streams = new CopyOnWriteArrayList<>();
+  private final CopyOnWriteArrayList<OutputStream> logStreams = new CopyOnWriteArrayList<>();
   private final AtomicLong revision = new AtomicLong(1);
   private volatile Duration delay = Duration.ZERO;
   private volatile String epoch = "1";
@@ -74,14 +77,26 @@ public final class FakeDaemon implements AutoCloseable {
             "update",
             Optional.empty(),
             ModelJson.write(object));
-    var line = (ModelJson.write(event) + "\n").getBytes(UTF_8);
-    for (var stream : streams) {
+    send(streams, ModelJson.write(event) + "\n");
+  }
+
+  /// Sends lines of JSON to everybody who follows a log. Waits for slow readers.
+  void log(String lines) {
+    send(logStreams, lines);
+  }
+
+  int logFollowers() {
+    return logStreams.size();
+  }
+
+  private static void send(List<OutputStream> followers, String text) {
+    for (var stream : List.copyOf(followers)) {
       try {
         synchronized (stream) {
-          chunk(stream, line);
+          chunk(stream, text.getBytes(UTF_8));
         }
       } catch (IOException _) {
-        streams.remove(stream); // the client has gone
+        followers.remove(stream); // the client has gone
       }
     }
   }
@@ -114,12 +129,20 @@ public final class FakeDaemon implements AutoCloseable {
 
   private void serve(SocketChannel channel) {
     try {
-      var path = path(Channels.newInputStream(channel));
+      var target = target(Channels.newInputStream(channel));
+      var path = target.split("\\?")[0];
+      boolean isLog = path.equals("/skep/logs");
       var out = Channels.newOutputStream(channel);
-      if (path.startsWith("/skep/events")) {
+      if (path.startsWith("/skep/events") || isLog) {
         out.write(head("Transfer-Encoding: chunked").getBytes(UTF_8));
         out.flush();
-        streams.add(out);
+        if (isLog && !target.contains("follow=1")) {
+          chunk(
+              out, (ModelJson.write(LogLine.end(Instant.now(), List.of())) + "\n").getBytes(UTF_8));
+          channel.close();
+        } else {
+          (isLog ? logStreams : streams).add(out);
+        }
         return;
       }
       Thread.sleep(delay);
@@ -151,7 +174,7 @@ public final class FakeDaemon implements AutoCloseable {
     out.flush();
   }
 
-  private static String path(InputStream in) throws IOException {
+  private static String target(InputStream in) throws IOException {
     var head = new StringBuilder();
     while (head.indexOf("\r\n\r\n") < 0) {
       int next = in.read();
@@ -160,13 +183,16 @@ public final class FakeDaemon implements AutoCloseable {
       }
       head.append((char) next);
     }
-    return head.toString().split(" ")[1].split("\\?")[0];
+    return head.toString().split(" ")[1];
   }
 
   @Override
   public void close() throws IOException {
     server.close();
     for (var stream : streams) {
+      stream.close();
+    }
+    for (var stream : logStreams) {
       stream.close();
     }
   }

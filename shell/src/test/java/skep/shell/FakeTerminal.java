@@ -1,26 +1,26 @@
 package skep.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import skep.base.testing.Await;
 import skep.tui.cells.Area.Size;
+import skep.tui.keys.Keystroke;
 import skep.tui.terminal.TerminalDevice;
 
 /// A terminal of a test: what is drawn on it is text, what is typed comes from the test.
 final class FakeTerminal implements TerminalDevice {
-  private static final int HANG_UP = -1;
   private static final String SEQUENCES =
       "\u001b(\\[[0-9;?]*[A-Za-z]|\\][^\u0007]*\u0007|[()][A-Z0-9])";
 
   private final LinkedBlockingQueue<Integer> typed = new LinkedBlockingQueue<>();
   private final ByteArrayOutputStream drawn = new ByteArrayOutputStream();
-  private final InputStream in = new Typed();
   private volatile Runnable changed = () -> {};
   private volatile Size size;
   private volatile boolean isBroken;
@@ -31,14 +31,14 @@ final class FakeTerminal implements TerminalDevice {
     this.size = size;
   }
 
+  /// Types as a person does: one key after another, with a pause before each call.
   void type(String keys) {
-    for (byte octet : keys.getBytes(UTF_8)) {
-      typed.add(octet & 0xff);
-    }
+    LockSupport.parkNanos(2 * Keystroke.BURST.toNanos());
+    keys.chars().forEach(typed::add);
   }
 
   void hangUp() {
-    typed.add(HANG_UP);
+    typed.add(GONE);
   }
 
   void resize(Size to) {
@@ -98,8 +98,22 @@ final class FakeTerminal implements TerminalDevice {
   }
 
   @Override
-  public InputStream in() {
-    return in;
+  public int read() throws IOException {
+    try {
+      return requireNonNullElse(typed.poll(100, TimeUnit.MILLISECONDS), NO_INPUT);
+    } catch (InterruptedException e) {
+      throw new IOException(e);
+    }
+  }
+
+  @Override
+  public boolean hasInput() {
+    return false;
+  }
+
+  @Override
+  public void lend(Runnable work) {
+    work.run();
   }
 
   @Override
@@ -142,37 +156,10 @@ final class FakeTerminal implements TerminalDevice {
   }
 
   @Override
-  public void watch(Runnable whenChanged) {
+  public void watch(Runnable whenChanged, Runnable exiting) {
     changed = whenChanged;
   }
 
   @Override
   public void suspend() {}
-
-  /// As a terminal in raw mode with a timeout: -1 when nothing came for a moment, and at once, over
-  /// and over, when there is no terminal any more.
-  private final class Typed extends InputStream {
-    private boolean isOver;
-
-    @Override
-    public int read() throws IOException {
-      try {
-        var next = isOver ? Integer.valueOf(HANG_UP) : typed.poll(100, TimeUnit.MILLISECONDS);
-        isOver |= next != null && next == HANG_UP;
-        return next == null ? -1 : next;
-      } catch (InterruptedException e) {
-        throw new IOException(e);
-      }
-    }
-
-    @Override
-    public int read(byte[] into, int offset, int length) throws IOException {
-      int next = read();
-      if (next < 0) {
-        return -1;
-      }
-      into[offset] = (byte) next;
-      return 1;
-    }
-  }
 }

@@ -308,9 +308,11 @@ final class FaultySwarm {
     var route =
         """
         {'Route':'shop.lan','ServiceID':'web-id','Service':'web','Tls':'auto','State':'%s',
-         'Notes':[%s],'Nodes':[{'NodeID':'n2-id','Node':'n2','Text':'%s'}]}
+         'Notes':[%s],'Nodes':[{'NodeID':'n2-id','Node':'n2','Text':'%s'}],
+         'Worse':true,'FailingSince':'%s'}
         """
-            .formatted(routeState, routeNote.isEmpty() ? "" : "'" + routeNote + "'", proxyText);
+            .formatted(
+                routeState, routeNote.isEmpty() ? "" : "'" + routeNote + "'", proxyText, NOW);
     return new SwarmReports(
         List.of(),
         List.of(json(IngressPort.class, port)),

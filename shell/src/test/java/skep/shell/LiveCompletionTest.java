@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.testing.Await;
 import skep.shell.docs.BashCompletion;
 import skep.shell.docs.FishCompletion;
 import skep.shell.docs.ZshCompletion;
@@ -136,7 +137,7 @@ class LiveCompletionTest {
     var output = directory.resolve("output").toFile();
     var process = builder.redirectErrorStream(true).redirectOutput(output).start();
     process.getOutputStream().close();
-    boolean hasEnded = process.waitFor(20, TimeUnit.SECONDS);
+    boolean hasEnded = process.waitFor(Await.LIMIT_SECONDS, TimeUnit.SECONDS);
     process.destroyForcibly();
     var text = Files.readString(output.toPath(), StandardCharsets.UTF_8);
     assertThat(hasEnded).as("the shell ended; it printed %s", text).isTrue();

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.testing.Await;
 import skep.shell.Program.TrainingDaemon;
 
 /// One command loads what it needs and nothing of the prompt, the dashboard, or a daemon.
@@ -32,7 +33,7 @@ class LoadedClassesTest {
       builder.environment().put("SKEP_HOST", "unix://" + socket);
       var process = builder.redirectErrorStream(true).redirectOutput(output).start();
 
-      assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+      assertThat(process.waitFor(Await.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
       assertThat(process.exitValue()).as("printed %s", output).isZero();
     }
 

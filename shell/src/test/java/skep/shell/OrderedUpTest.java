@@ -59,8 +59,7 @@ final class OrderedUpTest {
 
     var failed = project("up", release("held", "2", "crash:2", "")).exits(1);
     assertThat(failed.err())
-        .contains(
-            "held_migrate.1 printed last:", "| exits with code 1", "`skep stack rollback held`");
+        .contains("held_migrate.1 printed last:", "| exits with code 1", "`skep rollback -p held`");
     assertThat(failed.out()).contains("the previous version keeps running");
     assertThat(project("up", release("held", "3", "crash:2", "")).exits(1).out())
         .contains("restarting held_migrate");
@@ -74,7 +73,7 @@ final class OrderedUpTest {
     assertThat(skep("scale held_web=2").exits(0).err()).contains("runs its previous version");
     assertThat(running("held_web")).hasLineCount(2).doesNotContain("web:3");
 
-    skep("stack rollback held").exits(0);
+    skep("rollback -p held").exits(0);
     assertThat(skep("why held_web").out()).doesNotContain("waits");
     assertThat(running("held_web")).as("a scale is kept").doesNotContain("web:3").hasLineCount(2);
 

@@ -87,6 +87,12 @@ final class Pty implements AutoCloseable {
     }
   }
 
+  String text() {
+    synchronized (output) {
+      return output.toString();
+    }
+  }
+
   void quiet() {
     synchronized (output) {
       output.setLength(0);

@@ -136,7 +136,9 @@ final class RepairOffersTest {
     add(
         "manager does not take part",
         () -> Views.view(Views.status(2), Views.node("m1", "ready"), Views.node("m3", "ready")),
-        new ByHand("the cause is on its host or in the network", "run `skep doctor` on m3"));
+        new ByHand(
+            "the cause is on its host or in the network",
+            "start its host if that is off; else run `skep doctor` on m3"));
     add(
         "dead host with a standby copy",
         () -> deadHome(STANDBY.formatted("ready") + "," + BACKUP.formatted("s3:b")),
@@ -271,7 +273,11 @@ final class RepairOffersTest {
         assertThat(dash.type("i").screen()).contains("Repair ").containsIgnoringCase(advice);
         if (row.does().equals("logs")) {
           assertThat(dash.type("q" + offered).calls)
-              .contains(new DashCall.OpenLogs(Ref.service("web-id")));
+              .anyMatch(
+                  call ->
+                      call instanceof DashCall.ReadLogs(var all)
+                          && all.stream()
+                              .anyMatch(it -> it.subject().about().equals(Ref.service("web-id"))));
         }
       }
     }

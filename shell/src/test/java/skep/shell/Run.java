@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import skep.client.ApiClient;
 import skep.common.Api;
@@ -135,7 +136,12 @@ public final class Run implements Pacer, NodeEntry {
       boolean isTerminal,
       FakeKeyboard keyboard,
       Map<String, String> environment) {
-    var console = new Console(stream(out), stream(err), isTerminal, environment, keyboard);
+    var variables = new TreeMap<>(environment);
+    if (line.contains("doctor")) {
+      // It would ask the Docker Engine of the machine that runs the tests.
+      variables.putIfAbsent("DOCKER_HOST", "unix:///nowhere/docker.sock");
+    }
+    var console = new Console(stream(out), stream(err), isTerminal, variables, keyboard);
     return execute(table, api, pacer, line, console);
   }
 

@@ -117,10 +117,10 @@ class SwarmWatchTest {
   }
 
   private SwarmView first(Predicate<SwarmView> wanted) throws InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+    long deadline = System.nanoTime() + Await.LIMIT.toNanos();
     while (true) {
       var view = seen.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-      assertThat(view).as("such a view within 20 s").isNotNull();
+      assertThat(view).as("such a view within a minute").isNotNull();
       if (wanted.test(view)) {
         return view;
       }

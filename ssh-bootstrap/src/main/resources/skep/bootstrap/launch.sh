@@ -243,7 +243,12 @@ uninstall) SKEP_AOT=0 ;;
 # They stay open all day, maybe with thousands of tasks. The heap has room for those, and shrinks
 # after they have been read.
 dash | top)
+  # The dashboard reads its keys from standard input.
+  if [ ! -t 0 ] && [ -t 1 ] && (: </dev/tty) 2>/dev/null; then exec </dev/tty; fi
   collector=$small_g1 memory="-Xss512k -Xms16m -XX:MaxNewSize=8m -XX:ReservedCodeCacheSize=24m"
+  # With a busy log, G1 expands the heap to its limit, and collects old lines only when they fill a
+  # share of it. The defaults would let them take gigabytes. 5,000 tasks need about 20 MB.
+  memory="$memory -Xmx512m -XX:-G1UseAdaptiveIHOP"
   ;;
 esac
 

@@ -48,14 +48,8 @@ public final class SampleShop {
       var step = DashUpdate.update(model, new DashEvent.Pressed(new Key(key)));
       model = SampleRecord.read(step.model());
       for (var call : step.calls()) {
-        if (call instanceof DashCall.OpenLogs(var about)) {
-          model =
-              SampleSwarm.after(
-                  model, new DashEvent.Logged(about, SampleSwarm.log().subList(0, 20)));
-        } else if (call instanceof DashCall.PreviewLogs(var preview)) {
-          model =
-              SampleSwarm.after(
-                  model, new DashEvent.Logged(preview.about(), SampleSwarm.log().subList(0, 20)));
+        if (call instanceof DashCall.ReadLogs) {
+          model = new SampleLogs(SampleSwarm.log().subList(0, 20)).served(model);
         } else if (call instanceof DashCall.Poll(var request) && request.isPresent()) {
           model = SampleSwarm.after(model, new DashEvent.Polled(response(request.get())));
         }
@@ -66,6 +60,12 @@ public final class SampleShop {
 
   private static Fetched response(Fetched.Request request) {
     return switch (request) {
+      case Fetched.Request.Contexts wanted ->
+          Fetched.of(
+              wanted,
+              List.of(
+                  new Fetched.Context("prod", "ssh://root@192.0.2.11", true),
+                  new Fetched.Context("staging", "ssh://root@192.0.2.21", false)));
       case Fetched.Request.Revisions wanted -> {
         var source =
             new RevisionSource(

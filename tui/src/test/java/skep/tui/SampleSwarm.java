@@ -9,8 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import skep.client.IngressPort;
+import skep.client.LogLine;
 import skep.client.NetworkProblem;
 import skep.client.NodeUsage;
 import skep.client.NodeUsage.TaskUsage;
@@ -55,11 +57,11 @@ import skep.model.TaskSpec.Placement;
 import skep.tui.cells.Area.Size;
 import skep.tui.keys.Key;
 import skep.tui.keys.KeyMap;
+import skep.tui.model.CommandLines;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
 import skep.tui.model.DashUpdate;
 import skep.tui.model.DemoMode;
-import skep.tui.model.LogBook.LogEntry;
 import skep.view.SwarmObjects;
 import skep.view.SwarmObjects.ObjectChange;
 import skep.watch.SwarmView.DaemonConnection;
@@ -75,6 +77,24 @@ public final class SampleSwarm {
   private static final String WHY_PENDING =
       "no suitable node (scheduling constraints not satisfied on 6 nodes; 1 node not available for"
           + " new tasks)";
+
+  /// Stands in for the command table, which is the shell's.
+  private static final Pattern READING =
+      Pattern.compile(
+          "(\\w+ (ls|ps|inspect|why|logs)|status|events|use|swarm recover --dry-run)[ \\w./-]*");
+
+  private static final CommandLines LINES =
+      new CommandLines() {
+        @Override
+        public boolean isReading(String line) {
+          return READING.matcher(line).matches();
+        }
+
+        @Override
+        public boolean isEndless(String line) {
+          return line.startsWith("forward ") || line.contains("logs -f");
+        }
+      };
 
   /// A model is immutable, and takes long to make.
   private static final Map<Size, DashModel> DASHBOARDS = new ConcurrentHashMap<>();
@@ -118,7 +138,8 @@ public final class SampleSwarm {
   public static DashModel dashboard(Size size, SwarmStatus status) {
     var settings =
         new DashModel.Settings(false, false, false, false, ZoneOffset.UTC, "", "", DemoMode.NONE);
-    var model = DashModel.start(size, KeyMap.DEFAULT, settings, NOW.minusSeconds(30));
+    var model =
+        DashModel.start(size, KeyMap.DEFAULT, settings, NOW.minusSeconds(30)).withLines(LINES);
     model = withNews(model, observed(status));
     model = withNews(model, new SwarmNews.Loaded(swarm()));
     for (var change : past()) {
@@ -201,27 +222,27 @@ public final class SampleSwarm {
         id, "", id.replaceAll("^t-(.*)-\\d+$", "s-$1"), cpu, memory, 0, received, 0, 0, 0, 0);
   }
 
-  /// What two tasks of `web` and a node that goes away and comes back have to say.
-  public static List<LogEntry> log() {
-    var entries = new ArrayList<LogEntry>();
+  /// Lines of two tasks, and then a gap.
+  public static List<LogLine> log() {
+    var lines = new ArrayList<LogLine>();
     for (int line = 1; line <= 20; line++) {
-      var at = NOW.minusSeconds(60 - line);
       var isError = line % 7 == 0;
-      entries.add(
-          new LogEntry(
-              at,
-              isError ? LogEntry.Kind.ERR : LogEntry.Kind.OUT,
-              "web." + (1 + line % 2 * 9),
-              "m1",
+      var task = "web." + (1 + line % 2 * 9);
+      lines.add(
+          SampleLogs.line(
+              NOW.minusSeconds(60 - line),
+              task,
+              "t-" + task,
+              isError,
               isError
                   ? "connect() failed (111: Connection refused) while connecting to upstream,"
                       + " client: 192.0.2.77, server: _, request: \"GET /orders/4711/items"
                       + " HTTP/1.1\""
                   : "192.0.2.%d \"GET /page/%d HTTP/1.1\" 200".formatted(line, line)));
     }
-    entries.add(new LogEntry(NOW, LogEntry.Kind.GAP, "", "n5", "unreachable 14:03:25"));
-    entries.add(new LogEntry(NOW, LogEntry.Kind.BACK, "", "n5", ""));
-    return entries;
+    lines.add(LogLine.note(NOW.minusSeconds(9), LogLine.GAP, "n5", "n5", "the node is down"));
+    lines.add(LogLine.note(NOW, LogLine.BACK, "n5", "n5", ""));
+    return lines;
   }
 
   public static SwarmObjects swarm() {
@@ -446,6 +467,33 @@ public final class SampleSwarm {
   /// A service that was not there before.
   public static ObjectChange created(String name) {
     return change(service(name, ServiceMode.replicated(1), "example/" + name + ":1", 0));
+  }
+
+  /// The task of a slot has ended, and a task with the id `successor` runs in its place.
+  public static DashModel replaced(DashModel model, Task old, String successor) {
+    long revision = model.swarm().objects().revision() + 1;
+    var next = task(old.serviceName(), old.number(), "-" + successor);
+    var ended = task(old, old.nodeId().orElse(""), TaskState.SHUTDOWN, "");
+    return changed(
+        model,
+        new ObjectChange(revision, NOW, true, ended, ""),
+        change(
+            revision, task(next.withDesiredState(TaskState.RUNNING), "m1", TaskState.RUNNING, "")));
+  }
+
+  public static DashModel removed(DashModel model, ClusterObject object) {
+    return changed(
+        model, new ObjectChange(model.swarm().objects().revision() + 1, NOW, true, object, ""));
+  }
+
+  /// A service with one running task comes into being.
+  public static DashModel grown(DashModel model, String name) {
+    long revision = model.swarm().objects().revision() + 1;
+    var service = service(name, ServiceMode.replicated(1), "example/app:1", 0);
+    return changed(
+        model,
+        new ObjectChange(revision, NOW, false, service, ""),
+        change(revision, task(task(name, 1), "m1", TaskState.RUNNING, "")));
   }
 
   /// The node of that number, which has stopped responding.

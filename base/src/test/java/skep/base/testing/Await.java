@@ -9,7 +9,9 @@ import org.awaitility.core.ConditionTimeoutException;
 /// Waits for what other threads and processes do. The limit only ends a test that hangs: it is not
 /// a promise of the product, and far longer than a busy machine needs.
 public final class Await {
+  /// A module without Awaitility can use only this constant.
   public static final long LIMIT_SECONDS = 60;
+
   public static final Duration LIMIT = Duration.ofSeconds(LIMIT_SECONDS);
 
   private static final Duration PAUSE = Duration.ofMillis(10);

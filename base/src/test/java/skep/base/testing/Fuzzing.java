@@ -38,6 +38,7 @@ public final class Fuzzing {
                 "--target_class=" + target.getName(),
                 "--instrumentation_includes=skep.**:org.eclipse.jetty.**",
                 "-max_total_time=" + Integer.getInteger("skep.fuzz.seconds", 600),
+                "-seed=" + Integer.getInteger("skep.seed", 0), // With 0, Jazzer chooses one.
                 "-timeout=60",
                 corpus.toString())
             .directory(directory.toFile())

@@ -296,6 +296,7 @@ public final class Agent {
         .withHostname(config.hostname())
         .withHeapBytes(config.heapBytes())
         .withSkepVersion(config.skepVersion())
+        .withBootId(config.bootId())
         .withTlsInfo(config.tlsInfo());
   }
 
@@ -336,6 +337,8 @@ public final class Agent {
         .withEngineOutage(isDescribed ? runner.outage() : runner.outage().or(given::engineOutage))
         .withHeapBytes(config.heapBytes())
         .withSkepVersion(config.skepVersion())
+        .withBootId(config.bootId())
+        .withHealthCheckSeconds(ingress.healthCheckSeconds())
         .withLevel(Feature.LEVEL);
   }
 
@@ -555,6 +558,7 @@ public final class Agent {
   /// @param epoch newest epoch that this node has seen
   /// @param tlsInfo the node's certificate issuer and trusted roots, for its description
   /// @param heapBytes heap limit of this process
+  /// @param bootId of the host's kernel; empty on other systems than Linux
   public record AgentConfig(
       String nodeId,
       String hostname,
@@ -563,7 +567,8 @@ public final class Agent {
       Optional<TlsInfo> tlsInfo,
       String dataPath,
       Optional<Long> heapBytes,
-      Optional<String> skepVersion) {
+      Optional<String> skepVersion,
+      Optional<String> bootId) {
 
     public AgentConfig {
       managers = List.copyOf(managers);

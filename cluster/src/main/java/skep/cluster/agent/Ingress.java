@@ -3,6 +3,7 @@ package skep.cluster.agent;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -126,6 +127,12 @@ public interface Ingress {
   /// One report for each route whose version is on trial. Callable from any thread; never blocks.
   default List<CanaryReport> canaries() {
     return List.of();
+  }
+
+  /// How often load balancers ask the health path; empty if none does. Callable from any thread;
+  /// never blocks.
+  default Optional<Integer> healthCheckSeconds() {
+    return Optional.empty();
   }
 
   /// The table that is served. Callable from any thread; never blocks.

@@ -78,6 +78,10 @@ final class IngressSubscriber {
     timer = Optional.empty();
   }
 
+  Optional<Integer> healthCheckSeconds() {
+    return ingress.healthCheckSeconds();
+  }
+
   /// A session has begun; the manager sends a complete table.
   void connected() {
     sessions++;

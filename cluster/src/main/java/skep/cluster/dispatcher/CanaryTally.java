@@ -109,7 +109,8 @@ final class CanaryTally {
                           !isRouted.test(id)
                               || (haveAllReported(state, counts, end)
                                   && hasWatched(state, id, sum, now)));
-          var report = new CanaryReport(id, counts.specVersion(), sum, List.of());
+          var report =
+              new CanaryReport(id, counts.specVersion(), sum, List.of(), oldWaiting(counts));
           sums.add(new SideCounts(report, completeAt));
         });
     return sums;
@@ -159,6 +160,13 @@ final class CanaryTally {
     }
     var visitors = named.values().stream().reduce(sum.visitors(percent), VisitorCounts::plus);
     return sum.withVisitors(Optional.of(visitors));
+  }
+
+  private static long oldWaiting(NodeCounts counts) {
+    return counts.byNode().values().stream()
+        .flatMap(List::stream)
+        .mapToLong(CanaryReport::oldWaiting)
+        .sum();
   }
 
   private static Optional<Instant> endOf(ClusterState state, String id, NodeCounts counts) {

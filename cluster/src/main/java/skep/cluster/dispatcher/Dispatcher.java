@@ -514,6 +514,9 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       if (session == null) {
         if (liveness.isOverdue(node)) {
           down(node);
+        } else if (node.status().state() == NodeState.READY && liveness.isLate(node)) {
+          leader.nodeSeen(
+              node.id(), NodeState.DISCONNECTED, "it has not connected to the new leader", "");
         }
       } else if (session.silentNanos(now) >= limit) {
         down(node);

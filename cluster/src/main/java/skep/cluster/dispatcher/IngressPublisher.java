@@ -98,10 +98,9 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
   void traffic(String nodeId, AgentMessage.IngressTraffic report) {
     var node = nodes.get(nodeId);
     if (node != null) {
-      // The first report of a session counts all requests since the proxy started.
-      boolean isFirst = node.routes.isEmpty();
+      boolean hadRoutes = !node.routes.isEmpty();
       node.counted(report, loop.nanoTime());
-      if (!isFirst) {
+      if (hadRoutes) {
         node.recent.routes().forEach(this::record);
       }
       for (var route : report.routes()) {
@@ -113,7 +112,7 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
 
   private void record(RouteCounters counted) {
     var outcome = RouteOutcomes.Outcome.of(loop.now(), counted);
-    if (outcome.requests() > 0) {
+    if (outcome.requests() + outcome.abandoned() > 0) {
       var before = outcomes.getOrDefault(counted.match(), RouteOutcomes.NONE);
       outcomes.put(counted.match(), before.with(outcome));
     }
@@ -216,6 +215,7 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
     private List<RouteCounters> routes = List.of();
     private RecentRequests recent = RecentRequests.NONE;
     private long countedNanos;
+    private boolean hasCounted;
 
     NodeIngress(SessionLink link, int level, long nowNanos) {
       this.link = link;
@@ -283,6 +283,12 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
 
     void counted(AgentMessage.IngressTraffic traffic, long nowNanos) {
       var ports = traffic.ports();
+      if (!hasCounted) {
+        // The first report of a session counts everything since the proxy started.
+        counters = ports;
+        routes = traffic.routes();
+        hasCounted = true;
+      }
       blockedSources = traffic.blockedSources();
       recent = new RecentRequests(seconds(nowNanos), since(routes, traffic.routes()));
       routes = traffic.routes();

@@ -151,6 +151,12 @@ final class Liveness {
         || now - startingSince.computeIfAbsent(node.id(), _ -> now) >= nanos(MANAGER_START_PERIODS);
   }
 
+  /// Whether a node without a session has had the time that nodes usually need to find a leader.
+  boolean isLate(Node node) {
+    long missing = now() - missingSince.getOrDefault(node.id(), now());
+    return missing >= nanos(periodsToOpen(store.state().nodes().size()));
+  }
+
   private boolean isRestarting(Node node) {
     var remembered = Optional.ofNullable(announcedUntil.get(node.id()));
     return node.status().isAwaited(loop.now())

@@ -28,12 +28,28 @@ public final class RegistryLimits {
 
   private static final Pattern RATE_LIMIT = Pattern.compile("(?i)too ?many ?requests|HTTP 429");
 
+  /// Go's words for a timeout, and those of [#noResponse] and [#stalled].
+  private static final Pattern TIMED_OUT =
+      Pattern.compile(
+          "(?i)[ .]timeout( |$)|timed out|deadline exceeded|did not respond within|nothing arrived for");
+
   /// When a request to each registry last timed out.
   private final Map<String, Long> outages = new ConcurrentHashMap<>();
 
   /// Whether an error of the Engine passes on a registry's status 429.
   public static boolean isRateLimit(String error) {
     return RATE_LIMIT.matcher(error).find();
+  }
+
+  /// Whether a request that failed with this error is repeated with the next login. Registries and
+  /// the Engine's image stores have too many words for a refusal to list them. So pulls, lookups of
+  /// digests and the check of logins only stop where another login would wait as long.
+  public static boolean triesNextLogin(String error) {
+    return !isRateLimit(error) && !TIMED_OUT.matcher(error).find();
+  }
+
+  public static String stalled(String image, Duration silence) {
+    return "pulling %s: nothing arrived for %d s".formatted(image, silence.toSeconds());
   }
 
   public static String noResponse(String image, Duration timeout) {

@@ -113,7 +113,9 @@ final class Observations {
                 ? reported.shortages()
                 : List.of(),
             reported.engineOutage(),
-            reported.outdatedManager());
+            reported.outdatedManager(),
+            reported.bootId().map(Limits::shortened),
+            reported.healthCheckSeconds());
   }
 
   /// Limits texts to a readable length, and times to a range that arithmetic cannot overflow.
@@ -252,6 +254,9 @@ final class Observations {
             reported.dataPath().map(it -> isKnown(Feature.NODE_SUBNETS) ? it : it.withoutSubnets()))
         .withOutdatedManager(
             isKnown(Feature.OUTDATED_MANAGERS) ? reported.outdatedManager() : Optional.empty())
+        .withBootId(isKnown(Feature.BOOT_IDS) ? reported.bootId() : Optional.empty())
+        .withHealthCheckSeconds(
+            isKnown(Feature.BOOT_IDS) ? reported.healthCheckSeconds() : Optional.empty())
         .withDevices(isKnown(Feature.NODE_DEVICES) ? reported.devices() : List.of())
         .withSkepVersion(
             isKnown(Feature.NODE_VERSIONS) ? reported.skepVersion() : Optional.empty());

@@ -3,6 +3,7 @@ package skep.cluster.node;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import skep.base.Directories;
 import skep.base.Failures;
 import skep.client.SwarmRequests.InitRequest;
@@ -58,6 +60,7 @@ public final class Demo implements AutoCloseable {
 
   private final Path directory;
   private final boolean isDocker;
+  private final Optional<InetSocketAddress> routes;
   private final CommandHandler commands;
   private final List<Daemon> daemons = new ArrayList<>();
   private final List<NodeSettings> settings = new ArrayList<>();
@@ -78,7 +81,12 @@ public final class Demo implements AutoCloseable {
 
   private boolean isIsolated;
 
-  private Demo(Path directory, boolean isDocker, CommandHandler commands) {
+  private Demo(
+      Path directory,
+      boolean isDocker,
+      CommandHandler commands,
+      Optional<InetSocketAddress> routes) {
+    this.routes = routes;
     this.directory = directory;
     this.commands = commands;
     this.isDocker = isDocker;
@@ -96,12 +104,24 @@ public final class Demo implements AutoCloseable {
   /// @throws IOException when the swarm cannot be made
   public static Demo start(boolean isDocker, String version, CommandHandler commands)
       throws IOException {
+    return start(isDocker, version, commands, Optional.empty(), _ -> {});
+  }
+
+  /// @param routes where the first node serves HTTP routes, which needs Linux
+  /// @param progress gets the number of nodes that have joined, whenever that grows
+  public static Demo start(
+      boolean isDocker,
+      String version,
+      CommandHandler commands,
+      Optional<InetSocketAddress> routes,
+      IntConsumer progress)
+      throws IOException {
     DaemonLog.toStandardError();
     DaemonLog.onlyTrouble();
-    var demo = new Demo(Files.createTempDirectory("skep-demo-"), isDocker, commands);
+    var demo = new Demo(Files.createTempDirectory("skep-demo-"), isDocker, commands, routes);
     Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(demo::closeAtExit));
     try {
-      demo.form(isDocker, version);
+      demo.form(isDocker, version, progress);
       return demo;
     } catch (IOException | RuntimeException e) {
       demo.close();
@@ -196,13 +216,14 @@ public final class Demo implements AutoCloseable {
     return daemons.get(number - 1);
   }
 
-  private void form(boolean isDocker, String version) throws IOException {
+  private void form(boolean isDocker, String version, IntConsumer progress) throws IOException {
     var first = add(1, isDocker, version);
     var port = address();
     await(
         first
             .node()
             .init(new InitRequest(port, port, false, false, Optional.empty(), Optional.empty())));
+    progress.accept(1);
     var tokens = tokens(first);
     var joins = new ArrayList<CompletableFuture<Void>>();
     for (int number = 2; number <= NODES; number++) {
@@ -222,6 +243,7 @@ public final class Demo implements AutoCloseable {
           throw e;
         }
       }
+      progress.accept(number);
     }
     awaitAllNodes(first);
   }
@@ -263,7 +285,13 @@ public final class Demo implements AutoCloseable {
             ? clusterId -> DockerEngine.ofEnvironment(clusterId + "-" + name)
             : _ -> simulatedEngine(name, version);
     // All nodes share this machine's ports: the first serves them for all.
-    Function<String, Ingress> ingress = number == 1 ? IngressRuntime::portable : _ -> Ingress.NONE;
+    Function<String, Ingress> ingress =
+        number > 1
+            ? _ -> Ingress.NONE
+            : id ->
+                routes
+                    .map(at -> IngressRuntime.withRoutes(id, at))
+                    .orElseGet(() -> IngressRuntime.portable(id));
     settings.add(
         new NodeSettings(
             directory.resolve(name),

@@ -1,7 +1,6 @@
 package skep.cluster.node;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
@@ -17,7 +16,7 @@ import java.util.stream.IntStream;
 import skep.client.PastMinute.PastNode;
 import skep.client.PastMinute.PastService;
 import skep.client.PastProblem;
-import skep.cluster.node.agent.ProcLoad;
+import skep.cluster.node.agent.SimulatedLoad;
 import skep.cluster.stats.Measures;
 import skep.cluster.stats.Quantity;
 import skep.cluster.stats.StatsEncoder;
@@ -60,8 +59,12 @@ final class DemoNight {
   /// Minutes for which a kill is a problem.
   private static final int KILL_SHOWN = 10;
 
-  private static final String ROUTE = "shop.example.com";
+  private static final String ROUTE = "shop.localhost";
   private static final String OUT_OF_MEMORY = "out of memory (limit 64MiB)";
+
+  /// What the demo's clients send.
+  private static final int REQUESTS_PER_MINUTE = 800;
+
   private static final long TASK_BYTES = 8L << 20;
   private static final long LIMIT_BYTES = 64L << 20;
 
@@ -72,8 +75,6 @@ final class DemoNight {
   private final ZoneId zone;
   private final long start;
   private final long end;
-  private final long hostBytes;
-  private final long hostUsedBytes;
 
   /// @param front name of the service with the requests
   /// @param leaking name of the one that is updated; it has a memory limit of 64 MiB
@@ -88,9 +89,6 @@ final class DemoNight {
     // For somebody who is up at that hour, the night has just ended.
     var today = now.atZone(zone).with(END).toInstant();
     this.end = Math.min(StatsFrame.minuteOf(today), start - 10);
-    var host = new ProcLoad(Path.of("/proc")).read();
-    this.hostBytes = host.map(load -> load.totalBytes()).orElse(8L << 30);
-    this.hostUsedBytes = host.map(load -> load.usedBytes()).orElse(2L << 30);
   }
 
   private Service named(String name) {
@@ -206,10 +204,10 @@ final class DemoNight {
   private StatsFrame numbers(Node node, long minute) {
     long ago = end - minute;
     var random = new SplittableRandom(minute);
-    // Between 0.3 at four in the morning and 1 in the afternoon.
-    double hour = StatsFrame.startOf(minute).atZone(zone).toLocalTime().toSecondOfDay() / 3600.0;
-    double load = 0.65 - 0.35 * Math.cos((hour - 4) * Math.PI / 12);
-    load *= 1 + 0.08 * Math.sin(minute / 4.0) + random.nextDouble(0.06);
+    // The past ends at the load with which the present begins.
+    double load = daily(minute) / daily(start);
+    load *= 0.97 + 0.08 * Math.sin(minute / 4.0) + random.nextDouble(0.06);
+    int containers = services.stream().mapToInt(service -> tasks(service, node, ago)).sum();
     var rows = new ArrayList<StatsRow>();
     for (var service : services) {
       int tasks = tasks(service, node, ago);
@@ -231,15 +229,23 @@ final class DemoNight {
     long capacity = Runtime.getRuntime().availableProcessors() * Quantity.CORE;
     var host =
         new Measures()
-            .set(Quantity.CPU, Math.round(capacity * load * (0.12 + 0.02 * nodes.indexOf(node))))
+            .set(
+                Quantity.CPU,
+                Math.round(capacity * Math.min(1, load * SimulatedLoad.cpu(containers))))
             .set(Quantity.CPU_CAPACITY, capacity)
-            .set(Quantity.MEMORY, hostUsedBytes)
-            .set(Quantity.MEMORY_LIMIT, hostBytes);
+            .set(Quantity.MEMORY, SimulatedLoad.usedBytes(containers))
+            .set(Quantity.MEMORY_LIMIT, SimulatedLoad.TOTAL_BYTES);
     return StatsEncoder.ofNode(minute, node.id(), node.name(), host, rows);
   }
 
+  /// Between 0.3 at four in the morning and 1 in the afternoon.
+  private double daily(long minute) {
+    double hour = StatsFrame.startOf(minute).atZone(zone).toLocalTime().toSecondOfDay() / 3600.0;
+    return 0.65 - 0.35 * Math.cos((hour - 4) * Math.PI / 12);
+  }
+
   private Measures requests(long ago, double load) {
-    long count = Math.round(1200 * load);
+    long count = Math.round(REQUESTS_PER_MINUTE * load);
     long failed = isBurst(ago) ? count * 38 / 100 : 0;
     // Responses slow down as the memory fills.
     int slowest = isBurst(ago) ? 9 : 4 + (int) (4 * memory(leaking, ago) / (LIMIT_BYTES + 1));

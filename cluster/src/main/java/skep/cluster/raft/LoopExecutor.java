@@ -1,5 +1,6 @@
 package skep.cluster.raft;
 
+import io.microraft.exception.RaftNodeFatalException;
 import io.microraft.executor.RaftNodeExecutor;
 import io.microraft.impl.task.LeaderBackoffResetTask;
 import io.microraft.impl.task.LeaderElectionTimeoutTask;
@@ -77,8 +78,12 @@ final class LoopExecutor implements RaftNodeExecutor {
   }
 
   private void run(Runnable task) {
-    if (!isClosed) {
-      task.run();
+    try {
+      if (!isClosed) {
+        task.run();
+      }
+    } catch (RaftNodeFatalException _) {
+      // MicroRaft has logged it and terminated, so RaftGroup stops. The loop must go on for that.
     }
   }
 }

@@ -32,11 +32,11 @@ import skep.cluster.raft.RaftGroupConfig.RaftPorts;
 import skep.cluster.raft.WireReader.MalformedException;
 
 /// Runs MicroRaft on skep's ports. Defects of MicroRaft are fixed in `patched/microraft`; this
-/// class handles the rest. MicroRaft only logs a failed write, so this core closes itself ({@link
-/// #close}). Sending must not block, and messages have no wire format ({@link RaftTransport},
-/// {@link MessageCodec}). MicroRaft logs details as INFO ({@link RaftLogging}). A candidate that
-/// times out requests votes again without a pre-vote, so a manager that was cut off causes an
-/// election when it returns; that is harmless.
+/// class handles the rest. After a failed write, this core closes itself ({@link #close}). Sending
+/// must not block, and messages have no wire format ({@link RaftTransport}, {@link MessageCodec}).
+/// MicroRaft logs details as INFO ({@link RaftLogging}). A candidate that times out requests votes
+/// again without a pre-vote, so a manager that was cut off causes an election when it returns; that
+/// is harmless.
 ///
 /// Loop thread only, except for {@link #receive} and {@link #contactAges}.
 final class RaftCore implements Transport {
@@ -141,9 +141,8 @@ final class RaftCore implements Transport {
     return executor.isClosed();
   }
 
-  /// After this, nothing of MicroRaft runs and nothing is sent. This is the only safe reaction to a
-  /// failed write: MicroRaft would log the exception, keep entries in memory that are not on disk,
-  /// and acknowledge them when they are sent again.
+  /// After this, nothing of MicroRaft runs and nothing is sent, not even in the current task. So no
+  /// entry is acknowledged after a failed write.
   void close() {
     executor.close();
   }

@@ -9,6 +9,7 @@ import io.microraft.RaftNodeStatus;
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.report.RaftGroupMembers;
 import io.microraft.report.RaftNodeReport;
+import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -110,7 +111,12 @@ public final class RaftGroup {
   /// heartbeats and no log entry.
   public CompletableFuture<Void> readBarrier() {
     var result = new CompletableFuture<Void>();
-    call(
+    ports.loop().execute(() -> readBarrierNow(result));
+    return result;
+  }
+
+  private void readBarrierNow(CompletableFuture<Void> result) {
+    callNow(
         result,
         node ->
             node.<Object>query(
@@ -119,7 +125,6 @@ public final class RaftGroup {
                 Optional.empty(),
                 Optional.empty()),
         _ -> result.complete(null));
-    return result;
   }
 
   /// At most one tick old, except for the reachable ids and the contacts, which are current.
@@ -141,12 +146,12 @@ public final class RaftGroup {
   }
 
   /// Adds manager `id`, which was started with the same initial members, as a learner. At most two
-  /// learners at a time. Completes at once if it is already a member.
+  /// learners at a time. Changes nothing if it is already a member.
   public CompletableFuture<Void> addLearner(String id) {
     return change(id, MembershipChangeMode.ADD_LEARNER);
   }
 
-  /// Gives learner `id` a vote when it has caught up; waits up to 60 s. Completes at once for a
+  /// Gives learner `id` a vote when it has caught up; waits up to 60 s. Changes nothing for a
   /// voter.
   public CompletableFuture<Void> promote(String id) {
     var result = new CompletableFuture<Void>();
@@ -157,7 +162,7 @@ public final class RaftGroup {
 
   /// Removes `id` from the group. A leader that removes itself stops when the change is committed.
   /// A removed manager is *not* notified by the group: it must be stopped, and its id never used
-  /// again. Completes at once if it is not a member. The last voter cannot be removed.
+  /// again. Changes nothing if it is not a member. The last voter cannot be removed.
   public CompletableFuture<Void> remove(String id) {
     return change(id, MembershipChangeMode.REMOVE_MEMBER);
   }
@@ -235,7 +240,8 @@ public final class RaftGroup {
     RaftGroupMembers members = core.node().getCommittedMembers();
     boolean isPending = core.node().getEffectiveMembers().getLogIndex() != members.getLogIndex();
     if (status.isLeader() && !isPending && isDone(members, new MemberId(id), mode)) {
-      result.complete(null);
+      // A deposed or new leader may not know the last change.
+      readBarrierNow(result);
       return;
     }
     callNow(
@@ -300,7 +306,7 @@ public final class RaftGroup {
       ports.listener().changed(status());
     }
     if (report.getStatus() == RaftNodeStatus.TERMINATED) {
-      ports.loop().execute(this::removed);
+      ports.loop().execute(() -> terminated(report.getReason()));
     }
   }
 
@@ -313,8 +319,13 @@ public final class RaftGroup {
         || !before.learners().equals(after.learners());
   }
 
-  private void removed() {
-    if (!core.isClosed()) {
+  private void terminated(RaftNodeReportReason reason) {
+    if (core.isClosed()) {
+      return;
+    }
+    if (reason == RaftNodeReportReason.FATAL_FAILURE) {
+      failed(new IOException("Raft had a fatal failure, whose cause is in the daemon's log"));
+    } else {
       stop("this manager was removed from the group");
       ports.listener().removed();
     }

@@ -13,10 +13,17 @@ final class NoticePayload {
 
   static String of(WebhookKind kind, Notice notice) {
     return switch (kind) {
+      case SLACK -> JsonText.write(slack(notice));
       case DISCORD -> JsonText.write(discord(notice));
       case TEAMS -> JsonText.write(teams(notice));
       default -> ModelJson.write(notice);
     };
+  }
+
+  /// Slack takes `<` and `>` for a link or a mention, and `&` for the start of an escape.
+  private static Value slack(Notice notice) {
+    var text = notice.text().replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
+    return JsonText.read(ModelJson.write(notice)).with("text", text);
   }
 
   /// Mentions are off, because a notice may quote a container's output.

@@ -80,6 +80,7 @@ abstract class AgentFixture implements AgentListener {
             Optional.empty(),
             "",
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         world.random("agent"),
         this);

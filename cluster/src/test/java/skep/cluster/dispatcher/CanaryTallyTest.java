@@ -34,7 +34,7 @@ final class CanaryTallyTest {
     var counts =
         new CanaryCounts(
             requests, 0, 9 * requests, 0, Optional.of(new VisitorCounts(requests, 0, 0, 0)));
-    return new CanaryReport(web.id(), web.specVersion(), counts, List.of(failed));
+    return new CanaryReport(web.id(), web.specVersion(), counts, List.of(failed), 0);
   }
 
   private void take(String node, Instant at, CanaryReport... reports) {
@@ -47,7 +47,8 @@ final class CanaryTallyTest {
 
   @Test
   void it_adds_the_routes_of_the_last_report_of_each_node_while_the_canary_is_open() {
-    var outdated = new CanaryReport(web.id(), new Version(99), report(1_000).counts(), List.of());
+    var outdated =
+        new CanaryReport(web.id(), new Version(99), report(1_000).counts(), List.of(), 0);
 
     take("n1", world.now(), report(1), report(2));
     take("n2", world.now(), report(100), outdated);
@@ -62,7 +63,7 @@ final class CanaryTallyTest {
   void a_visitor_counts_once_and_each_request_through_an_earlier_version_is_one() {
     var client = new FailedVisitor(7, true, 10);
     var earlier =
-        new CanaryReport(web.id(), web.specVersion(), new CanaryCounts(5, 1, 45, 2), List.of());
+        new CanaryReport(web.id(), web.specVersion(), new CanaryCounts(5, 1, 45, 2), List.of(), 0);
 
     take("n1", world.now(), report(9, client), report(9, client));
     take("n2", world.now(), report(9, client), earlier);

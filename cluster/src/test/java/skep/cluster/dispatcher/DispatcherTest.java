@@ -732,9 +732,25 @@ class DispatcherTest {
     world.runFor(Duration.ofSeconds(60));
     var own = welcomed("m1");
     beat(own, true, 29);
-    assertThat(status("m2").state()).isEqualTo(NodeState.READY);
+    assertThat(status("m2").state()).isEqualTo(NodeState.DISCONNECTED);
     beat(own, true, 2);
     assertThat(status("m2").state()).isEqualTo(NodeState.DOWN);
+  }
+
+  @Test
+  void a_node_is_not_ready_while_a_new_leader_waits_longer_than_usual_for_it() {
+    store.lead(true);
+    settle();
+    var own = welcomed("m1");
+    beat(own, true, 4);
+    assertThat(status("m2").state()).isEqualTo(NodeState.READY);
+
+    beat(own, true, 2);
+    assertThat(status("m2").state()).isEqualTo(NodeState.DISCONNECTED);
+    assertThat(status("m2").message()).isEqualTo("it has not connected to the new leader");
+
+    welcomed("m2");
+    assertThat(status("m2").state()).isEqualTo(NodeState.READY);
   }
 
   @Test
@@ -769,7 +785,9 @@ class DispatcherTest {
   void workers_are_not_blamed_while_a_new_leader_accepts_no_session() {
     lead();
     world.runFor(Duration.ofSeconds(40));
-    assertThat(status("m1").state()).as("in contact through Raft").isEqualTo(NodeState.READY);
+    assertThat(status("m1").state())
+        .as("in contact through Raft")
+        .isEqualTo(NodeState.DISCONNECTED);
     var own = welcomed("m1");
     beat(own, true, 4);
     assertThat(status("n1").state()).isEqualTo(NodeState.UNKNOWN);

@@ -23,6 +23,7 @@ import skep.cluster.sim.SimScheduler;
 import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
 import skep.ingress.table.ErrorSpell.SpellReport;
+import skep.ingress.table.IngressFacts.PortCounters;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.HttpChange;
@@ -159,6 +160,23 @@ class IngressPublisherTest {
     var outcomes = facts.join().outcomes().getOrDefault(match, RouteOutcomes.NONE);
     assertThat(outcomes.shownFailure(Instant.MIN, loop.now(), 5)).isPresent();
     assertThat(outcomes.spell().orElseThrow().since()).isBefore(loop.now().minusSeconds(89));
+  }
+
+  @Test
+  void a_new_leader_does_not_take_all_earlier_traffic_for_a_rate() {
+    var port = new PortCounters(new PublishedPort(80, "tcp"), 9000, 0, 0, 0, 0, List.of());
+    var responses = List.of(0L, 9000L, 0L, 0L, 0L);
+    var route =
+        new RouteCounters(
+            new Match("a.test", "/"), 0, responses, 0, 0, 0, List.of(), Optional.empty());
+    joined("n1").say(new IngressTraffic(List.of(port), List.of(), List.of(route)));
+    settle();
+    var facts = dispatcher.ingress();
+    settle();
+
+    var node = List.copyOf(facts.join().nodes().values()).getFirst();
+    assertThat(node.rates().values()).containsExactly(0.0);
+    assertThat(node.recent().routes()).extracting(RouteCounters::requests).containsExactly(0L);
   }
 
   @Test

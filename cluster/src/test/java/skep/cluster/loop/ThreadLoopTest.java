@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import skep.base.testing.Await;
 import skep.cluster.loop.ThreadLoop.LoopWatch;
 
 /// A loop ends with the first bug, and its owner hears why.
@@ -20,7 +21,7 @@ final class ThreadLoopTest {
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
 
   private Throwable failure() throws Exception {
-    return failure.get(20, TimeUnit.SECONDS);
+    return failure.get(Await.LIMIT_SECONDS, TimeUnit.SECONDS);
   }
 
   @Test

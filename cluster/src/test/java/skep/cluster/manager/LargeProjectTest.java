@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import skep.core.SampleGroup;
+import skep.core.access.DeployerInputs;
 import skep.core.orchestrator.Dirty;
 import skep.core.reconcile.Pass;
 import skep.core.requests.ControlHandler;
@@ -20,6 +23,7 @@ import skep.core.revisions.RevisionKeeper;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoreFsm;
+import skep.core.volumes.VolumeFacts;
 import skep.model.ComposeLabels;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.ServiceSpec;
@@ -47,6 +51,44 @@ class LargeProjectTest {
     // The trees of the state add a logarithm.
     assertThat(large.first()).isLessThan(13 * small.first());
     assertThat(large.again()).isLessThan(13 * small.again());
+  }
+
+  @Test
+  void the_check_of_who_owns_the_new_volumes_reads_the_swarm_once() {
+    assertLinear(
+        state -> {
+          var added =
+              state.services().values().stream()
+                  .map(it -> it.withSpec(DataWorld.spec(it.name(), 1, it.name() + "_new")))
+                  .toList();
+          return () -> assertThat(DeployerInputs.check(state, state, added, false)).isEmpty();
+        });
+  }
+
+  @Test
+  void the_users_of_all_volumes_are_found_with_one_search_for_stopped_services() {
+    assertLinear(
+        state ->
+            () -> {
+              var facts = new VolumeFacts(state);
+              assertThat(
+                      facts.names().stream()
+                          .mapToInt(name -> facts.usersIncludingStopped(name).size())
+                          .sum())
+                  .isEqualTo(state.services().size());
+            });
+  }
+
+  private void assertLinear(Function<ClusterState, Runnable> work) {
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    var bytes = new ArrayList<Long>();
+    for (int services : List.of(5, 30, 300)) { // The first round loads the classes.
+      var measured = work.apply(deploy(new DataWorld().world.state(), services, 0));
+      long start = threads.getCurrentThreadAllocatedBytes();
+      measured.run();
+      bytes.add(threads.getCurrentThreadAllocatedBytes() - start);
+    }
+    assertThat(bytes.get(2)).isLessThan(15 * bytes.get(1));
   }
 
   private record Work(long first, long again) {}

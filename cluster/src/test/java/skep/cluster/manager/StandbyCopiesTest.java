@@ -23,10 +23,13 @@ import skep.model.CopyJob.CopyAction;
 import skep.model.Feature;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
+import skep.model.RetiredCopy;
 import skep.model.ServiceSpec;
 import skep.model.Standby;
 import skep.model.StandbyPolicy;
 import skep.model.Task;
+import skep.model.TaskSpec.ResourceLimits;
+import skep.model.TaskSpec.ResourceRequirements;
 import skep.model.VolumeBackup;
 import skep.model.VolumeInfo;
 import skep.view.Problem;
@@ -313,11 +316,58 @@ class StandbyCopiesTest {
         .singleElement()
         .asString()
         .contains("was replaced", "skep volume promote data");
-    assertThatThrownBy(() -> swarm.home("data", "n3", true))
-        .hasMessageContaining("standby copy on n1");
     swarm.ask(PROMOTE);
     nodes.finishAll();
     assertThat(swarm.places("db")).isEqualTo("n1");
+  }
+
+  @Test
+  void starting_empty_keeps_the_standby_copy_aside_and_it_can_still_be_installed() {
+    start();
+    var copy = standby().copy().orElseThrow().location();
+    swarm.set("n2", NodeState.DOWN);
+
+    swarm.home("data", "n3", true);
+    swarm.home("wal", "n3", true);
+    after(Duration.ofMinutes(20));
+    nodes.finishAll();
+
+    assertThat(swarm.places("db")).isEqualTo("n3");
+    assertThat(nodes.facts().replaced("wal"))
+        .extracting(RetiredCopy::location)
+        .containsExactly(copy);
+    assertThat(standby().copy().orElseThrow().location()).isNotEqualTo(copy);
+    swarm.ask(new ControlRequest.InstallVolumes(List.of("data", "wal"), "n1", copy.id()));
+    nodes.finishAll();
+    assertThat(swarm.places("db")).isEqualTo("n1");
+  }
+
+  @Test
+  void a_promotion_refuses_a_node_that_takes_no_tasks_or_that_a_constraint_excludes() {
+    start();
+    swarm.set("n2", NodeState.DOWN);
+    swarm.world.availability("n1", Availability.DRAIN);
+    assertThatThrownBy(() -> swarm.ask(PROMOTE)).hasMessage("n1 takes no tasks");
+
+    swarm.world.availability("n1", Availability.ACTIVE);
+    swarm.deploy(on("n2", DB));
+    assertThatThrownBy(() -> swarm.ask(PROMOTE)).hasMessageContaining("excludes n1");
+
+    swarm.deploy(DB);
+    swarm.ask(PROMOTE);
+    nodes.finishAll();
+    assertThat(swarm.places("db")).isEqualTo("n1");
+  }
+
+  @Test
+  void a_promotion_refuses_a_node_without_room_for_the_task_that_waits() {
+    start();
+    swarm.set("n2", NodeState.DOWN);
+    var template = DB.taskTemplate();
+    var large = new ResourceRequirements(ResourceLimits.NONE, new ResourceLimits(0, 1L << 40, 0));
+    swarm.deploy(DB.withTaskTemplate(template.withResources(large)));
+
+    assertThatThrownBy(() -> swarm.ask(PROMOTE)).hasMessageContaining("n1 cannot take db.1");
   }
 
   @Test

@@ -48,7 +48,7 @@ final class DemoNightTest {
       var incidents = Incident.read(api, since, now);
       assertThat(incidents)
           .extracting(incident -> incident.problem().name())
-          .containsExactlyInAnyOrder("api", "api", "shop.example.com", "node5");
+          .containsExactlyInAnyOrder("api", "api", "shop.localhost", "node5");
       var entries = ChangeHistory.read(api, "", Optional.empty(), 0).entries();
       assertThat(entries)
           .extracting(HistoryEntry::action)

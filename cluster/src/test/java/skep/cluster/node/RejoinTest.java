@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import skep.client.ApiClient;
 import skep.client.SwarmRequests.RestoreRequest;
 import skep.model.ModelJson;
 import skep.model.Node.NodeRole;
@@ -43,10 +45,26 @@ final class RejoinTest extends NodesTest {
       await(
           "the view has both managers",
           () -> roles(view.get()).equals(List.of("manager", "manager")));
-      taken("m2").close();
-      await("the majority is lost", () -> view.get().isWithoutQuorum());
+      var isEnded = new AtomicBoolean();
+      var events =
+          new ApiClient.LineHandler() {
+            @Override
+            public void line(String line) {}
 
-      post("m1", "/skep/recover", "");
+            @Override
+            public void ended(String why) {
+              isEnded.set(why.contains("ended the stream"));
+            }
+          };
+      try (var _ = api("m1").stream("/skep/events?from=0&follow=1", events)) {
+        taken("m2").close();
+        await("the majority is lost", () -> view.get().isWithoutQuorum());
+        assertThat(isEnded).isFalse();
+
+        post("m1", "/skep/recover", "");
+
+        await("the daemon ends an open stream", isEnded::get);
+      }
 
       await("the open view follows", () -> roles(view.get()).equals(List.of("manager", "worker")));
       start("m2");

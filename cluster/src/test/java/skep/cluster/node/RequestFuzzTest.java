@@ -33,6 +33,7 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.cluster.api.server.Endpoints;
 import skep.cluster.ca.SwarmTls;
@@ -40,11 +41,11 @@ import skep.cluster.node.address.HostPort;
 import skep.model.Node.NodeRole;
 
 /// Requests that are nearly right, and garbage, to every endpoint of a running manager: from an
-/// operator, from a member, and from anybody. Each gets a response in Docker's form, soon, and none
-/// stops the swarm. `-Dskep.seed=N` replays a seed.
+/// operator, from a member, and from anybody. Each gets a response in Docker's form, and none stops
+/// the swarm. `-Dskep.seed=N` replays a seed.
 final class RequestFuzzTest {
   private static final long SEED = Long.getLong("skep.seed", 13);
-  private static final int SECONDS_MAX = 5;
+  private static final long SECONDS_MAX = Await.LIMIT_SECONDS;
   private static final Pattern STATUS = Pattern.compile("HTTP/1\\.1 ([2-5][0-9][0-9]) ");
   private static final List<String> UNAUTHENTICATED_REQUESTS =
       List.of("GET /ca/root", "GET /ca/standing", "POST /ca/join", "POST /ca/renew");

@@ -80,6 +80,7 @@ public final class SimulatedAgents {
                 Optional.of(identity.tlsInfo()),
                 "",
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()),
             new Random(),
             new AgentListener() {});

@@ -18,10 +18,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import skep.base.testing.Seeds;
 import skep.cluster.sim.SimScheduler;
 
 /// Whole groups of managers on one thread, from a seed: safety under faults first, then everything
-/// is repaired and progress is demanded. `-Dskep.seed=N` runs one seed, `-Dskep.seeds=N` that many.
+/// is repaired and progress is demanded. [Seeds] selects other seeds.
 class RaftSimulationTest {
   private static final int DEFAULT_SEEDS = 1;
   private static final int MORE_SEEDS = 20;
@@ -50,12 +51,7 @@ class RaftSimulationTest {
   private final Handler bugHandler = new BugHandler();
 
   static LongStream seeds() {
-    var seed = Long.getLong("skep.seed");
-    return seed != null
-        ? LongStream.of(seed)
-        : LongStream.concat(
-            LongStream.rangeClosed(1, Integer.getInteger("skep.seeds", DEFAULT_SEEDS)),
-            LongStream.of(FAILED_BEFORE));
+    return LongStream.concat(Seeds.from(1, DEFAULT_SEEDS), LongStream.of(FAILED_BEFORE));
   }
 
   @BeforeEach
@@ -85,43 +81,42 @@ class RaftSimulationTest {
   /// while a majority of the disks stays whole.
   @Test
   void damaged_disks_lose_nothing_that_was_acknowledged() {
-    runAll(1, Integer.getInteger("skep.seeds", DAMAGE_SEEDS), true);
+    runAll(LongStream.rangeClosed(1, DAMAGE_SEEDS), true);
     assertThat(lostLogs).as("logs that were found to be damaged").isPositive();
   }
 
   @Test
   @Tag("slow")
   void further_seeds_lose_nothing_and_recover() {
-    runAll(DEFAULT_SEEDS + 1, MORE_SEEDS, false);
-    runAll(DAMAGE_SEEDS + 1, MORE_DAMAGE_SEEDS, true);
+    runAll(LongStream.rangeClosed(DEFAULT_SEEDS + 1, MORE_SEEDS), false);
+    runAll(LongStream.rangeClosed(DAMAGE_SEEDS + 1, MORE_DAMAGE_SEEDS), true);
   }
 
-  /// In parts: `-Dskep.first=2001 -Dskep.seeds=4000`.
+  /// In parts: `-Dskep.seed=2001 -Dskep.seeds=2000`.
   @Test
   @Tag("slow")
   @Tag("long")
   void ten_thousand_seeds_of_damaged_disks_lose_nothing_that_was_acknowledged() {
-    runAll(
-        Integer.getInteger("skep.first", 1),
-        Integer.getInteger("skep.seeds", MANY_DAMAGE_SEEDS),
-        true);
+    runAll(Seeds.from(1, MANY_DAMAGE_SEEDS), true);
   }
 
   @Test
   @Tag("slow")
   @Tag("long")
   void a_thousand_seeds_lose_nothing_and_recover() {
-    runAll(1, Integer.getInteger("skep.seeds", THOROUGH_SEEDS), false);
+    runAll(Seeds.from(1, THOROUGH_SEEDS), false);
   }
 
-  private void runAll(long first, long last, boolean isHardOnDisks) {
+  private void runAll(LongStream seeds, boolean isHardOnDisks) {
     var failures = new ArrayList<String>();
-    for (long seed = first; seed <= last; seed++) {
+    for (long seed : seeds.toArray()) {
       try {
         run(seed, isHardOnDisks);
       } catch (AssertionError e) {
         bugs.clear();
-        failures.add("-Dskep.first=%d -Dskep.seeds=%d: %s".formatted(seed, seed, e));
+        failures.add(
+            "-Pslow -Dtest='RaftSimulationTest#%s*' -Dskep.seed=%d: %s"
+                .formatted(isHardOnDisks ? "ten_thousand" : "a_thousand", seed, e));
       }
     }
     assertThat(failures).isEmpty();
@@ -146,6 +141,26 @@ class RaftSimulationTest {
     scheduler.runFor(RECOVERY_TIMEOUT);
 
     assertThat(read).isCompletedExceptionally();
+  }
+
+  /// Another leader may have added that manager meanwhile.
+  @Test
+  void a_leader_that_is_cut_off_does_not_confirm_that_a_manager_is_gone() {
+    var scheduler = new SimScheduler(1);
+    var world = new RaftWorld(scheduler, 3);
+    assertThat(scheduler.runUntil(() -> world.leader().isPresent(), RECOVERY_TIMEOUT)).isTrue();
+    world.quiet();
+    scheduler.runFor(Duration.ofSeconds(1));
+    var leader = world.leader().orElseThrow();
+    var connected = leader.group().remove("n9");
+    scheduler.runFor(Duration.ofSeconds(1));
+    world.managers().forEach(other -> world.network().cut(leader.id, other.id));
+
+    var cutOff = leader.group().remove("n9");
+    scheduler.runFor(RECOVERY_TIMEOUT);
+
+    assertThat(connected).isCompleted();
+    assertThat(cutOff).isCompletedExceptionally();
   }
 
   @Test

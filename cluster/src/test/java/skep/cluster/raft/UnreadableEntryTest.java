@@ -61,6 +61,21 @@ class UnreadableEntryTest {
         .hasMessageContaining("upgrade skep on this host");
   }
 
+  /// MicroRaft terminates after any exception of its store, as it does after its removal.
+  @Test
+  void a_bug_in_the_log_stops_it_and_does_not_count_as_its_removal() {
+    disk.onForce(
+        () -> {
+          throw new IllegalStateException("a bug");
+        });
+
+    var _ = group.propose(StoreCodec.encode(removal()));
+    world.runFor(SOON);
+
+    assertThat(stopped).singleElement().asString().contains("fatal failure");
+    assertThat(group.status().role()).isEqualTo(RaftRole.STOPPED);
+  }
+
   private void start() throws IOException {
     var loop = world.process("m1");
     store =
@@ -73,7 +88,9 @@ class UnreadableEntryTest {
               }
 
               @Override
-              public void removed() {}
+              public void removed() {
+                stopped.add("removed");
+              }
 
               @Override
               public void outdated(Epoch newer) {}

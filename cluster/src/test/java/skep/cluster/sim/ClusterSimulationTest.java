@@ -9,11 +9,11 @@ import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import skep.base.testing.Seeds;
 import skep.cluster.sim.ClusterRun.Workload;
 
 /// Whole swarms from seeds: ten minutes of faults each, invariants after every commit, then healing
-/// and a demand for progress. `-Dskep.seed=N` runs one seed, `-Dskep.seeds=N` those up to N, from
-/// `-Dskep.firstSeed` on.
+/// and a demand for progress. [Seeds] selects other seeds.
 class ClusterSimulationTest {
 
   @Test
@@ -92,14 +92,8 @@ class ClusterSimulationTest {
   }
 
   private static void runSeeds(long count, LongFunction<Workload> workload) {
-    var seeds =
-        System.getProperty("skep.seed") == null
-            ? LongStream.rangeClosed(
-                Long.getLong("skep.firstSeed", 1), Long.getLong("skep.seeds", count))
-            : LongStream.of(Long.getLong("skep.seed"));
-
     var failures = new ArrayList<String>();
-    seeds.parallel().forEach(seed -> run(seed, workload.apply(seed), failures));
+    Seeds.from(1, count).parallel().forEach(seed -> run(seed, workload.apply(seed), failures));
 
     assertThat(failures).isEmpty();
   }

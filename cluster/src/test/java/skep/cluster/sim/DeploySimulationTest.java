@@ -9,9 +9,9 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import skep.base.testing.Seeds;
 import skep.cluster.engine.TaskContainer.Health;
 import skep.core.requests.ControlRequest;
 import skep.core.routing.IngressRouter;
@@ -32,8 +32,8 @@ import skep.model.Task.TaskState;
 import skep.model.TaskSpec;
 import skep.spec.StartTimeout;
 
-/// Good and bad deploys and rollbacks of `skep up` services, at any moment and from seeds.
-/// `-Dskep.seed=N` runs one seed, `-Dskep.seeds=N` those up to N.
+/// Good and bad deploys and rollbacks of `skep up` services, at any moment and from seeds. [Seeds]
+/// selects other seeds.
 class DeploySimulationTest {
 
   @Test
@@ -61,8 +61,7 @@ class DeploySimulationTest {
 
   private static Set<String> runSeeds(long count, boolean hasFaults) {
     var seen = new TreeSet<String>();
-    var only = Optional.ofNullable(Long.getLong("skep.seed"));
-    LongStream.rangeClosed(only.orElse(1L), only.orElse(Long.getLong("skep.seeds", count)))
+    Seeds.from(1, count)
         .forEach(
             seed -> {
               try {

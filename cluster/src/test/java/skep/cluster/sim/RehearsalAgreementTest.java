@@ -14,9 +14,9 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import skep.base.testing.Seeds;
 import skep.core.rehearse.Outage;
 import skep.core.rehearse.Rehearser;
 import skep.core.rehearse.StateCopy;
@@ -59,10 +59,9 @@ class RehearsalAgreementTest {
   }
 
   private static List<FailureVerdict> agreeing(int seeds) {
-    var one = Long.getLong("skep.seed");
     var failures = Collections.synchronizedList(new ArrayList<String>());
     var verdicts = Collections.synchronizedList(new ArrayList<FailureVerdict>());
-    (one == null ? LongStream.rangeClosed(1, seeds) : LongStream.of(one))
+    Seeds.from(1, seeds)
         .parallel()
         .forEach(
             seed -> {

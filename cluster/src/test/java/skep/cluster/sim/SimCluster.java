@@ -390,6 +390,7 @@ final class SimCluster {
                   Optional.empty(),
                   "",
                   Optional.empty(),
+                  Optional.empty(),
                   Optional.empty()),
               world.random("agent " + name),
               new AgentListener() {

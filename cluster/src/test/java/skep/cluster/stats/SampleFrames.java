@@ -55,7 +55,7 @@ public final class SampleFrames {
 
   /// @param fast responses within 1 ms
   /// @param slow responses within 100 ms
-  static StatsRow route(long fast, long slow, long errors) {
+  public static StatsRow route(long fast, long slow, long errors) {
     var measures =
         new Measures()
             .set(REQUESTS, fast + slow)

@@ -186,4 +186,18 @@ class WebhookSenderTest {
         });
     return send(url() + "/fixed", Await.LIMIT);
   }
+
+  @Test
+  void only_slack_gets_its_control_characters_escaped() throws Exception {
+    var notice =
+        new Notice("<!channel> a&b", "1", Instant.EPOCH, "c1", "failing", "service", "s1", "web");
+    for (var path : List.of("/services/T01/B02/token", "/hook")) {
+      new WebhookSender(Await.LIMIT)
+          .send(url() + path, notice)
+          .get(Await.LIMIT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    assertThat(got.getFirst()).contains("{\"text\":\"&lt;!channel&gt; a&amp;b\",\"id\":\"1\"");
+    assertThat(got.getLast()).contains("{\"text\":\"<!channel> a&b\"");
+  }
 }

@@ -25,6 +25,7 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
   static final List<KnownLabel> ALL =
       List.of(
           new KnownLabel("skep.client-address", HARMLESS, SetBy.USERS),
+          new KnownLabel("skep.cluster", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.error-threshold", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.hold-time", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.schedule", HARMLESS, SetBy.USERS),
@@ -99,6 +100,7 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
           new KnownLabel("skep.claimed-by", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.inventory-name", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.rebooting", RESERVED, SetBy.SKEP),
+          new KnownLabel("skep.removing", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.reboot-due", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.swarm.id", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.scratch-of", RESERVED, SetBy.SKEP),

@@ -45,7 +45,11 @@ public final class Owners {
 
   /// @param source of a mount, with its slot unexpanded
   /// @param names the volumes that it may mean
-  private record Mounted(Service service, String source, Pattern names) {}
+  private record Mounted(Service service, String source, Pattern names) {
+    boolean mayMean(String volume) {
+      return source.contains("{{") ? names.matcher(volume).matches() : source.equals(volume);
+    }
+  }
 
   Owners(ClusterState state) {
     this.state = state;
@@ -125,10 +129,7 @@ public final class Owners {
   }
 
   List<Service> users(String volume) {
-    return mounted.stream()
-        .filter(each -> each.names().matcher(volume).matches())
-        .map(Mounted::service)
-        .toList();
+    return mounted.stream().filter(each -> each.mayMean(volume)).map(Mounted::service).toList();
   }
 
   boolean isNew(String volume) {

@@ -138,7 +138,7 @@ public final class ShownFields {
       TASK.plus(
           """
           Spec{ %s } ServiceName Endpoint SpecVersion StartAfter Attempt SkepNetworkOf
-          SkepStopTimeout SkepOrder
+          SkepStopTimeout SkepOrder SkepIgnoresCluster
           Status{ Err SkepCause }
           """
               .formatted(OWN_TASK_SPEC));

@@ -1,6 +1,7 @@
 package skep.core.allocator;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,10 +10,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.UpdateOrder;
 import skep.core.overlay.table.ReachedNetworks;
 import skep.core.store.ClusterState;
+import skep.core.volumes.CopyFacts;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.Feature;
@@ -26,6 +30,7 @@ import skep.model.Service.VirtualIp;
 import skep.model.Task;
 import skep.model.Task.NetworkAttachment;
 import skep.model.TaskSpec;
+import skep.spec.StartTimeout;
 
 /// Allocator of addresses in overlay networks during one pass: none is given twice.
 ///
@@ -224,9 +229,41 @@ public final class NetworkAddresses {
       lent.orElse(List.of()).stream()
           .filter(ip -> task.slot() == 1 && ip.networkId().equals(id))
           .forEach(ip -> own.add(ip.address()));
+      if (service.filter(ServiceCluster::isMember).isPresent()) {
+        own.addAll(inherited(task, id));
+      }
       attachments.add(NetworkAttachment.of(id, next(id, own)));
     }
     return attachments;
+  }
+
+  /// The addresses of a cluster member's last task, on which the connections of its peers hang.
+  /// That task stops first, unless its node is lost. Then only a task that waits for it inherits.
+  private List<String> inherited(Task task, String networkId) {
+    var all = users().getOrDefault(networkId, new Users());
+    boolean staysOnNode = task.nodeId().isPresent() || StartTimeout.hasData(task.spec());
+    Predicate<String> isLeft =
+        id -> staysOnNode ? state.node(id).isEmpty() : new CopyFacts(state).isLost(id);
+    var addresses =
+        all.tasks.stream()
+            .filter(other -> other.name().equals(task.name()))
+            .max(Comparator.comparing(Task::createdAt))
+            .filter(last -> last.nodeId().filter(isLeft).isEmpty())
+            .map(last -> addresses(last, networkId))
+            .orElse(List.of());
+    boolean isFree =
+        Collections.disjoint(addresses, all.addresses)
+            && all.tasks.stream()
+                .filter(other -> !other.state().isTerminal() && !other.name().equals(task.name()))
+                .allMatch(other -> Collections.disjoint(addresses, addresses(other, networkId)));
+    return isFree ? addresses : List.of();
+  }
+
+  private static List<String> addresses(Task task, String networkId) {
+    return task.networks().stream()
+        .filter(attachment -> attachment.network().id().equals(networkId))
+        .flatMap(attachment -> attachment.addresses().stream())
+        .toList();
   }
 
   /// The addresses of a new member of the network; empty when the network is full.
@@ -337,19 +374,17 @@ public final class NetworkAddresses {
     return users.computeIfAbsent(networkId, _ -> new Users());
   }
 
-  private static void take(Task task, String networkId, List<Pool> pools, Set<String> lent) {
-    for (var attachment : task.networks()) {
-      if (!attachment.network().id().equals(networkId)) {
-        continue;
-      }
-      for (var address : attachment.addresses()) {
-        for (var pool : pools) {
-          var number = pool.subnet.offsetIfInside(IpRange.withoutLength(address));
-          if (number.isPresent() && !lent.contains(address)) {
-            pool.latest = number.getAsLong();
-            if (!task.state().isTerminal()) {
-              pool.taken.add(pool.latest);
-            }
+  /// A member of a cluster keeps its address between its tasks, so that says nothing about where
+  /// the search stands.
+  private void take(Task task, String networkId, List<Pool> pools, Set<String> lent) {
+    boolean isMember = state.service(task.serviceId()).filter(ServiceCluster::isMember).isPresent();
+    for (var address : addresses(task, networkId)) {
+      for (var pool : pools) {
+        var number = pool.subnet.offsetIfInside(IpRange.withoutLength(address));
+        if (number.isPresent() && !lent.contains(address)) {
+          pool.latest = isMember ? pool.latest : number.getAsLong();
+          if (isMember || !task.state().isTerminal()) {
+            pool.taken.add(number.getAsLong());
           }
         }
       }

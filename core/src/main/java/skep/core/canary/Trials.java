@@ -33,11 +33,16 @@ public final class Trials {
   }
 
   /// The service's rollout with its canary and trial, which [Service#rollout] lacks.
-  public static RolloutState of(ClusterState state, Service service) {
+  public static ManagedRollout of(ClusterState state, Service service) {
     var id = service.id();
     var tasks = state.tasksOfService(id).values();
-    return RolloutState.of(
-        service, state.object(Canary.KIND, id), state.object(Trial.KIND, id), tasks, state::node);
+    return new ManagedRollout(
+        RolloutState.of(
+            service,
+            state.object(Canary.KIND, id),
+            state.object(Trial.KIND, id),
+            tasks,
+            state::node));
   }
 
   /// All stored canaries, for loops that visit them. Only [#of] tells whether one has an effect.
@@ -92,7 +97,7 @@ public final class Trials {
         .filter(service -> service.specVersion().equals(specVersion))
         .map(service -> of(state, service))
         .filter(rollout -> rollout.canary().isEmpty())
-        .flatMap(RolloutState::trial)
+        .flatMap(ManagedRollout::trial)
         .filter(trial -> trial.comparison().filter(it -> !it.hasFailed()).isPresent());
   }
 
@@ -100,7 +105,7 @@ public final class Trials {
   public static List<Task> withheld(ClusterState state, Service service) {
     var rollout = of(state, service);
     var admitted = rollout.comparison().flatMap(Comparison::admitted);
-    return admitted.isEmpty() || rollout.isPaused()
+    return admitted.isEmpty() || rollout.state().isPaused()
         ? List.of()
         : state.tasksOfService(service.id()).values().stream()
             .filter(

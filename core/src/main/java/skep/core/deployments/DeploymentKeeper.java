@@ -9,6 +9,7 @@ import skep.core.canary.Trials;
 import skep.core.deployments.RolloutJudge.RolloutGoal;
 import skep.core.history.FailureCause;
 import skep.core.orchestrator.Dirty;
+import skep.core.orchestrator.MemberStops;
 import skep.core.orchestrator.Plan;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.revisions.RevisionTrust;
@@ -138,12 +139,26 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
     }
     var tasks = after.tasksOfService(rollout.id()).values();
     var judge = new RolloutJudge(service.orElseThrow(), tasks, after::node, now);
-    var next = judge.judge(followed, RolloutGoal.VERSION);
+    var next = withCluster(judge.judge(followed, RolloutGoal.VERSION), service.get());
     if (Trials.canStore(after)) {
       next = next.withDeadline(judge.startDeadline(next));
     }
     judge.wakeAt(next).ifPresent(time -> plan.wakeAt(rollout.id(), time));
     return next.phase().isFailure() ? next.withReason(masked(next.reason(), service.get())) : next;
+  }
+
+  /// Says which member the update waits for. It cannot succeed once the update of that one has
+  /// failed.
+  private ServiceRollout withCluster(ServiceRollout rollout, Service service) {
+    var awaited = MemberStops.awaitedByUpdate(after, service);
+    if (rollout.phase() != RolloutPhase.STARTING || awaited.isEmpty()) {
+      return rollout;
+    }
+    var trouble = awaited.get().trouble();
+    var told = rollout.withReason("the previous version keeps running, because " + trouble.text());
+    return awaited.get().service().rollout().isPaused()
+        ? told.withPhase(RolloutPhase.BLOCKED).withHint(trouble.repair())
+        : told.withPhase(RolloutPhase.WAITING);
   }
 
   /// An Engine's error may quote a command or a variable, and viewers may read the verdict.

@@ -8,12 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import skep.core.canary.Canaries;
 import skep.core.canary.Trials;
 import skep.core.store.ClusterState;
 import skep.core.urls.ReleaseEvidence.ReleaseKind;
-import skep.core.urls.UrlSample;
+import skep.core.urls.UsualErrors;
 import skep.ingress.table.RouteOutcomes;
 import skep.model.Canary;
 import skep.model.Comparison;
@@ -116,22 +115,22 @@ public record OpenRelease(String stack, Optional<Deployment> deployment, List<Se
   ///
   /// @param counters from the start of this release
   UrlBaseline baseline(ClusterState state, String url, RouteOutcomes counters, Instant now) {
-    var latest = new UrlSample(counters.isExpired(now) ? List.of() : counters.reports());
+    var earlier =
+        Deployments.of(state, stack).reversed().stream().filter(it -> !it.isRunning()).findFirst();
+    var usual =
+        UsualErrors.of(counters, earlier.flatMap(Deployment::endedAt).orElse(Instant.MIN), now);
+    var measured = new UrlBaseline(url, usual.requests(), usual.failed(), false, false, false);
+    var known = earlier.flatMap(it -> DownUrls.baseline(it, url)).flatMap(UrlBaseline::failure);
     return Deployments.of(state, stack).reversed().stream()
         .takeWhile(it -> it.verdict() != DeploymentVerdict.SUCCEEDED)
         .flatMap(
             it ->
-                stored(it)
-                    .filter(known -> known.url().equals(url))
+                DownUrls.baseline(it, url).stream()
                     .filter(
-                        known ->
-                            known.isFailing()
+                        stored ->
+                            stored.isFailing()
                                 || it.endedAt().orElse(now).plus(AFTERMATH).isAfter(now)))
         .findFirst()
-        .orElse(new UrlBaseline(url, latest.requests(), latest.failed(), false, false, false));
-  }
-
-  private static Stream<UrlBaseline> stored(Deployment deployment) {
-    return deployment.urlCheck().map(UrlCheck::baselines).orElse(List.of()).stream();
+        .orElse(measured.withFailure(known).withWasDown(known.isPresent()));
   }
 }

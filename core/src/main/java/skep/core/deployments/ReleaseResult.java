@@ -20,6 +20,7 @@ import skep.core.urls.ReleaseEvidence.ServiceEvidence;
 import skep.model.ClusterObject;
 import skep.model.Comparison;
 import skep.model.ComposeOrder;
+import skep.model.Feature;
 import skep.model.StatusTexts;
 import skep.model.UrlCheck;
 import skep.model.UrlCheck.UrlBaseline;
@@ -53,7 +54,11 @@ record ReleaseResult(
           .flatMap(
               it ->
                   Canaries.counted(
-                      state, it, seen.sides(), endsCanaries ? completeAt : Optional.empty(), now))
+                      state,
+                      it,
+                      seen.judgedSides(),
+                      endsCanaries ? completeAt : Optional.empty(),
+                      now))
           .ifPresent(changes::add);
       var rollout = Trials.of(state, service);
       rollout
@@ -86,7 +91,7 @@ record ReleaseResult(
             .withAdmitted(known.admitted().map(_ -> admitted))
             .withDoubtedUntil(known.doubtedUntil().filter(end -> !end.isAfter(evidence.now())));
     if (!hasCanary && service.sides().total() > 0) {
-      next = next.withOutcome(CanaryJudge.outcome(service.sides(), service.percent()));
+      next = next.withOutcome(CanaryJudge.outcome(service.judgedSides(), service.percent()));
     }
     if (!(decision instanceof WaitUntil wait) || wait.reason().isEmpty()) {
       return next;
@@ -136,11 +141,15 @@ record ReleaseResult(
   }
 
   private UrlCheck withBaselines(UrlCheck check, List<UrlBaseline> baselines) {
+    boolean storesOutages = state.managersWithout(Feature.DOWN_URLS).isEmpty();
     var kept =
         baselines.stream()
-            .filter(it -> it.requests() > 0 || it.isFailing() || it.hasWorked())
+            .map(it -> storesOutages ? it : it.withWasDown(false).withFailure(Optional.empty()))
+            .filter(it -> it.requests() > 0 || it.isFailing() || it.hasWorked() || it.hasOutage())
             .toList();
-    return kept.isEmpty() || !Trials.canStoreEvidence(state) ? check : check.withBaselines(kept);
+    return baselines.isEmpty() || !Trials.canStoreEvidence(state)
+        ? check
+        : check.withBaselines(kept);
   }
 
   /// Whether the old tasks of all likely causes serve on: of the service that has shown the fault,

@@ -1,5 +1,7 @@
 package skep.core.deployments;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,11 +24,13 @@ import skep.core.urls.ReleaseEvidence.ReleaseKind;
 import skep.core.urls.ReleaseEvidence.ServiceEvidence;
 import skep.core.urls.ReleaseEvidence.UrlEvidence;
 import skep.core.urls.ReleaseJudge;
+import skep.core.urls.TaskPacer;
 import skep.core.urls.UrlTargets;
 import skep.core.urls.UrlTargets.UrlTarget;
 import skep.core.urls.UrlWatch;
 import skep.core.urls.UrlWatch.Surroundings;
 import skep.core.urls.UrlWatch.UrlProbe;
+import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressFacts.NodeFacts;
 import skep.ingress.table.RouteOutcomes;
 import skep.model.Canary;
@@ -66,6 +70,7 @@ public final class ReleaseWatch {
   private final TreeSet<String> readyTasks = new TreeSet<>();
   private final TreeMap<String, UrlTarget> targets = new TreeMap<>();
   private final TreeSet<String> requiredUrls = new TreeSet<>();
+  private final TaskPacer pacer = new TaskPacer();
   private long targetsRevision = -1;
   private Instant startedAt;
   private boolean isRolledOut;
@@ -124,9 +129,9 @@ public final class ReleaseWatch {
     }
     boolean isStarting = services.stream().anyMatch(it -> it.observedAt().isEmpty());
     // Another deployment may judge the versions that a repetition waits for.
-    boolean hasStarted =
-        release.kind() == ReleaseKind.REPETITION
-            || release.services().stream().anyMatch(it -> hasStarted(state, it));
+    boolean isUntouched =
+        release.kind() != ReleaseKind.REPETITION
+            && release.services().stream().noneMatch(it -> isTouched(state, it));
     if (timeout.isPositive() && targetsRevision != state.revision()) {
       findTargets(state, release, members);
     }
@@ -139,7 +144,13 @@ public final class ReleaseWatch {
       boolean isRequired = requiredUrls.contains(target.name()) || watch.baseline().isFailing();
       if (!isRolledOut
           && !own.map(it -> readyAt.containsKey(version(it))).orElse(!readyAt.isEmpty())) {
-        probes.addAll(watch.probeBefore(target, !hasGap && !hasStarted, isRequired, oldTasks, now));
+        long siblings =
+            targets.values().stream().filter(it -> it.service().equals(target.service())).count();
+        probes.addAll(
+            watch.probeBefore(target, isUntouched, isRequired, (int) siblings, oldTasks, now));
+        if (isUntouched && own.isEmpty() && target.backends().isEmpty()) {
+          watch.findNoTask(now);
+        }
         continue;
       }
       var observedAt = startedAt.plus(UpdateConfig.DEFAULT_MONITOR);
@@ -162,6 +173,7 @@ public final class ReleaseWatch {
                       it ->
                           it.name().equals(target.service())
                               && RolloutLabels.compares(it.labels())),
+              isRolledOut,
               UrlTargets.takenPort(state, release.stack(), target, nodes),
               now);
       urls.add(url);
@@ -184,7 +196,10 @@ public final class ReleaseWatch {
             Collections.max(lastStart.toList()),
             isRolledOut,
             now);
-    var baselines = watches.values().stream().map(UrlWatch::baseline).toList();
+    var baselines =
+        targets.values().stream()
+            .map(it -> requireNonNull(watches.get(it.name())).measured(it, isRolledOut))
+            .toList();
     var result = new ReleaseResult(state, release, evidence, ReleaseJudge.decide(evidence));
     return new Step(probes, result.changes(counted, admitted, baselines));
   }
@@ -204,12 +219,12 @@ public final class ReleaseWatch {
     if (observedAt.isEmpty() && (isRolledOut || awaitsOldTasks(state, release, service, now))) {
       observedAt = Optional.of(Instant.EPOCH);
     }
+    var report = Optional.ofNullable(sides.get(version(service))).map(SideCounts::report);
     return new ServiceEvidence(
         service.name(),
         observedAt,
-        Optional.ofNullable(sides.get(version(service)))
-            .map(it -> it.report().counts())
-            .orElse(CanaryCounts.NONE),
+        report.map(CanaryReport::counts).orElse(CanaryCounts.NONE),
+        report.map(CanaryReport::oldWaiting).orElse(0L),
         canary,
         comparison.filter(it -> it.takesBack() || canary.isPresent()).isPresent()
             && Trials.oldTasks(state, service).stream()
@@ -289,17 +304,21 @@ public final class ReleaseWatch {
             .flatMap(List::stream)
             .toList();
     return new UrlWatch(
-        release.baseline(state, target.name(), ofUrl(atStart, target), now), admitted);
+        release.baseline(state, target.name(), ofUrl(atStart, target), now), admitted, pacer);
   }
 
   private static RouteOutcomes ofUrl(Map<Match, RouteOutcomes> counters, UrlTarget target) {
     return target.route().map(counters::get).orElse(RouteOutcomes.NONE);
   }
 
-  private static boolean hasStarted(ClusterState state, Service service) {
-    return state.tasksOfService(service.id()).values().stream()
-        .filter(task -> task.specVersion().equals(service.specVersion()))
-        .anyMatch(task -> task.desiredState() == TaskState.RUNNING);
+  /// Whether the release may have had an effect through this service: an update starts a task or
+  /// has left none, or a new service runs.
+  private static boolean isTouched(ClusterState state, Service service) {
+    boolean isUpdate = service.previousSpec().isPresent();
+    return (isUpdate && serving(state, service).isEmpty())
+        || state.tasksOfService(service.id()).values().stream()
+            .filter(task -> task.specVersion().equals(service.specVersion()))
+            .anyMatch(task -> (isUpdate ? task.desiredState() : task.state()) == TaskState.RUNNING);
   }
 
   private static List<Task> serving(ClusterState state, Service service) {

@@ -54,6 +54,9 @@ public final class RolloutJudge {
               + "(?:: | due to |$))?"
               + "(?:the job failed: |service (?:update|rollback) paused: )?");
 
+  /// The next step after a dependency has failed.
+  public static final String WAY_OUT_OF_HOLD = "run `skep up` to try again";
+
   /// What counts as a success.
   public enum RolloutGoal {
     /// The current version runs wherever a version ran before.
@@ -191,10 +194,7 @@ public final class RolloutJudge {
     }
     if (state instanceof Paused(var status, _)) {
       var hint =
-          hasFailedVisitors(rollout)
-              ? "it has data, so it was not taken back; `skep rollback -p %s` does that"
-                  .formatted(service.stack())
-              : waysOn(health);
+          hasFailedVisitors(rollout) ? "it has data, so it was not taken back" : waysOn(health);
       return failed(rollout, pauseReason(status), hint);
     }
     return unbound(rollout).or(() -> overdue(rollout)).orElseGet(() -> converging(rollout, goal));
@@ -215,8 +215,7 @@ public final class RolloutJudge {
   /// Whether the service's replicas get the old version: during a canary, or in a paused update.
   private boolean keepsOldVersion() {
     return service.rules().triesNewVersions()
-        && (state.isPaused()
-            || service.updateStatus().stream().anyMatch(it -> StatusTexts.isCanary(it.message())))
+        && (state.isPaused() || state.canaryText().isPresent())
         && (Rollouts.isStopped(service)
             || tasks.stream().anyMatch(task -> task.isLive() && service.isOutdated(task, nodes)));
   }
@@ -246,25 +245,13 @@ public final class RolloutJudge {
         health.running() > 0
             ? "the previous version keeps running; the update "
             : "not started: it ";
-    return ended(rollout, RolloutPhase.BLOCKED, what + hold.message(), waysOutOfHold(service));
+    return ended(rollout, RolloutPhase.BLOCKED, what + hold.message(), WAY_OUT_OF_HOLD);
   }
 
-  public static String waysOutOfHold(Service service) {
-    var again = "run `skep up` to try again";
-    return service.rollout().hold().filter(hold -> hold.stackRevision() > 0).isPresent()
-        ? again + ", or `skep stack rollback %s` to go back".formatted(service.stack())
-        : again;
-  }
-
-  /// The next steps for a service that does not converge.
+  /// The next step for a service that does not converge. Whether a rollback helps is decided with
+  /// the swarm's problems.
   public static String waysOn(ServiceHealth health) {
-    var why = "`skep service why %s` tells more".formatted(health.name());
-    return health.service().previousSpec().isPresent()
-            && !health.isHeld()
-            && !health.isInitializing()
-            && health.service().schedule().isEmpty()
-        ? why + ", `skep service rollback %s` undoes the last change".formatted(health.name())
-        : why;
+    return "`skep service why %s` tells more".formatted(health.name());
   }
 
   public OneShotProgress oneShotProgress() {
@@ -292,7 +279,7 @@ public final class RolloutJudge {
             .filter(row -> row.isFailed() && !row.error().isEmpty())
             .findFirst()
             .map(row -> row.name() + " failed: " + error(row))
-            .orElse(update.message().replaceFirst("^\\w+ paused: ", ""));
+            .orElse(state.pauseCause());
     return "service %s paused: %s".formatted(update.isRollback() ? "rollback" : "update", cause);
   }
 
@@ -346,7 +333,7 @@ public final class RolloutJudge {
           "the service failed and is not restarted: " + health.reason(),
           "see `skep service why %s`".formatted(service.name()));
     }
-    var message = service.updateStatus().map(UpdateStatus::message).filter(StatusTexts::isCanary);
+    var message = state.canaryText();
     if (message.isPresent()) {
       return at(rollout, RolloutPhase.CANARY).withReason(message.get());
     }

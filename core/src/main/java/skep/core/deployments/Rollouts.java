@@ -8,7 +8,6 @@ import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
 import skep.model.RunState;
 import skep.model.Service;
-import skep.model.Service.UpdateStatus;
 import skep.model.StatusTexts;
 
 /// Ties a [ServiceRollout] to its version of a service while others change that service.
@@ -85,8 +84,7 @@ public final class Rollouts {
 
   /// The rollout once the leader has begun to bring back the previous version of `service`.
   public static ServiceRollout takenBack(ServiceRollout rollout, Service service) {
-    var message =
-        service.updateStatus().map(UpdateStatus::message).filter(StatusTexts::isAutomaticRollback);
+    var message = service.rollout().automaticRollbackText();
     return rollout
         .withSpecVersion(service.specVersion())
         .withPhase(RolloutPhase.ROLLING_BACK)

@@ -64,10 +64,11 @@ public final class HostRule {
     if (isRecorded(node, peer)) {
       return Verdict.ACCEPT;
     }
-    // A NAT may give the same host another source address.
+    // A NAT or a second address may give the same host another source address.
     boolean hasSameInterfaces =
-        !peer.ownAddresses().isEmpty()
-            && peer.ownAddresses().equals(node.description().addresses());
+        includes(peer.ownAddresses().stream(), node.status().addr())
+            || (!peer.ownAddresses().isEmpty()
+                && peer.ownAddresses().equals(node.description().addresses()));
     return switch (presence) {
       case ANSWERS -> Verdict.COPY;
       case CONNECTED -> Verdict.UNDECIDED;

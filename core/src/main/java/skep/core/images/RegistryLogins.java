@@ -51,7 +51,7 @@ public final class RegistryLogins {
     return spec.withContainerSpec(container.withPullOptions(Optional.of(new PullOptions(all))));
   }
 
-  /// The logins that a pull tries until one is not refused. Without any, it has one empty text.
+  /// The logins that a pull tries until one works. Without any, it has one empty text.
   public static List<String> inOrder(ContainerSpec container) {
     return List.of(
         container.pullOptions().map(PullOptions::registryAuth).orElse("").split(NEXT, 2));

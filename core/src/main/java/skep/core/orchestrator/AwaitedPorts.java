@@ -12,8 +12,8 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.TaskProbe;
 
-/// The ports of which a new task without a health check has to listen on one before it is ready.
-/// They also decide when an early health check counts, see [EarlyChecks].
+/// A new task without a health check is ready when it listens on one of these ports. The ports also
+/// decide when an early health check counts, see [EarlyChecks].
 ///
 /// @param ports as `8000/tcp`, or [#ANY]; none: the task is ready when it has started
 public record AwaitedPorts(List<String> ports) {
@@ -39,7 +39,7 @@ public record AwaitedPorts(List<String> ports) {
     return predecessor(state, service, task)
         .filter(old -> !UpdateOrder.isInHostNetwork(old.spec()))
         .filter(old -> !UpdateOrder.sharesNetwork(state, service, old.spec()))
-        .map(old -> after(state, service, old, task))
+        .map(old -> learnedFrom(state, service, old, task))
         .orElse(NONE);
   }
 
@@ -68,7 +68,8 @@ public record AwaitedPorts(List<String> ports) {
             || !old.probe().orElse(TaskProbe.NONE).ports().isEmpty());
   }
 
-  static AwaitedPorts after(ClusterState state, Service service, Task old, Task task) {
+  /// The ports that `task` has to open, judging by those on which `old` has listened.
+  static AwaitedPorts learnedFrom(ClusterState state, Service service, Task old, Task task) {
     var declared = new ArrayList<>(targets(task));
     declared.addAll(RolloutLabels.of(service.labels()).exposed());
     var listened =

@@ -1,11 +1,14 @@
 package skep.core.orchestrator;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import skep.core.canary.Trials;
+import skep.core.members.ServiceCluster;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.volumes.ServiceTie;
@@ -106,7 +109,9 @@ public record Dirty(
         case Trial trial -> services.add(trial.id());
         case Task task -> {
           addTask(before.task(task.id()), after.task(task.id()), services, nodes);
-          if (isAwaitedStep(before, after, task) || isAwaitedByHandover(after, task)) {
+          if (isAwaitedStep(before, after, task)
+              || isAwaitedByHandover(after, task)
+              || after.service(task.serviceId()).filter(ServiceCluster::isMember).isPresent()) {
             services.add(task.serviceId());
           }
         }
@@ -130,6 +135,7 @@ public record Dirty(
       ServiceTie.addTied(before, services);
     }
     ServiceTie.addTied(after, services);
+    addClusters(before, after, services);
     addDependents(before, after, services);
     if (!services.isEmpty()) {
       services.addAll(StopOrder.waiting(after));
@@ -154,6 +160,15 @@ public record Dirty(
             .filter(Task::isLive)
             .forEach(task -> services.add(task.serviceId()));
       }
+    }
+  }
+
+  /// The members of a cluster wait for each other.
+  private static void addClusters(ClusterState before, ClusterState after, Set<String> services) {
+    for (var id : List.copyOf(services)) {
+      Stream.concat(before.service(id).stream(), after.service(id).stream())
+          .flatMap(service -> ServiceCluster.services(after, service).stream())
+          .forEach(other -> services.add(other.id()));
     }
   }
 

@@ -40,7 +40,7 @@ public final class EarlyChecks {
         || mayBeWatched(state, service, task)) {
       return Optional.empty();
     }
-    return Optional.of(AwaitedPorts.after(state, service, old.get(), task));
+    return Optional.of(AwaitedPorts.learnedFrom(state, service, old.get(), task));
   }
 
   private static boolean hasStartInterval(Task task) {

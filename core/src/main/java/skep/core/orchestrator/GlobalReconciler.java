@@ -1,8 +1,11 @@
 package skep.core.orchestrator;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import skep.core.members.Member;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
 import skep.model.Node;
@@ -41,9 +44,13 @@ public final class GlobalReconciler implements Reconciler {
     }
     var keeper = new SlotKeeper(inputs, service, plan);
     var wanted = new ArrayList<Slot>();
+    var orphans = new ArrayDeque<Slot>();
     for (var slot : slots.values()) {
       var node = slot.nodeId().flatMap(inputs.state()::node);
-      if (node.isEmpty()) {
+      if (node.isEmpty() && isOrphanedMember(keeper, slot) && !hasSuccessor(slot, slots.values())) {
+        orphans.add(slot);
+        slot.tasks().forEach(task -> keeper.stop(task, "its node was removed"));
+      } else if (node.isEmpty()) {
         keeper.remove(slot, "its node was removed");
       } else if (isHeld(slot)) {
         if (mayStay(service, node.get())) {
@@ -56,10 +63,36 @@ public final class GlobalReconciler implements Reconciler {
     new Rollout(inputs, service, plan, room).keep(wanted);
     for (var node : inputs.state().nodes().values()) {
       var slot = slots.getOrDefault(node.id(), new Slot(0, Optional.of(node.id()), List.of()));
-      if (!isHeld(slot) && NodeFitness.isEligible(service, node)) {
-        keeper.fill(slot, "node " + node.name() + " has no task");
+      if (isHeld(slot) || !NodeFitness.isEligible(service, node)) {
+        continue;
       }
+      if (slot.tasks().isEmpty()) {
+        if (keeper.isPassFull() || keeper.cluster().filter(it -> !it.admitsEmpty()).isPresent()) {
+          continue;
+        }
+        if (!orphans.isEmpty()) {
+          keeper.remove(orphans.remove(), "node " + node.name() + " takes its place");
+        }
+      }
+      keeper.fill(slot, "node " + node.name() + " has no task");
     }
+  }
+
+  private static boolean isOrphanedMember(SlotKeeper keeper, Slot slot) {
+    return slot.newest()
+        .flatMap(task -> keeper.cluster().flatMap(cluster -> cluster.member(task.name())))
+        .filter(Member::isOrphaned)
+        .isPresent();
+  }
+
+  /// Whether another node has got its first task since the orphan's node was lost, as when the
+  /// operator adds a host before removing the dead one.
+  private static boolean hasSuccessor(Slot orphan, Collection<Slot> slots) {
+    var lost = orphan.newest().orElseThrow();
+    return slots.stream()
+        .filter(GlobalReconciler::isHeld)
+        .anyMatch(
+            slot -> slot.tasks().stream().allMatch(it -> it.createdAt().isAfter(lost.updatedAt())));
   }
 
   /// Whether the slot has a task that should run, or one that ended by itself and was handled by

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import skep.core.members.ServiceCluster;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.volumes.VolumeFacts;
@@ -19,7 +20,8 @@ import skep.model.Task.TaskState;
 /// What a node does with a running task of `skep up` that turns unhealthy. Without an order, the
 /// node stops the task at once.
 public enum HealthOrder {
-  /// Report it. The task is never replaced, or a service that it depends on is away.
+  /// Report it. The task is never replaced, a service that it depends on is away, or its cluster
+  /// has no healthy majority.
   KEEP,
   /// Report it, and wait for the leader's order.
   REPORT,
@@ -57,7 +59,9 @@ public enum HealthOrder {
       return Optional.empty();
     }
     boolean isKept =
-        ComposeLabels.keepsUnhealthy(service.labels()) || lacksDependency(state, service);
+        ComposeLabels.keepsUnhealthy(service.labels())
+            || lacksDependency(state, service)
+            || ServiceCluster.of(state, service).filter(it -> !it.allowsRestarts()).isPresent();
     return Optional.of(isKept ? KEEP : REPORT);
   }
 

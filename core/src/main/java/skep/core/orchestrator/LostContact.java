@@ -3,7 +3,9 @@ package skep.core.orchestrator;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Predicate;
 import skep.core.devices.DeviceNeeds;
+import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
 import skep.core.store.ClusterState;
@@ -40,7 +42,8 @@ public final class LostContact implements Reconciler {
   private static final Duration REPORT_TIME = Duration.ofSeconds(10);
 
   /// Whether `task` stays on `node`, which is Down. An outdated task does not: it would hold up an
-  /// update that goes on, as a task of a global job would hold up the job.
+  /// update that goes on, as a task of a global job would hold up the job. A member of a cluster
+  /// does hold it up, since it may still be serving.
   static boolean keeps(ClusterState state, Task task, Node node) {
     var service =
         state
@@ -49,6 +52,7 @@ public final class LostContact implements Reconciler {
                 known ->
                     known.rollout().isHeld()
                         || Slot.isUpdateGivenUp(known)
+                        || (ServiceCluster.isMember(known) && task.ignoresCluster().isEmpty())
                         || !known.isOutdated(task, state::node));
     if (service.isEmpty()
         || (task.state() != TaskState.RUNNING
@@ -59,13 +63,19 @@ public final class LostContact implements Reconciler {
       return false;
     }
     var mode = service.get().spec().mode();
-    return mode.isReplicated() ? isBound(state, service.get(), task, node) : !mode.isJob();
+    return mode.isReplicated()
+        ? isBound(state, service.get(), task, node, _ -> true)
+        : !mode.isJob();
   }
 
   /// Whether no other node than `node`, which is not open, could take `task`.
-  static boolean isBound(ClusterState state, Service service, Task task, Node node) {
+  ///
+  /// @param fits a further condition for the other node
+  static boolean isBound(
+      ClusterState state, Service service, Task task, Node node, Predicate<Node> fits) {
     return !new VolumeFacts(state).needs(task).isEmpty()
-        || !hasOtherNode(state, service, task)
+        || (ServiceCluster.isMember(service) && StartTimeout.hasData(task.spec()))
+        || !hasOtherNode(state, service, task, fits)
         || isGroupBound(state, service, node);
   }
 
@@ -82,16 +92,20 @@ public final class LostContact implements Reconciler {
         .isPresent();
   }
 
-  private static boolean hasOtherNode(ClusterState state, Service service, Task task) {
+  private static boolean hasOtherNode(
+      ClusterState state, Service service, Task task, Predicate<Node> fits) {
     var devices = DeviceNeeds.of(service);
     boolean hasHostPort =
         task.endpoint().ports().stream()
             .anyMatch(port -> port.isHostMode() && port.publishedPort() != 0);
     long limit = hasHostPort ? 1 : service.spec().taskTemplate().placement().maxReplicas();
+    var taken = ServiceCluster.of(state, service).map(cluster -> cluster.takenNodes(task.name()));
     for (var node : state.nodes().values()) {
       if (NodeFitness.isEligible(service, node)
+          && taken.filter(ids -> ids.contains(node.id())).isEmpty()
           && devices.allows(node)
-          && (limit <= 0 || liveTasks(state, service, node) < limit)) {
+          && (limit <= 0 || liveTasks(state, service, node) < limit)
+          && fits.test(node)) {
         return true;
       }
     }
@@ -172,6 +186,12 @@ public final class LostContact implements Reconciler {
         && task.isLive()
         && keeps(inputs.state(), task, node)) {
       status = reason(inputs.state(), task, node).in(status.withMessage(MESSAGE));
+    } else if (node.status().state() == NodeState.DISCONNECTED
+        && task.isLive()
+        && inputs.state().service(task.serviceId()).filter(ServiceCluster::isMember).isPresent()) {
+      // Its node may be back before it is Down, and is READY before it has reported on its tasks.
+      var text = "node %s does not answer".formatted(node.name());
+      status = TaskReason.of(CauseKind.CONTACT_LOST, text).in(status.withMessage(MESSAGE));
     } else if (!isNoted(task)) {
       return;
     } else if (!status.err().isEmpty()) {

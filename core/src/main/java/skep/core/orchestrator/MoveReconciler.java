@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import skep.core.members.Member;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
 import skep.core.volumes.CopyFacts;
@@ -87,7 +88,12 @@ public final class MoveReconciler implements Reconciler {
           put(move.withRound(1).enter(MovePhase.COPYING, now));
         }
       } else if (move.phase() == MovePhase.WAITING && areNodesReady() && !isJobRunning()) {
-        put(move.enter(MovePhase.STOPPING, now));
+        var awaited = MemberStops.obstacle(facts, move).map(Member::trouble);
+        if (awaited.isEmpty()) {
+          put(move.enter(MovePhase.STOPPING, now));
+        } else if (!awaited.get().repair().isEmpty()) {
+          abandon(awaited.get().refusal());
+        }
       } else if (move.phase() == MovePhase.STOPPING && tasks().isEmpty()) {
         put(
             move.cause() == MoveCause.MOVE

@@ -1,9 +1,12 @@
 package skep.core.orchestrator;
 
 import java.util.List;
+import java.util.Optional;
 import skep.core.store.ClusterState;
+import skep.core.store.NodeReservations;
 import skep.core.volumes.LastNodes;
 import skep.core.volumes.VolumeFacts;
+import skep.model.GenericResource;
 import skep.model.Node;
 import skep.model.Task;
 import skep.model.TaskSpec.RestartCondition;
@@ -46,7 +49,29 @@ public final class NodeReboots {
             .filter(
                 service ->
                     LastNodes.matter(new VolumeFacts(state), service)
-                        || LostContact.isBound(state, service, task, node))
+                        || LostContact.isBound(
+                            state, service, task, node, other -> fits(state, task, other)))
+            .isPresent();
+  }
+
+  /// Whether `node` has the platform of `task` and room for it. The task's own successor takes no
+  /// room from it.
+  private static boolean fits(ClusterState state, Task task, Node node) {
+    var used = state.usage().getOrDefault(node.id(), NodeReservations.NONE);
+    for (var other : state.tasksOfService(task.serviceId()).values()) {
+      if (other.isLive()
+          && other.slot() == task.slot()
+          && other.nodeId().equals(Optional.of(node.id()))) {
+        used = used.minus(other);
+      }
+    }
+    var wanted = task.spec().resources().reservations();
+    var all = node.description().resources();
+    var taken = used.generic().values().stream().flatMap(List::stream).toList();
+    return NodePlatforms.hasAny(task.spec().placement().platforms(), node)
+        && wanted.nanoCpus() <= Math.max(0, all.nanoCpus() - used.reservedNanoCpus())
+        && wanted.memoryBytes() <= Math.max(0, all.memoryBytes() - used.reservedMemoryBytes())
+        && GenericResource.take(GenericResource.without(all.generic(), taken), wanted.generic())
             .isPresent();
   }
 }

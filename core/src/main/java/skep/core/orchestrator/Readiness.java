@@ -4,6 +4,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
 import skep.core.canary.Trials;
+import skep.core.members.Member;
+import skep.core.members.ServiceCluster;
 import skep.core.store.ClusterState;
 import skep.model.Service;
 import skep.model.ServiceSpec.DependencyCondition;
@@ -52,7 +54,8 @@ enum Readiness {
           case SERVICE_STARTED ->
               wanted == 0 || slots.stream().anyMatch(slot -> hasStarted(state, slot, isDeploy));
           case SERVICE_HEALTHY ->
-              count(slots, slot -> NodeFitness.isHealthy(state, newest(slot))) >= wanted;
+              count(slots, slot -> NodeFitness.isHealthy(state, newest(slot)))
+                  >= wanted - lostMembers(state, service, all);
           case SERVICE_COMPLETED_SUCCESSFULLY ->
               count(slots, slot -> hasEnded(slot, TaskState.COMPLETE)) >= wanted;
         };
@@ -65,6 +68,15 @@ enum Readiness {
       return FAILED;
     }
     return slots.stream().anyMatch(Readiness::isTroubled) ? TROUBLED : PENDING;
+  }
+
+  /// A cluster with a healthy majority serves without the members on lost nodes.
+  private static long lostMembers(ClusterState state, Service service, List<Slot> slots) {
+    return ServiceCluster.of(state, service).filter(ServiceCluster::hasMajority).stream()
+        .flatMap(
+            cluster -> slots.stream().flatMap(slot -> cluster.member(newest(slot).name()).stream()))
+        .filter(Member::isOnLostNode)
+        .count();
   }
 
   private static long count(List<Slot> slots, Predicate<Slot> test) {

@@ -1,6 +1,7 @@
 package skep.core.orchestrator;
 
 import java.time.Instant;
+import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
 import skep.model.RemovedService;
@@ -33,9 +34,13 @@ public final class RemovalReconciler implements Reconciler {
               task.name() + " -> remove   service " + task.serviceName() + " removed",
               task.withDesiredState(TaskState.REMOVE).withUpdatedAt(inputs.now()));
         } else if (isOrphan(inputs, task)) {
+          // GlobalReconciler needs the time at which a member of a cluster was lost.
+          boolean isMember =
+              inputs.state().service(id).filter(ServiceCluster::isMember).isPresent();
           plan.put(
               task.name() + " -> orphaned   node " + task.nodeId().get() + " removed",
-              task.withStatus(orphaned(task.status(), inputs.now())).withUpdatedAt(inputs.now()));
+              task.withStatus(orphaned(task.status(), inputs.now()))
+                  .withUpdatedAt(isMember ? task.updatedAt() : inputs.now()));
         }
       }
     }

@@ -66,7 +66,8 @@ public record RestartOrder(List<Instant> attempts) {
     }
     var rollout = Trials.of(state, service);
     return rollout.trial().isEmpty()
-            && (rollout instanceof Settled || (rollout.isRollback() && !rollout.isHeld()))
+            && (rollout.state() instanceof Settled
+                || (rollout.state().isRollback() && !rollout.state().isHeld()))
         ? Optional.of(service.spec())
         : rollout.serving().or(service::previousSpec);
   }

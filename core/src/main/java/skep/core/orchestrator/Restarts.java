@@ -35,7 +35,8 @@ final class Restarts {
   /// @param inSlot all tasks of the slot, including `ended`
   static boolean allows(Service service, Task ended, List<Task> inSlot, Instant now) {
     if (ended.isToStart()) {
-      return true; // somebody has asked for its start, and its container was of no use
+      // A user asked to start the task, but its kept container could not be started.
+      return true;
     }
     if (endedByItself(ended) && ComposeOrder.of(service.spec()).role() == OrderRole.ONCE) {
       return false;

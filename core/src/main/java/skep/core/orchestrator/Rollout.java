@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import skep.core.canary.Trials;
+import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
 import skep.model.RolloutState.Held;
@@ -28,13 +29,16 @@ import skep.spec.DataMounts;
 /// A new task without a node holds the update back, since the template may fit nowhere. That does
 /// not apply to an old task whose node would accept the new template: replacing it loses no
 /// replica.
+///
+/// The members of a [ServiceCluster] also wait for each other. Those that are broken do not wait
+/// for the group before them, which may be unable to get healthy without them.
 record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
   private static final String CAUSE = "new template";
 
   /// @param slots in the order of the update, all needed and none free
   void keep(List<Slot> slots) {
     var keeper = new SlotKeeper(inputs, service, plan);
-    switch (Trials.of(inputs.state(), service)) {
+    switch (Trials.of(inputs.state(), service).state()) {
       case Held _, Paused _ -> slots.forEach(keeper::keep);
       case InCanary _ -> keepCanary(keeper, slots);
       case Rolling _, Settled _ -> {
@@ -59,7 +63,7 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
             .filter(slot -> UpdateProgress.failure(state, service, slot).isEmpty())
             .skip(parallelism == 0 ? slots.size() : parallelism)
             .toList();
-    if (surplus.isEmpty() || Wave.appliesTo(state, service)) {
+    if (surplus.isEmpty() || Wave.appliesTo(state, service) || ServiceCluster.isMember(service)) {
       return slots;
     }
     surplus.forEach(slot -> keeper.stop(slot.newest().orElseThrow(), "it is not its turn"));
@@ -100,7 +104,12 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
     for (var slot : slots) {
       var task = slot.newest().orElseThrow();
       boolean isNext = parallelism == 0 || inFlight < parallelism;
-      if (isNext && isDue(slot)) {
+      if (keeper.isNeededByCluster(task)) {
+        continue;
+      }
+      if (keeper.cluster().filter(it -> !it.isProtected(task)).isPresent() && isDue(slot)) {
+        keeper.replace(slot, CAUSE);
+      } else if (isNext && isDue(slot)) {
         boolean isHeldBack = parallelism > 0 && inFlight + unplaced.size() >= parallelism;
         if (!isHeldBack || losesNoReplica(task, unplaced)) {
           keeper.replace(slot, CAUSE);

@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 import skep.core.canary.Trials;
+import skep.core.members.Member;
+import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
 import skep.core.volumes.CopyFacts;
@@ -58,6 +60,12 @@ final class SlotKeeper {
       return task;
     }
     stopOlder(slot, task);
+    if (task.ignoresCluster().isPresent()
+        && task.isLive()
+        && !MemberStops.isDue(inputs.state(), task)) {
+      put(task.withIgnoresCluster(Optional.empty()), "protected", "nothing is to stop it any more");
+      return task;
+    }
     if (task.desiredState().compareTo(TaskState.RUNNING) > 0) {
       return lacksSuccessor(slot, task) ? succeed(slot, task) : task;
     }
@@ -83,7 +91,10 @@ final class SlotKeeper {
     if (isPassFull()) {
       return slot.newest().orElseThrow();
     }
-    slot.newest().filter(task -> !mayOutlast(slot, task)).ifPresent(task -> stop(task, cause));
+    var old = slot.newest().filter(task -> !mayOutlast(slot, task));
+    if (old.isPresent() && !stop(old.get(), cause)) {
+      return old.get();
+    }
     return create(slot, Optional.empty(), new Start(Optional.empty(), 0), cause);
   }
 
@@ -140,11 +151,37 @@ final class SlotKeeper {
     remove(new Slot(slot.number(), slot.nodeId(), free), cause);
   }
 
-  /// Shuts down the slot's task without replacing it.
-  void stop(Task task, String cause) {
+  /// Shuts down the slot's task without replacing it. Every stop for an update, a drain or a move
+  /// passes here, so this is where a member of a cluster is protected.
+  ///
+  /// @return false if the task has to keep running for its cluster
+  boolean stop(Task task, String cause) {
+    if (isNeededByCluster(task)) {
+      return false;
+    }
     if (task.desiredState().compareTo(TaskState.SHUTDOWN) < 0) {
       put(task.withDesiredState(TaskState.SHUTDOWN), "shutdown", cause);
     }
+    return true;
+  }
+
+  /// The service's cluster, with the stops that this pass has decided so far.
+  Optional<ServiceCluster> cluster() {
+    return ServiceCluster.of(inputs.state(), service, plan::latest);
+  }
+
+  boolean isNeededByCluster(Task task) {
+    return cluster()
+        .flatMap(cluster -> MemberStops.obstacle(inputs.state(), cluster, plan.latest(task)))
+        .isPresent();
+  }
+
+  /// Whether `task` would be a member's second container, because its cluster still needs the
+  /// first.
+  private boolean followsRunningMember(Slot slot, Task task) {
+    return ServiceCluster.isMember(service)
+        && slot.tasks().stream()
+            .anyMatch(other -> !other.id().equals(task.id()) && Member.runs(plan.latest(other)));
   }
 
   /// Shuts down the tasks that `newest` replaces.
@@ -298,14 +335,16 @@ final class SlotKeeper {
   /// Moves a task at once, without the restart delay, because the task did not fail. Swarm waits
   /// for the delay when a node is Down, and skips it only when a node is drained.
   private Task move(Slot slot, Task task, String cause) {
-    stop(task, cause);
+    if (!stop(task, cause)) {
+      return task;
+    }
     // A move of its volumes gives a service back as it found it, whatever the restart policy.
     boolean isAllowed =
         getsSuccessor(slot, task)
             || NodeFitness.followedReason(inputs.state(), task).isPresent()
             || (!service.spec().mode().isJob()
                 && new CopyFacts(inputs.state()).hold(task).isPresent());
-    if (slot.nodeId().isPresent() || !isAllowed) {
+    if (slot.nodeId().isPresent() || !isAllowed || followsRunningMember(slot, task)) {
       return task.withDesiredState(TaskState.SHUTDOWN);
     }
     return createElsewhere(slot, task, cause);
@@ -336,6 +375,9 @@ final class SlotKeeper {
       if (!hasCanary()) {
         stop(handover.orElseThrow().old(), stopFirst.get().text());
       }
+      return task;
+    }
+    if (followsRunningMember(slot, task)) {
       return task;
     }
     var started = task.withDesiredState(TaskState.RUNNING);
@@ -384,7 +426,9 @@ final class SlotKeeper {
     var next = startTime(slot, task);
     if (next.isAfter(now)) {
       plan.wakeAt(service.id(), next);
-    } else if (outlasting(slot).findAny().isEmpty() && !CreatedServices.holds(service, task)) {
+    } else if (outlasting(slot).findAny().isEmpty()
+        && !followsRunningMember(slot, task)
+        && !CreatedServices.holds(service, task)) {
       task = task.withDesiredState(TaskState.RUNNING);
     }
     plan.put(task.name() + " -> new task   " + cause, task);

@@ -24,7 +24,7 @@ public final class TrialReconciler implements Reconciler {
       }
       var service = state.service(trial.id());
       var rollout = service.map(it -> Trials.of(state, it)).filter(it -> it.trial().isPresent());
-      if (rollout.filter(it -> it.isHeld() || it.canary().isPresent()).isPresent()) {
+      if (rollout.filter(it -> it.state().isHeld() || it.canary().isPresent()).isPresent()) {
         continue;
       }
       if (rollout.isEmpty() || hasTakenOver(state, service.get())) {

@@ -2,6 +2,7 @@ package skep.core.orchestrator;
 
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.core.members.ServiceCluster;
 import skep.core.store.ClusterState;
 import skep.core.volumes.UpdateRoom;
 import skep.core.volumes.VolumeFacts;
@@ -45,6 +46,9 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
     }
     if (service.taskSpec().hasFixedAddress() || oldSpec.hasFixedAddress()) {
       return stopFirst("it has a fixed address");
+    }
+    if (ServiceCluster.isMember(service)) {
+      return stopFirst("it is a member of a cluster");
     }
     var asked = asked(service);
     if (asked.filter(config -> !config.isStartFirst()).isPresent()) {

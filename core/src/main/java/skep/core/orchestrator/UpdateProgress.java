@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import skep.core.canary.Trials;
+import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
 import skep.core.revisions.Revisions;
@@ -55,18 +56,23 @@ final class UpdateProgress {
 
   private Service next(Service service, List<Slot> slots) {
     var rollout = Trials.of(inputs.state(), service);
-    if (rollout.isHeld() || rollout.isPaused() || ComposeLabels.isCreated(service.labels())) {
+    var state = rollout.state();
+    if (state.isHeld() || state.isPaused() || ComposeLabels.isCreated(service.labels())) {
       return service;
     }
     long outdated = slots.stream().filter(slot -> isOutdated(service, slot)).count();
     var canary = rollout.canary();
-    if (!rollout.isUpdating()) {
+    if (!state.isUpdating()) {
       var begun = UpdateStatus.updating(inputs.now(), placed(service, slots));
       return outdated == 0 && canary.isEmpty()
           ? service
           : service.withUpdateStatus(Optional.of(withCanary(canary, begun)));
     }
-    var active = withCanary(canary, service.updateStatus().orElseThrow());
+    var status = service.updateStatus().orElseThrow();
+    if (state.canaryText().isPresent()) {
+      status = status.withMessage(UpdateStatus.updating(inputs.now(), 0).message());
+    }
+    var active = withCanary(canary, status);
     if (canary.isPresent() && canary.get().progress().outcome() == CanaryOutcome.FAILED) {
       // The rollout first stops a canary that has lost its old task. In a rollback, that canary
       // would count as its slot's old task, and serve until it is replaced.
@@ -133,13 +139,10 @@ final class UpdateProgress {
   }
 
   /// The message tells clients, which cannot read the canary, why the update waits.
-  private UpdateStatus withCanary(Optional<Canary> canary, UpdateStatus status) {
-    if (canary.isPresent()) {
-      return status.withMessage(StatusTexts.canary(canary.get().progress().rule()));
-    }
-    return StatusTexts.isCanary(status.message())
-        ? status.withMessage(UpdateStatus.updating(inputs.now(), 0).message())
-        : status;
+  private static UpdateStatus withCanary(Optional<Canary> canary, UpdateStatus status) {
+    return canary
+        .map(it -> status.withMessage(StatusTexts.canary(it.progress().rule())))
+        .orElse(status);
   }
 
   /// The end of the message about a slot whose update has failed; empty if it has not.
@@ -185,7 +188,7 @@ final class UpdateProgress {
   private UpdateStatus withOrder(Service service, UpdateStatus status, List<Slot> slots) {
     var waiting = Wave.of(inputs.state(), service, slots, inputs.now(), _ -> false).waiting();
     return slots.stream()
-        .filter(_ -> !StatusTexts.isAutomaticRollback(status.message()))
+        .filter(_ -> service.rollout().automaticRollbackText().isEmpty())
         .flatMap(slot -> Handover.of(inputs.state(), service, slot).stream())
         .filter(each -> each.isPrepared() && !waiting.contains(each.successor().id()))
         .flatMap(
@@ -242,7 +245,7 @@ final class UpdateProgress {
       return service.withUpdateStatus(Optional.of(status.paused(what + " paused" + why)));
     }
     return service
-        .withSpec(previous.orElseThrow())
+        .withSpec(ServiceCluster.withClusterOf(previous.orElseThrow(), service.spec()))
         .withPreviousSpec(Optional.empty())
         .withSpecVersion(new Version(inputs.state().revision() + 1))
         .withUpdateStatus(
@@ -304,7 +307,7 @@ final class UpdateProgress {
             .startedAt()
             .filter(
                 start ->
-                    StatusTexts.isAutomaticRollback(status.message())
+                    service.rollout().automaticRollbackText().isPresent()
                         && !start.isAfter(inputs.now()))
             .map(start -> start.plus(monitor))
             .orElse(Instant.EPOCH);

@@ -184,7 +184,7 @@ record Wave(Optional<Slot> next, Set<String> waiting, boolean keepsOldTasks) {
     private static boolean goesOn(ClusterState state, Task task) {
       return state
           .service(task.serviceId())
-          .map(service -> Trials.of(state, service))
+          .map(service -> Trials.of(state, service).state())
           .filter(rollout -> rollout instanceof Rolling || rollout instanceof Settled)
           .isPresent();
     }

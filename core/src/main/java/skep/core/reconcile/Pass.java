@@ -24,6 +24,7 @@ import skep.core.orchestrator.LostContact;
 import skep.core.orchestrator.MoveReconciler;
 import skep.core.orchestrator.Plan;
 import skep.core.orchestrator.Plan.PlanBuilder;
+import skep.core.orchestrator.RebootEnds;
 import skep.core.orchestrator.Reconciler;
 import skep.core.orchestrator.Reconciler.Inputs;
 import skep.core.orchestrator.RemovalReconciler;
@@ -78,6 +79,8 @@ public final class Pass {
           new SuccessorPlacement(),
           new Scheduler(),
           new StandbyReconciler(),
+          // After the scheduler: tasks that waited for a rebooted node are placed in its turn.
+          new RebootEnds(),
           new NetworkUpgrade(),
           new NetworkMembers(),
           new StopTimeouts(),

@@ -10,10 +10,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.core.devices.DeviceNeeds;
+import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.Handover;
 import skep.core.orchestrator.UpdateOrder;
 import skep.core.store.ClusterState;
 import skep.model.Cluster;
+import skep.model.ClusterInfo;
 import skep.model.ClusterObject;
 import skep.model.ClusterSpec;
 import skep.model.ComposeLabels;
@@ -28,6 +30,7 @@ import skep.model.NodeVolumes;
 import skep.model.ProjectMount;
 import skep.model.PushedImage;
 import skep.model.Service;
+import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.SharedNetwork;
@@ -48,10 +51,13 @@ import skep.text.Value;
 /// labels, health checks, driver options and tasks' errors.
 final class PlacementFacts {
   private static final ContainerSpec BLANK = ContainerSpec.ofImage("");
+  private static final Task.ContainerStatus UNHEALTHY =
+      new Task.ContainerStatus("", 0, 0).withUnhealthy(Optional.of("unhealthy"));
   private static final List<String> SERVICE_LABELS =
       List.of(
           ClusterObject.STACK_LABEL,
           ComposeLabels.MARK,
+          ClusterInfo.LABEL,
           DiscoveryRole.LABEL,
           DevicePaths.LACKING_LABEL,
           SoftMemoryLimit.LABEL,
@@ -128,6 +134,7 @@ final class PlacementFacts {
     Predicate<String> isNeeded =
         key ->
             SERVICE_LABELS.contains(key)
+                || (key.equals(ServiceMode.STOPPED_LABEL) && ServiceCluster.isMember(service))
                 || templates.stream().anyMatch(source -> source.contains(key));
     return service
         .withSpec(
@@ -155,11 +162,13 @@ final class PlacementFacts {
   /// here.
   private static Task task(ClusterState state, Task task) {
     var status = task.status();
+    boolean isMember = state.service(task.serviceId()).filter(ServiceCluster::isMember).isPresent();
     boolean isSchedulers = task.state().compareTo(TaskState.ASSIGNED) < 0;
     var reduced =
         task.withSpec(taskSpec(task.spec()))
             .withStatus(
                 TaskStatus.of(status.timestamp(), status.state(), status.message())
+                    .withContainerStatus(task.unhealthy().filter(_ -> isMember).map(_ -> UNHEALTHY))
                     .withErr(isSchedulers ? status.err() : "")
                     .withStoredCause(status.storedCause()));
     return state

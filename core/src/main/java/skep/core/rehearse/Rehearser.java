@@ -9,7 +9,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.Handover;
 import skep.core.rehearse.StateCopy.CopyHeader;
 import skep.core.scheduler.SharedHosts;
@@ -21,8 +23,10 @@ import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
+import skep.model.RebootTurn;
 import skep.model.RehearsalReport;
 import skep.model.RehearsalReport.FailureVerdict;
+import skep.model.RehearsalReport.LostData;
 import skep.model.RehearsalReport.LostVolume;
 import skep.model.RehearsalReport.MovedTask;
 import skep.model.RehearsalReport.ShortService;
@@ -189,7 +193,7 @@ public final class Rehearser {
   }
 
   private static Node rebooting(Node node) {
-    var labels = new TreeMap<>(node.spec().labels());
+    var labels = new TreeMap<>(new RebootTurn(node).ended().labels());
     labels.put(Node.REBOOT_LABEL, "");
     return node.withSpec(node.spec().withLabels(labels).withAvailability(Availability.PAUSE));
   }
@@ -199,20 +203,23 @@ public final class Rehearser {
     var quorum = header.quorumWithout(lostIds);
     var after = aftermath(outage, List.of(outage.ids()));
     var affected = affected(outage);
-    var services = shortages(affected, List.of(after), quorum.isHeld());
+    var single = affected.stream().filter(service -> !ServiceCluster.isMember(service)).toList();
+    var services = shortages(single, List.of(after), quorum.isHeld());
     if (outage.nodes().size() > 1
         && !services.isEmpty()
         && affected.stream().anyMatch(after::lacksRoom)) {
       // Hosts are noticed a moment apart, and the tasks of the first one take the room.
       var inTurn = outage.ids().stream().map(List::of).toList();
       var orders = List.of(after, aftermath(outage, inTurn), aftermath(outage, inTurn.reversed()));
-      services = shortages(affected, orders, quorum.isHeld());
+      services = shortages(single, orders, quorum.isHeld());
     }
     var moves = new ArrayList<MovedTask>();
     if (hasMoves) {
       affected.forEach(service -> moves.addAll(moves(service, after.served(service))));
     }
     var disks = lostIds.stream().flatMap(id -> Optional.ofNullable(data.get(id)).stream()).toList();
+    var clusters = new ClusterLosses(ServiceCluster.all(present.state()), present, after);
+    Predicate<LostData> isLost = lost -> !clusters.survives(lost.service());
     return new FailureVerdict(
         outage.nodes().stream().map(Node::name).toList(),
         outage.label(),
@@ -220,11 +227,19 @@ public final class Rehearser {
         quorum.reachable(),
         quorum.isHeld(),
         services,
-        disks.stream().flatMap(disk -> volumes(disk, after.state())).toList(),
-        disks.stream().flatMap(disk -> disk.perNodeVolumes().stream()).toList(),
-        disks.stream().flatMap(disk -> disk.bindMounts().stream()).toList(),
+        disks.stream()
+            .flatMap(disk -> volumes(disk, after.state()))
+            .filter(volume -> !isCopied(volume, clusters))
+            .toList(),
+        disks.stream().flatMap(disk -> disk.perNodeVolumes().stream()).filter(isLost).toList(),
+        disks.stream().flatMap(disk -> disk.bindMounts().stream()).filter(isLost).toList(),
         images.lostWith(lostIds),
-        moves);
+        moves,
+        clusters.shortages());
+  }
+
+  private static boolean isCopied(LostVolume volume, ClusterLosses clusters) {
+    return !volume.services().isEmpty() && volume.services().stream().allMatch(clusters::survives);
   }
 
   /// @param steps node ids in the order in which the leader learns of them

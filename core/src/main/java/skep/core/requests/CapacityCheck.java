@@ -71,6 +71,7 @@ final class CapacityCheck {
           ControlRequest.UpdateCluster _,
           ControlRequest.StoreResult _,
           ControlRequest.ReportImages _,
+          ControlRequest.IgnoreCluster _,
           ControlRequest.SetVolumeHome _,
           ControlRequest.MoveVolume _,
           ControlRequest.PromoteVolume _,

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import skep.core.requests.ControlException.Kind;
 import skep.core.routing.IngressRouter;
@@ -16,6 +17,7 @@ import skep.model.Feature;
 import skep.model.Limits;
 import skep.model.MetricsAddress;
 import skep.model.Node;
+import skep.model.Node.Availability;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeSpec;
 import skep.model.Node.NodeState;
@@ -151,7 +153,11 @@ final class ClusterRequests {
     }
     handler.allManagersKnow(node.withSpec(spec).feature());
     VolumeGuards.checkNode(draft.state(), node.withSpec(spec));
-    draft.put(node.withSpec(spec).withUpdatedAt(now));
+    var labels = new TreeMap<>(spec.labels());
+    if (spec.availability() != Availability.DRAIN) {
+      labels.remove(Node.REMOVAL_LABEL);
+    }
+    draft.put(node.withSpec(spec.withLabels(labels)).withUpdatedAt(now));
     return node.id();
   }
 

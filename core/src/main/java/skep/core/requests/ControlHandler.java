@@ -84,6 +84,7 @@ public final class ControlHandler {
       case ControlRequest.UpdateService update -> services().updateService(update);
       case ControlRequest.OrderContainers order -> services().orderContainers(order);
       case ControlRequest.RestartTask(var id) -> services().restartTask(id);
+      case ControlRequest.IgnoreCluster ignore -> services().ignoreCluster(ignore);
       case ControlRequest.CreateNetwork(var spec) -> createNetwork(spec, List.of());
       case ControlRequest.CreateFile(var kind, var spec) -> createFile(kind, spec);
       case ControlRequest.UpdateFile update -> updateFile(update);

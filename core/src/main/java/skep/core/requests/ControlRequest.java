@@ -118,6 +118,12 @@ public sealed interface ControlRequest {
   /// Replaces one task of a service with a new one.
   record RestartTask(String task) implements ControlRequest {}
 
+  /// Lets a task be stopped although other members of its cluster are unwell.
+  ///
+  /// @param restarts whether it is restarted now; otherwise this holds only for the update or drain
+  ///   that already waits to stop it
+  record IgnoreCluster(String task, boolean restarts) implements ControlRequest {}
+
   /// Stops or starts the containers of a service that runs in place.
   ///
   /// @param timeout of a stop, in place of the service's grace period

@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import skep.core.members.Member;
+import skep.core.orchestrator.MemberStops;
 import skep.core.requests.ControlException.Kind;
 import skep.core.scheduler.Scheduler;
 import skep.core.store.ClusterState;
@@ -15,6 +17,7 @@ import skep.core.store.Draft;
 import skep.core.volumes.CopyFacts;
 import skep.core.volumes.CopyImages;
 import skep.core.volumes.MoveRules;
+import skep.core.volumes.VolumeFacts;
 import skep.model.ClusterObject.Version;
 import skep.model.CopyLocation;
 import skep.model.Limits;
@@ -81,6 +84,7 @@ final class MoveRequests {
           Kind.PRECONDITION,
           "volume %s is on %s, which does not answer".formatted(name, home.nodeName()),
           facts.standby(name, home).flatMap(Standby::copy).isPresent()
+                  && facts.volumes().clusterOf(name).isEmpty()
               ? "wait for it, or continue from the standby copy: `skep volume promote %s`"
                   .formatted(name)
               : "a move reads the data there; see `skep volume inspect --pretty %s`"
@@ -180,6 +184,14 @@ final class MoveRequests {
       }
     }
     requireLoss(name, homes, home, copy.location());
+    var unable =
+        state
+            .node(copy.location().nodeId())
+            .filter(VolumeFacts::isReady)
+            .flatMap(node -> rules.unableToRun(homes, node));
+    if (unable.isPresent()) {
+      throw refusal(unable.get());
+    }
     return begin(
         created(MoveCause.PROMOTION, CopyFacts.markers(homes), copy.location())
             .withSourceId(home.nodeId())
@@ -322,7 +334,12 @@ final class MoveRequests {
   }
 
   private String begin(VolumeMove move) {
-    var obstacle = rules.obstacle(move);
+    var obstacle =
+        MemberStops.obstacle(facts, move)
+            .map(Member::trouble)
+            .filter(trouble -> !trouble.repair().isEmpty())
+            .map(Member.Trouble::refusal)
+            .or(() -> rules.obstacle(move));
     if (obstacle.isPresent()) {
       throw refusal(obstacle.get());
     }

@@ -100,6 +100,10 @@ public final class Rollbacks {
         before,
         after,
         changes.stream().flatMap(each -> after.service(each.id()).stream()).toList());
+    before
+        .service(history.members().getFirst().getLast().serviceId())
+        .flatMap(any -> BadReleases.newMark(before, after, any))
+        .ifPresent(warnings::add);
     var result = new StackChanges(changes, unchanged, warnings);
     StackDeployment.requireOneEntry(draft, result);
     return result;

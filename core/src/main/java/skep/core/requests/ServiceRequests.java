@@ -10,9 +10,11 @@ import java.util.function.UnaryOperator;
 import skep.core.canary.Trials;
 import skep.core.images.HostPins;
 import skep.core.images.ReplacedImages;
+import skep.core.members.Member;
 import skep.core.orchestrator.Capacity;
 import skep.core.orchestrator.ContainerOrders;
 import skep.core.orchestrator.EarlierRuns;
+import skep.core.orchestrator.MemberStops;
 import skep.core.requests.ControlException.Kind;
 import skep.core.requests.FileRules.VersionChoice;
 import skep.core.revisions.BadReleases;
@@ -116,7 +118,7 @@ final class ServiceRequests {
     if (restoresImage) {
       ReplacedImages.end(draft, service.id());
     }
-    if (update.isRollback() || update.blamedAt() > 0) {
+    if (update.blamedAt() > 0) {
       BadReleases.leave(draft, service, update.blamedAt());
     }
     if (!isInDeployment && service.rules().deploysInOrder()) {
@@ -267,7 +269,23 @@ final class ServiceRequests {
 
   /// Its node stops the task, and the orchestrator fills the slot again.
   String restartTask(String id) {
-    var task = Lookup.find(draft.state(), Task.KIND, id);
+    return restart(Lookup.find(draft.state(), Task.KIND, id));
+  }
+
+  String ignoreCluster(ControlRequest.IgnoreCluster request) {
+    handler.allManagersKnow(Feature.CLUSTERS);
+    var task = Lookup.find(draft.state(), Task.KIND, request.task());
+    var given = task.withIgnoresCluster(Optional.of(true));
+    if (request.restarts()) {
+      return restart(given);
+    }
+    if (MemberStops.isDue(draft.state(), task)) {
+      draft.put(given);
+    }
+    return task.id();
+  }
+
+  private String restart(Task task) {
     boolean isOfJob =
         draft.state().service(task.serviceId()).filter(s -> s.spec().mode().isJob()).isPresent();
     if (!task.isLive() || isOfJob) {
@@ -276,6 +294,15 @@ final class ServiceRequests {
           isOfJob
               ? "tasks of jobs run once and are not restarted"
               : "task %s is stopped already".formatted(task.id()));
+    }
+    var awaited = MemberStops.obstacle(draft.state(), task).map(Member::trouble);
+    if (awaited.isPresent()) {
+      throw new ControlException(
+          Kind.PRECONDITION,
+          "%s keeps running, because %s".formatted(task.name(), awaited.get().text()),
+          awaited.get().repair().isEmpty()
+              ? "try again when it is"
+              : awaited.get().repair() + "; --ignore-clusters restarts it anyway");
     }
     draft.put(task.withDesiredState(TaskState.SHUTDOWN).withUpdatedAt(now));
     return task.id();

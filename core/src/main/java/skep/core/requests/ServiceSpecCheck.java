@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import skep.core.members.ServiceCluster;
 import skep.core.routing.HoldTime;
 import skep.model.CanaryRule;
 import skep.model.ClientAddress;
@@ -103,6 +104,7 @@ final class ServiceSpecCheck {
         .or(() -> HoldTime.problem(spec.labels()))
         .or(() -> ComposeLabels.unhealthyProblem(spec.labels()))
         .or(() -> ComposeOrder.problem(spec))
+        .or(() -> ServiceCluster.problem(spec))
         .or(() -> RolloutLabels.fault(spec.labels()))
         .or(() -> CanaryRule.problem(spec.labels()))
         .ifPresent(

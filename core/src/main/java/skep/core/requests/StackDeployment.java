@@ -15,6 +15,7 @@ import skep.core.allocator.NetworkAddresses;
 import skep.core.images.ReplacedImages;
 import skep.core.requests.ControlException.Kind;
 import skep.core.requests.ControlRequest.DeployStack;
+import skep.core.revisions.BadReleases;
 import skep.core.revisions.Revisions;
 import skep.core.routing.PageConfigs;
 import skep.core.store.ClusterState;
@@ -111,6 +112,10 @@ final class StackDeployment {
         .forEach(warnings::add);
     changes.replaceAll(change -> UpdatePlan.withOrder(draft.state(), change));
     warnings.addAll(TieWarnings.ofStack(draft.state(), wanted.stack()));
+    Revisions.servicesOf(before, wanted.stack()).stream()
+        .limit(1)
+        .flatMap(any -> BadReleases.newMark(before, draft.state(), any).stream())
+        .forEach(warnings::add);
     var result = new StackChanges(changes, unchanged, warnings);
     requireOneEntry(draft, result);
     return result;

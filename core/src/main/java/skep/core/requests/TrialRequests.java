@@ -67,7 +67,7 @@ record TrialRequests(Draft draft, Instant now) {
       return;
     }
     boolean oldRuns =
-        !rollout.isHeld()
+        !rollout.state().isHeld()
             && before.tasksOfService(old.id()).values().stream()
                 .anyMatch(task -> task.isLive() && task.containerState() == TaskState.RUNNING);
     var comparison =

@@ -32,7 +32,7 @@ final class UpdatePlan {
   /// Whether the service's update has failed and the old version still serves.
   static boolean isUnfinished(ClusterState state, Service service) {
     var rollout = Trials.of(state, service);
-    return rollout.isPaused()
+    return rollout.state().isPaused()
         && (replaced(state, service).isPresent() || rollout.serving().isPresent());
   }
 

@@ -4,6 +4,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import skep.core.members.ServiceCluster;
 import skep.core.requests.ControlException.Kind;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
@@ -13,6 +15,7 @@ import skep.core.volumes.VolumeFacts;
 import skep.core.volumes.VolumeGroup;
 import skep.core.volumes.VolumeUser;
 import skep.model.ClusterObject;
+import skep.model.Constraint;
 import skep.model.ContainerSpec.Mount;
 import skep.model.CopyLocation;
 import skep.model.Node;
@@ -24,6 +27,7 @@ import skep.model.Standby;
 import skep.model.StandbyPolicy;
 import skep.model.Task;
 import skep.model.Volume;
+import skep.model.Volume.Storage;
 import skep.model.Volume.VolumeSpec;
 import skep.spec.DataMounts;
 import skep.spec.ProjectBackup;
@@ -45,12 +49,60 @@ final class VolumeGuards {
       conflicts(facts, service).stream()
           .filter(conflict -> !known.contains(conflict))
           .forEach(conflicts::add);
+      ServiceCluster.of(after, service).ifPresent(cluster -> checkOwnVolumes(facts, cluster));
+      before.service(service.id()).ifPresent(was -> checkMembersFit(after, was, service));
     }
     if (!conflicts.isEmpty()) {
       throw new ControlException(
           Kind.INVALID,
           String.join("\n", conflicts),
           "nothing was changed; if the data may be lost: `skep volume update NAME --scratch`");
+    }
+  }
+
+  /// A global service stops its tasks wherever its constraints are not met, so a mistyped one would
+  /// end a whole cluster.
+  private static void checkMembersFit(ClusterState state, Service old, Service service) {
+    if (ServiceCluster.isMember(service)
+        && !service.spec().mode().isReplicated()
+        && fitsSomeNode(state, old)
+        && !fitsSomeNode(state, service)) {
+      throw new ControlException(
+          Kind.PRECONDITION,
+          "no node meets the constraints of %s, so all members of its cluster would stop"
+              .formatted(service.name()),
+          "correct the constraints, or label the nodes first; nothing was changed");
+    }
+  }
+
+  private static boolean fitsSomeNode(ClusterState state, Service service) {
+    var constraints = service.taskSpec().placement().constraints();
+    return state.nodes().values().stream().anyMatch(node -> Constraint.allMet(constraints, node));
+  }
+
+  private static void checkOwnVolumes(VolumeFacts facts, ServiceCluster cluster) {
+    var writers = new TreeMap<String, String>();
+    for (var member : cluster.members()) {
+      for (var user : facts.mounts(member.service(), member.slot())) {
+        if (user.use().isWritable() && facts.isPerNode(user) && member.slot() > 0) {
+          throw new ControlException(
+              Kind.INVALID,
+              "%s is a member of cluster %s, and would start empty on another node, because each node has its own volume %s"
+                  .formatted(member.name(), cluster.name(), user.volume()),
+              "use {{.Task.Slot}} as the only template in the volume's name; nothing was changed");
+        }
+        boolean isOneCopy = facts.needsHome(user) || facts.storage(user) == Storage.SHARED;
+        if (user.use().isWritable() && isOneCopy && !user.volume().contains("{{")) {
+          var other = writers.put(user.volume(), member.name());
+          if (other != null) {
+            throw new ControlException(
+                Kind.INVALID,
+                "%s and %s are members of cluster %s, and would both write volume %s"
+                    .formatted(other, member.name(), cluster.name(), user.volume()),
+                "give each its own, for replicas with {{.Task.Slot}} in the volume's name; nothing was changed");
+          }
+        }
+      }
     }
   }
 
@@ -100,26 +152,6 @@ final class VolumeGuards {
           "the %s of volume %s to %s has not ended"
               .formatted(move.get().cause().wire(), name, move.get().target().nodeName()),
           "wait for it, or run `skep volume mv --cancel %s`".formatted(name));
-    }
-  }
-
-  /// Refuses to start empty while a standby copy has the only data: the next round would replace
-  /// it.
-  static void checkNoStandbyIsLeft(ClusterState state, Volume volume) {
-    var facts = new CopyFacts(state);
-    for (var home : volume.homes()) {
-      facts
-          .standby(volume.name(), home)
-          .flatMap(standby -> onlyCopy(facts, standby))
-          .filter(copy -> facts.isReady(copy.nodeId()))
-          .ifPresent(
-              copy -> {
-                throw new ControlException(
-                    Kind.PRECONDITION,
-                    "volume %s has a standby copy on %s, which starting empty would replace"
-                        .formatted(volume.name(), copy.nodeName()),
-                    "continue from it: `skep volume promote %s`".formatted(volume.name()));
-              });
     }
   }
 

@@ -9,12 +9,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import skep.core.members.ServiceCluster;
 import skep.core.requests.ControlException.Kind;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.volumes.CopyFacts;
 import skep.core.volumes.HomeSearch;
 import skep.core.volumes.VolumeFacts;
+import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.Feature;
 import skep.model.Limits;
@@ -22,6 +24,7 @@ import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.RetiredCopy;
 import skep.model.Service;
+import skep.model.Standby;
 import skep.model.StandbyPolicy;
 import skep.model.Task.TaskState;
 import skep.model.Volume;
@@ -167,9 +170,8 @@ final class VolumeRequests {
     requireLocal(name, facts.storage(name));
     VolumeGuards.checkNotMoving(state, name);
     requireCopy(name, node, request.mayBeEmpty());
-    if (request.mayBeEmpty()) {
-      VolumeGuards.checkNoStandbyIsLeft(state, before);
-    }
+    var cluster = facts.clusterOf(name);
+    cluster.ifPresent(it -> requireNoOtherMember(it, name, node));
     var services = movedServices(before, node, request.service());
     requireOneHome(before, services);
     var replaced =
@@ -196,7 +198,9 @@ final class VolumeRequests {
         chosen(name, node, markerId(before, replaced), request.mayBeEmpty())
             .plusServices(replaced.stream().flatMap(old -> old.services().stream()).toList())
             .plusServices(services);
-    after = withOthersSetAside(after.plusHome(home), replaced);
+    // A working cluster has all writes of the member, so its old data has not diverged.
+    boolean isRefilled = cluster.filter(ServiceCluster::hasMajority).isPresent();
+    after = withOthersSetAside(after.plusHome(home), replaced, !isRefilled);
     var running =
         state.nodes().values().stream()
             .filter(VolumeFacts::isReady)
@@ -204,11 +208,45 @@ final class VolumeRequests {
             .filter(task -> task.isLive() && task.containerState() == TaskState.RUNNING)
             .toList();
     VolumeGuards.checkRunning(state, VolumeGuards.with(state, after), running);
+    if (request.mayBeEmpty()) {
+      replaced.forEach(old -> setStandbyAside(name, old));
+    }
     // The marker keeps its id, so the next backup could not tell.
-    if (before.homeOn(node.id()).isEmpty() || home.state() == HomeState.NEW) {
+    if (!isRefilled && (before.homeOn(node.id()).isEmpty() || home.state() == HomeState.NEW)) {
       BackupRequests.holdRetention(draft, name, "has got other data");
     }
     return put(after);
+  }
+
+  private static void requireNoOtherMember(ServiceCluster cluster, String volume, Node node) {
+    if (cluster.takenNodes(cluster.memberWith(volume).orElseThrow().name()).contains(node.id())) {
+      throw new ControlException(
+          Kind.PRECONDITION,
+          "%s has another member of cluster %s".formatted(node.name(), cluster.name()),
+          "choose another node, or add one with `skep bootstrap add USER@HOST`");
+    }
+  }
+
+  /// The next round would replace the standby copy with the empty volume, so it is kept like data
+  /// that a restore has replaced.
+  private void setStandbyAside(String name, Home home) {
+    var standby = new CopyFacts(facts).standby(name, home);
+    var copy = standby.flatMap(Standby::copy);
+    if (copy.isEmpty()) {
+      return;
+    }
+    var at = copy.get().location();
+    draft.put(
+        new RetiredCopy(
+            at.id(), Version.NONE, now, at.nodeId(), at.nodeName(), copy.get().volumes(), false));
+    draft.put(
+        standby
+            .get()
+            .withCopy(Optional.empty())
+            .withTarget(standby.get().target().filter(target -> !target.equals(at)))
+            .withRoundId("")
+            .withCreatedAt(now)
+            .withUpdatedAt(now));
   }
 
   static void requireLocal(String name, Storage storage) {
@@ -308,7 +346,7 @@ final class VolumeRequests {
         .withIsFixed(true);
   }
 
-  private Volume withOthersSetAside(Volume volume, List<Home> replaced) {
+  private Volume withOthersSetAside(Volume volume, List<Home> replaced, boolean mayDiverge) {
     var nodeIds = new TreeSet<>(facts.copies(volume.name()).keySet());
     replaced.forEach(home -> nodeIds.add(home.nodeId()));
     var result = volume;
@@ -316,7 +354,8 @@ final class VolumeRequests {
       if (volume.homeOn(id).isEmpty() && !facts.isReplicaSet(id, volume.name())) {
         result =
             result.plusSetAside(
-                new SetAside(id, facts.nodeName(id), now, divergedAt(id, replaced)));
+                new SetAside(
+                    id, facts.nodeName(id), now, divergedAt(id, replaced).filter(_ -> mayDiverge)));
       }
     }
     return result;

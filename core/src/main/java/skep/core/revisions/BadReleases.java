@@ -8,7 +8,6 @@ import java.util.Optional;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.model.Deployment;
-import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
 import skep.model.Feature;
@@ -17,6 +16,7 @@ import skep.model.Service;
 import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;
 import skep.model.SuspectRelease;
+import skep.model.UrlCheck;
 
 /// Names the releases that can be blamed, and remembers the blamed ones that were left.
 public final class BadReleases {
@@ -39,7 +39,8 @@ public final class BadReleases {
         .toList();
   }
 
-  private static Optional<SuspectRelease> suspect(ClusterState state, String stack) {
+  /// @param stack one that has services
+  public static Optional<SuspectRelease> suspect(ClusterState state, String stack) {
     var history = RevisionHistory.ofStack(state, stack);
     var numbers = history.numbers();
     long current = numbers.getLast();
@@ -81,6 +82,11 @@ public final class BadReleases {
             changed.stream()
                 .filter(last -> !last.isTrusted() && !succeeded.contains(last.serviceId()))
                 .map(ServiceRevision::name)
+                .toList(),
+            deployment.flatMap(Deployment::urlCheck).stream()
+                .flatMap(check -> check.baselines().stream())
+                .filter(url -> url.failsProbes() && url.hasWorked() && url.failure().isPresent())
+                .map(UrlCheck.UrlBaseline::url)
                 .toList());
     // A rollback leaves new services as they are, so it cannot cure a release that only added some.
     return changed.isEmpty() ? Optional.empty() : Optional.of(release);
@@ -107,12 +113,12 @@ public final class BadReleases {
         .findFirst();
   }
 
-  /// Marks the current release if it is blamed or has failed, and a rollback or a deployment has
-  /// changed a service. If that service was no part of the release, the release's own versions stay
-  /// trusted, because the change may be their cure.
+  /// Marks the current release, which is blamed, if a rollback or a deployment has changed a
+  /// service. If that service was no part of the release, the release's own versions stay trusted,
+  /// because the change may be their cure.
   ///
   /// @param service as it was before
-  /// @param blamedAt the revision of the state in which the release was blamed; 0 if it is not
+  /// @param blamedAt the revision of the state in which the release was blamed
   public static void leave(Draft draft, Service service, long blamedAt) {
     var state = draft.state();
     var left =
@@ -131,16 +137,33 @@ public final class BadReleases {
             .max(Comparator.comparingLong(ServiceRevision::stackNumber))
             .filter(other -> other.stackNumber() > own.stackNumber());
     var marked = newest.orElse(own);
-    boolean hasFailed =
-        newest.isEmpty()
-            && !own.isTrusted()
-            && lastDeployment(state, service.stack(), own.stackNumber())
-                .filter(deployment -> deployment.verdict() == DeploymentVerdict.FAILED)
-                .isPresent();
-    boolean isBlamed = blamedAt > 0 && (marked.isBad() || marked.version().index() <= blamedAt);
-    if ((hasFailed || isBlamed) && marked.source().filter(RevisionSource::isRollback).isEmpty()) {
+    boolean isBlamed = marked.isBad() || marked.version().index() <= blamedAt;
+    if (isBlamed && marked.source().filter(RevisionSource::isRollback).isEmpty()) {
       draft.put(newest.isPresent() ? marked.asBad() : marked.asBad().withTrust(false));
     }
+  }
+
+  /// Tells the user of a mark that a change of this service, or of its stack, has set.
+  public static Optional<String> newMark(ClusterState before, ClusterState after, Service service) {
+    return Revisions.group(before, service).stream()
+        .flatMap(member -> Revisions.stored(before, member.id()).stream())
+        .filter(
+            old ->
+                !old.isBad()
+                    && after
+                        .object(ServiceRevision.KIND, old.id())
+                        .filter(ServiceRevision::isBad)
+                        .isPresent())
+        .max(Comparator.comparingLong(ServiceRevision::stackNumber))
+        .map(
+            bad ->
+                service.stack().isEmpty()
+                    ? "revision %d of %s".formatted(bad.number(), service.name())
+                    : "release %d of %s".formatted(bad.stackNumber(), service.stack()))
+        .map(
+            name ->
+                name
+                    + " is marked as bad, because skep blamed it for failures; later rollbacks pass over it");
   }
 
   /// The warning for a rollback of one service to a version that has turned out bad.

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
 import skep.core.store.Draft;
@@ -99,7 +100,8 @@ final class DataPlacement {
                 .ifPresent(service -> placeNearData(service, own)));
   }
 
-  /// Places those of `tasks` that stay with their project. Each sees the choices before it.
+  /// Places those of `tasks` that stay with their project, or apart from their cluster. Each sees
+  /// the choices before it.
   void placeWithProject(List<Task> tasks) {
     for (var task : tasks) {
       if (isHandled(task) || projectService(task).isEmpty()) {
@@ -149,7 +151,13 @@ final class DataPlacement {
     }
     var group = VolumeGroup.of(facts, needs);
     var obstacle =
-        group.obstacle(facts).or(() -> group.nodeId().flatMap(id -> earlierWriter(task, id)));
+        group
+            .obstacle(facts)
+            .or(
+                () ->
+                    group.nodeId().isPresent()
+                        ? earlierWriter(task, group.nodeId().get())
+                        : memberWithData(task));
     if (obstacle.isPresent()) {
       hold(task, obstacle.get());
       return;
@@ -175,7 +183,7 @@ final class DataPlacement {
     var filters =
         followsTies
             ? filters(task, group.nodeId().isPresent() ? List.of() : peers)
-            : NodeFilter.of(inputs.state(), task);
+            : NodeFilter.of(draft.state(), task);
     var load =
         group.nodeId().isPresent()
             ? suitable(group.nodeId().get(), filters)
@@ -198,6 +206,16 @@ final class DataPlacement {
         .sorted(Comparator.comparing(DataPlacement::joinsNetwork))
         .toList()
         .forEach(this::placeAtHome);
+  }
+
+  private Optional<TaskReason> memberWithData(Task empty) {
+    return ServiceCluster.of(draft.state(), empty)
+        .flatMap(ServiceCluster::awaitedByEmpty)
+        .map(
+            member ->
+                VolumeTexts.pending(
+                    "it starts empty, and waits until %s, which has data, is healthy"
+                        .formatted(member.name())));
   }
 
   /// A task that waits for a dependency normally gets its home later. But by then a service with a
@@ -238,14 +256,14 @@ final class DataPlacement {
   private List<NodeFilter> filters(Task task, List<Service> peers) {
     var filters = new ArrayList<NodeFilter>();
     TieRules.of(facts, table, task).filter().ifPresent(filters::add);
-    filters.addAll(NodeFilter.of(inputs.state(), task));
+    filters.addAll(NodeFilter.of(draft.state(), task));
     var own = NodeFilter.reservations(inputs.state(), task);
     long cpus = own.nanoCpus();
     long memory = own.memoryBytes();
     for (var peer : peers) {
       var live = tasksOf(peer.id()).stream().filter(Task::isLive).findFirst();
       filters.addAll(
-          NodeFilter.of(inputs.state(), live.orElseGet(() -> task.withSpec(peer.taskSpec()))));
+          NodeFilter.of(draft.state(), live.orElseGet(() -> task.withSpec(peer.taskSpec()))));
       if (live.isPresent() && !peer.spec().mode().isJob()) {
         cpus += peer.taskSpec().resources().reservations().nanoCpus();
         memory += peer.taskSpec().resources().reservations().memoryBytes();
@@ -491,7 +509,8 @@ final class DataPlacement {
     if (tree.isEmpty()) {
       return Optional.empty();
     }
-    var project = projectService(task).filter(_ -> retry.turn().isEmpty());
+    var project =
+        projectService(task).filter(own -> retry.turn().isEmpty() && !ServiceCluster.isMember(own));
     if (project.isEmpty()) {
       return Optional.of(table.load(tree.best()));
     }
@@ -512,6 +531,7 @@ final class DataPlacement {
         .filter(
             service ->
                 joinsNetwork(task)
+                    || ServiceCluster.isMember(service)
                     || ProjectNodes.staysTogether(facts, service)
                     || TiedGroup.of(facts, service).isPresent());
   }

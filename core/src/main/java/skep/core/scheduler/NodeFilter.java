@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import skep.core.devices.DeviceNeeds;
+import skep.core.members.ServiceCluster;
+import skep.core.orchestrator.NodePlatforms;
 import skep.core.orchestrator.NodeReboots;
 import skep.core.store.ClusterState;
 import skep.core.store.NodeReservations;
@@ -85,6 +87,8 @@ sealed interface NodeFilter {
     if (placement.maxReplicas() > 0) {
       filters.add(new MaxReplicas(placement.maxReplicas()));
     }
+    ServiceCluster.of(state, task)
+        .ifPresent(it -> filters.add(new Apart(it.takenNodes(task.name()), it.name())));
     filters.add(new SessionRoom(TaskSize.bytes(task.spec())));
     return filters;
   }
@@ -179,18 +183,7 @@ sealed interface NodeFilter {
   record Platforms(List<Platform> any) implements NodeFilter {
     @Override
     public boolean check(NodeLoad load) {
-      var actual = load.node().description().platform();
-      for (var platform : any) {
-        if (isMatch(platform.os(), actual.os())
-            && isMatch(platform.goArchitecture(), actual.goArchitecture())) {
-          return true;
-        }
-      }
-      return false;
-    }
-
-    private static boolean isMatch(String wanted, String actual) {
-      return wanted.isEmpty() || actual.isEmpty() || wanted.equalsIgnoreCase(actual);
+      return NodePlatforms.hasAny(any, load.node());
     }
 
     @Override
@@ -222,6 +215,19 @@ sealed interface NodeFilter {
     @Override
     public String explain(int nodes) {
       return onNodes("must run with " + services + ", so not", nodes);
+    }
+  }
+
+  /// The node has no other member of the task's cluster.
+  record Apart(Set<String> takenIds, String cluster) implements NodeFilter {
+    @Override
+    public boolean check(NodeLoad load) {
+      return !takenIds.contains(load.node().id());
+    }
+
+    @Override
+    public String explain(int nodes) {
+      return onNodes("another member of cluster " + cluster, nodes);
     }
   }
 

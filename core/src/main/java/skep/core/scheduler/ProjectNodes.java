@@ -7,6 +7,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import skep.core.devices.DeviceNeeds;
+import skep.core.members.ServiceCluster;
 import skep.core.scheduler.ProjectTally.Measure;
 import skep.core.scheduler.ProjectTally.Share;
 import skep.core.store.ClusterState;
@@ -72,6 +73,7 @@ final class ProjectNodes {
   static boolean staysTogether(VolumeFacts facts, Service service) {
     var mode = service.spec().mode();
     return service.rules().staysTogether()
+        && !ServiceCluster.isMember(service)
         && mode.isReplicated()
         && (mode.replicas() <= 1
             || facts.mounts(service, 1).stream()

@@ -3,6 +3,7 @@ package skep.core.scheduler;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
+import skep.core.members.ServiceCluster;
 import skep.core.store.ClusterState;
 import skep.core.volumes.TiedGroup;
 import skep.core.volumes.VolumeFacts;
@@ -65,6 +66,7 @@ public final class SharedHosts {
   /// Whether neither data nor another service keeps the replicas on their node.
   private static boolean isFree(VolumeFacts facts, Service service) {
     return !service.rules().keepsContainer()
+        && !ServiceCluster.isMember(service)
         && !StartTimeout.hasData(service.taskSpec())
         && facts.mounts(service, 1).stream().noneMatch(facts::needsHome)
         && TiedGroup.of(facts, service).isEmpty();

@@ -21,6 +21,11 @@ public sealed interface ProbeReply {
     return this instanceof Status status && status.code() < 500;
   }
 
+  /// Whether it is status 500, which a starting application rarely gives.
+  default boolean isServerError() {
+    return this instanceof Status status && status.code() == 500;
+  }
+
   /// For people.
   default String text() {
     return switch (this) {

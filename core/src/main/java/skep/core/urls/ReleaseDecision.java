@@ -25,12 +25,12 @@ public sealed interface ReleaseDecision {
   /// The old tasks may stop.
   record Proceed() implements ReleaseDecision {}
 
-  /// The release is worse than the last good one.
+  /// The release fails: it is worse than the last good one, or has left its own URL down.
   ///
   /// @param service whose tasks or URL have shown it
   /// @param hint the next step, with the label that turns the check off
   /// @param baseline of the URL that fails, for the releases after this one
-  /// @param takesBack false if the old tasks are of a failed release, and are no better
+  /// @param takesBack false if the old tasks are no better
   record Worse(
       String service, String reason, String hint, Optional<UrlBaseline> baseline, boolean takesBack)
       implements ReleaseDecision {}

@@ -2,12 +2,17 @@ package skep.core.urls;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import skep.core.canary.CanaryJudge;
+import skep.core.canary.Trials;
 import skep.core.urls.UrlTargets.UrlTarget;
 import skep.model.CanaryCounts;
 import skep.model.CanaryProgress;
 import skep.model.UrlCheck.UrlBaseline;
+import skep.model.VisitorCounts;
+import skep.text.GoDuration;
 
 /// All that the leader has seen of a release. [ReleaseJudge] decides by nothing else.
 ///
@@ -24,6 +29,39 @@ public record ReleaseEvidence(
     boolean isRolledOut,
     Instant now) {
 
+  /// No doubt lasts beyond this time.
+  Instant end() {
+    return startedAt.plus(timeout).plus(Trials.DOUBT_TIME);
+  }
+
+  /// Whether the release changes the service of the URL.
+  boolean changes(UrlEvidence url) {
+    return services.stream().anyMatch(it -> it.name().equals(url.target().service()));
+  }
+
+  boolean canReturn() {
+    return services.stream().anyMatch(ServiceEvidence::canReturn);
+  }
+
+  /// The service of the URL, if chance has divided its visitors.
+  Optional<ServiceEvidence> sides(UrlEvidence url) {
+    return services.stream()
+        .filter(it -> it.name().equals(url.target().service()) && it.sides().total() > 0)
+        .findFirst();
+  }
+
+  /// Whether the URL's failures may be those of a start. Status 500 and a closed connection never
+  /// are. No status is if it comes from a task that has responded well, and depends on nothing that
+  /// the release has changed.
+  boolean mayBeStarting(UrlEvidence url) {
+    return !url.probes().trouble(0).isEmpty()
+        && now.isBefore(Collections.min(List.of(url.since(), startedAt)).plus(timeout))
+        && url.lastBad()
+            .filter(reply -> !reply.isServerError() && !(reply instanceof ProbeReply.Closed))
+            .filter(reply -> !(url.isAlone() && reply instanceof ProbeReply.Status))
+            .isPresent();
+  }
+
   /// What a release does to the versions that run.
   public enum ReleaseKind {
     CHANGE,
@@ -36,15 +74,30 @@ public record ReleaseEvidence(
   ///
   /// @param observedAt the end of its observation; empty while its first new task is on its way
   /// @param sides the requests of its old and its new tasks, between which chance has chosen
+  /// @param oldWaiting further requests of the old tasks, which have no response yet
   /// @param canary present while one is open
   /// @param canReturn whether old tasks run, to which skep may go back
   public record ServiceEvidence(
       String name,
       Optional<Instant> observedAt,
       CanaryCounts sides,
+      long oldWaiting,
       Optional<CanaryProgress> canary,
       boolean canReturn,
       Optional<Instant> doubtedUntil) {
+
+    /// The counts that decide. A request that hangs fails later than one that is refused, so the
+    /// new version fails only if it would also after the failure of all that the old tasks keep
+    /// waiting.
+    public CanaryCounts judgedSides() {
+      var visitors = sides.visitors(percent());
+      if (!CanaryJudge.fails(visitors)) {
+        return sides;
+      }
+      long shares = oldWaiting * visitors.shares() / (visitors.failed() + visitors.oldFailed());
+      var atWorst = visitors.plus(new VisitorCounts(0, 0, oldWaiting, shares));
+      return CanaryJudge.fails(atWorst) ? sides : sides.withVisitors(Optional.of(atWorst));
+    }
 
     /// The new version's share of the visitors.
     public int percent() {
@@ -68,6 +121,8 @@ public record ReleaseEvidence(
   /// @param isRequired false if it only must not get worse
   /// @param isAlone whether the release changes the URL's service and no other
   /// @param since when the leader began to ask the new version, or an interference ended
+  /// @param wasDown whether it gave no good response before the release, and none from the old
+  ///   tasks since
   /// @param before the leader's requests before any new task started
   /// @param old those to the old tasks of the URL's service since then
   /// @param probes those to the new version, from its first good response on
@@ -84,6 +139,7 @@ public record ReleaseEvidence(
       UrlBaseline baseline,
       Interference interference,
       Instant since,
+      boolean wasDown,
       UrlSample before,
       UrlSample old,
       UrlSample probes,
@@ -102,6 +158,47 @@ public record ReleaseEvidence(
           && !baseline.isFailing()
           && !baseline.hasWorked()
           && (!isRequired || lastBad.filter(target::isNoUrl).isPresent());
+    }
+
+    /// The baseline for the releases after one that has failed the leader's requests.
+    UrlBaseline failingProbes() {
+      boolean hasWorked =
+          before.hasGoodResponse()
+              || old.hasGoodResponse()
+              || (baseline.hasWorked() && !baseline.wasDown());
+      return baseline
+          .withFailsProbes(true)
+          .withHasWorked(hasWorked)
+          .withFailure(lastBad.map(ProbeReply::text));
+    }
+
+    UrlBaseline failingVisitors() {
+      return baseline.withFailsVisitors(true);
+    }
+
+    /// Whether it was down before the release, and the new version has not changed that.
+    boolean isStillDown() {
+      return wasDown && probes.isEmpty() && baseline.failure().isPresent();
+    }
+
+    String lastBadText() {
+      return lastBad.map(ProbeReply::text).orElse("");
+    }
+
+    String waitingText() {
+      return lastBad.isEmpty()
+          ? ""
+          : "waiting for %s to answer: %s".formatted(target.service(), lastBadText());
+    }
+
+    String timeoutText(Duration timeout) {
+      return "%s runs, but %s does not work after %s: %s"
+          .formatted(target.service(), target.name(), GoDuration.format(timeout), lastBadText());
+    }
+
+    String worseThanOldText(String what) {
+      return "%s works with the old tasks, but not with the new version: %s"
+          .formatted(target.name(), what);
     }
   }
 }

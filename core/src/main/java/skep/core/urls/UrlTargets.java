@@ -19,6 +19,7 @@ import skep.model.DiscoveryRole;
 import skep.model.PortConfig;
 import skep.model.RolloutLabels;
 import skep.model.RouteLabels;
+import skep.model.RouteSpec;
 import skep.model.RouteSpec.Match;
 import skep.model.Service;
 import skep.model.StackOrigin;
@@ -51,6 +52,22 @@ public final class UrlTargets {
     /// A web application's first response may compile or fill caches.
     public Duration requestTimeout() {
       return Duration.ofSeconds(expected.compareTo(Expectation.STANDARD) >= 0 ? 30 : 2);
+    }
+
+    /// The same, once its old tasks have given this reply. Any status shows that a port is a URL.
+    public UrlTarget after(ProbeReply reply) {
+      return reply instanceof ProbeReply.Status && !isNoUrl(reply)
+          ? new UrlTarget(
+              service,
+              name,
+              route,
+              port,
+              request,
+              Expectation.ROUTE,
+              mustListen,
+              mayLackSite,
+              backends)
+          : this;
     }
 
     /// Whether this reply, in place of a good one, shows that there is no URL to check.
@@ -123,7 +140,7 @@ public final class UrlTargets {
         IngressRouter.candidates(state, state.service(route.serviceId()).orElseThrow(), spec);
     return new UrlTarget(
         route.serviceName(),
-        (spec.wantsTls() ? "https://" : "http://") + spec.match(),
+        name(spec),
         Optional.of(spec.match()),
         spec.targetPort(),
         ProbeRequest.of(spec),
@@ -146,6 +163,11 @@ public final class UrlTargets {
         .filter(it -> portName(it.port().port()).equals(target.name()))
         .map(it -> StatusTexts.withoutPort(target.service(), site.orElseThrow().node(), it.text()))
         .findFirst();
+  }
+
+  /// The [UrlTarget#name] of a route.
+  public static String name(RouteSpec spec) {
+    return (spec.wantsTls() ? "https://" : "http://") + spec.match();
   }
 
   private static String portName(int published) {

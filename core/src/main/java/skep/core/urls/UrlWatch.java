@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -37,10 +38,14 @@ public final class UrlWatch {
   /// A node's report has the requests of this time.
   private static final Duration REPORT_PERIOD = Duration.ofSeconds(2);
 
+  /// For all URLs of a service that works, so that they fit into the burst of a rate limit.
   private static final int BEFORE_MAX = 5;
+
+  private static final ProbeReply NO_TASK = new ProbeReply.NoConnection("no task runs");
   private static final String OLD = "old";
   private static final String NEW = "new";
 
+  private final TaskPacer pacer;
   private UrlBaseline baseline;
 
   /// When each side or task last got a request, and when it got those that have no reply yet.
@@ -48,16 +53,23 @@ public final class UrlWatch {
 
   private final TreeMap<String, TreeSet<Instant>> pending = new TreeMap<>();
 
+  /// The requests of each side so far, by which its tasks take turns.
+  private final TreeMap<String, Integer> turns = new TreeMap<>();
+
   /// Ids of the tasks that have responded well, and for the others when they were first asked.
   private final TreeSet<String> answered = new TreeSet<>();
 
   private final TreeMap<String, Instant> silent = new TreeMap<>();
+
+  /// Ids of the silent tasks that fail in a way that is no sign of a start.
+  private final TreeSet<String> started = new TreeSet<>();
 
   private UrlSample before = UrlSample.NONE;
   private UrlSample old = UrlSample.NONE;
   private UrlSample probes = UrlSample.NONE;
   private UrlSample visits = UrlSample.NONE;
   private Optional<ProbeReply> lastBad = Optional.empty();
+  private Optional<ProbeReply> lastOldBad = Optional.empty();
   private Optional<Instant> since = Optional.empty();
   private Interference interference = Interference.NONE;
   private Instant countedUntil = Instant.EPOCH;
@@ -68,9 +80,7 @@ public final class UrlWatch {
   /// them has left, because a late failure may then come from that.
   private Optional<List<String>> servedBefore = Optional.empty();
 
-  private boolean isLimited;
   private boolean hasVisitors;
-  private int turn;
 
   /// One request to send.
   ///
@@ -80,6 +90,10 @@ public final class UrlWatch {
       ProbeRequest request,
       Duration timeout,
       BiConsumer<ProbeReply, Instant> onReply) {}
+
+  private interface ReplyHandler {
+    void accept(String taskId, ProbeReply reply, Instant at);
+  }
 
   /// How the release stands around the URL.
   ///
@@ -96,7 +110,8 @@ public final class UrlWatch {
       Instant observedAt) {}
 
   /// @param admitted ids of the tasks that already get visitors
-  public UrlWatch(UrlBaseline baseline, Collection<String> admitted) {
+  public UrlWatch(UrlBaseline baseline, Collection<String> admitted, TaskPacer pacer) {
+    this.pacer = pacer;
     this.baseline = baseline;
     answered.addAll(admitted);
   }
@@ -105,15 +120,49 @@ public final class UrlWatch {
     return baseline;
   }
 
+  /// The baseline with what the leader's requests have shown so far.
+  ///
+  /// @param isRolledOut whether only the new version serves
+  public UrlBaseline measured(UrlTarget target, boolean isRolledOut) {
+    var ofOld = wasDown() || !oldServesWell() ? lastOldBad : Optional.<ProbeReply>empty();
+    var failure = isRolledOut ? lastBad.or(() -> ofOld) : ofOld;
+    var text = failure.filter(reply -> !asSeen(target).isNoUrl(reply)).map(ProbeReply::text);
+    boolean isUnasked = before.isEmpty() && old.isEmpty() && lastBad.isEmpty();
+    // The first text stays, so that replies which differ cause no writes.
+    baseline =
+        baseline.withFailure(
+            probes.isEmpty() && (text.isPresent() || isUnasked)
+                ? baseline.failure().or(() -> text)
+                : Optional.empty());
+    return baseline.isFailing()
+        ? baseline
+        : baseline.withWasDown(wasDown() && lastOldBad.filter(target::isNoUrl).isEmpty());
+  }
+
+  private UrlTarget asSeen(UrlTarget target) {
+    return lastOldBad.filter(_ -> probes.isEmpty()).map(target::after).orElse(target);
+  }
+
+  /// Without requests from before the release, as for a new leader, the stored baseline and the old
+  /// tasks tell.
+  private boolean wasDown() {
+    if (before.hasGoodResponse() || old.hasGoodResponse()) {
+      return false;
+    }
+    return !before.isEmpty() || baseline.wasDown() || (!oldServesWell() && !baseline.hasWorked());
+  }
+
   /// The requests that show how the URL works before the release reaches it.
   ///
   /// @param isUntouched whether the release has neither started nor stopped a task yet
   /// @param isRequired whether the URL has to work, even if it does not now
+  /// @param urls how many URLs its service has
   /// @param oldTasks as in [Surroundings]
   public List<UrlProbe> probeBefore(
       UrlTarget target,
       boolean isUntouched,
       boolean isRequired,
+      int urls,
       Collection<String> oldTasks,
       Instant now) {
     servedBefore =
@@ -121,7 +170,9 @@ public final class UrlWatch {
             ? Optional.of(List.copyOf(oldTasks))
             : servedBefore.filter(oldTasks::containsAll);
     var due = new ArrayList<UrlProbe>();
-    if (isUntouched && before.requests() < BEFORE_MAX) {
+    var leaving = List.copyOf(oldTasks);
+    if (isUntouched
+        && before.requests() < (before.hasGoodResponse() ? BEFORE_MAX / urls : BEFORE_MAX)) {
       ask(
           due,
           OLD,
@@ -129,9 +180,11 @@ public final class UrlWatch {
           target.backends(),
           BEFORE_PAUSE,
           now,
-          (reply, at) -> {
-            if (reply.isGood() || servedBefore.isPresent()) {
-              before = before.with(at, 1, reply.isGood() ? 0 : 1);
+          (taskId, reply, at) -> {
+            // A request hangs from its start, but fails only long after the first task has left.
+            boolean hasHung = reply instanceof ProbeReply.Silent && !leaving.contains(taskId);
+            if (reply.isGood() || servedBefore.isPresent() || hasHung) {
+              before = withOld(before, reply, at);
             }
             if (reply.isGood() && !isRequired) {
               baseline = baseline.asWorking();
@@ -139,6 +192,16 @@ public final class UrlWatch {
           });
     }
     return due;
+  }
+
+  /// The URL's service, which the release leaves alone, has no task to ask before the release.
+  public void findNoTask(Instant now) {
+    before = before.isEmpty() ? withOld(before, NO_TASK, now) : before;
+  }
+
+  private UrlSample withOld(UrlSample sample, ProbeReply reply, Instant at) {
+    lastOldBad = reply.isGood() ? lastOldBad : Optional.of(reply);
+    return sample.with(at, 1, reply.isGood() ? 0 : 1);
   }
 
   /// The requests that are due once the new version runs.
@@ -150,11 +213,12 @@ public final class UrlWatch {
     silent.keySet().retainAll(tasks.stream().map(Backend::taskId).toList());
     follow(around, oldTasks.isEmpty() || !oldServesWell(), now);
     if (tasks.isEmpty()) {
-      lastBad = Optional.of(new ProbeReply.NoConnection("no task runs"));
+      lastBad = Optional.of(NO_TASK);
     }
     boolean isCalm = probes.trouble(0).isEmpty();
     boolean isIdle = isCalm && now.isAfter(around.observedAt()) && probes.requests() >= 20;
     boolean isStarting = probes.isEmpty() && lastBad.isPresent();
+    boolean isLimited = tasks.stream().map(Backend::taskId).anyMatch(pacer::isLimited);
     var pause =
         isIdle ? IDLE_PAUSE : isLimited ? LIMITED_PAUSE : isStarting ? STARTING_PAUSE : PAUSE;
     var due = new ArrayList<UrlProbe>();
@@ -165,14 +229,7 @@ public final class UrlWatch {
         known.add(task);
       } else {
         silent.putIfAbsent(id, now);
-        ask(
-            due,
-            id,
-            target,
-            List.of(task),
-            STARTING_PAUSE,
-            now,
-            (reply, at) -> greeted(id, reply, at));
+        ask(due, id, target, List.of(task), STARTING_PAUSE, now, this::greeted);
       }
     }
     ask(due, NEW, target, known, pause, now, this::replied);
@@ -184,7 +241,7 @@ public final class UrlWatch {
           oldTasks,
           isIdle ? STARTING_PAUSE : pause,
           now,
-          (reply, at) -> old = old.with(at, 1, reply.isGood() ? 0 : 1));
+          (_, reply, at) -> old = withOld(old, reply, at));
     }
     return due;
   }
@@ -221,19 +278,28 @@ public final class UrlWatch {
       List<Backend> tasks,
       Duration pause,
       Instant now,
-      BiConsumer<ProbeReply, Instant> onReply) {
+      ReplyHandler onReply) {
     var open = pending.computeIfAbsent(key, _ -> new TreeSet<>());
     var next = askedAt.getOrDefault(key, Instant.EPOCH).plus(open.isEmpty() ? pause : IDLE_PAUSE);
     if (tasks.isEmpty() || now.isBefore(next)) {
       return;
     }
+    int nextTurn = turns.getOrDefault(key, 0) + 1;
+    var task = tasks.get(nextTurn % tasks.size());
+    var gap =
+        pacer.isLimited(task.taskId())
+            ? LIMITED_PAUSE
+            : Collections.min(List.of(pause, STARTING_PAUSE));
+    if (!pacer.takeTurn(task.taskId(), target.name(), gap, now)) {
+      return;
+    }
     askedAt.put(key, now);
     open.add(now);
-    turn += key.equals(OLD) ? 0 : 1;
+    turns.put(key, nextTurn);
     boolean isWeb = before.hasGoodResponse() || old.hasGoodResponse() || !probes.isEmpty();
     due.add(
         new UrlProbe(
-            tasks.get(turn % tasks.size()),
+            task,
             target.request(),
             isWeb ? LONG_TIMEOUT : target.requestTimeout(),
             (reply, at) -> {
@@ -241,7 +307,7 @@ public final class UrlWatch {
               if (reply.isGood() && Duration.between(now, at).compareTo(slowest) > 0) {
                 slowest = Duration.between(now, at);
               }
-              onReply.accept(reply, at);
+              onReply.accept(task.taskId(), reply, at);
             }));
   }
 
@@ -251,16 +317,21 @@ public final class UrlWatch {
       answered.add(taskId);
       silent.remove(taskId);
       askedAt.putIfAbsent(NEW, askedAt.getOrDefault(taskId, at));
-      replied(reply, at);
+      replied(taskId, reply, at);
     } else {
+      if (reply.isServerError() || lastOldBad.equals(Optional.of(reply))) {
+        started.add(taskId);
+      }
       lastBad = Optional.of(reply);
     }
   }
 
-  private void replied(ProbeReply reply, Instant at) {
+  private void replied(String taskId, ProbeReply reply, Instant at) {
     if (reply.isGood() || !probes.isEmpty()) {
       probes = probes.with(at, 1, reply.isGood() ? 0 : 1);
-      isLimited |= reply instanceof ProbeReply.Status(int code, _) && (code == 429 || code == 503);
+      if (reply instanceof ProbeReply.Status(int code, _) && (code == 429 || code == 503)) {
+        pacer.limit(taskId);
+      }
     }
     if (!reply.isGood()) {
       lastBad = Optional.of(reply);
@@ -289,12 +360,17 @@ public final class UrlWatch {
     return old.last(2).failed() < 2;
   }
 
-  /// Whether this URL lets a new task of its service have visitors.
+  /// Whether this URL lets a new task of its service have visitors. Where the old tasks fail it
+  /// too, they may still serve other pages, so a task that seems to be starting gets some time for
+  /// that.
   public boolean admits(UrlEvidence url, String taskId, Duration timeout, Instant now) {
+    var askedSince = silent.getOrDefault(taskId, now);
+    var startTime = timeout.dividedBy(FirstResponseRule.ERROR_TIMEOUT_DIVISOR);
+    boolean hasStarted = started.contains(taskId) || !now.isBefore(askedSince.plus(startTime));
     return answered.contains(taskId)
-        || !oldServesWell()
+        || ((wasDown() || !oldServesWell()) && hasStarted)
         || (url.isExcused() && lastBad.isPresent() && !url.isPending())
-        || (!probes.isEmpty() && !now.isBefore(silent.getOrDefault(taskId, now).plus(timeout)));
+        || (!probes.isEmpty() && !now.isBefore(askedSince.plus(timeout)));
   }
 
   /// Call it after [#probe].
@@ -306,6 +382,7 @@ public final class UrlWatch {
       boolean isAlone,
       boolean hasOldTasks,
       boolean comparesVisits,
+      boolean isRolledOut,
       Optional<String> takenPort,
       Instant now) {
     var usual = slowest.multipliedBy(2).plusSeconds(1);
@@ -318,12 +395,13 @@ public final class UrlWatch {
             ? silent.values().stream().max(Instant::compareTo)
             : Optional.<Instant>empty();
     return new UrlEvidence(
-        target,
+        asSeen(target),
         isRequired,
         isAlone,
-        baseline,
+        measured(target, isRolledOut),
         interference,
         since.orElseThrow(),
+        wasDown(),
         before,
         old,
         probes,

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import skep.core.cron.CronSchedule;
+import skep.core.members.Member;
 import skep.core.store.ClusterState;
 import skep.core.volumes.BackupSources.BackupObstacle;
 import skep.model.BackupPlan;
@@ -57,6 +58,7 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
         all.values().stream()
             .filter(backup -> backup.run().isEmpty())
             .filter(backup -> backup.nextRun().filter(next -> !next.isAfter(now)).isPresent())
+            .filter(backup -> memberBehind(backup.id()).isEmpty())
             .sorted(Comparator.comparing(backup -> backup.nextRun().orElseThrow()))
             .toList();
     for (var backup : due) {
@@ -147,7 +149,22 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
     requireSecrets(facts.state(), plan.repository());
     BackupSource source =
         new BackupSources(facts).find(volume, plan.service(), !plan.command().isEmpty());
+    var behind = memberBehind(volume);
+    if (behind.isPresent()) {
+      throw new BackupObstacle(
+          behind.get().trouble().text() + ", so its data may be behind; back up another member");
+    }
     return new BackupRun(ids.get(), plan, isPlanned, source, now, "");
+  }
+
+  /// The volume's member of a cluster, if another one may have newer data. It gets no backup,
+  /// because a restore takes the newest snapshot of any member.
+  private Optional<Member> memberBehind(String volume) {
+    return facts
+        .clusterOf(volume)
+        .filter(cluster -> cluster.members().stream().anyMatch(Member::isHealthy))
+        .flatMap(cluster -> cluster.memberWith(volume))
+        .filter(member -> !member.isHealthy());
   }
 
   public static void requireSecrets(ClusterState state, BackupRepository repository)

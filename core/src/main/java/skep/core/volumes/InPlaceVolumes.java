@@ -35,6 +35,7 @@ public final class InPlaceVolumes {
                     .map(ProjectVolume::path));
   }
 
+  /// Whether the name stands for a path of a project in place.
   public static boolean isOne(String volume) {
     return directory(volume).isPresent();
   }

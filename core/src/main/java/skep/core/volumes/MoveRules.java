@@ -5,10 +5,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import skep.core.members.ServiceCluster;
 import skep.core.store.ClusterState;
 import skep.model.Node;
 import skep.model.Node.Availability;
+import skep.model.Service;
 import skep.model.Task;
 import skep.model.Volume.Home;
 import skep.model.Volume.Marker;
@@ -97,14 +100,27 @@ public record MoveRules(CopyFacts facts, NodeFit fit) {
                 .formatted(node.name(), name));
       }
     }
-    // After a loss, the data comes first. Its services then say why they wait.
+    // A promotion is checked once, by [#unableToRun]: it holds its services from the start.
     if (move.cause() == MoveCause.PROMOTION
         || homes.values().stream().allMatch(home -> home.nodeId().equals(node.id()))) {
       return Optional.empty();
     }
     return leftBehind(move, homes)
         .or(() -> unsuitable(homes, node))
-        .or(() -> move.phase().isHolding() ? Optional.empty() : lackOfRoom(homes, node));
+        .or(
+            () ->
+                move.phase().isHolding()
+                    ? Optional.empty()
+                    : lackOfRoom(homes, node, ServiceCluster::isMember));
+  }
+
+  /// Why the tasks of these homes could not run on the node, including those that wait for one.
+  public Optional<String> unableToRun(SortedMap<String, Home> homes, Node node) {
+    return unsuitable(homes, node)
+        .or(
+            () ->
+                lackOfRoom(homes, node, _ -> true)
+                    .map(why -> why + "; make room there, or restore a backup on another node"));
   }
 
   private Optional<String> leftBehind(VolumeMove move, SortedMap<String, Home> homes) {
@@ -127,15 +143,27 @@ public record MoveRules(CopyFacts facts, NodeFit fit) {
                     .formatted(constraint, node.name()));
   }
 
-  private Optional<String> lackOfRoom(SortedMap<String, Home> homes, Node node) {
+  /// @param countsWaiting whether a service's tasks without a node need room too
+  private Optional<String> lackOfRoom(
+      SortedMap<String, Home> homes, Node node, Predicate<Service> countsWaiting) {
     var sources = homes.values().stream().map(Home::nodeId).toList();
     var tied =
         facts.servicesWithTied(homes).stream()
             .filter(service -> TiedGroup.of(facts.volumes(), service).isPresent())
             .flatMap(service -> facts.state().tasksOfService(service.id()).values().stream())
             .filter(task -> task.nodeId().filter(sources::contains).isPresent());
+    var waiting =
+        facts.services(homes).stream()
+            .filter(countsWaiting)
+            .flatMap(service -> facts.state().tasksOfService(service.id()).values().stream())
+            .filter(task -> task.nodeId().isEmpty())
+            .filter(
+                task ->
+                    facts.volumes().needs(task).stream()
+                        .anyMatch(user -> homes.containsKey(user.volume())));
     var tasks =
-        Stream.concat(facts.tasks(homes).stream(), tied)
+        Stream.of(facts.tasks(homes).stream(), tied, waiting)
+            .flatMap(each -> each)
             .distinct()
             .filter(Task::isLive)
             .map(this::successor)

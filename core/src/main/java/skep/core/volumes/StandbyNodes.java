@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import skep.core.store.NodeReservations;
 import skep.model.CopyLocation;
 import skep.model.Node;
 import skep.model.Node.Availability;
@@ -23,7 +24,7 @@ public final class StandbyNodes {
   /// From best to worst.
   private enum Grade {
     GOOD,
-    /// The services' constraints exclude it.
+    /// The services' constraints or their limit of replicas per node exclude it.
     EXCLUDED,
     /// Drained, or its disk is nearly full.
     LEAVING,
@@ -79,7 +80,16 @@ public final class StandbyNodes {
         || node.description().fullDisk().isPresent()) {
       return Grade.LEAVING;
     }
-    return CopyFacts.unmetConstraint(services, node).isPresent() ? Grade.EXCLUDED : Grade.GOOD;
+    boolean isExcluded =
+        CopyFacts.unmetConstraint(services, node).isPresent()
+            || services.stream().anyMatch(service -> isAtLimit(service, node));
+    return isExcluded ? Grade.EXCLUDED : Grade.GOOD;
+  }
+
+  private boolean isAtLimit(Service service, Node node) {
+    long limit = service.spec().taskTemplate().placement().maxReplicas();
+    var used = facts.state().usage().getOrDefault(node.id(), NodeReservations.NONE);
+    return limit > 0 && used.tasksOf(service.id()) >= limit;
   }
 
   private long standbysOn(Node node) {

@@ -9,6 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import skep.core.members.ServiceCluster;
 import skep.core.store.ClusterState;
 import skep.model.Feature;
 import skep.model.Node;
@@ -137,6 +138,14 @@ public final class VolumeFacts {
                         .flatMap(slot -> mounts(service, slot).stream())
                         .anyMatch(user -> user.volume().equals(name)));
     return Stream.concat(users(name).stream(), stopped).distinct().toList();
+  }
+
+  /// The cluster of which one member has its data in this volume.
+  public Optional<ServiceCluster> clusterOf(String name) {
+    return usersIncludingStopped(name).stream()
+        .flatMap(service -> ServiceCluster.of(state, service).stream())
+        .filter(cluster -> cluster.memberWith(name).isPresent())
+        .findFirst();
   }
 
   /// The volumes of the service's tasks that mount this one, also while it is stopped; empty if it

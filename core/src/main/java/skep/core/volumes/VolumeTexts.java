@@ -59,10 +59,16 @@ public final class VolumeTexts {
   }
 
   /// `reason` with another way out, if the data of `home` is lost and has a standby copy. The text
-  /// is stored, so it has no ages.
+  /// is stored, so it has no ages. A member of a cluster gets its data from the others.
   public static TaskReason orPromotion(
       VolumeFacts volumes, String name, Home home, TaskReason reason) {
     var facts = new CopyFacts(volumes);
+    if (reason.cause().kind() == CauseKind.VOLUME_BLOCKED && volumes.clusterOf(name).isPresent()) {
+      var cause = reason.text().split("; ", 2)[0];
+      return facts.isReady(home.nodeId()) && !facts.isIntact(name, home)
+          ? blocked(name, "%s; see `skep volume inspect --pretty %s`".formatted(cause, name))
+          : reason;
+    }
     return facts
         .standby(name, home)
         .flatMap(Standby::copy)

@@ -151,7 +151,7 @@ final class CanariesTest {
   private void report(CanaryCounts counts, Optional<Instant> completeAt) {
     var draft = new Draft(world.state());
     var service = service("web");
-    var sum = new CanaryReport(service.id(), service.specVersion(), counts, List.of());
+    var sum = new CanaryReport(service.id(), service.specVersion(), counts, List.of(), 0);
     for (var release : OpenRelease.all(world.state())) {
       new ReleaseWatch(Map.of(), world.now())
           .step(

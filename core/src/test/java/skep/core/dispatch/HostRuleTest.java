@@ -54,6 +54,8 @@ class HostRuleTest {
           a new address of its NAT             | 198.51.100.4 | same  | SILENT    | ACCEPT
           equal interfaces behind another NAT  | 198.51.100.4 | same  | CONNECTED | UNDECIDED
           the same, while the node answers     | 198.51.100.4 | same  | ANSWERS   | COPY
+          a second address as its source       | 10.0.0.9     | more  | SILENT    | ACCEPT
+          the same, while the node is heard    | 10.0.0.9     | more  | ANSWERS   | COPY
           an unknown source without a session  | 198.51.100.4 | none  | SILENT    | UNDECIDED
           """)
   void the_recorded_host_wins_until_it_is_down(
@@ -62,6 +64,7 @@ class HostRuleTest {
         switch (own) {
           case "same" -> INTERFACES;
           case "other" -> List.of("10.0.0.4/24", "192.168.122.1/24");
+          case "more" -> List.of("10.0.0.9/24", "198.51.100.3/24");
           default -> List.<String>of();
         };
 

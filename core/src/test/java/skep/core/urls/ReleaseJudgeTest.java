@@ -45,7 +45,8 @@ class ReleaseJudgeTest {
           CHANGE     | route    | good   | OUTAGE | 01     | -      | 150 | its URL answered; no visitors came
           CHANGE     | route    | good   | OUTAGE | -      | -      | 120 | does not work after 2m0s
           CHANGE     | optional | good   | NONE   | -      | -      | 120 | does not work after 2m0s
-          CHANGE     | optional | down   | NONE   | -      | -      | 1   | no URL
+          CHANGE     | optional | down   | NONE   | -      | -      | 1   | http://shop.test was down before this release, and still is: it answers with status 500
+          CHANGE     | route    | down   | NONE   | -      | -      | 1   | http://shop.test was down before this release, and still is: it answers with status 500
           CHANGE     | route    | good   | NONE   | 0      | 01     | 14  | skep.compose.compare=false on proxy
           CHANGE     | route    | failed | NONE   | 0      | 01     | 14  | 28 of 55 requests failed, and 0 of 100 with the last good release
           CHANGE     | route    | failed | NONE   | 0      | -      | 29  | WaitUntil
@@ -79,9 +80,12 @@ class ReleaseJudgeTest {
             target,
             !type.equals("optional"),
             false,
-            new UrlBaseline(target.name(), 100, 0, false, before.equals("failed"), false),
+            new UrlBaseline(target.name(), 100, 0, false, before.equals("failed"), false)
+                .withFailure(
+                    Optional.of("it answers with status 500").filter(_ -> before.equals("down"))),
             other,
             START,
+            before.equals("down"),
             sample(before.equals("down") ? "1" : "0", 1),
             UrlSample.NONE,
             sample(probes, seconds),
@@ -102,8 +106,7 @@ class ReleaseJudgeTest {
             START.plusSeconds(seconds));
 
     switch (ReleaseJudge.decide(evidence)) {
-      case ReleaseDecision.Succeeded(var reason) ->
-          assertThat(reason.isEmpty() ? "no URL" : reason).isEqualTo(expected);
+      case ReleaseDecision.Succeeded(var reason) -> assertThat(reason).isEqualTo(expected);
       case ReleaseDecision.Worse worse -> {
         assertThat(expected).doesNotContain("answered");
         assertThat(worse.reason() + worse.hint()).contains(expected);

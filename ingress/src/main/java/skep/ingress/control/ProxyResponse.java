@@ -21,10 +21,18 @@ public record ProxyResponse(
     @Json.Property("Routes") List<RouteCounters> routes,
     @Json.Property("Canaries") List<CanaryReport> canaries,
     @Json.Property("Awaited") List<String> awaited,
+    @Json.Property("HealthCheckSeconds") Optional<Integer> healthCheckSeconds,
     @Json.Property("Log") Optional<Unseen> log) {
 
   public static final ProxyResponse EMPTY =
-      new ProxyResponse(List.of(), List.of(), List.of(), List.of(), List.of(), Optional.empty());
+      new ProxyResponse(
+          List.of(),
+          List.of(),
+          List.of(),
+          List.of(),
+          List.of(),
+          Optional.empty(),
+          Optional.empty());
 
   public ProxyResponse {
     problems = Fields.list(problems);
@@ -32,11 +40,12 @@ public record ProxyResponse(
     routes = Fields.list(routes);
     canaries = Fields.list(canaries);
     awaited = Fields.list(awaited);
+    healthCheckSeconds = Fields.option(healthCheckSeconds);
     log = Fields.option(log);
   }
 
   public static ProxyResponse of(Unseen log) {
     return new ProxyResponse(
-        List.of(), List.of(), List.of(), List.of(), List.of(), Optional.of(log));
+        List.of(), List.of(), List.of(), List.of(), List.of(), Optional.empty(), Optional.of(log));
   }
 }

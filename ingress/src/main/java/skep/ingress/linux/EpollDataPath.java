@@ -41,7 +41,7 @@ final class EpollDataPath implements DataPath {
     this.sockets = new Sockets(sys, budget, listening);
     this.loops = new Loops(budget, memoryBytes, settings);
     this.ports = new OpenPorts<>(settings, new Opening(settings.udpIdle().toNanos()));
-    this.http = new HttpListeners(loops, sockets, settings, budget);
+    this.http = new HttpListeners(loops, sockets, settings, budget, listening.routes());
   }
 
   @Override
@@ -63,6 +63,11 @@ final class EpollDataPath implements DataPath {
   @Override
   public List<PortTraffic> traffic() {
     return ports.traffic();
+  }
+
+  @Override
+  public Optional<Integer> healthCheckSeconds() {
+    return http.healthCheckSeconds();
   }
 
   @Override

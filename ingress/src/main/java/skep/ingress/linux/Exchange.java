@@ -57,6 +57,8 @@ final class Exchange {
   private boolean isSent;
   private boolean isBodyRefused;
   private boolean isResponding;
+  private boolean hasClientEnded;
+  private boolean isAbandoned;
   private boolean isTunnel;
   private boolean isPaused;
   private boolean isTaskKept;
@@ -179,16 +181,27 @@ final class Exchange {
 
   /// Called once, by the connection. Closes the connection to a task that is still in use.
   void close() {
-    // A stream or an upload may rightly get no response for a long time.
-    boolean isStream = isUpgrade || spec.isTaskHttp2() || !requestBody.isComplete();
-    if (draw != null && task != null && !isStream) {
-      draw.abandoned(client.logged.nanos());
+    countAbandoned();
+    if (draw != null) {
+      draw.closed();
     }
     isClosed = true;
     head = HttpEnd.NOTHING;
     connector.stopWaiting();
     leaveTask(false);
     route.requests().closed();
+  }
+
+  /// The client has left, or seems to. That counts once, and only if it was waiting for a task.
+  private void countAbandoned() {
+    // A stream or an upload may rightly get no response for a long time.
+    boolean isStream = isUpgrade || spec.isTaskHttp2() || !requestBody.isComplete();
+    if (task != null && !isResponding && !isStream) {
+      isAbandoned = isAbandoned || route.abandoned(client.logged.nanos());
+      if (draw != null) {
+        draw.abandoned(client.logged.nanos());
+      }
+    }
   }
 
   /// No task responds to the request. Status 503 is the proxy's own, and says nothing of a version.
@@ -285,6 +298,11 @@ final class Exchange {
     var by = task;
     if (by == null) {
       return 0;
+    }
+    if (client.isEndNear() && !hasClientEnded) {
+      // The exchange goes on, because it may be a half-close. But that follows its request at once.
+      hasClientEnded = true;
+      countAbandoned();
     }
     int moved = sendRequestBody(by);
     return task != by

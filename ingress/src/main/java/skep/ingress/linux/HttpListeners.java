@@ -1,5 +1,6 @@
 package skep.ingress.linux;
 
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -32,6 +33,10 @@ final class HttpListeners {
 
   private final Loops loops;
   private final Sockets sockets;
+
+  /// Empty for the table's ports on all addresses.
+  private final Optional<InetSocketAddress> address;
+
   private final HostCertificates certificates;
   private final HttpTimeouts timeouts;
   private final ServedRoutes routes;
@@ -39,7 +44,13 @@ final class HttpListeners {
   private final IdentityHashMap<EpollLoop, HttpLoop> byLoop = new IdentityHashMap<>();
   private final TreeMap<Integer, EpollTcpListener> open = new TreeMap<>();
 
-  HttpListeners(Loops loops, Sockets sockets, DataPathSettings settings, FileBudget budget) {
+  HttpListeners(
+      Loops loops,
+      Sockets sockets,
+      DataPathSettings settings,
+      FileBudget budget,
+      Optional<InetSocketAddress> address) {
+    this.address = address;
     this.loops = loops;
     this.sockets = sockets;
     this.certificates = settings.certificates();
@@ -59,7 +70,10 @@ final class HttpListeners {
               loop -> byLoop.put(loop, new HttpLoop(loop, routes, certificates, limit, timeouts)));
     }
     var problems = new ArrayList<PortProblem>();
-    var ports = table.httpPorts();
+    var ports =
+        address
+            .map(it -> new IngressTable.HttpPorts(it.getPort(), it.getPort() + 1))
+            .orElse(table.httpPorts());
     serve(table, ports.plain(), !table.httpRoutes().isEmpty(), false).ifPresent(problems::add);
     boolean isTlsWanted =
         certificates.isAble()
@@ -71,6 +85,10 @@ final class HttpListeners {
 
   List<RouteCounters> counters() {
     return routes.counters();
+  }
+
+  Optional<Integer> healthCheckSeconds() {
+    return routes.healthCheckers().seconds(System.nanoTime());
   }
 
   List<CanaryReport> canaries() {
@@ -122,7 +140,9 @@ final class HttpListeners {
           certificates.library(); // or the first client would wait for it, and others on its loop
         }
         var clients = new Clients(isTls);
-        var listener = new EpollTcpListener(loops, sockets, published, Optional.empty(), clients);
+        var listener =
+            new EpollTcpListener(
+                loops, sockets, published, address.map(InetSocketAddress::getAddress), clients);
         listener.open();
         open.put(port, listener);
       } catch (PortRefused refused) {

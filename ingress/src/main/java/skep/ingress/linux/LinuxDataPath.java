@@ -71,6 +71,11 @@ public final class LinuxDataPath implements DataPath {
   }
 
   @Override
+  public Optional<Integer> healthCheckSeconds() {
+    return begun.flatMap(DataPath::healthCheckSeconds);
+  }
+
+  @Override
   public List<CanaryReport> canaries() {
     return begun.map(DataPath::canaries).orElse(List.of());
   }

@@ -1,10 +1,12 @@
 package skep.ingress.linux;
 
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,12 +21,24 @@ public final class ListeningSockets {
 
   private final Map<Binding, Integer> inherited = new HashMap<>();
   private final Set<Integer> used = new TreeSet<>();
+  private volatile Optional<InetSocketAddress> routes = Optional.empty();
 
   /// @param isIpv6Only tells a socket for IPv6 from one for both families; both are bound to `::`
   private record Binding(int type, String ip, int port, boolean isIpv6Only) {
     Binding(int type, SocketAddress address, boolean isIpv6Only) {
       this(type, HexFormat.of().formatHex(address.ip()), address.port(), isIpv6Only);
     }
+  }
+
+  /// Serves HTTP routes at this address, and HTTPS at the next port, in place of ports 80 and 443
+  /// of all addresses. Call it before the first table.
+  public ListeningSockets routesAt(InetSocketAddress address) {
+    routes = Optional.of(address);
+    return this;
+  }
+
+  Optional<InetSocketAddress> routes() {
+    return routes;
   }
 
   /// Inherits the sockets that a release without a proxy process has left in systemd's file

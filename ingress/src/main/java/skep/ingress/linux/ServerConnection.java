@@ -435,6 +435,7 @@ final class ServerConnection extends HttpEnd {
     requestBody.begin(request.length(), false);
     deadlineNanos = 0;
     if (request.isHealthCheck()) {
+      http.routes().healthCheckers().asked(origin.peer(), System.nanoTime());
       respond(http.routes().readiness().response(loop.dialer()::probe), false);
       return;
     }

@@ -134,6 +134,7 @@ final class ProxyServer implements AutoCloseable {
                     open.routes(),
                     open.canaries(),
                     open.awaited(),
+                    open.healthCheckSeconds(),
                     Optional.empty()))
         .orElse(ProxyResponse.EMPTY);
   }

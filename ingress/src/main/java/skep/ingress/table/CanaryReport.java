@@ -9,12 +9,15 @@ import skep.model.Fields;
 /// The counts of a service's version on trial since that began, of one route or of several.
 ///
 /// @param failed visitors that `counts` leave out, because other nodes may have seen them fail too
+/// @param oldWaiting requests to the old tasks that are not counted yet, because they have no
+///   response
 @Json
 public record CanaryReport(
     @Json.Property("ServiceID") String serviceId,
     @Json.Property("SpecVersion") Version specVersion,
     @Json.Property("Counts") CanaryCounts counts,
-    @Json.Property("FailedVisitors") List<FailedVisitor> failed) {
+    @Json.Property("FailedVisitors") List<FailedVisitor> failed,
+    @Json.Property("OldWaiting") long oldWaiting) {
 
   @Json.Creator
   public CanaryReport {

@@ -16,12 +16,21 @@ import skep.model.RouteSpec.Match;
 /// @param version of the newest table
 /// @param nodes by node id, for nodes with a session
 /// @param outcomes of the routes that had recent requests
+/// @param recorded the stored minutes of failing routes under their last good release
 public record IngressFacts(
-    long version, SortedMap<String, NodeFacts> nodes, SortedMap<Match, RouteOutcomes> outcomes) {
+    long version,
+    SortedMap<String, NodeFacts> nodes,
+    SortedMap<Match, RouteOutcomes> outcomes,
+    SortedMap<Match, List<RouteOutcomes.Outcome>> recorded) {
 
   public IngressFacts {
     nodes = Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
     outcomes = Collections.unmodifiableSortedMap(new TreeMap<>(outcomes));
+  }
+
+  public IngressFacts(
+      long version, SortedMap<String, NodeFacts> nodes, SortedMap<Match, RouteOutcomes> outcomes) {
+    this(version, nodes, outcomes, Collections.emptySortedMap());
   }
 
   /// The ingress of one node.
@@ -69,6 +78,8 @@ public record IngressFacts(
   /// @param times number of responses that began within each of {@link #LIMITS_MILLIS}, and later
   /// @param totalMicros sum of these times; absent from nodes with an older version
   /// @param spell of errors until now; only in the first report of a session
+  /// @param abandoned requests whose clients left after waiting in vain. They are no errors,
+  ///   because they may be long polls
   @Json
   public record RouteCounters(
       @Json.Property("Match") Match match,
@@ -79,7 +90,8 @@ public record IngressFacts(
       @Json.Property("BytesOut") long bytesOut,
       @Json.Property("Times") List<Long> times,
       @Json.Property("TotalMicros") Optional<Long> totalMicros,
-      @Json.Property("Spell") Optional<ErrorSpell.SpellReport> spell) {
+      @Json.Property("Spell") Optional<ErrorSpell.SpellReport> spell,
+      @Json.Property("Abandoned") long abandoned) {
     /// Limits of the groups of {@link #times}.
     public static final List<Integer> LIMITS_MILLIS =
         List.of(1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 30_000);
@@ -93,7 +105,7 @@ public record IngressFacts(
       spell = Fields.option(spell);
     }
 
-    /// Without a spell.
+    /// Without a spell and abandoned requests.
     public RouteCounters(
         Match match,
         long active,
@@ -112,12 +124,22 @@ public record IngressFacts(
           bytesOut,
           times,
           totalMicros,
-          Optional.empty());
+          Optional.empty(),
+          0);
     }
 
     public RouteCounters withSpell(Optional<ErrorSpell.SpellReport> other) {
       return new RouteCounters(
-          match, active, answers, unanswered, bytesIn, bytesOut, times, totalMicros, other);
+          match,
+          active,
+          answers,
+          unanswered,
+          bytesIn,
+          bytesOut,
+          times,
+          totalMicros,
+          other,
+          abandoned);
     }
 
     /// The counters of a route that has not answered yet.
@@ -148,7 +170,9 @@ public record IngressFacts(
               bytesIn - before.bytesIn,
               bytesOut - before.bytesOut,
               less(times, before.times),
-              totalMicros.map(total -> total - before.totalMicros.orElse(0L)));
+              totalMicros.map(total -> total - before.totalMicros.orElse(0L)),
+              Optional.empty(),
+              Math.max(0, abandoned - before.abandoned));
     }
 
     private static List<Long> less(List<Long> now, List<Long> before) {

@@ -27,15 +27,21 @@ public record RouteOutcomes(
   static final int MIN_FAILURES = 5;
 
   /// @param failed requests with a status of 500 or more, or without a response from a task
-  public record Outcome(Instant time, long requests, long failed) {
+  /// @param abandoned requests whose clients left after waiting in vain
+  public record Outcome(Instant time, long requests, long failed, long abandoned) {
+
+    public Outcome(Instant time, long requests, long failed) {
+      this(time, requests, failed, 0);
+    }
 
     /// @param counted since the node's previous report
     public static Outcome of(Instant time, RouteCounters counted) {
-      return new Outcome(time, counted.requests(), counted.errors());
+      return new Outcome(time, counted.requests(), counted.errors(), counted.abandoned());
     }
 
-    Outcome plus(Outcome other) {
-      return new Outcome(time, requests + other.requests, failed + other.failed);
+    public Outcome plus(Outcome other) {
+      return new Outcome(
+          time, requests + other.requests, failed + other.failed, abandoned + other.abandoned);
     }
 
     boolean isAbove(double percent) {

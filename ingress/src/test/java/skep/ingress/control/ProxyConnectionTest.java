@@ -72,7 +72,13 @@ final class ProxyConnectionTest {
     var problem = new PortProblem(PublishedPort.tcp(80), PortProblem.Kind.ADDRESS_IN_USE, "taken");
     var response =
         new ProxyResponse(
-            List.of(problem), List.of(), List.of(), List.of(), List.of("t1"), Optional.empty());
+            List.of(problem),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of("t1"),
+            Optional.of(15),
+            Optional.empty());
     try (var thread = Executors.newSingleThreadExecutor()) {
       var called = thread.submit(() -> daemon.call(LARGE, Await.LIMIT));
 

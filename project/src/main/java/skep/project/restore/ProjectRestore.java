@@ -231,6 +231,7 @@ public final class ProjectRestore {
     var homes = homes();
     directories.forEach(directory -> homes.putIfAbsent(directory.name(), directory.node()));
     var aliases = VolumeAliases.ofLabels(history.at(Instant.MAX).keptAs());
+    leaveMembersEmpty(wanted, snapshots, aliases);
     var point =
         new RestorePoint(
             options.at(), context.ui(), each -> BackupClient.holdOn(context, each), this::describe);
@@ -253,6 +254,25 @@ public final class ProjectRestore {
       context.line("nothing to restore");
     }
     plan.steps().forEach(this::restore);
+  }
+
+  private void leaveMembersEmpty(
+      Set<String> wanted, List<FoundSnapshot> snapshots, VolumeAliases aliases) {
+    var until = options.at().orElse(Instant.MAX);
+    new MemberRestores(
+            data.uses().stream().filter(use -> !data.isExcluded(use)).toList(),
+            wanted,
+            options.skipped(),
+            snapshots.stream().filter(it -> !it.snapshot().takenAt().isAfter(until)).toList(),
+            aliases)
+        .startingEmpty(SpecJson.read(specs).values())
+        .forEach(
+            (cluster, volumes) -> {
+              volumes.forEach(wanted::remove);
+              context.line(
+                  "cluster %s continues from the data of one member; starting empty once that is healthy: %s"
+                      .formatted(cluster, String.join(", ", volumes)));
+            });
   }
 
   /// An empty file that a task mounts may be empty by design.

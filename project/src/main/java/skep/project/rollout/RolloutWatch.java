@@ -21,7 +21,6 @@ import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
 import skep.model.Service;
 import skep.model.ServiceRolloutBuilder;
-import skep.model.StatusTexts;
 import skep.model.TaskCause.CauseKind;
 import skep.project.rollout.ProgressFeed.FeedState;
 import skep.view.ServiceHealth;
@@ -174,8 +173,7 @@ public final class RolloutWatch implements AutoCloseable {
   }
 
   private static boolean isBeingTakenBack(Service service) {
-    return service.rollout().isUpdating()
-        && StatusTexts.isAutomaticRollback(service.updateStatus().orElseThrow().message());
+    return service.rollout().isUpdating() && service.rollout().automaticRollbackText().isPresent();
   }
 
   /// None before the first refresh that succeeded.

@@ -9,6 +9,7 @@ import skep.common.PlanContext;
 import skep.common.UserError;
 import skep.compose.StackSpecs;
 import skep.model.CanaryRule;
+import skep.model.ClusterInfo;
 import skep.model.ContainerSpec;
 import skep.model.Feature;
 import skep.model.Node;
@@ -84,6 +85,14 @@ public record OlderNodes(List<Node> nodes) {
   /// An earlier leader would drop them without a word.
   void requireHooks(StackSpecs specs) {
     require(Feature.HOOKS, specs, spec -> spec.hooks().isPresent());
+  }
+
+  /// An earlier leader would store the label, and stop the members all the same.
+  void requireClusters(StackSpecs specs) {
+    if (specs.services().values().stream()
+        .anyMatch(spec -> spec.get("Labels").get(ClusterInfo.LABEL).isPresent())) {
+      refuse(Feature.CLUSTERS, managersWithout(Feature.CLUSTERS));
+    }
   }
 
   private void require(Feature feature, StackSpecs specs, Predicate<ContainerSpec> needsIt) {

@@ -103,6 +103,7 @@ final class UpPlanner {
     UpClashes.check(context, options, target.given(), data, app, adjusted::withholds);
     older.requireSharedNetworks(app.specs());
     older.requireHooks(app.specs());
+    older.requireClusters(app.specs());
     this.networks = InPlaceNetworks.read(context, app, site.after(), older);
     this.imagePlan =
         site.after().isPresent() && images.canUseHost()

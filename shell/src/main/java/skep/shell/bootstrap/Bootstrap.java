@@ -465,8 +465,7 @@ final class Bootstrap implements AutoCloseable {
       return false;
     }
     context.console().out().flush();
-    var answer = keyboard.line(question).strip();
-    return answer.equals("y") || answer.equals("yes");
+    return keyboard.confirms(question);
   }
 
   boolean isBlocked() {

@@ -30,6 +30,7 @@ import skep.common.UserError;
 import skep.shell.bootstrap.HostRoster.HostSource;
 import skep.shell.context.ContextCommands;
 import skep.shell.kit.Arguments;
+import skep.shell.kit.ClusterWaits;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
@@ -109,6 +110,7 @@ public final class BootstrapCommands {
                     HostsOptions.FORMAT,
                     flag("--exit-code", "", "Exit with 10 when there is something to do")))
             .examples("skep bootstrap plan -f hosts.yaml")
+            .changes(Command.Effect.NEVER)
             .runs(BootstrapCommands::runPlan),
         Command.of("bootstrap reboot", "Reboot hosts one after another, and keep services running")
             .takes(Positionals.any("[HOST...]"))
@@ -119,7 +121,15 @@ public final class BootstrapCommands {
                 HostsOptions.PASSWORD,
                 HostsOptions.YES,
                 HostsOptions.FORMAT,
-                flag("--if-required", "", "Only the hosts that ask for a reboot"),
+                flag(
+                    "--if-required",
+                    "",
+                    "Only the hosts that ask for a reboot or have a newer kernel"),
+                Option.value(
+                    "--balancer-wait",
+                    "duration",
+                    "Time for load balancers before and after each reboot (default: by their checks)"),
+                ClusterWaits.FLAG,
                 Option.value("--timeout", "duration", "Longest wait for each step (default 15m)"),
                 flag("--dry-run", "", "Print the plan and stop"))
             .examples("skep bootstrap reboot", "skep bootstrap reboot --if-required --yes n4 n5")
@@ -189,6 +199,7 @@ public final class BootstrapCommands {
             .takes(HOSTS)
             .flags(withoutInstalling(HostsOptions.FORMAT))
             .examples("skep bootstrap status")
+            .changes(Command.Effect.NEVER)
             .runs(HostsStatus::run));
   }
 

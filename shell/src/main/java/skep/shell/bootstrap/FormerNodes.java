@@ -94,6 +94,7 @@ record FormerNodes(Optional<RemoteHost> manager, List<FormerNode> all) {
       var name = former.host().shownName();
       HostData.warn(
           context, manager.orElseThrow(), former.node().id(), name, NodeData::removalEffects);
+      HostData.warnOfEmptyMembers(context, manager.orElseThrow(), former.node().id());
     }
   }
 

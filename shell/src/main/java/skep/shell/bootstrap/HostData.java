@@ -13,6 +13,7 @@ import skep.model.VolumeInfo.CopyInfo;
 import skep.project.volume.VolumeClient;
 import skep.shell.context.DaemonApi;
 import skep.shell.context.RemoteDaemon.ApiOverSsh;
+import skep.shell.kit.ClusterWaits;
 import skep.shell.kit.CommandContext;
 import skep.shell.volume.Evacuation;
 import skep.view.NodeData;
@@ -36,14 +37,42 @@ final class HostData {
     new VolumeClient(context).warn(lines);
   }
 
+  /// Refuses while a cluster needs its member on the node. A swarm that cannot tell has no leader,
+  /// and resetting a host may be part of its repair.
+  static void requireRemovable(CommandContext context, RemoteHost manager, String nodeId) {
+    try {
+      ClusterWaits.requireRemovable(through(context, manager).api(), nodeId);
+    } catch (ApiException | UnreachableException _) {
+      context.warn("warning: the swarm cannot tell whether a cluster needs this host");
+    }
+  }
+
+  /// Members without a volume of their own follow a removed node without a further question.
+  static void warnOfEmptyMembers(CommandContext context, RemoteHost manager, String nodeId) {
+    try {
+      ClusterWaits.read(through(context, manager).api()).stream()
+          .flatMap(cluster -> cluster.members().stream())
+          .filter(member -> member.nodeId().equals(nodeId) && member.volumes().isEmpty())
+          .forEach(
+              member ->
+                  context.warn(
+                      "warning: a member of %s starts empty on another host, if its cluster has a majority"
+                          .formatted(member.service())));
+    } catch (ApiException | UnreachableException _) {
+      // The warning about its volumes has said that the swarm cannot tell.
+    }
+  }
+
   /// Moves volumes through a manager's own socket.
   ///
   /// @param target id of the new home; empty: the leader chooses
   static Evacuation evacuation(
       CommandContext context, RemoteHost manager, String nodeId, String target) {
-    var api = new DaemonApi(ApiOverSsh.client("its socket", manager), context::warn);
-    var remote = context.with(api);
-    return new Evacuation(remote, nodeId, target, List.of());
+    return new Evacuation(through(context, manager), nodeId, target, List.of());
+  }
+
+  static CommandContext through(CommandContext context, RemoteHost manager) {
+    return context.with(new DaemonApi(ApiOverSsh.client("its socket", manager), context::warn));
   }
 
   static List<String> lines(

@@ -22,6 +22,7 @@ import skep.model.HostList.StoredHost;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
+import skep.model.RebootTurn;
 
 /// What a swarm knows of its hosts, and the rules that combine it with an inventory. Pure.
 record HostRoster(HostList list, List<Node> nodes) {
@@ -211,7 +212,8 @@ record HostRoster(HostList list, List<Node> nodes) {
     labels.remove(Node.INVENTORY_NAME);
     labels.remove(Node.ADDRESS_LABEL);
     labels.remove(Node.REBOOT_LABEL);
-    labels.remove(RebootProgress.DUE);
+    labels.remove(Node.REMOVAL_LABEL);
+    labels.remove(RebootTurn.EARLIER_LABEL);
     return labels;
   }
 

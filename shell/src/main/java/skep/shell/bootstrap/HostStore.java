@@ -24,7 +24,6 @@ import skep.shell.kit.CommandContext;
 
 /// The swarm's list of hosts, through one daemon's API.
 record HostStore(Api api) {
-  private static final ApiPath PATH = ApiPath.of("skep", "hosts");
   private static final Duration TIMEOUT = Duration.ofSeconds(45);
 
   static HostStore on(RemoteHost manager) {
@@ -62,7 +61,7 @@ record HostStore(Api api) {
   HostList list() {
     HostList list;
     try {
-      list = ModelJson.read(HostList.class, api.get(PATH));
+      list = ModelJson.read(HostList.class, api.get(path()));
     } catch (ApiException e) {
       if (isTooOld(e)) {
         return HostList.EMPTY;
@@ -94,7 +93,7 @@ record HostStore(Api api) {
           var before = read();
           var after = change.apply(before);
           if (!after.equals(before.list())) {
-            api.post(PATH, ModelJson.write(after));
+            api.post(path(), ModelJson.write(after));
           }
         });
   }
@@ -104,5 +103,9 @@ record HostStore(Api api) {
     return e.status() == 404
         || e.status() == 501
         || e.kind().filter("PRECONDITION"::equals).isPresent();
+  }
+
+  private static ApiPath path() {
+    return ApiPath.of("skep", "hosts");
   }
 }

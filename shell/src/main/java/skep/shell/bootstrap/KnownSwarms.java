@@ -297,11 +297,10 @@ final class KnownSwarms {
                 known.cluster(),
                 String.join(" ", ShownNames.of(known.hosts())));
     var keyboard = context.console().keyboard();
-    if (!arguments.isOn("--yes") && keyboard.isAttended()) {
-      var answer = keyboard.line(text + ". Add to it? [y/N] ").strip();
-      if (answer.equals("y") || answer.equals("yes")) {
-        return HostsOptions.withFlags(added(known, words, Role.WORKER, new TreeMap<>()), arguments);
-      }
+    if (!arguments.isOn("--yes")
+        && keyboard.isAttended()
+        && keyboard.confirms(text + ". Add to it? [y/N] ")) {
+      return HostsOptions.withFlags(added(known, words, Role.WORKER, new TreeMap<>()), arguments);
     }
     var hosts = String.join(" ", words);
     throw new UserError(

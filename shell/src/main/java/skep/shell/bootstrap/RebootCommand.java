@@ -1,14 +1,15 @@
 package skep.shell.bootstrap;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import skep.base.BootId;
 import skep.bootstrap.host.HostBoot;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts;
+import skep.bootstrap.host.RebootNeed;
 import skep.bootstrap.plan.HostReport;
 import skep.common.Api;
 import skep.common.Exit;
@@ -18,7 +19,9 @@ import skep.shell.bootstrap.HostRoster.HostSource;
 import skep.shell.bootstrap.RebootPlan.RebootHost;
 import skep.shell.bootstrap.RebootPlan.Turn;
 import skep.shell.format.TextTable;
+import skep.shell.ingress.RouteNames;
 import skep.shell.kit.Arguments;
+import skep.shell.kit.ClusterWaits;
 import skep.shell.kit.CommandContext;
 import skep.shell.rehearse.RehearseCommand;
 import skep.text.JsonText;
@@ -32,27 +35,35 @@ record RebootCommand(CommandContext context, Arguments arguments, Bootstrap boot
 
   static Exit run(CommandContext context, Arguments arguments) {
     var timeout = arguments.duration("--timeout").orElse(TIMEOUT);
+    var balancerWait = arguments.duration("--balancer-wait");
+    if (balancerWait
+        .filter(it -> it.isNegative() || it.compareTo(BalancerWait.LONGEST) > 0)
+        .isPresent()) {
+      throw UserError.usage(
+          "--balancer-wait must be between 0s and %dm".formatted(BalancerWait.LONGEST.toMinutes()),
+          "give the time in which your balancer notices a change, such as 90s");
+    }
     var inventory = HostsOptions.withFlags(KnownSwarms.of(context).target(arguments), arguments);
-    var resume = "the same command continues";
     try (var bootstrap = Bootstrap.of(context, arguments, inventory, HostSource.SAVED);
         var _ = new SavedSwarm(context, bootstrap).lock()) {
       bootstrap.seeConfirmed();
       var command = new RebootCommand(context, arguments, bootstrap);
-      var plan = command.plan();
+      var plan = command.plan(balancerWait);
       command.show(plan);
       boolean isRun = !plan.turns().isEmpty() && !arguments.isOn("--dry-run");
       if (isRun) {
         Bootstrap.requireYes(bootstrap.mayChange("Go on? [y/N] "));
-        try (var _ = context.pacer().onInterrupt(() -> context.warn("hint:  " + resume))) {
-          new RebootRunner(command, context.pacer(), timeout, command::say).run(plan);
+        var runner = new RebootRunner(command, context.pacer(), timeout, command::say);
+        try (var _ = context.pacer().onInterrupt(() -> context.warn("hint:  " + runner.resume()))) {
+          runner.run(plan);
+        } catch (InterruptedException _) {
+          throw UserError.interrupted("interrupted", runner.resume());
         }
       }
       command.printJson(plan, isRun);
       return Exit.OK;
     } catch (HostException e) {
       throw Bootstrap.failed(e);
-    } catch (InterruptedException _) {
-      throw UserError.interrupted("interrupted", resume);
     } catch (IOException e) {
       throw new UserError(
           Exit.FAILED,
@@ -61,7 +72,7 @@ record RebootCommand(CommandContext context, Arguments arguments, Bootstrap boot
     }
   }
 
-  private RebootPlan plan() throws HostException {
+  private RebootPlan plan(Optional<Duration> balancerWait) throws HostException {
     var named = arguments.positionals().stream().map(word -> HostNames.find(bootstrap, word));
     var hosts = arguments.positionals().isEmpty() ? bootstrap.sights() : named.distinct().toList();
     var api = managerBesides("");
@@ -78,7 +89,9 @@ record RebootCommand(CommandContext context, Arguments arguments, Bootstrap boot
         hosts.stream().map(this::candidate).toList(),
         nodes,
         api.swarm().cluster().spec().encryption().autoLockManagers(),
-        new RebootCosts(RehearseCommand.copy(api), api.swarm().tasks())::of);
+        new RebootCosts(RehearseCommand.copy(api), api.swarm().tasks(), RouteNames.of(api, nodes))
+            ::of,
+        balancerWait);
   }
 
   private String nodeId(HostReport host) {
@@ -91,35 +104,26 @@ record RebootCommand(CommandContext context, Arguments arguments, Bootstrap boot
       try {
         var boot = new HostBoot(bootstrap.connection(host));
         var id = boot.id();
-        boolean isRequired = !arguments.isOn("--if-required") || boot.isRequired();
+        var need = arguments.isOn("--if-required") ? boot.need() : RebootNeed.REQUIRED;
         var obstacle = obstacle(host.facts().orElseThrow(), id);
-        return new RebootHost(
-            host.name(), host.shownName(), nodeId(host), id, isRequired, obstacle);
+        return new RebootHost(host.name(), host.shownName(), nodeId(host), id, need, obstacle);
       } catch (HostException e) {
         trouble = Optional.of(e.text());
       }
     }
     var obstacle = Optional.of(trouble.orElse("the login cannot become root"));
-    return new RebootHost(host.name(), host.shownName(), nodeId(host), "", true, obstacle);
+    return new RebootHost(
+        host.name(), host.shownName(), nodeId(host), "", RebootNeed.REQUIRED, obstacle);
   }
 
   private static Optional<String> obstacle(HostFacts facts, String bootId) {
-    if (bootId.equals(ownBootId())) {
+    if (BootId.ofThisHost().equals(Optional.of(bootId))) {
       return Optional.of("this command runs on it, and would end with it");
     }
     var start = facts.skep().file(facts.platform().isSystemd() ? "enabled" : "initscript");
     return start.isEmpty() || facts.platform().init().equals("none")
         ? Optional.of("nothing starts its daemon at boot")
         : Optional.empty();
-  }
-
-  /// Empty on other systems than Linux.
-  private static String ownBootId() {
-    try {
-      return Files.readString(HostBoot.ID_FILE).strip();
-    } catch (IOException _) {
-      return "";
-    }
   }
 
   private void show(RebootPlan plan) {
@@ -133,7 +137,12 @@ record RebootCommand(CommandContext context, Arguments arguments, Bootstrap boot
       var costs = turn.costs().isEmpty() ? List.of("all services keep running") : turn.costs();
       table.row(
           "  " + turn.host().shownName(),
-          turn.hasRebooted() ? "has rebooted, and is only checked" : String.join("; ", costs));
+          turn.reboots()
+              ? String.join("; ", costs)
+              : "is not rebooted, and only returns to service");
+      if (turn.reboots()) {
+        table.row("", turn.balancerWait().text());
+      }
     }
     say("Reboots these hosts, one at a time. Meanwhile:\n" + table.toString().stripTrailing());
   }
@@ -148,8 +157,10 @@ record RebootCommand(CommandContext context, Arguments arguments, Bootstrap boot
   private void printJson(RebootPlan plan, boolean isRun) {
     if (bootstrap.isJson()) {
       var hosts = Value.list(plan.turns(), RebootCommand::json);
+      boolean hasRebooted = isRun && plan.turns().stream().anyMatch(Turn::reboots);
       context.line(
-          JsonText.write(Value.noFields().with("Hosts", hosts).with("Rebooted", Value.of(isRun))));
+          JsonText.write(
+              Value.noFields().with("Hosts", hosts).with("Rebooted", Value.of(hasRebooted))));
     }
   }
 
@@ -157,6 +168,8 @@ record RebootCommand(CommandContext context, Arguments arguments, Bootstrap boot
     return Value.noFields()
         .with("Host", turn.host().name())
         .with("NodeID", turn.host().nodeId())
+        .with("Reboots", Value.of(turn.reboots()))
+        .with("BalancerWaitSeconds", Value.of(turn.balancerWait().length().toSeconds()))
         .with("Costs", Value.ofTexts(turn.costs()));
   }
 
@@ -184,8 +197,13 @@ record RebootCommand(CommandContext context, Arguments arguments, Bootstrap boot
       new HostBoot(bootstrap.probe().connected(host.name())).reboot(host.bootId());
     } catch (HostException e) {
       var text = "cannot reboot %s: %s".formatted(host.shownName(), e.text());
-      throw new HostException(e.reason(), text, "fix that; the same command continues");
+      throw new HostException(e.reason(), text, "fix that");
     }
+  }
+
+  @Override
+  public boolean ignoresClusters() {
+    return arguments.isOn(ClusterWaits.FLAG.name());
   }
 
   @Override

@@ -9,19 +9,23 @@ import skep.model.Node;
 import skep.model.RehearsalReport.ShortService;
 import skep.model.Task;
 import skep.model.TaskSpec.RestartCondition;
+import skep.shell.ingress.RouteNames.SingleNode;
 
 /// Says what the reboot of a node costs its services, by a rehearsal. Pure.
 final class RebootCosts {
   private final Rehearser rehearser;
   private final List<Task> tasks;
+  private final List<SingleNode> names;
 
   /// @param tasks as the API lists them; the copy does not show which are stopped
-  RebootCosts(StateCopy copy, List<Task> tasks) {
+  /// @param names of routes that lead to only one node
+  RebootCosts(StateCopy copy, List<Task> tasks, List<SingleNode> names) {
+    this.names = names;
     this.rehearser = new Rehearser(copy);
     this.tasks = tasks;
   }
 
-  /// One phrase for each service that lacks tasks meanwhile.
+  /// One phrase for each service that lacks tasks meanwhile, and for each name that fails.
   List<String> of(Node node) {
     var costs = new ArrayList<String>();
     var moving = new ArrayList<>(rehearser.withoutHandover(node.id()));
@@ -32,6 +36,15 @@ final class RebootCosts {
     moving.stream()
         .filter(name -> taskOn(node, name).isPresent())
         .forEach(name -> costs.add(name + " is down while it moves"));
+    for (var single : names) {
+      var text =
+          single.isCertain()
+              ? "%s is down, because it leads only to this host"
+              : "%s is down, unless its address is a floating one";
+      if (single.node().equals(node.name())) {
+        single.names().forEach(name -> costs.add(text.formatted(name)));
+      }
+    }
     return costs;
   }
 

@@ -1,10 +1,12 @@
 package skep.shell.bootstrap;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import skep.bootstrap.host.RebootNeed;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.Feature;
@@ -12,6 +14,7 @@ import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeState;
 import skep.model.Node.Reachability;
+import skep.model.RebootTurn;
 
 /// Decides which hosts `bootstrap reboot` takes, in which order, and when it refuses. Pure.
 ///
@@ -21,66 +24,83 @@ record RebootPlan(List<Turn> turns, List<String> notes) {
   ///
   /// @param name in the inventory
   /// @param obstacle why it cannot be rebooted from here; then `bootId` may be empty
-  /// @param isRequired whether it asks for a reboot; true if that does not matter or is not known
+  /// @param need of its updates; [RebootNeed#REQUIRED] if that does not matter
   record RebootHost(
       String name,
       String shownName,
       String nodeId,
       String bootId,
-      boolean isRequired,
+      RebootNeed need,
       Optional<String> obstacle) {}
 
-  /// @param hasRebooted whether an earlier run has only to be finished
+  /// @param reboots false if the node only has to be returned to service after an earlier run
   /// @param costs for people: what does not work meanwhile
-  record Turn(RebootHost host, boolean hasRebooted, List<String> costs) {}
+  record Turn(RebootHost host, boolean reboots, List<String> costs, BalancerWait balancerWait) {}
 
   /// @param nodes as the API lists them
   /// @param shortages what the reboot of a node costs its services
+  /// @param balancerWait the operator's choice
   /// @throws UserError if a reboot is not safe
   static RebootPlan of(
       List<RebootHost> hosts,
       List<Node> nodes,
       boolean isAutolocked,
-      Function<Node, List<String>> shortages) {
+      Function<Node, List<String>> shortages,
+      Optional<Duration> balancerWait) {
     Function<RebootHost, Optional<Node>> nodeOf =
         host -> nodes.stream().filter(node -> node.id().equals(host.nodeId())).findFirst();
-    var due =
+    var due = hosts.stream().filter(host -> isDue(host, nodeOf.apply(host))).toList();
+    var chosen =
         hosts.stream()
-            .filter(
-                host ->
-                    nodeOf
-                        .apply(host)
-                        .map(RebootProgress::of)
-                        .flatMap(RebootProgress::bootId)
-                        .isPresent())
+            .filter(host -> due.contains(host) || openTurn(nodeOf.apply(host)).isPresent())
             .toList();
-    var chosen = due.isEmpty() ? hosts.stream().filter(RebootHost::isRequired).toList() : due;
-    var notes = new ArrayList<String>();
-    var others =
-        hosts.stream().filter(host -> !chosen.contains(host)).map(RebootHost::shownName).toList();
-    if (!others.isEmpty()) {
-      var why =
-          due.isEmpty()
-              ? "no reboot is required on %s"
-              : "this continues an earlier run, without %s";
-      notes.add(why.formatted(String.join(", ", others)));
-    }
+    var notes = notes(hosts.stream().filter(host -> !due.contains(host)).toList());
     if (chosen.isEmpty()) {
       return new RebootPlan(List.of(), notes);
     }
-    chosen.forEach(host -> checkHost(host, nodeOf.apply(host), isAutolocked));
+    chosen.forEach(host -> checkHost(host, nodeOf.apply(host), isAutolocked && due.contains(host)));
     checkSwarm(chosen, nodes);
-    var turns =
-        chosen.stream()
-            .sorted(Comparator.comparingInt(host -> rank(nodeOf.apply(host).orElseThrow())))
-            .map(host -> turn(host, nodeOf.apply(host).orElseThrow(), nodes, shortages))
-            .toList();
+    var turns = new ArrayList<Turn>();
+    for (var host : chosen) {
+      var node = nodeOf.apply(host).orElseThrow();
+      var costs = due.contains(host) ? costs(node, nodes, shortages) : List.<String>of();
+      var wait = BalancerWait.of(node, nodes.size(), balancerWait);
+      turns.add(new Turn(host, due.contains(host), costs, wait));
+    }
+    turns.sort(Comparator.comparingInt(turn -> rank(nodeOf.apply(turn.host()).orElseThrow())));
     return new RebootPlan(turns, notes);
+  }
+
+  /// A host is also due if an earlier run was interrupted just before its reboot.
+  private static boolean isDue(RebootHost host, Optional<Node> node) {
+    return host.need() == RebootNeed.REQUIRED
+        || openTurn(node).flatMap(RebootTurn::bootId).equals(Optional.of(host.bootId()));
+  }
+
+  private static Optional<RebootTurn> openTurn(Optional<Node> node) {
+    return node.map(RebootTurn::new).filter(RebootTurn::isOpen);
+  }
+
+  private static List<String> notes(List<RebootHost> notDue) {
+    var notes = new ArrayList<String>();
+    for (var need : List.of(RebootNeed.NOT_REQUIRED, RebootNeed.UNKNOWN)) {
+      var names =
+          notDue.stream().filter(it -> it.need() == need).map(RebootHost::shownName).toList();
+      var text =
+          need == RebootNeed.UNKNOWN
+              ? "cannot tell whether a reboot is required on %s: there is no mark, and no installed"
+                  + " kernel to compare; to reboot anyway, leave out --if-required"
+              : "no reboot is required on %s";
+      if (!names.isEmpty()) {
+        notes.add(text.formatted(String.join(", ", names)));
+      }
+    }
+    return notes;
   }
 
   /// An unfinished turn comes first, then workers, then managers, and the leader last.
   private static int rank(Node node) {
-    if (RebootProgress.of(node).hasBegun()) {
+    if (new RebootTurn(node).isOpen()) {
       return 0;
     }
     return node.managerStatus().map(manager -> manager.leader() ? 3 : 2).orElse(1);
@@ -88,7 +108,7 @@ record RebootPlan(List<Turn> turns, List<String> notes) {
 
   private static void checkHost(RebootHost host, Optional<Node> node, boolean isAutolocked) {
     var name = host.shownName();
-    boolean hasBegun = node.map(RebootProgress::of).filter(RebootProgress::hasBegun).isPresent();
+    boolean hasBegun = openTurn(node).isPresent();
     if (host.obstacle().isPresent() && hasBegun) {
       throw refusal(
           "the reboot of %s cannot be continued: %s".formatted(name, host.obstacle().get()),
@@ -125,11 +145,11 @@ record RebootPlan(List<Turn> turns, List<String> notes) {
 
   private static void checkSwarm(List<RebootHost> chosen, List<Node> nodes) {
     for (var node : nodes) {
-      boolean hasBegun = RebootProgress.of(node).hasBegun();
+      boolean hasBegun = new RebootTurn(node).isOpen();
       if (hasBegun && chosen.stream().noneMatch(host -> host.nodeId().equals(node.id()))) {
         throw refusal(
             "the reboot of %s is not finished".formatted(node.name()),
-            "finish it first: skep bootstrap reboot " + node.name());
+            "finish it first: skep bootstrap reboot --if-required " + node.name());
       }
       if (!hasBegun && isMissingManager(node)) {
         throw refusal(
@@ -157,11 +177,8 @@ record RebootPlan(List<Turn> turns, List<String> notes) {
     return new UserError(Exit.CONFLICT, reason + "; nothing was changed", hint);
   }
 
-  private static Turn turn(
-      RebootHost host, Node node, List<Node> nodes, Function<Node, List<String>> shortages) {
-    if (RebootProgress.of(node).bootId().filter(id -> !id.equals(host.bootId())).isPresent()) {
-      return new Turn(host, true, List.of());
-    }
+  private static List<String> costs(
+      Node node, List<Node> nodes, Function<Node, List<String>> shortages) {
     var costs = new ArrayList<String>();
     if (nodes.size() == 1) {
       costs.add("the site is down, because this is its only host");
@@ -169,6 +186,6 @@ record RebootPlan(List<Turn> turns, List<String> notes) {
       costs.add("the swarm has no quorum, so nothing can be changed");
     }
     costs.addAll(shortages.apply(node));
-    return new Turn(host, false, costs);
+    return costs;
   }
 }

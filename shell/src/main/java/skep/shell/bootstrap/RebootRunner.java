@@ -2,14 +2,18 @@ package skep.shell.bootstrap;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -25,17 +29,17 @@ import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeSpec;
 import skep.model.Node.NodeState;
 import skep.model.NodeAbility;
+import skep.model.RebootTurn;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
 import skep.shell.bootstrap.RebootPlan.RebootHost;
 import skep.shell.bootstrap.RebootPlan.Turn;
+import skep.shell.kit.ClusterWaits;
 
-/// Carries out a [RebootPlan], one host at a time. The leader decides which tasks leave a host.
-///
-/// @param timeout of each wait
-/// @param progress receives a line for each step
-record RebootRunner(Hosts hosts, Pacer pacer, Duration timeout, Consumer<String> progress) {
+/// Carries out a [RebootPlan], one host at a time. The leader decides which tasks leave a host, and
+/// ends a [RebootTurn] without this command, unless the node or a manager has an earlier version.
+final class RebootRunner {
   private static final Duration POLL = Duration.ofMillis(500);
 
   /// `ufw limit` refuses an address from its sixth connection in 30 s.
@@ -43,6 +47,26 @@ record RebootRunner(Hosts hosts, Pacer pacer, Duration timeout, Consumer<String>
 
   /// In this time a node that is back reports its containers, and new tables reach all nodes.
   private static final Duration STEADY = Duration.ofSeconds(3);
+
+  private final Hosts hosts;
+  private final Pacer pacer;
+  private final Duration timeout;
+  private final Consumer<String> progress;
+
+  /// The names of the hosts that have yet to be told to reboot. An interrupt reads them too.
+  private final List<String> left = new CopyOnWriteArrayList<>();
+
+  /// The name of the host whose turn is open.
+  private volatile Optional<String> paused = Optional.empty();
+
+  /// @param timeout of each wait
+  /// @param progress receives a line for each step
+  RebootRunner(Hosts hosts, Pacer pacer, Duration timeout, Consumer<String> progress) {
+    this.hosts = hosts;
+    this.pacer = pacer;
+    this.timeout = timeout;
+    this.progress = progress;
+  }
 
   /// The machines.
   interface Hosts {
@@ -53,6 +77,11 @@ record RebootRunner(Hosts hosts, Pacer pacer, Duration timeout, Consumer<String>
 
     /// Logs in again.
     String bootId(RebootHost host) throws HostException;
+
+    /// Whether the operator accepts that a reboot stops a member that its cluster needs.
+    default boolean ignoresClusters() {
+      return false;
+    }
   }
 
   /// Returns what is still missing; empty: nothing.
@@ -61,17 +90,53 @@ record RebootRunner(Hosts hosts, Pacer pacer, Duration timeout, Consumer<String>
   }
 
   static String notBackHint(String host) {
-    return "when it is back, the same command continues; if it never comes back: skep bootstrap replace %s USER@HOST"
-        .formatted(host);
+    return "start it; if it never comes back: skep bootstrap replace %s USER@HOST".formatted(host);
   }
 
-  void run(RebootPlan plan) throws HostException, InterruptedException {
-    var first = plan.turns().getFirst().host();
-    for (var turn : plan.turns()) {
-      update(hosts.manager(first), turn.host(), node -> node.queued(turn.host().bootId()));
+  /// What finishes the run if it stops now.
+  String resume() {
+    var turn = "if %1$s stays paused, `skep bootstrap reboot --if-required %1$s` ends its turn; ";
+    return paused.map(turn::formatted).orElse("")
+        + (left.isEmpty()
+            ? "no other host has to be rebooted"
+            : "to continue, run the command again for " + String.join(" ", left));
+  }
+
+  void run(RebootPlan plan) throws InterruptedException {
+    plan.turns().stream().filter(Turn::reboots).forEach(turn -> left.add(turn.host().shownName()));
+    try {
+      // The last turn has waited for its own host, if it knew of balancers.
+      var waited = Duration.ZERO;
+      for (var turn : plan.turns()) {
+        if (turn.balancerWait().length().compareTo(waited) > 0) {
+          awaitOthers(turn);
+        }
+        waited = turn.balancerWait().length();
+        take(turn);
+      }
+    } catch (HostException e) {
+      throw withResume(Bootstrap.failed(e));
+    } catch (UserError e) {
+      throw withResume(e);
     }
-    for (var turn : plan.turns()) {
-      take(turn);
+  }
+
+  private UserError withResume(UserError error) {
+    var hint = error.hint().isEmpty() ? resume() : error.hint() + "; " + resume();
+    return new UserError(error.exit(), Failures.message(error), hint);
+  }
+
+  /// A node that has just changed may have come back from a reboot, and balancers have yet to take
+  /// it back.
+  private void awaitOthers(Turn next) throws HostException, InterruptedException {
+    var now = pacer.now();
+    var last =
+        hosts.manager(next.host()).swarm().nodes().stream()
+            .filter(node -> !node.id().equals(next.host().nodeId()))
+            .map(Node::updatedAt)
+            .max(Comparator.naturalOrder());
+    if (next.reboots() && last.isPresent()) {
+      awaitBalancers(next, last.get().isAfter(now) ? now : last.get(), "see the other nodes");
     }
   }
 
@@ -79,34 +144,18 @@ record RebootRunner(Hosts hosts, Pacer pacer, Duration timeout, Consumer<String>
     var host = turn.host();
     var start = pacer.now();
     awaitSwarm(host);
-    var api = hosts.manager(host);
-    var unwellNow = unsettled(api, host, true);
-    if (turn.hasRebooted() && !RebootProgress.of(api.swarm().node(host.nodeId())).hasBegun()) {
-      // The node is back in service, and another pause would move its new tasks away.
-      finish(host, unwellNow, start);
-      return;
-    }
-    var unwell = update(api, host, node -> node.begun(unwellNow)).unwell();
-    if (!turn.hasRebooted()) {
-      try {
-        say(host, "moving its tasks without data");
-        awaitServices(host, unwell, false);
-        awaitSwarm(host);
-        handOver(host);
-        say(host, "rebooting");
-        hosts.reboot(host);
-      } catch (UserError | HostException e) {
-        update(hosts.manager(host), host, RebootProgress::ended);
-        throw e;
+    if (turn.reboots()) {
+      awaitClusters(host);
+      if (!hosts.ignoresClusters()) {
+        ClusterWaits.requireApart(hosts.manager(host), host.nodeId());
       }
-      await(
-          host,
-          LOGIN_POLL,
-          Duration.ZERO,
-          notBackHint(host.shownName()),
-          () -> missingIf(hosts.bootId(host).equals(host.bootId()), "it has not rebooted"));
-      say(host, "waiting for its node, the quorum and the services");
-      awaitSwarm(host);
+    }
+    var api = hosts.manager(host);
+    var found = unsettled(api, host, true);
+    paused = Optional.of(host.shownName());
+    var unwell = turn.reboots() ? update(api, host, it -> begun(it, host, found)).unwell() : found;
+    if (turn.reboots()) {
+      reboot(turn, unwell);
     }
     awaitEngine(host);
     // Until the turn ends, tasks with bind mounts wait for the node, which may be gone again.
@@ -114,20 +163,105 @@ record RebootRunner(Hosts hosts, Pacer pacer, Duration timeout, Consumer<String>
       awaitServices(host, unwell, false);
     } catch (UserError e) {
       if (missingEngine(host).isEmpty()) {
-        update(hosts.manager(host), host, RebootProgress::ended);
+        end(host);
       }
       throw e;
     }
     awaitEngine(host);
-    update(hosts.manager(host), host, RebootProgress::ended);
-    finish(host, unwell, start);
+    end(host);
+    var returnedAt = pacer.now();
+    awaitServices(host, unwell, true);
+    awaitBalancers(turn, returnedAt, "take it back");
+    var result = turn.reboots() ? "ok: rebooted, " : "ok: in service again, ";
+    say(host, result + RunLines.seconds(Duration.between(start, pacer.now())));
   }
 
-  private void finish(RebootHost host, Set<String> unwell, Instant start)
-      throws HostException, InterruptedException {
-    awaitServices(host, unwell, true);
-    update(hosts.manager(host), host, RebootProgress::done);
-    say(host, "ok: rebooted, " + RunLines.seconds(Duration.between(start, pacer.now())));
+  private NodeSpec begun(RebootTurn turn, RebootHost host, Set<String> unwell) {
+    return turn.begun(
+        turn.node().description().bootId().orElse(host.bootId()), pacer.now(), unwell);
+  }
+
+  private void reboot(Turn turn, Set<String> unwell) throws HostException, InterruptedException {
+    var host = turn.host();
+    var pausedAt = pacer.now();
+    try {
+      say(host, "moving its tasks without data");
+      awaitBalancers(turn, pausedAt, "take it out");
+      awaitClusters(host);
+      awaitServices(host, unwell, false);
+      awaitSwarm(host);
+      handOver(host);
+      awaitClusters(host);
+      // The host gets the whole limit of its turn to come back.
+      var renewed =
+          update(
+              hosts.manager(host),
+              host,
+              it -> it.isOpen() ? begun(it, host, unwell) : it.node().spec());
+      if (!renewed.isOpen()) {
+        throw new UserError(
+            Exit.CONFLICT,
+            "stopped at %s: it is no longer paused for its reboot".formatted(host.shownName()),
+            "skep changes shows who has changed the node");
+      }
+      say(host, "rebooting");
+      hosts.reboot(host);
+    } catch (UserError | HostException e) {
+      end(host);
+      throw e;
+    }
+    left.remove(host.shownName());
+    await(
+        host,
+        LOGIN_POLL,
+        Duration.ZERO,
+        notBackHint(host.shownName()),
+        () -> missingIf(hosts.bootId(host).equals(host.bootId()), "it has not rebooted"));
+    say(host, "waiting for its node, the quorum and the services");
+    awaitSwarm(host);
+  }
+
+  private void end(RebootHost host) throws HostException {
+    var _ = update(hosts.manager(host), host, RebootTurn::ended);
+    paused = Optional.empty();
+  }
+
+  /// @param since when the health path changed its response
+  private void awaitBalancers(Turn turn, Instant since, String purpose)
+      throws InterruptedException {
+    var rest = Duration.between(pacer.now(), since.plus(turn.balancerWait().length()));
+    if (rest.isPositive()) {
+      long seconds = Math.ceilDiv(rest.toMillis(), 1000);
+      say(turn.host(), "waiting %d s for load balancers to %s".formatted(seconds, purpose));
+      pacer.pause(rest);
+    }
+  }
+
+  /// Waits until the members of clusters on the host may be stopped. Once its turn has begun, the
+  /// leader stops no other member.
+  private void awaitClusters(RebootHost host) throws HostException, InterruptedException {
+    if (hosts.ignoresClusters()) {
+      ClusterWaits.ofNodes(hosts.manager(host), List.of(host.nodeId())).ignore();
+      return;
+    }
+    var last = new ArrayList<ClusterWaits.HeldMember>();
+    Check check =
+        () -> {
+          var held =
+              new ClusterWaits(hosts.manager(host), it -> it.nodeId().equals(host.nodeId())).held();
+          held.filter(it -> !last.contains(it)).ifPresent(it -> say(host, "waiting: " + it.text()));
+          last.clear();
+          held.ifPresent(last::add);
+          return held.map(ClusterWaits.HeldMember::text);
+        };
+    try {
+      await(host, POLL, Duration.ZERO, "see skep swarm status", check);
+    } catch (UserError late) {
+      throw last.isEmpty()
+          ? late
+          : new UserError(
+              late.exit(), Failures.message(late), last.getFirst().hint(ClusterWaits.FLAG.name()));
+    }
   }
 
   /// Waits for the host's node and for all managers.
@@ -136,7 +270,7 @@ record RebootRunner(Hosts hosts, Pacer pacer, Duration timeout, Consumer<String>
         host,
         POLL,
         Duration.ZERO,
-        "see skep node ls; the same command continues",
+        "see skep node ls",
         () -> {
           var swarm = hosts.manager(host).swarm();
           var missing =
@@ -153,7 +287,7 @@ record RebootRunner(Hosts hosts, Pacer pacer, Duration timeout, Consumer<String>
   }
 
   private void awaitEngine(RebootHost host) throws InterruptedException {
-    var hint = "see `journalctl -u docker -u skep` on the host; " + notBackHint(host.shownName());
+    var hint = "see `journalctl -u docker -u skep` on the host";
     await(host, POLL, Duration.ZERO, hint, () -> missingEngine(host));
   }
 
@@ -172,7 +306,7 @@ record RebootRunner(Hosts hosts, Pacer pacer, Duration timeout, Consumer<String>
         host,
         POLL,
         Duration.ZERO,
-        "see skep swarm status; the same command continues",
+        "see skep swarm status",
         () -> {
           var api = hosts.manager(host);
           var managers = api.swarm().nodes().stream().filter(Node::isManagerOrToBe).toList();
@@ -198,8 +332,7 @@ record RebootRunner(Hosts hosts, Pacer pacer, Duration timeout, Consumer<String>
         host,
         POLL,
         needsAll ? Duration.ZERO : STEADY,
-        "skep service why SERVICE shows the cause; the same command continues with the hosts that"
-            + " have not rebooted",
+        "skep service why SERVICE shows the cause",
         () -> {
           var slots = unsettled(hosts.manager(host), host, needsAll);
           slots.removeAll(unwell);
@@ -232,7 +365,7 @@ record RebootRunner(Hosts hosts, Pacer pacer, Duration timeout, Consumer<String>
       return false;
     }
     return task.desiredState().isTerminal()
-        || (RebootProgress.of(node).hasBegun()
+        || (new RebootTurn(node).isOpen()
             && tasks.stream()
                 .filter(other -> other.isLive() && other.name().equals(task.name()))
                 .anyMatch(other -> other.createdAt().isAfter(task.createdAt())));
@@ -288,16 +421,18 @@ record RebootRunner(Hosts hosts, Pacer pacer, Duration timeout, Consumer<String>
     }
   }
 
-  private static RebootProgress update(
-      Api api, RebootHost host, Function<RebootProgress, NodeSpec> change) {
+  private static RebootTurn update(
+      Api api, RebootHost host, Function<RebootTurn, NodeSpec> change) {
     return VersionConflicts.retried(
         () -> {
           var node = api.swarm().node(host.nodeId());
-          var spec = change.apply(RebootProgress.of(node));
-          var path = ApiPath.of("nodes", node.id(), "update");
-          api.post(
-              path.with("version", Long.toString(node.version().index())), ModelJson.write(spec));
-          return new RebootProgress(spec);
+          var spec = change.apply(new RebootTurn(node));
+          if (!spec.equals(node.spec())) {
+            var path = ApiPath.of("nodes", node.id(), "update");
+            api.post(
+                path.with("version", Long.toString(node.version().index())), ModelJson.write(spec));
+          }
+          return new RebootTurn(node.withSpec(spec));
         });
   }
 

@@ -193,7 +193,11 @@ final class RemovalRules {
           Exit.CONFLICT,
           "%s was installed again, but its old node is the home of %s; nothing was changed"
               .formatted(data.node(), String.join(", ", homes)),
-          "continue from a copy with `skep volume promote %1$s` or `skep volume restore --node NODE %1$s`, and run this again; to remove the old node anyway: skep bootstrap replace %2$s %3$s"
+          (data.volumes().stream()
+                      .anyMatch(
+                          it -> it.name().equals(homes.getFirst()) && it.cluster().isPresent())
+                  ? "to remove the old node, and start its cluster members empty: skep bootstrap replace %2$s %3$s"
+                  : "continue from a copy with `skep volume promote %1$s` or `skep volume restore --node NODE %1$s`, and run this again; to remove the old node anyway: skep bootstrap replace %2$s %3$s")
               .formatted(homes.getFirst(), host.name(), host.address()));
     }
   }

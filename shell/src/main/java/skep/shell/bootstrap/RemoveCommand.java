@@ -82,6 +82,7 @@ final class RemoveCommand {
     }
     var obstacle = obstacle(manager, node.isPresent());
     requireForceIfUnreachable(node, obstacle);
+    node.ifPresent(it -> HostData.requireRemovable(context, manager, it.id()));
     showPlan(manager, node, obstacle);
     if (arguments.isOn("--dry-run")) {
       printJson(node, false, false);

@@ -8,6 +8,8 @@ import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.run.UndoRunner;
+import skep.client.ApiException;
+import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.shell.kit.CommandContext;
@@ -60,7 +62,7 @@ final class Replacement {
           Exit.CONFLICT,
           "the volumes of %s cannot be moved, because its daemon does not answer; nothing was changed"
               .formatted(shown(old)),
-          "leave out --move-volumes; `skep volume promote` continues from standby copies");
+          "leave out --move-volumes; `skep doctor` shows how each of its volumes can go on");
     }
     if (isInPlace && isMember) {
       say("the replacement of %s is being finished".formatted(shown(old)));
@@ -95,7 +97,20 @@ final class Replacement {
       bootstrap.swarmHosts().forget(bootstrap.inventory(), bootstrap.sights(), old.name());
     }
     say(shown(newcomer) + " is in the place of " + (isInPlace ? "its old self" : shown(old)));
+    offerEmptyMembers();
     return exit;
+  }
+
+  private void offerEmptyMembers() {
+    try {
+      var node = swarm.membership(bootstrap.probe().connected(newcomer.name())).node();
+      var manager = managers().stream().findFirst().orElse(bootstrap.probe().host(newcomer.name()));
+      new EmptyMembers(HostData.through(context, manager), bootstrap::isAgreed).offer(node);
+    } catch (HostException | ApiException | UnreachableException e) {
+      context.warn(
+          "warning: no member of a cluster was started on %s (%s); see `skep status`"
+              .formatted(shown(newcomer), Failures.message(e)));
+    }
   }
 
   /// False if the swarm is known to have no node of the old host.
@@ -106,6 +121,7 @@ final class Replacement {
   /// Unless volumes are moved, the new host gets none of the old one's data.
   private void warnOfData(SwarmMembership member) {
     var manager = managers().stream().findFirst().orElse(bootstrap.probe().host(old.name()));
+    HostData.requireRemovable(context, manager, member.node());
     try {
       HostData.warn(context, manager, member.node(), shown(old), data -> effects(manager, data));
     } catch (UserError _) {

@@ -152,6 +152,10 @@ final class ResetCommand {
     for (var host : chosen) {
       var membership = bootstrap.sight(host).member();
       if (manager.isPresent() && membership.isPresent()) {
+        if (!isWholeSwarm) {
+          HostData.requireRemovable(
+              context, bootstrap.probe().host(manager.get().name()), membership.get().node());
+        }
         HostData.warn(
             context,
             bootstrap.probe().host(manager.get().name()),

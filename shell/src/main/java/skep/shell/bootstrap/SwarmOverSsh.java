@@ -1,6 +1,7 @@
 package skep.shell.bootstrap;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -304,14 +305,23 @@ final class SwarmOverSsh implements SwarmAdmin {
   /// Moves the tasks of a node to others; returns when none runs there, or when the node is down
   /// and so cannot report that.
   void drain(RemoteHost manager, String node) throws HostException {
-    update(manager, node, spec -> spec.with("Availability", "drain"));
+    update(manager, node, SwarmOverSsh::drained);
     await(
         () ->
             nodes(manager).stream().noneMatch(row -> row.id().equals(node) && row.isReady())
                 || ask(manager, SwarmReads::tasks).stream()
-                    .filter(task -> task.state() == TaskState.RUNNING)
+                    .filter(
+                        task ->
+                            task.state() == TaskState.RUNNING || task.state() == TaskState.STARTING)
                     .noneMatch(task -> task.nodeId().equals(Optional.of(node))),
         "tasks still run there");
+  }
+
+  /// The label tells this drain from an operator's, in case the command is interrupted.
+  static Value drained(Value spec) {
+    var labels = new LinkedHashMap<>(spec.get("Labels").fields());
+    labels.put(Node.REMOVAL_LABEL, Value.of(""));
+    return spec.with("Availability", "drain").with("Labels", new Value.Fields(labels));
   }
 
   private void delete(RemoteHost manager, String node) throws HostException {

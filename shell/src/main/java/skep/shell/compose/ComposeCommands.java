@@ -94,6 +94,7 @@ public final class ComposeCommands {
                     value("--format", "-f", "string", "Format output: pretty or json"),
                     flag("--short", "", "Only the number"))
                 .examples("skep compose version --short")
+                .changes(Command.Effect.NEVER)
                 .runs(ComposeCommands::version));
     return Stream.concat(
             Stream.of(commands, ComposeQueries.commands(), EngineCommands.commands())
@@ -123,6 +124,7 @@ public final class ComposeCommands {
         command.examples(),
         false,
         command.projectUse(),
+        command.safety(),
         (context, arguments) -> run(command, context, arguments));
   }
 

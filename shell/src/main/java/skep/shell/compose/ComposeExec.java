@@ -63,6 +63,7 @@ final class ComposeExec {
             "a command has the privileges of its container; `skep compose run --cap-add` gives a new one more")
         .examples("skep compose exec web sh", "skep compose exec -T db pg_dump -U postgres shop")
         .changesProject()
+        .secrets("--env")
         .runs(ComposeExec::runExec);
   }
 

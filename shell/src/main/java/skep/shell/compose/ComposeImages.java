@@ -80,6 +80,7 @@ final class ComposeImages {
         .refuses("--push!", "nodes get the images without a registry; for one, use `docker push`")
         .examples("skep compose build", "skep compose build --no-cache --build-arg VERSION=2 web")
         .deploysProject()
+        .secrets("--build-arg")
         .runs(ComposeImages::runBuild);
   }
 

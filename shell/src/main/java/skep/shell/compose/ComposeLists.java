@@ -54,6 +54,7 @@ final class ComposeLists {
                 "--status", "Only containers in this state (running, restarting, created, exited)"))
         .examples("skep compose ps", "skep compose ps --services --status running")
         .readsProject()
+        .changes(Command.Effect.NEVER)
         .runs(ComposeLists::runPs);
   }
 
@@ -65,6 +66,7 @@ final class ComposeLists {
             value("--format", "string", "Format output: table or json"),
             flag("--quiet", "-q", "Only the names"))
         .examples("skep compose ls")
+        .changes(Command.Effect.NEVER)
         .runs(ComposeLists::runLs);
   }
 

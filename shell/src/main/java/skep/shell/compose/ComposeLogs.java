@@ -88,6 +88,7 @@ final class ComposeLogs implements MergedLog.Lines {
             value("--until", "string", "Show logs before a time, or a duration ago (42m)"))
         .examples("skep compose logs -f --tail 100 web")
         .readsProject()
+        .changes(Command.Effect.NEVER)
         .runs(ComposeLogs::run);
   }
 

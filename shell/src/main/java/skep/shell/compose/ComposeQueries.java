@@ -54,18 +54,21 @@ final class ComposeQueries {
                 flag("--quiet", "-q", "Only the IDs of the images"))
             .examples("skep compose images")
             .readsProject()
+            .changes(Command.Effect.NEVER)
             .runs(ComposeQueries::images),
         Command.of("compose port", "Print the address at which a service's port is published")
             .takes(new Positionals("SERVICE PORT", 2, 2, false))
             .flags(ComposeArguments.INDEX, value("--protocol", "string", "tcp (default) or udp"))
             .examples("skep compose port web 80")
             .readsProject()
+            .changes(Command.Effect.NEVER)
             .runs(ComposeQueries::port),
         Command.of("compose volumes", "List the named volumes of the project")
             .takes(Positionals.any("[SERVICE...]"))
             .flags(OutputFlags.FORMAT, flag("--quiet", "-q", "Only the names"))
             .examples("skep compose volumes")
             .readsProject()
+            .changes(Command.Effect.NEVER)
             .runs(ComposeQueries::volumes),
         Command.of("compose wait", "Wait until containers have exited, and return the last code")
             .takes(Positionals.some("SERVICE [SERVICE...]"))

@@ -77,6 +77,7 @@ final class ComposeRun {
         .flags(flags)
         .examples("skep compose run --rm web ./manage.py migrate")
         .deploysProject()
+        .secrets("--env")
         .runs(ComposeRun::run);
   }
 

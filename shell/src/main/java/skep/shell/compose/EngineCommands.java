@@ -7,7 +7,6 @@ import static skep.shell.kit.Command.Option.many;
 import static skep.shell.kit.Command.Option.value;
 
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -84,6 +83,7 @@ final class EngineCommands {
             .flags(with(PERIOD, flag("--json", "", "Print JSON objects")))
             .examples("skep compose events --json")
             .readsProject()
+            .changes(Command.Effect.NEVER)
             .runs(EngineCommands::events),
         Command.of(
                 "compose push", "Push the images that this machine has built to their registries")
@@ -100,11 +100,13 @@ final class EngineCommands {
             .flags(STATS)
             .examples("skep compose stats --no-stream")
             .readsProject()
+            .changes(Command.Effect.NEVER)
             .runs(EngineCommands::stats),
         Command.of("compose top", "List the processes of the containers, in place")
             .takes(services)
             .examples("skep compose top")
             .readsProject()
+            .changes(Command.Effect.NEVER)
             .runs(EngineCommands::top));
   }
 
@@ -212,11 +214,7 @@ final class EngineCommands {
     line.add("--filter=type=container");
     line.add("--filter=label=%s=%s".formatted(ContainerLabels.PROJECT, stack.name()));
     return passOn(
-        docker(
-            context,
-            line,
-            docker -> docker.stderr(Redirect.INHERIT),
-            event -> print(stack, JsonText.read(event))));
+        docker(context, line, docker -> docker, event -> print(stack, JsonText.read(event))));
   }
 
   private static void print(ComposeStack stack, Value event) {
@@ -315,10 +313,8 @@ final class EngineCommands {
               .in(WorkingDirectory.of(context.environment()))
               .start();
       Runnable end = () -> Subprocess.kill(process, Duration.ofSeconds(2));
-      try (var _ = context.pacer().onInterrupt(end);
-          var output = process.inputReader(UTF_8)) {
-        output.lines().forEach(lines);
-        return process.waitFor();
+      try (var _ = context.pacer().onInterrupt(end)) {
+        return await(process, lines, context::warn);
       } finally {
         end.run();
       }
@@ -327,6 +323,22 @@ final class EngineCommands {
           Exit.FAILED, "cannot run docker: " + Failures.message(e), "install Docker's client");
     } catch (InterruptedException _) {
       throw UserError.interrupted("interrupted", "");
+    }
+  }
+
+  /// Reads only what has arrived, because an interrupt does not end a read from a pipe.
+  static int await(Process process, Consumer<String> lines, Consumer<String> warnings)
+      throws IOException, InterruptedException {
+    try (var output = process.inputReader(UTF_8);
+        var errors = process.errorReader(UTF_8)) {
+      while (!process.waitFor(Duration.ofMillis(100))) {
+        while (output.ready()) {
+          lines.accept(output.readLine());
+        }
+      }
+      output.lines().forEach(lines);
+      errors.lines().forEach(warnings);
+      return process.exitValue();
     }
   }
 }

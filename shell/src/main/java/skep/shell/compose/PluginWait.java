@@ -23,9 +23,6 @@ final class PluginWait {
   private static final Duration SILENCE = Duration.ofSeconds(3);
   private static final Duration POLL = Duration.ofMillis(250);
 
-  /// A small read that only a leader answers. Other reads would warn of stale data.
-  private static final ApiPath OF_LEADER = ApiPath.of("skep", "routes", "unconfirmed");
-
   private enum Awaited {
     DAEMON("this host's skep daemon", Exit.UNREACHABLE, "see `journalctl -u skep`"),
     LEADER("the swarm's leader", Exit.NO_LEADER, "see `skep swarm status`"),
@@ -84,7 +81,7 @@ final class PluginWait {
         return true;
       }
       awaited = Awaited.LEADER;
-      var _ = context.read(OF_LEADER);
+      var _ = context.read(leaderPath());
       awaited = Awaited.NODE;
       return context.get(Node.class, ApiPath.of("nodes", info.id())).status().state()
           == NodeState.READY;
@@ -113,5 +110,10 @@ final class PluginWait {
           awaited.hint + "; nothing was changed");
     }
     return false;
+  }
+
+  /// A small read that only a leader answers. Other reads would warn of stale data.
+  private static ApiPath leaderPath() {
+    return ApiPath.of("skep", "routes", "unconfirmed");
   }
 }

@@ -68,6 +68,7 @@ public final class ContextCommands {
                     "Format output using a custom template: table, json or TEMPLATE"),
                 flag("--quiet", "-q", "Only show context names"))
             .examples("skep context ls")
+            .changes(Command.Effect.NEVER)
             .runs(
                 (context, arguments) ->
                     with(context, contexts -> runList(context, arguments, contexts))),
@@ -90,6 +91,7 @@ public final class ContextCommands {
         Command.of("context show", "Print the context in use, and how it is reached")
             .takes(Positionals.any("[CONTEXT]"))
             .examples("skep context show")
+            .changes(Command.Effect.NEVER)
             .runs(
                 (context, arguments) ->
                     with(

@@ -3,6 +3,7 @@ package skep.shell.context;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import skep.base.OtherSwarm;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.DaemonDialer;
@@ -61,7 +62,7 @@ public final class SwarmPin {
 
   /// What to tell a user whose swarm has been replaced by another.
   public String refusal() {
-    return "another swarm answers there now; `use %s` switches to it".formatted(title);
+    return OtherSwarm.sentence(title);
   }
 
   /// A daemon that is in no swarm passes, because it changes none.

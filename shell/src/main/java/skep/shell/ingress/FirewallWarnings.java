@@ -22,7 +22,6 @@ import skep.view.SafeText;
 
 /// Tells who has published a port or a route that firewalls of nodes block it, and how to open it.
 public final class FirewallWarnings {
-  public static final ApiPath PATH = ApiPath.of("skep", "blocked-ports");
 
   /// For the first port of a swarm, a node has to start its proxy.
   private static final Duration BEHIND_TIMEOUT = Duration.ofSeconds(10);
@@ -62,7 +61,7 @@ public final class FirewallWarnings {
     var uninformed = Optional.<Set<String>>empty();
     while (true) {
       var ports =
-          context.list(BlockedPort.class, PATH).stream()
+          context.list(BlockedPort.class, path()).stream()
               .filter(
                   port -> services.contains(port.service()) || services.contains(port.serviceId()))
               .toList();
@@ -110,5 +109,9 @@ public final class FirewallWarnings {
     return port.fix().isEmpty()
         ? new Warning("still %s on %s".formatted(port.problem(), nodes), "")
         : new Warning(port.problem() + " on " + nodes, "on %s: %s".formatted(nodes, port.fix()));
+  }
+
+  public static ApiPath path() {
+    return ApiPath.of("skep", "blocked-ports");
   }
 }

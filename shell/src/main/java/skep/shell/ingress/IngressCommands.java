@@ -68,6 +68,7 @@ public final class IngressCommands {
                 OutputFlags.FORMAT,
                 Option.value("--timeout", "duration", "Longest wait for one node (default 2s)"))
             .examples("skep ingress test 80")
+            .changes(Command.Effect.NEVER)
             .runs(IngressCommands::runTest));
   }
 

@@ -31,7 +31,6 @@ import skep.text.Value;
 
 /// `skep middleware ...`: the middlewares of Traefik's files, which routers name as `NAME@file`.
 public final class MiddlewareCommands {
-  private static final ApiPath PATH = ApiPath.of("skep", "middlewares");
   private static final int FILE_BYTES_MAX = 1 << 20;
 
   private MiddlewareCommands() {}
@@ -90,7 +89,7 @@ public final class MiddlewareCommands {
     }
     var all = new ArrayList<MiddlewareInfo>();
     found.forEach((name, options) -> all.add(new MiddlewareInfo(name, "", options, "", List.of())));
-    context.post(PATH, JsonText.read(ModelJson.write(new Imported(all))));
+    context.post(path(), JsonText.read(ModelJson.write(new Imported(all))));
     var stored = list(context).stream().filter(each -> found.containsKey(each.name())).toList();
     stored.forEach(each -> context.line(each.name()));
     stored.stream().flatMap(each -> each.notes().stream()).distinct().forEach(context::warn);
@@ -151,7 +150,7 @@ public final class MiddlewareCommands {
   }
 
   private static List<MiddlewareInfo> list(CommandContext context) {
-    return context.list(MiddlewareInfo.class, PATH);
+    return context.list(MiddlewareInfo.class, path());
   }
 
   private static Value document(CommandContext context, String name) {
@@ -178,5 +177,9 @@ public final class MiddlewareCommands {
 
   private static Exit runRm(CommandContext context, Arguments arguments) {
     return ForEachName.delete(context, arguments, name -> ApiPath.of("skep", "middlewares", name));
+  }
+
+  private static ApiPath path() {
+    return ApiPath.of("skep", "middlewares");
   }
 }

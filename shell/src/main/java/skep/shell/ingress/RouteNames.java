@@ -15,10 +15,11 @@ import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.RouteInfo;
+import skep.common.Api;
 import skep.model.HostList;
 import skep.model.IpRange;
+import skep.model.ModelJson;
 import skep.model.Node;
-import skep.shell.kit.CommandContext;
 
 /// Finds the host names of routes that lead to only one of several nodes, as this machine's DNS
 /// resolves them.
@@ -42,7 +43,7 @@ public final class RouteNames {
   }
 
   /// Empty if the swarm does not list its routes, as without a leader.
-  public static List<SingleNode> of(CommandContext context, List<Node> nodes) {
+  public static List<SingleNode> of(Api api, List<Node> nodes) {
     // The nodes of a demo share this machine's loopback address.
     if (nodes.stream().map(Node::address).distinct().count() < 2) {
       return List.of();
@@ -50,18 +51,18 @@ public final class RouteNames {
     List<String> routes;
     try {
       routes =
-          context.list(RouteInfo.class, ApiPath.of("skep", "routes")).stream()
+          ModelJson.readList(RouteInfo.class, api.get(ApiPath.of("skep", "routes"))).stream()
               .map(RouteInfo::route)
               .toList();
     } catch (ApiException _) {
       return List.of();
     }
-    return routes.isEmpty() ? List.of() : of(routes, nodes, hosts(context), RouteNames::resolve);
+    return routes.isEmpty() ? List.of() : of(routes, nodes, hosts(api), RouteNames::resolve);
   }
 
-  private static HostList hosts(CommandContext context) {
+  private static HostList hosts(Api api) {
     try {
-      return context.get(HostList.class, ApiPath.of("skep", "hosts"));
+      return ModelJson.read(HostList.class, api.get(ApiPath.of("skep", "hosts")));
     } catch (ApiException _) {
       return HostList.EMPTY; // an older swarm, or no administrator
     }

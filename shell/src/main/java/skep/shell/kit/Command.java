@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.common.Exit;
+import skep.common.UserError;
 
 /// One command. Parser, help, completion and manual pages are made from this.
 ///
@@ -29,7 +30,71 @@ public record Command(
     List<String> examples,
     boolean isReading,
     ProjectUse projectUse,
+    Safety safety,
     Handler handler) {
+
+  /// When a command may change the swarm or its hosts.
+  public enum Effect {
+    NEVER,
+    WITHOUT_DRY_RUN,
+    ALWAYS
+  }
+
+  /// What read-only mode and the history need to know about a command.
+  ///
+  /// @param secretFlags the flags whose values may be secret
+  /// @param hasSecretWords whether its other words may be secret
+  public record Safety(Effect effect, List<String> secretFlags, boolean hasSecretWords) {}
+
+  /// @param words what follows the command's name
+  public boolean changesNothing(List<String> words) {
+    try {
+      return switch (safety.effect()) {
+        case NEVER -> true;
+        case WITHOUT_DRY_RUN -> CommandLineReader.read(this, words).isOn(DryRunFlag.NAME);
+        case ALWAYS -> false;
+      };
+    } catch (UserError _) {
+      return false;
+    }
+  }
+
+  /// Whether the command runs until it is stopped.
+  public boolean isEndless(List<String> words) {
+    if (path.equals(List.of("forward")) || path.equals(List.of("compose", "events"))) {
+      return accepts(words);
+    }
+    try {
+      return option("--follow").isPresent() && CommandLineReader.read(this, words).isOn("--follow");
+    } catch (UserError _) {
+      return false;
+    }
+  }
+
+  /// Whether the words that follow the command's name have no mistake.
+  public boolean accepts(List<String> words) {
+    try {
+      var _ = CommandLineReader.read(this, words);
+      return true;
+    } catch (UserError _) {
+      return false;
+    }
+  }
+
+  /// Whether one of the words may be secret. A line with a mistake counts as secret if it could be.
+  ///
+  /// @param words what follows the command's name
+  public boolean hasSecret(List<String> words) {
+    if (safety.hasSecretWords() || safety.secretFlags().isEmpty()) {
+      return safety.hasSecretWords();
+    }
+    try {
+      var arguments = CommandLineReader.read(this, words);
+      return safety.secretFlags().stream().anyMatch(arguments::has);
+    } catch (UserError _) {
+      return true;
+    }
+  }
 
   public Command {
     path = List.copyOf(path);
@@ -54,6 +119,9 @@ public record Command(
     private List<String> examples = List.of();
     private boolean isReading;
     private ProjectUse projectUse = ProjectUse.NONE;
+    private Effect effect = Effect.ALWAYS;
+    private List<String> secretFlags = List.of();
+    private boolean hasSecretWords;
     private boolean isRetrying;
     private boolean hasDryRun;
     private boolean isEachWordOne;
@@ -107,7 +175,25 @@ public record Command(
     /// Says that the command only asks the API and prints.
     public Builder reads() {
       isReading = true;
-      return readsProject();
+      return changes(Effect.NEVER).readsProject();
+    }
+
+    /// Says when the command may change the swarm or its hosts. By default it always may.
+    public Builder changes(Effect when) {
+      effect = when;
+      return this;
+    }
+
+    /// Says that the values of these flags may be secret.
+    public Builder secrets(String... flags) {
+      secretFlags = List.of(flags);
+      return this;
+    }
+
+    /// Says that the words after the command may be secret.
+    public Builder secretWords() {
+      hasSecretWords = true;
+      return this;
     }
 
     /// See [ProjectUse#READS].
@@ -137,7 +223,7 @@ public record Command(
     /// Adds `--dry-run`, for a command that makes one change.
     public Builder dryRun() {
       hasDryRun = true;
-      return this;
+      return changes(Effect.WITHOUT_DRY_RUN);
     }
 
     /// Adds `--dry-run`, for a command that makes a change for each word after it.
@@ -159,6 +245,7 @@ public record Command(
               examples,
               isReading,
               projectUse,
+              new Safety(effect, secretFlags, hasSecretWords),
               handler);
       var offered = hasDryRun ? DryRunFlag.offered(command, isEachWordOne) : command;
       return isRetrying ? offered.retrying() : offered;
@@ -172,7 +259,7 @@ public record Command(
 
   Command with(List<Option> flags, Handler other) {
     return new Command(
-        path, summary, positionals, flags, lacking, examples, isReading, projectUse, other);
+        path, summary, positionals, flags, lacking, examples, isReading, projectUse, safety, other);
   }
 
   /// The options with one more in its alphabetical place, unless one has its name.
@@ -242,6 +329,7 @@ public record Command(
         examples.stream().map(line -> line.replace(fullName(), "skep " + shortPath)).toList(),
         isReading,
         projectUse,
+        safety,
         handler);
   }
 

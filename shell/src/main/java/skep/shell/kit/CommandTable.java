@@ -33,6 +33,20 @@ public record CommandTable(
     return commands.stream().filter(command -> command.path().equals(path)).findFirst();
   }
 
+  /// The command with which the line begins.
+  public Optional<Command> commandOf(List<String> line) {
+    int length = line.isEmpty() || !isNoun(line.getFirst()) ? 1 : 2;
+    return find(line.subList(0, Math.min(length, line.size())));
+  }
+
+  /// Whether the line runs until it is stopped. Every command passes here, so it links no lambda.
+  public boolean isEndless(List<String> words) {
+    var line = verbFirst(words);
+    var command = commandOf(line);
+    return command.isPresent()
+        && command.get().isEndless(line.subList(command.get().path().size(), line.size()));
+  }
+
   public boolean isNoun(String word) {
     return nouns.containsKey(word);
   }

@@ -175,6 +175,11 @@ public record Console(
       return "";
     }
 
+    /// Asks a question whose default is no. `y` and `yes` agree, in either case.
+    default boolean confirms(String prompt) {
+      return line(prompt).strip().matches("(?i)y|yes");
+    }
+
     /// The same without showing what is typed.
     default char[] secret(String prompt) {
       return new char[0];

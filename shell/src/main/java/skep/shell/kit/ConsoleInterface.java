@@ -79,7 +79,8 @@ public record ConsoleInterface(Console console) implements UserInterface {
   /// Asks a question whose default is no.
   public boolean confirms(String question) {
     flush();
-    return List.of("y", "yes").contains(word(SafeText.line(question) + " [y/N] "));
+    console.table().ifPresent(LiveTable::erase);
+    return canAsk() && console.keyboard().confirms(SafeText.line(question) + " [y/N] ");
   }
 
   @Override

@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
 import java.io.File;
+import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.FileReader;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +51,22 @@ public final class RawTerminal implements AutoCloseable {
   /// The same, but shows what is typed.
   public static Optional<String> readLine(String prompt) {
     return ask(prompt, "echo");
+  }
+
+  /// Drops what was typed and has not been read, also a line without its end.
+  ///
+  /// @return whether there was anything
+  public static boolean discardInput() {
+    var terminal = open("-icanon", "min", "0", "time", "0");
+    if (terminal.isEmpty()) {
+      return false;
+    }
+    try (var _ = terminal.get();
+        var in = new FileInputStream(TERMINAL)) {
+      return in.transferTo(OutputStream.nullOutputStream()) > 0;
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   private static Optional<String> ask(String prompt, String... settings) {

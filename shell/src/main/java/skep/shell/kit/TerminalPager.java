@@ -12,10 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
 import skep.base.Closeables;
-import skep.base.Subprocess;
 
 /// Pager on the terminal of this process: the program that the user has chosen, else `less`. What
 /// fits on the screen is printed as without a pager.
@@ -123,29 +121,16 @@ public final class TerminalPager implements Pager {
   private static final class Program extends OutputStream {
     private final Process process;
     private final OutputStream pages;
-    private final Thread hook = new Thread(this::end, "skep-pager-end");
 
     Program(String command, Map<String, String> environment) throws IOException {
       process =
-          Subprocess.of("/bin/sh", "-c", command)
-              .stdout(Redirect.INHERIT)
-              .stderr(Redirect.INHERIT)
-              // Colours, short text left on the screen.
-              .environmentDefault("LESS", environment.getOrDefault("LESS", "FIRX"))
-              .start();
+          TerminalProgram.start(
+              TerminalProgram.shell(command)
+                  .stdout(Redirect.INHERIT)
+                  .stderr(Redirect.INHERIT)
+                  // Colours, short text left on the screen.
+                  .environmentDefault("LESS", environment.getOrDefault("LESS", "FIRX")));
       pages = process.getOutputStream();
-      // Ctrl-C ends this process: a pager left behind would fight with the shell for the keys.
-      Runtime.getRuntime().addShutdownHook(hook);
-    }
-
-    private void end() {
-      process.descendants().forEach(ProcessHandle::destroy);
-      process.destroy();
-      try {
-        var _ = process.waitFor(1, TimeUnit.SECONDS);
-      } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
-      }
     }
 
     @Override
@@ -168,19 +153,7 @@ public final class TerminalPager implements Pager {
       try {
         pages.close();
       } finally {
-        await();
-      }
-    }
-
-    private void await() {
-      try {
-        process.waitFor();
-        Runtime.getRuntime().removeShutdownHook(hook);
-      } catch (InterruptedException _) {
-        end();
-        Thread.currentThread().interrupt();
-      } catch (IllegalStateException _) {
-        // The process is ending, and the hook runs.
+        TerminalProgram.await(process);
       }
     }
   }

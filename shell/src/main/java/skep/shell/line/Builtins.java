@@ -49,9 +49,7 @@ public final class Builtins {
         }
         console.line("alias " + argument + "='" + value + "'");
       } else {
-        var value = argument.substring(equals + 1);
-        LineWords.plain(value);
-        words.aliases().put(argument.substring(0, equals), value);
+        words.alias(argument);
       }
     }
     return Exit.OK.code();

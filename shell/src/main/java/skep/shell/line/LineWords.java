@@ -7,17 +7,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Pattern;
 import skep.common.UserError;
 import skep.shell.kit.CommandTable;
+import skep.text.ShellWords;
 
 /// Changes to the words of a command before it runs: the program's own name in front is swallowed,
 /// aliases are replaced, settings become flags. Not thread-safe.
 public final class LineWords {
+  public static final String EDITING_MODE = "editing-mode";
+
   /// Settings and the values each may have, the first one from the start; no values: any.
   static final Map<String, List<String>> SETTINGS = new TreeMap<>();
 
   static {
+    SETTINGS.put(EDITING_MODE, List.of("emacs", "vi"));
     SETTINGS.put("format", List.of());
     SETTINGS.put("time", List.of("relative", "iso"));
     SETTINGS.put("timing", List.of("off", "on"));
@@ -33,7 +38,7 @@ public final class LineWords {
           "volume");
 
   private final CommandTable table;
-  private final TreeMap<String, String> aliases = new TreeMap<>();
+  private final Map<String, String> aliases = new ConcurrentSkipListMap<>();
   private final TreeMap<String, String> settings = new TreeMap<>();
 
   public LineWords(CommandTable table) {
@@ -50,6 +55,35 @@ public final class LineWords {
   /// By name, what each stands for.
   public Map<String, String> aliases() {
     return aliases;
+  }
+
+  /// @param definition `NAME=WORDS`
+  /// @throws UserError if it is not that
+  void alias(String definition) {
+    int equals = definition.indexOf('=');
+    if (equals <= 0) {
+      throw UserError.usage("not an alias: " + definition, "as in: alias nls='node ls'");
+    }
+    var value = definition.substring(equals + 1);
+    plain(value);
+    aliases.put(definition.substring(0, equals), value);
+  }
+
+  /// The text with aliases and settings written out in each of its commands.
+  public String expanded(String text) {
+    var result = new StringBuilder(text);
+    for (var line : InputLine.parse(text, 1).reversed()) {
+      var written = line.words().stream().map(InputLine.Word::text).toList();
+      var words = expanded(written);
+      boolean isPlain = line.problem().isEmpty() && line.answers().isEmpty();
+      if (isPlain && !words.isEmpty() && !words.equals(written)) {
+        result.replace(
+            line.words().getFirst().start(),
+            line.words().getLast().end(),
+            String.join(" ", words.stream().map(ShellWords::quoted).toList()));
+      }
+    }
+    return result.toString();
   }
 
   /// The value of a setting; empty: not set.

@@ -15,12 +15,13 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import skep.base.Directories;
 import skep.base.Subprocess;
+import skep.shell.kit.Command;
 import skep.shell.kit.Console;
+import skep.shell.kit.TerminalProgram;
 import skep.shell.line.LineShell.LocalShell;
 
 /// `/bin/sh`, with this process's own terminal where a command prints to it.
 public final class ProcessShell implements LocalShell {
-  private static final String SHELL = "/bin/sh";
 
   /// Stands for the command of skep in the shell: prints what comes through two named pipes in the
   /// directory `$1`. It runs, and removes the file `waiting`, only once the shell has read the
@@ -31,7 +32,7 @@ public final class ProcessShell implements LocalShell {
 
   @Override
   public int run(String command, Console console) throws IOException, InterruptedException {
-    return new Running(Subprocess.of(SHELL, "-c", command), console).await();
+    return new Running(TerminalProgram.shell(command), console).await();
   }
 
   @Override
@@ -47,7 +48,7 @@ public final class ProcessShell implements LocalShell {
           .inheritStreams()
           .run()
           .requireExit();
-      var program = Subprocess.of(SHELL, "-c", STAND_IN + rest, "sh", directory.toString());
+      var program = TerminalProgram.shell(STAND_IN + rest, directory.toString());
       // `less` behind a command: it leaves at once if all fits, and keeps the screen
       program.environmentDefault("LESS", "FIRX");
       var shell = new Running(program, console);
@@ -111,37 +112,39 @@ public final class ProcessShell implements LocalShell {
     }
   }
 
-  private static int await(Process process) throws InterruptedException {
-    try {
-      return process.waitFor();
-    } catch (InterruptedException e) {
-      process.destroy();
-      throw e;
-    }
-  }
-
   /// A shell at work, and the threads that carry its output where no terminal does.
   private static final class Running {
     private final Process process;
+    private final boolean hasTerminal;
     private final List<Thread> pumps = new ArrayList<>();
 
     Running(Subprocess program, Console console) throws IOException {
       console.out().flush();
+      hasTerminal = console.isTerminal();
       process =
-          (console.isTerminal() ? program.inheritStreams() : program.stdin(Subprocess.NO_INPUT))
-              .start();
-      if (!console.isTerminal()) {
+          hasTerminal
+              ? TerminalProgram.start(program.inheritStreams())
+              : program.stdin(Subprocess.NO_INPUT).start();
+      if (!hasTerminal) {
         pumps.add(pump(process.getErrorStream(), console.err()));
         pumps.add(pump(process.getInputStream(), console.out()));
       }
     }
 
     int await() throws InterruptedException {
-      int exit = ProcessShell.await(process);
-      for (var pump : pumps) {
-        pump.join();
+      if (hasTerminal) {
+        return TerminalProgram.await(process);
       }
-      return exit;
+      try {
+        int exit = process.waitFor();
+        for (var pump : pumps) {
+          pump.join();
+        }
+        return exit;
+      } catch (InterruptedException e) {
+        TerminalProgram.end(process);
+        throw e;
+      }
     }
   }
 

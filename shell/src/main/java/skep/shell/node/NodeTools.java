@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import skep.base.Failures;
 import skep.client.ApiException;
@@ -20,6 +21,7 @@ import skep.common.Wait;
 import skep.model.VolumeMove;
 import skep.project.volume.VolumeClient;
 import skep.shell.kit.Arguments;
+import skep.shell.kit.ClusterWaits;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
@@ -51,6 +53,7 @@ public final class NodeTools {
                     "--deadline",
                     "duration",
                     "Longest wait; then exit code 5, the work goes on (default 5m0s)"),
+                ClusterWaits.FLAG,
                 Evacuation.FLAG,
                 flag(
                     "--wait",
@@ -73,6 +76,7 @@ public final class NodeTools {
                 value("--for", "string", "What to wait for: ready, down or empty (default ready)"),
                 value("--timeout", "duration", "Longest wait; then exit code 5 (default 2m0s)"))
             .examples("skep node wait n1 n2", "skep node wait n3 --for empty --timeout 10m")
+            .changes(Command.Effect.NEVER)
             .runs(NodeTools::runWait));
   }
 
@@ -108,7 +112,7 @@ public final class NodeTools {
               }
               var data = afterOffer(context, arguments, name);
               if (arguments.isOn("--wait")) {
-                refuseHeldTasks(data);
+                refuseHeldTasks(withoutMembers(data));
               }
               new VolumeClient(context).warn(data.drainEffects());
               if (asks(context, arguments, data)) {
@@ -125,21 +129,34 @@ public final class NodeTools {
     if (drained.isEmpty()) {
       return exit;
     }
+    var members = ClusterWaits.ofNodes(context.api(), drained.values());
+    members.ignoreIfAsked(arguments);
     if (!arguments.isOn("--wait")) {
+      members
+          .held()
+          .ifPresent(
+              it -> context.warn("warning: %s; %s".formatted(it.text(), it.hint(arguments))));
       context.warn(
           "The tasks %s in the background; `skep node wait %s --for empty` waits for them."
               .formatted(
                   held.isEmpty() ? "move" : "stop or move", String.join(" ", drained.keySet())));
       return exit;
     }
+    var deadline = arguments.duration("--deadline").orElse(DEADLINE);
     var waited =
-        new DrainWait(context, drained, arguments.duration("--deadline").orElse(DEADLINE)).run();
+        new DrainWait(context, drained, deadline).run(late -> members.explained(late, arguments));
     return waited == Exit.OK ? exit : waited;
+  }
+
+  /// A cluster does without a member that stops for a drain.
+  private static NodeData withoutMembers(NodeData data) {
+    var volumes = data.volumes().stream().filter(volume -> volume.cluster().isEmpty()).toList();
+    return new NodeData(data.nodeId(), data.node(), volumes, data.tasks());
   }
 
   /// Whether a person can be asked about the tasks that the drain would stop for their volumes.
   private static boolean asks(CommandContext context, Arguments arguments, NodeData data) {
-    return !data.heldTasks().isEmpty()
+    return !withoutMembers(data).heldTasks().isEmpty()
         && context.console().keyboard().isAttended()
         && !arguments.isOn("--yes")
         && !arguments.isOn("--dry-run");
@@ -273,11 +290,20 @@ public final class NodeTools {
               return open.isEmpty();
             },
             () -> {
-              throw new UserError(
-                  Exit.TIMED_OUT,
-                  "not %s within %s: %s"
-                      .formatted(what, GoDuration.format(limit), String.join(", ", open)),
-                  "`skep node ls` shows how they are");
+              var late =
+                  new UserError(
+                      Exit.TIMED_OUT,
+                      "not %s within %s: %s"
+                          .formatted(what, GoDuration.format(limit), String.join(", ", open)),
+                      "`skep node ls` shows how they are");
+              if (!what.equals("empty")) {
+                throw late;
+              }
+              var ids =
+                  drains.keySet().stream()
+                      .map(name -> NodeCommands.fetch(context, name).id())
+                      .toList();
+              throw ClusterWaits.ofNodes(context.api(), ids).explained(late, arguments);
             });
   }
 
@@ -314,7 +340,8 @@ public final class NodeTools {
       this.progress = new DrainProgress(context.api().swarm());
     }
 
-    Exit run() {
+    /// @param explained completes the error at the deadline
+    Exit run(UnaryOperator<UserError> explained) {
       var start = context.pacer().now();
       return new Wait(context.pacer(), deadline, POLL)
           .until(
@@ -322,10 +349,12 @@ public final class NodeTools {
               "The nodes go on draining in the background; see `skep node ps`.",
               () -> isDone(start),
               () -> {
-                throw new UserError(
-                    Exit.TIMED_OUT,
-                    "not drained within %s: %s".formatted(GoDuration.format(deadline), lastShown),
-                    "it goes on in the background; `skep node activate` reverts it");
+                throw explained.apply(
+                    new UserError(
+                        Exit.TIMED_OUT,
+                        "not drained within %s: %s"
+                            .formatted(GoDuration.format(deadline), lastShown),
+                        "it goes on in the background; `skep node activate` reverts it"));
               });
     }
 

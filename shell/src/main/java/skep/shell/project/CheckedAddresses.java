@@ -152,7 +152,7 @@ final class CheckedAddresses {
     if (route.targetPort() != 0 && RolloutLabels.checksUrl(service.labels())) {
       var dialer = dialers.apply(service, route.targetPort());
       var request = request(service, route);
-      var _ =
+      var reply =
           wait.await(
               new ProbeTarget(
                   service.name(),
@@ -161,6 +161,9 @@ final class CheckedAddresses {
                   Expectation.ROUTE,
                   timeout -> HttpProbe.ask(dialer, request, timeout)),
               List.of());
+      if (!reply.isGood() && route.state().equals(RouteInfo.FAILING)) {
+        warn.accept("warning: %s does not work: %s".formatted(address.address(), reply.text()));
+      }
     }
     addresses.add(address);
   }

@@ -65,6 +65,7 @@ public final class EnvCommands {
                 VALUES)
             .examples("skep env ls", "skep env ls -p shop --show-values")
             .readsProject()
+            .changes(Command.Effect.NEVER)
             .runs(EnvCommands::runLs),
         Command.of("env rm", "Remove variables, and update the services that use them")
             .takes(Positionals.some("NAME [NAME...]"))
@@ -79,6 +80,7 @@ public final class EnvCommands {
             .examples("skep env set LOG_LEVEL=debug", "skep env set -p shop DB_PASSWORD")
             .changesProject()
             .retries()
+            .secretWords()
             .runs(EnvCommands::runSet));
   }
 

@@ -1,6 +1,7 @@
 package skep.shell.project;
 
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.RouteInfo;
 import skep.client.TcpProbe;
@@ -16,6 +18,7 @@ import skep.common.UserError;
 import skep.compose.StackSpecs;
 import skep.core.deployments.StackState;
 import skep.core.urls.WebPorts;
+import skep.model.Deployment;
 import skep.model.Node;
 import skep.model.PortConfig;
 import skep.model.Service;
@@ -77,13 +80,30 @@ final class ProjectUrls {
     return Exit.OK;
   }
 
-  /// Whether the leader has seen the URLs of this deployment work.
+  /// None if the managers keep no deployments.
+  private static List<Deployment> deployments(CommandContext context, String stack) {
+    try {
+      return context.get(StackState.class, ApiPath.of("skep", "stacks", stack)).deployments();
+    } catch (ApiException e) {
+      if (e.status() != HttpURLConnection.HTTP_NOT_FOUND) {
+        throw e;
+      }
+      return List.of();
+    }
+  }
+
+  /// Whether the leader has passed the URLs of this deployment. A command that has changed nothing
+  /// repeats the last verdict about a URL that was already down.
   private static boolean hasPassed(CommandContext context, String stack, Optional<String> id) {
-    return id.isPresent()
-        && context.get(StackState.class, ApiPath.of("skep", "stacks", stack)).deployments().stream()
-            .filter(it -> it.id().equals(id.get()))
-            .flatMap(it -> it.urlCheck().stream())
-            .anyMatch(check -> check.outcome() == UrlOutcome.PASSED);
+    var all = deployments(context, stack);
+    return all.stream()
+        .filter(it -> id.map(it.id()::equals).orElse(it.equals(all.getLast())))
+        .flatMap(it -> it.urlCheck().stream())
+        .filter(
+            check ->
+                id.isPresent()
+                    || check.baselines().stream().anyMatch(it -> it.failure().isPresent()))
+        .anyMatch(check -> check.outcome() == UrlOutcome.PASSED);
   }
 
   /// The note for an address that names one host, although all have its port.

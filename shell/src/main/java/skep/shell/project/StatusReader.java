@@ -47,17 +47,6 @@ import skep.watch.SwarmView.SwarmNews;
 /// second one for their revisions.
 final class StatusReader {
   private static final int NOT_FOUND = 404;
-  private static final ApiPath STATUS = ApiPath.of("skep", "status");
-  private static final ApiPath NODES = ApiPath.of("nodes");
-  private static final ApiPath CERTIFICATES = ApiPath.of("certificates");
-  private static final ApiPath PORTS = ApiPath.of("skep", "ingress");
-  private static final ApiPath ROUTES = ApiPath.of("skep", "routes");
-  private static final ApiPath NETWORKS = ApiPath.of("skep", "networks");
-  private static final ApiPath NETWORK_PROBLEMS = ApiPath.of("skep", "networks", "problems");
-  private static final ApiPath VOLUMES = VolumeClient.pathWithFiles();
-  private static final ApiPath WARNINGS = ApiPath.of("skep", "data-warnings");
-  private static final ApiPath IMAGES = ApiPath.of("skep", "images");
-  private static final ApiPath USER = ApiPath.of("skep", "whoami");
 
   private final CommandContext context;
   private final SortedMap<StatusTopic, String> unread = new TreeMap<>();
@@ -82,9 +71,21 @@ final class StatusReader {
         ApiPath.of("skep", "stats", "history").with("name", project.orElse("")).with("points", "1");
     var api = context.api();
     api.prefetch(
-        services, tasks, NODES, STATUS, CERTIFICATES, PORTS, ROUTES, NETWORKS, NETWORK_PROBLEMS);
+        services,
+        tasks,
+        nodesPath(),
+        statusPath(),
+        certificatesPath(),
+        portsPath(),
+        routesPath(),
+        networksPath(),
+        networkProblemsPath());
     api.prefetch(
-        VOLUMES, WARNINGS, IMAGES, history, project.map(StatusReader::revisions).orElse(USER));
+        VolumeClient.pathWithFiles(),
+        warningsPath(),
+        imagesPath(),
+        history,
+        project.map(StatusReader::revisions).orElse(userPath()));
 
     var swarm = view(services, tasks);
     var stacks =
@@ -132,22 +133,22 @@ final class StatusReader {
   private SwarmView view(ApiPath services, ApiPath tasks) {
     var objects = new ArrayList<ClusterObject>(context.list(Service.class, services));
     objects.addAll(context.list(Task.class, tasks));
-    objects.addAll(context.list(Node.class, NODES));
-    objects.addAll(list(StatusTopic.CERTIFICATE, Certificate.class, CERTIFICATES));
-    objects.addAll(list(StatusTopic.HEALTH, Network.class, NETWORKS));
-    var status = context.get(SwarmStatus.class, STATUS);
+    objects.addAll(context.list(Node.class, nodesPath()));
+    objects.addAll(list(StatusTopic.CERTIFICATE, Certificate.class, certificatesPath()));
+    objects.addAll(list(StatusTopic.HEALTH, Network.class, networksPath()));
+    var status = context.get(SwarmStatus.class, statusPath());
     var observed =
         new SwarmNews.Observed(
             status,
-            list(StatusTopic.URL, IngressPort.class, PORTS),
-            list(StatusTopic.URL, RouteInfo.class, ROUTES),
-            list(StatusTopic.HEALTH, NetworkProblem.class, NETWORK_PROBLEMS),
+            list(StatusTopic.URL, IngressPort.class, portsPath()),
+            list(StatusTopic.URL, RouteInfo.class, routesPath()),
+            list(StatusTopic.HEALTH, NetworkProblem.class, networkProblemsPath()),
             new DaemonConnection.Live(status.source(), Duration.ZERO, ""));
     var data =
         new SwarmData(
-            list(StatusTopic.DATA, VolumeInfo.class, VOLUMES),
-            list(StatusTopic.DATA, DataWarning.class, WARNINGS),
-            list(StatusTopic.HEALTH, ImageUse.class, IMAGES));
+            list(StatusTopic.DATA, VolumeInfo.class, VolumeClient.pathWithFiles()),
+            list(StatusTopic.DATA, DataWarning.class, warningsPath()),
+            list(StatusTopic.HEALTH, ImageUse.class, imagesPath()));
     var loaded = new SwarmNews.Loaded(SwarmObjects.of(1, objects));
     return SwarmView.UNKNOWN.after(
         List.of(observed, loaded, new SwarmNews.DataRead(data)), status.now());
@@ -159,7 +160,7 @@ final class StatusReader {
 
   private Optional<User> user() {
     try {
-      return Optional.of(context.get(User.class, USER));
+      return Optional.of(context.get(User.class, userPath()));
     } catch (ApiException _) {
       return Optional.empty(); // Earlier versions have no users.
     }
@@ -188,5 +189,45 @@ final class StatusReader {
           isOlder ? "the managers need a newer skep to report this" : ApiException.reason(e));
       return Optional.empty();
     }
+  }
+
+  private static ApiPath statusPath() {
+    return ApiPath.of("skep", "status");
+  }
+
+  private static ApiPath nodesPath() {
+    return ApiPath.of("nodes");
+  }
+
+  private static ApiPath certificatesPath() {
+    return ApiPath.of("certificates");
+  }
+
+  private static ApiPath portsPath() {
+    return ApiPath.of("skep", "ingress");
+  }
+
+  private static ApiPath routesPath() {
+    return ApiPath.of("skep", "routes");
+  }
+
+  private static ApiPath networksPath() {
+    return ApiPath.of("skep", "networks");
+  }
+
+  private static ApiPath networkProblemsPath() {
+    return ApiPath.of("skep", "networks", "problems");
+  }
+
+  private static ApiPath warningsPath() {
+    return ApiPath.of("skep", "data-warnings");
+  }
+
+  private static ApiPath imagesPath() {
+    return ApiPath.of("skep", "images");
+  }
+
+  private static ApiPath userPath() {
+    return ApiPath.of("skep", "whoami");
   }
 }

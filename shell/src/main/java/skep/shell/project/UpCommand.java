@@ -15,6 +15,7 @@ import skep.project.stack.Stacks;
 import skep.project.up.UpOptions.ServiceOverrides;
 import skep.project.up.UpTarget;
 import skep.shell.kit.Arguments;
+import skep.shell.kit.ClusterWaits;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
@@ -94,6 +95,7 @@ public final class UpCommand {
             flag("--build", "", "Build images (the default)"),
             UpFlags.CANARY_SHARE,
             flag("--detach", "-d", "Do not follow the logs (the default)"),
+            ClusterWaits.FLAG,
             StackDeploy.INTERRUPT,
             Option.value(
                 "--progress",
@@ -146,6 +148,10 @@ public final class UpCommand {
     var result = run.deploy(target, options);
     // The rows of the builds end here. The rollout has rows only for services that change.
     context.console().table().ifPresent(table -> table.show(List.of()));
+    result.ifPresent(
+        it ->
+            ClusterWaits.ofServices(context.api(), it.specs().services().keySet())
+                .ignoreIfAsked(arguments));
     if (result.isEmpty() || arguments.isOn("--no-wait")) {
       return Exit.OK;
     }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import skep.shell.line.LineSafety;
 
 /// The file that keeps what was typed, for faces that have no line editor: `milliseconds:line`, as
 /// JLine writes it. Lines that hold a secret are not written.
@@ -42,27 +43,12 @@ public final class HistoryFile {
   }
 
   /// Adds a line, if there is a file: who made it decided that one is kept.
-  public static void add(String line, Map<String, String> environment) throws IOException {
+  public static void add(String line, LineSafety safety, Map<String, String> environment)
+      throws IOException {
     var file = path(environment);
-    if (Files.isRegularFile(file) && !SecretLines.isIn(line) && !line.contains("\n")) {
+    if (Files.isRegularFile(file) && !safety.hasSecret(line) && !line.contains("\n")) {
       var stamped = Instant.now().toEpochMilli() + ":" + line + "\n";
       Files.writeString(file, stamped, UTF_8, StandardOpenOption.APPEND);
-    }
-  }
-
-  /// Tells lines that must not be kept in a file.
-  static final class SecretLines {
-    private static final Pattern SECRET =
-        Pattern.compile(
-            "SKEPTKN-|SWMTKN-|SKEPKEY-|SWMKEY-|--token\\b|--webhook\\b|passw(or)?d|passphrase|secret[_-]?key"
-                + "|api[_-]?key|(?:^|[\\s_-])token=|-----BEGIN"
-                + "|\\b(?:config|secrets?)[ :]+set\\b|\\benv\\b.*\\b(?:set|import)\\b",
-            Pattern.CASE_INSENSITIVE);
-
-    private SecretLines() {}
-
-    static boolean isIn(String line) {
-      return SECRET.matcher(line).find();
     }
   }
 }

@@ -5,10 +5,10 @@ import java.io.InputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.nio.file.Path;
+import java.util.Map;
 import org.jline.builtins.Less;
 import org.jline.builtins.Source;
 import org.jline.terminal.Terminal;
-import org.jline.terminal.TerminalBuilder;
 import org.jline.utils.InfoCmp.Capability;
 import skep.shell.kit.Pager;
 import skep.shell.kit.TerminalPager;
@@ -19,33 +19,20 @@ public final class JLinePager {
 
   private JLinePager() {}
 
-  /// A pager for a process that has not opened its terminal.
-  public static Pager orProgram() {
-    return new TerminalPager(
-        () -> {
-          var terminal = TerminalBuilder.builder().provider("jni").system(true).build();
-          return new Pages(terminal, terminal::close);
-        });
-  }
-
-  static Pager orProgram(Terminal terminal) {
-    return new TerminalPager(() -> new Pages(terminal, () -> {}));
-  }
-
-  @FunctionalInterface
-  private interface Closing {
-    void run() throws IOException;
+  /// The user's pager program, or else this one.
+  public static Pager orProgram(Map<String, String> environment) {
+    return new TerminalPager(() -> new Pages(SharedTerminal.open(environment)));
   }
 
   private static final class Pages extends PipedOutputStream {
     private final Thread reader;
-    private final Closing closing;
+    private final SharedTerminal terminal;
 
-    Pages(Terminal terminal, Closing closing) throws IOException {
+    Pages(SharedTerminal terminal) throws IOException {
       super();
       var in = new PipedInputStream(this, KEPT);
-      this.closing = closing;
-      this.reader = Thread.ofPlatform().name("skep-pager").start(() -> show(terminal, in));
+      this.terminal = terminal;
+      this.reader = Thread.ofPlatform().name("skep-pager").start(() -> show(terminal.jline(), in));
     }
 
     private static void show(Terminal terminal, InputStream in) {
@@ -74,7 +61,7 @@ public final class JLinePager {
         reader.interrupt();
         Thread.currentThread().interrupt();
       }
-      closing.run();
+      terminal.close();
     }
   }
 }

@@ -381,13 +381,8 @@ final class PromptScreen implements AutoCloseable {
   }
 
   /// Whether a command has the screen.
-  void setBusy(boolean isBusy) {
-    synchronized (this) {
-      this.isBusy = isBusy;
-    }
-    if (isBusy) {
-      editor.hide();
-    }
+  synchronized void setBusy(boolean isBusy) {
+    this.isBusy = isBusy;
   }
 
   synchronized void ran(long nanos) {

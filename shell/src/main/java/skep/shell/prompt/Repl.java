@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -17,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jline.keymap.KeyMap;
 import org.jline.reader.Binding;
 import org.jline.reader.EndOfFileException;
@@ -28,10 +26,8 @@ import org.jline.reader.LineReader.SuggestionType;
 import org.jline.reader.Reference;
 import org.jline.reader.UserInterruptException;
 import org.jline.reader.impl.history.DefaultHistory;
-import org.jline.terminal.Size;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.Terminal.Signal;
-import org.jline.terminal.TerminalBuilder;
 import org.jline.utils.AttributedString;
 import org.jline.utils.AttributedStringBuilder;
 import org.jline.utils.AttributedStyle;
@@ -46,95 +42,73 @@ import skep.shell.kit.Console;
 import skep.shell.line.Builtins.Builtin;
 import skep.shell.line.Completer;
 import skep.shell.line.InputLine;
+import skep.shell.line.LineSafety;
 import skep.shell.line.LineShell;
 import skep.shell.line.LineShell.CommandRunner;
 import skep.shell.line.LineShell.LocalShell;
-import skep.shell.prompt.HistoryFile.SecretLines;
+import skep.shell.line.LineWords;
+import skep.shell.line.StartupFile;
 import skep.shell.prompt.SwarmConnection.Swarms;
 import skep.shell.prompt.WordKinds.WordKind;
 
 /// The loop of an interactive shell: reads a line, runs it, shows what became of it.
 public final class Repl implements AutoCloseable {
   private final ReplParts parts;
+  private final SharedTerminal shared;
   private final Terminal terminal;
   private final LineShell shell;
   private final Editor editor;
-  private final LineHistory history = new LineHistory();
+  private final LineHistory history;
   private final PromptScreen surface;
   private final Console console;
-  private final Foreground foreground;
   private final ConnectionConsole.Redirection notes;
   private int lastExit;
+
+  /// The line that was being typed when a key gave the terminal away.
+  private String draft = "";
+
+  private int draftCursor;
 
   /// Runs a shell at this process's terminal until it is left.
   ///
   /// @return exit code of the last line
   public static int run(ReplParts parts) throws IOException {
-    var tty = TtyState.read();
-    try (var terminal =
-            TerminalBuilder.builder()
-                .name("skep")
-                .provider("jni")
-                .type(terminalType(parts.environment()))
-                .dumb(true)
-                .encoding(UTF_8)
-                // else it asks the locale, which often says nothing
-                .stdinEncoding(UTF_8)
-                .stdoutEncoding(UTF_8)
-                .build();
+    try (var terminal = SharedTerminal.open(parts.environment());
         var repl = new Repl(parts, terminal)) {
-      tty.await();
       return repl.loop();
-    } finally {
-      tty.restore();
     }
-  }
-
-  /// The terminal's type. Many hosts have no description of newer terminals, which understand what
-  /// xterm does.
-  static String terminalType(Map<String, String> environment) {
-    var type = environment.getOrDefault("TERM", "dumb");
-    boolean isDescribed =
-        type.isEmpty()
-            || type.equals("dumb")
-            || Stream.of("/etc/terminfo", "/lib/terminfo", "/usr/share/terminfo")
-                .anyMatch(all -> Files.exists(Path.of(all, type.substring(0, 1), type)));
-    return isDescribed ? type : "xterm-256color";
   }
 
   /// The same at a terminal that is not there, with a few keys pressed and then left: for a JVM
   /// that is to learn what classes this takes.
   public static void train(ReplParts parts) throws IOException {
     var keys = "node ls --q\tx\033[A\033[B\u0003service ls\rexit\r";
-    try (var terminal =
-            TerminalBuilder.builder()
-                .name("skep")
-                .provider("jni")
-                .system(false)
-                .type("xterm-256color")
-                .encoding(UTF_8)
-                .streams(
-                    new ByteArrayInputStream(keys.getBytes(UTF_8)), OutputStream.nullOutputStream())
-                .build();
+    try (var terminal = SharedTerminal.unseen(new ByteArrayInputStream(keys.getBytes(UTF_8)));
         var repl = new Repl(parts, terminal)) {
-      terminal.setSize(new Size(100, 30));
       repl.loop();
     }
   }
 
-  Repl(ReplParts parts, Terminal terminal) {
+  Repl(ReplParts parts, SharedTerminal shared) {
     this.parts = parts;
-    this.terminal = terminal;
+    this.shared = shared;
+    this.terminal = shared.jline();
     this.editor = new Editor(terminal);
     boolean isAscii = parts.isAscii() || !terminal.encoding().equals(UTF_8);
-    var keyboard = new TerminalKeyboard(terminal);
+    var keyboard = new TerminalKeyboard(shared);
     this.surface = new PromptScreen(editor, terminal, parts, isAscii);
     this.notes = parts.swarms().noteTo(surface.notes(keyboard));
     this.shell = new LineShell(parts.table(), parts.commands(), parts.local());
     var out = new PrintStream(terminal.output(), false, UTF_8);
     this.console =
-        new Console(out, out, true, parts.environment(), keyboard, JLinePager.orProgram(terminal));
-    this.foreground = new Foreground(terminal, surface);
+        new Console(
+            out,
+            out,
+            true,
+            parts.environment(),
+            keyboard,
+            JLinePager.orProgram(parts.environment()));
+    this.history = new LineHistory(new LineSafety(parts.table()));
     addBuiltins();
     prepareEditor();
     shell.jobs().printTo((prefix, _) -> surface.lineConsole(line -> printJobLine(prefix + line)));
@@ -170,7 +144,6 @@ public final class Repl implements AutoCloseable {
             new WordKinds(parts.table(), shell.builtins().keySet()),
             () -> shell.words().aliases().keySet()));
     editor.setHistory(history);
-    editor.option(Option.DISABLE_EVENT_EXPANSION, true);
     editor.option(Option.AUTO_FRESH_LINE, true);
     editor.option(Option.HISTORY_BEEP, false);
     editor.option(Option.HISTORY_IGNORE_SPACE, true);
@@ -183,34 +156,29 @@ public final class Repl implements AutoCloseable {
       editor.setAutosuggestion(SuggestionType.HISTORY);
     }
     editor.getWidgets().put("skep-help", this::showHelpOfLine);
-    editor.getWidgets().put("skep-dash", this::showDashboard);
+    editor.getWidgets().put("skep-dash", () -> leaveLine(() -> run("dash")));
+    editor.getWidgets().put("skep-suspend", () -> leaveLine(shared::suspend));
     editor.getWidgets().put("skep-end", this::goToEnd);
     editor.getWidgets().put("skep-right", this::goRight);
-    Optional.ofNullable(editor.getKeyMaps().get(LineReader.MAIN)).ifPresent(this::bindKeys);
+    editor.getWidgets().put(LineReader.CALLBACK_INIT, () -> editor.getBuffer().cursor(draftCursor));
+    editor.bind("F2", "skep-dash");
+    editor.bind("End", "skep-end");
+    editor.bind("Right", "skep-right");
+    editor.modes().forEach(this::bindKeys);
+    // In vi mode, Esc and h move the cursor.
+    editor.modes().getFirst().bind(new Reference("skep-help"), KeyMap.alt('h'));
   }
 
   private void bindKeys(KeyMap<Binding> keys) {
-    keys.bind(new Reference("skep-help"), KeyMap.alt('h'));
-    bind(keys, Capability.key_f2, "skep-dash");
-    bind(keys, Capability.key_up, LineReader.UP_LINE_OR_SEARCH);
-    bind(keys, Capability.key_down, LineReader.DOWN_LINE_OR_SEARCH);
-    bind(keys, Capability.key_end, "skep-end");
-    bind(keys, Capability.key_right, "skep-right");
-    // what tmux and screen send, whatever TERM says
-    keys.bind(new Reference(LineReader.BEGINNING_OF_LINE), "\033[1~");
-    keys.bind(new Reference("skep-end"), "\033[4~", KeyMap.ctrl('E'));
-  }
-
-  /// On a terminal that has the key.
-  private void bind(KeyMap<Binding> keys, Capability key, String widget) {
-    var sequence = KeyMap.key(terminal, key);
-    if (sequence != null) {
-      keys.bind(new Reference(widget), sequence);
-    }
+    keys.bind(new Reference("skep-end"), KeyMap.ctrl('E'));
+    keys.bind(new Reference("skep-suspend"), KeyMap.ctrl('Z'));
   }
 
   int loop() {
     history.open(editor, parts.environment()).ifPresent(console::warn);
+    StartupFile.read(shell.words(), parts.environment())
+        .forEach(it -> console.warn("warning: " + it));
+    shared.readSuspendAsKey();
     connect();
     surface.start();
     boolean hasWarned = false;
@@ -239,17 +207,24 @@ public final class Repl implements AutoCloseable {
     if (!reach.isLocal()) {
       console.line("connecting to " + reach.name() + " ...");
       console.out().flush();
-      foreground.run(reach::connect);
+      inForeground(reach::connect);
     }
   }
 
   /// What was typed; empty at the end of input.
   private Optional<String> read() {
     try {
+      editor.useVi(shell.words().setting(LineWords.EDITING_MODE).filter("vi"::equals).isPresent());
       surface.beforePrompt(lastExit);
-      return Optional.of(
-          editor.readLine(surface.prompt(), surface.rightPrompt(), (Character) null, null));
+      var line = editor.readLine(surface.prompt(), surface.rightPrompt(), (Character) null, draft);
+      draft = "";
+      return Optional.of(line);
+    } catch (LineLeft left) {
+      editor.option(Option.ERASE_LINE_ON_FINISH, false);
+      left.detour.run();
+      return Optional.of("");
     } catch (UserInterruptException _) {
+      draft = "";
       return Optional.of("");
     } catch (EndOfFileException _) {
       return Optional.empty();
@@ -260,11 +235,16 @@ public final class Repl implements AutoCloseable {
     var exit = new AtomicInteger(Exit.FAILED.code());
     long began = System.nanoTime();
     var asked = line.endsWith(" ?") ? line.substring(0, line.length() - 1) + "--help" : line;
-    foreground.run(
-        () -> exit.set(parts.swarms().connectingAfter(() -> shell.typed(asked, console))));
+    inForeground(() -> exit.set(parts.swarms().connectingAfter(() -> shell.typed(asked, console))));
     surface.ran(System.nanoTime() - began);
     surface.follow(parts.swarms().current());
     return exit.get();
+  }
+
+  private void inForeground(Runnable work) {
+    surface.setBusy(true);
+    shared.lend(work);
+    surface.setBusy(false);
   }
 
   private int clear(List<String> arguments, Console to) {
@@ -311,14 +291,22 @@ public final class Repl implements AutoCloseable {
     return exit;
   }
 
-  /// F2: the dashboard, and back to the line as it was.
-  private boolean showDashboard() {
-    surface.setBusy(true);
-    parts.commands().run(List.of("dash"), console);
-    surface.setBusy(false);
-    surface.follow(parts.swarms().current());
-    editor.callWidget(LineReader.REDRAW_LINE);
-    return true;
+  /// Ends the line editor, so that it puts the terminal's modes back. After the detour the next
+  /// prompt has the same line.
+  private boolean leaveLine(Runnable detour) {
+    draft = editor.getBuffer().toString();
+    draftCursor = editor.getBuffer().cursor();
+    editor.option(Option.ERASE_LINE_ON_FINISH, true);
+    throw new LineLeft(detour);
+  }
+
+  private static final class LineLeft extends RuntimeException {
+    private static final long serialVersionUID = 1;
+    private final transient Runnable detour;
+
+    LineLeft(Runnable detour) {
+      this.detour = detour;
+    }
   }
 
   /// End and Ctrl-E: at the end already, they take the grey suggestion, as the arrow does.
@@ -399,9 +387,15 @@ public final class Repl implements AutoCloseable {
   static final class LineHistory extends DefaultHistory {
     private static final int KEPT = 10_000;
 
+    private final LineSafety safety;
+
+    LineHistory(LineSafety safety) {
+      this.safety = safety;
+    }
+
     @Override
     public boolean isPersistable(Entry entry) {
-      return !SecretLines.isIn(entry.line());
+      return !safety.hasSecret(entry.line());
     }
 
     /// Reads the file, or says why there is none: then lines are kept until the end of this shell.

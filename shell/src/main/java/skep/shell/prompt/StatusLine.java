@@ -6,8 +6,10 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import skep.base.OtherSwarm;
 import skep.client.SwarmStatus;
 import skep.model.Node.NodeState;
+import skep.view.DisplayWidth;
 import skep.view.Problem;
 import skep.view.QuorumState;
 import skep.view.QuorumText;
@@ -32,12 +34,10 @@ public final class StatusLine {
       case DaemonConnection.Opening _ -> parts.add("connecting");
       case DaemonConnection.Lost lost when lost.isAnswered() ->
           parts.add("not in a swarm: " + lost.why());
-      case DaemonConnection.Lost lost ->
-          parts.add(
-              "no answer for "
-                  + QuorumText.age(Duration.between(lost.since(), now))
-                  + ": "
-                  + lost.why());
+      case DaemonConnection.Lost lost -> {
+        var age = QuorumText.age(Duration.between(lost.since(), now));
+        parts.add(OtherSwarm.in(lost.why()).orElse("no answer for " + age + ": " + lost.why()));
+      }
       case DaemonConnection.Live _ when view.isSilent(now) ->
           parts.add("no answer for " + QuorumText.age(Duration.between(view.asOf(), now)));
       case DaemonConnection.Live live ->
@@ -45,6 +45,11 @@ public final class StatusLine {
     }
     var clock = CLOCK.format(now.atZone(zone));
     var line = new StringBuilder(context);
+    if (view.connection() instanceof DaemonConnection.Lost) {
+      // The error is the only part, so it is cut to fit.
+      int room = Math.max(3, columns - context.length() - clock.length() - 4);
+      parts.set(0, DisplayWidth.cut(parts.getFirst().replaceAll("\\s+", " "), room, "..."));
+    }
     for (var part : parts) {
       if (line.length() + part.length() + clock.length() + 4 > columns) {
         break;

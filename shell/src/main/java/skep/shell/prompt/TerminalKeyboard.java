@@ -1,11 +1,9 @@
 package skep.shell.prompt;
 
+import java.io.IOException;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
-import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.UserInterruptException;
-import org.jline.reader.impl.history.DefaultHistory;
-import org.jline.terminal.Terminal;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.shell.kit.Console.Keyboard;
@@ -13,9 +11,9 @@ import skep.view.SafeText;
 
 /// Questions of commands, answered at the shell's terminal and kept in no history.
 final class TerminalKeyboard implements Keyboard {
-  private final Terminal terminal;
+  private final SharedTerminal terminal;
 
-  TerminalKeyboard(Terminal terminal) {
+  TerminalKeyboard(SharedTerminal terminal) {
     this.terminal = terminal;
   }
 
@@ -53,12 +51,14 @@ final class TerminalKeyboard implements Keyboard {
   }
 
   private LineReader reader() {
-    return LineReaderBuilder.builder()
-        .terminal(terminal)
-        .history(new DefaultHistory())
-        .variable(LineReader.DISABLE_HISTORY, true)
-        .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
-        .build();
+    try {
+      terminal.discardInput();
+    } catch (IOException _) {
+      throw interrupted();
+    }
+    var editor = new Editor(terminal.jline());
+    editor.setVariable(LineReader.DISABLE_HISTORY, true);
+    return editor;
   }
 
   private static UserError interrupted() {

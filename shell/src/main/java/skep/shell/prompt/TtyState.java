@@ -12,6 +12,8 @@ import skep.base.Subprocess;
 final class TtyState {
   private static final long TIMEOUT_MS = 500;
 
+  static final TtyState UNKNOWN = new TtyState(CompletableFuture.completedFuture(""));
+
   private final CompletableFuture<String> saved;
 
   private TtyState(CompletableFuture<String> saved) {

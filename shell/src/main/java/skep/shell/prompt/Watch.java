@@ -88,7 +88,9 @@ final class Watch {
     var bytes = new ByteArrayOutputStream();
     var out = new PrintStream(bytes, false, UTF_8);
     // For a terminal, tables fit the width. But a program behind `|` or `!` would write to it.
-    boolean isTerminal = InputLine.parse(line, 1).stream().allMatch(it -> it.shell().isEmpty());
+    boolean isTerminal =
+        !Editor.isDumb(terminal)
+            && InputLine.parse(line, 1).stream().allMatch(it -> it.shell().isEmpty());
     shell.runUnrecorded(
         line, new Console(out, out, isTerminal, console.environment(), Keyboard.NOBODY));
     if (Thread.interrupted()) {
@@ -98,6 +100,11 @@ final class Watch {
     rows.add(
         LocalTime.now(ZoneId.systemDefault()).format(CLOCK) + "  " + line + "   (Ctrl-C ends)");
     bytes.toString(UTF_8).lines().forEach(rows::add);
+    if (Editor.isDumb(terminal)) {
+      rows.forEach(row -> console.line(SafeText.quoted(row)));
+      console.out().flush();
+      return 0;
+    }
     int most = Math.max(2, terminal.getHeight() - 2);
     var shown = rows.size() > most ? rows.subList(0, most) : rows;
     var text = new StringBuilder(before > 0 ? "\033[" + before + "A" : "");

@@ -1,6 +1,7 @@
 package skep.shell.rehearse;
 
 import java.util.Locale;
+import skep.model.ClusterInfo;
 import skep.model.RehearsalReport.FailureVerdict;
 
 /// The values of `--fail-on`.
@@ -20,8 +21,11 @@ enum FailOn {
   boolean isMetBy(FailureVerdict verdict) {
     return switch (this) {
       case QUORUM -> !verdict.quorumHolds();
-      case DOWN -> verdict.services().stream().anyMatch(service -> service.running() == 0);
-      case SHORT -> !verdict.services().isEmpty();
+      case DOWN ->
+          verdict.services().stream().anyMatch(service -> service.running() == 0)
+              || verdict.clusters().stream()
+                  .anyMatch(it -> !ClusterInfo.isMajority(it.running(), it.wanted()));
+      case SHORT -> !verdict.services().isEmpty() || !verdict.clusters().isEmpty();
       case VOLUME -> verdict.volumes().stream().anyMatch(volume -> !volume.hasFallback());
       case DATA ->
           VOLUME.isMetBy(verdict)

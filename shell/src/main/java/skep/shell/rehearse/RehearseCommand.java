@@ -60,6 +60,7 @@ public final class RehearseCommand {
             "skep rehearse n4 n5",
             "skep rehearse rack=r1",
             "skep rehearse --only hosts --fail-on quorum,down")
+        .changes(Command.Effect.NEVER)
         .runs(RehearseCommand::run);
   }
 
@@ -200,7 +201,7 @@ public final class RehearseCommand {
     context.console().out().flush();
     var failing = report.verdicts().flatMap(verdict -> verdict.nodes().stream()).toList();
     var found =
-        RouteNames.of(context, List.copyOf(state.nodes().values())).stream()
+        RouteNames.of(context.api(), List.copyOf(state.nodes().values())).stream()
             .filter(one -> failing.contains(one.node()))
             .toList();
     found.forEach(one -> context.warn((one.isCertain() ? "warning: " : "note: ") + one.text()));

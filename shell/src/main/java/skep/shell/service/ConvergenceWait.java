@@ -9,6 +9,7 @@ import skep.common.UserError;
 import skep.common.Wait;
 import skep.core.deployments.RolloutJudge;
 import skep.core.deployments.RolloutJudge.RolloutGoal;
+import skep.core.members.ServiceCluster;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
 import skep.project.rollout.AwaitedService;
@@ -16,6 +17,7 @@ import skep.project.rollout.RolloutWatch;
 import skep.project.rollout.RolloutWatch.RolloutRow;
 import skep.project.volume.VolumeClient;
 import skep.shell.kit.Arguments;
+import skep.shell.kit.ClusterWaits;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.CommandContext;
 import skep.text.GoDuration;
@@ -89,7 +91,7 @@ public final class ConvergenceWait {
       try {
         var exit =
             asLongAs(context, arguments)
-                .until(context, farewell, wait::poll, () -> wait.late(timeout(arguments)));
+                .until(context, farewell, wait::poll, () -> wait.late(arguments));
         if (exit == Exit.OK) {
           watch.rows().forEach(wait.text::warnOfResult);
           var volumes = new VolumeClient(context);
@@ -102,15 +104,28 @@ public final class ConvergenceWait {
     }
   }
 
-  private Exit late(Duration timeout) {
+  private Exit late(Arguments arguments) {
     var last = watch.rows().stream().findFirst().flatMap(RolloutRow::health);
     last.map(RolloutText::errors).orElse(List.of()).forEach(context::warn);
     last.ifPresent(text::sayLastWords);
-    throw new UserError(
-        Exit.TIMED_OUT,
-        "service " + name + " has not converged within " + GoDuration.format(timeout),
-        "it continues in background; "
-            + last.map(RolloutJudge::waysOn).orElse("look again with: skep service ps " + name));
+    var timeout = timeout(arguments);
+    var late =
+        new UserError(
+            Exit.TIMED_OUT,
+            "service " + name + " has not converged within " + GoDuration.format(timeout),
+            "it continues in background; "
+                + RollbackAdvice.addTo(
+                    context,
+                    last.map(ServiceHealth::service),
+                    last.map(RolloutJudge::waysOn)
+                        .orElse("look again with: skep service ps " + name)));
+    var members = last.filter(health -> ServiceCluster.isMember(health.service()));
+    throw members
+        .map(
+            health ->
+                ClusterWaits.ofServices(context.api(), List.of(health.name()))
+                    .explained(late, arguments))
+        .orElse(late);
   }
 
   private boolean poll() {
@@ -140,7 +155,9 @@ public final class ConvergenceWait {
     if (rollout.phase().isFailure()) {
       text.explainFailure(row);
       var message = table.isPresent() ? RolloutSteps.failure(row) : rollout.reason();
-      throw new UserError(Exit.FAILED, message, RolloutSteps.hint(context.console(), row));
+      var hint = RolloutSteps.hint(context.console(), row);
+      throw new UserError(
+          Exit.FAILED, message, RollbackAdvice.addTo(context, Optional.of(health.service()), hint));
     }
     if (!rollout.phase().isOver()) {
       requireNotTakenOver(health);

@@ -12,12 +12,12 @@ import skep.common.UserError;
 import skep.common.Wait;
 import skep.model.ServiceSpec;
 import skep.model.StatusTexts;
+import skep.shell.ingress.FirewallWarnings;
 import skep.shell.kit.CommandContext;
 
 /// Waits until the host of services in place has closed or opened their published ports, because
 /// the next command of a script relies on that.
 public record InPlacePorts(CommandContext context) {
-  private static final ApiPath PATH = ApiPath.of("skep", "blocked-ports").with("inPlace", "1");
   private static final Duration POLL = Duration.ofMillis(50);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -58,7 +58,7 @@ public record InPlacePorts(CommandContext context) {
     var services = all.stream().filter(InPlacePorts::appliesTo).map(ServiceSpec::name).toList();
     Supplier<List<BlockedPort>> read =
         () ->
-            context.list(BlockedPort.class, PATH).stream()
+            context.list(BlockedPort.class, path()).stream()
                 .filter(port -> port.state().equals(state))
                 .filter(port -> services.contains(port.service()))
                 .toList();
@@ -70,5 +70,9 @@ public record InPlacePorts(CommandContext context) {
     } catch (InterruptedException _) {
       throw UserError.interrupted("interrupted", "`skep ingress ls` shows the open ports");
     }
+  }
+
+  private static ApiPath path() {
+    return FirewallWarnings.path().with("inPlace", "1");
   }
 }

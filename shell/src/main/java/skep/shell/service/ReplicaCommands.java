@@ -17,6 +17,7 @@ import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.project.rollout.AwaitedService;
 import skep.shell.kit.Arguments;
+import skep.shell.kit.ClusterWaits;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.ForEachName;
 import skep.shell.kit.LiveTable;
@@ -103,9 +104,15 @@ final class ReplicaCommands {
           var awaited = AwaitedService.anyVersion(write.service().id(), write.service().name());
           if (serviceOfTask(name).equals(name)) {
             awaited = RunSteps.perform(step, write);
+            ClusterWaits.ofServices(context.api(), List.of(write.service().name()))
+                .ignoreIfAsked(arguments);
           } else {
             var task = TaskNames.find(context, name).id();
-            context.api().post(ApiPath.of("skep", "tasks", task, "restart"), "");
+            var path =
+                arguments.isOn(ClusterWaits.FLAG.name())
+                    ? ClusterWaits.ignoring(task).with("restart", "1")
+                    : ApiPath.of("skep", "tasks", task, "restart");
+            context.api().post(path, "");
           }
           context.line(name);
           UnsentEdits.warn(context, write.service());

@@ -191,7 +191,11 @@ public record RevisionCommands(String noun) {
         .forEach(it -> FailedRelease.confirm(context, name, it, asks && !arguments.isOn("--yes")));
     var timeout = arguments.duration("--timeout").orElse(VisitorTerms.DEFAULT_URL_TIMEOUT);
     path.with("urlTimeout", GoDuration.format(timeout));
-    return StepExecutor.deploy(context, new StackWrite(path, Value.nothing()));
+    var changes = StepExecutor.deploy(context, new StackWrite(path, Value.nothing()));
+    changes.warnings().stream()
+        .filter(it -> !preview.warnings().contains(it))
+        .forEach(it -> context.warn("warning: " + it));
+    return changes;
   }
 
   /// `Returning shop to release 5 (7db39fe "New banner"), 7m ago:`
@@ -213,7 +217,12 @@ public record RevisionCommands(String noun) {
     }
     var start = "Returning %s to release ".formatted(stack);
     int room = OutputFlags.screenWidth(context.console()) - start.length() - 1;
-    return start + ReleaseText.of(target, all, context.now()).line(room) + ":";
+    var text = ReleaseText.of(target, all, context.now());
+    if (ReleaseText.source(target).subject().isEmpty() && !target.source().isRollback()) {
+      // What that release once changed is not what the rollback changes.
+      text = new ReleaseText(number, text.commit(), "", text.author(), text.age());
+    }
+    return start + text.line(room) + ":";
   }
 
   private static boolean restoresSuccess(RevisionInfo revision, List<RevisionInfo> all) {

@@ -11,8 +11,6 @@ import skep.core.deployments.RolloutJudge;
 import skep.model.CanaryProgress;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
-import skep.model.Service.UpdateStatus;
-import skep.model.StatusTexts;
 import skep.project.rollout.RolloutWatch;
 import skep.project.rollout.RolloutWatch.RolloutRow;
 import skep.shell.kit.CommandContext;
@@ -122,10 +120,12 @@ public final class RolloutText {
 
   /// Says once that a task stops first, although start-first was planned.
   public void warnOfOrder(ServiceHealth health) {
-    var message = health.service().updateStatus().map(UpdateStatus::message).orElse("");
-    if (StatusTexts.isStopsFirst(message) && ordersShown.add(message)) {
-      context.warn("warning: " + SafeText.line(message));
-    }
+    health
+        .service()
+        .rollout()
+        .stopsFirstText()
+        .filter(ordersShown::add)
+        .ifPresent(message -> context.warn("warning: " + SafeText.line(message)));
   }
 
   /// A one-shot gets more lines, from [#showFailedRun].

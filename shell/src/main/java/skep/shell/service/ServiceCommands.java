@@ -25,6 +25,7 @@ import skep.shell.format.Listing;
 import skep.shell.ingress.FirewallWarnings;
 import skep.shell.ingress.IngressCommands.IngressNotes;
 import skep.shell.kit.Arguments;
+import skep.shell.kit.ClusterWaits;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
@@ -63,6 +64,7 @@ public final class ServiceCommands {
                 "skep service create --mode global --mount type=volume,src=logs,dst=/logs agent")
             .dryRun()
             .changesProject()
+            .secrets("--env")
             .runs(ServiceCommands::runCreate),
         ServiceEdit.command(),
         ServiceExec.command(),
@@ -92,7 +94,7 @@ public final class ServiceCommands {
         PurgeLogs.command(),
         Command.of("service restart", "Replace the tasks of one or more services by new ones")
             .takes(Positionals.some("SERVICE|TASK [SERVICE|TASK...]"))
-            .flags(ConvergenceWait.DETACH, ConvergenceWait.TIMEOUT)
+            .flags(ConvergenceWait.DETACH, ClusterWaits.FLAG, ConvergenceWait.TIMEOUT)
             .examples("skep service restart web api", "skep service restart web.2")
             .dryRunEach()
             .changesProject()
@@ -143,12 +145,14 @@ public final class ServiceCommands {
                 "skep service update --image nginx:1.27 web", "skep service update --force web")
             .dryRun()
             .changesProject()
+            .secrets("--env-add")
             .runs(ServiceCommands::runUpdate),
         Command.of("service wait", "Wait until one or more services have converged")
             .takes(Positionals.some("SERVICE [SERVICE...]"))
             .flags(ConvergenceWait.QUIET, ConvergenceWait.TIMEOUT)
             .examples("skep service wait web", "skep service wait web api --timeout 5m")
             .readsProject()
+            .changes(Command.Effect.NEVER)
             .runs(ServiceCommands::runWait),
         ServiceWhy.command());
   }

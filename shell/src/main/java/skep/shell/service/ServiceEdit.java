@@ -5,8 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import skep.base.Subprocess;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import skep.base.Failures;
+import skep.client.ApiException;
+import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
@@ -19,14 +25,30 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.DryRunFlag;
+import skep.shell.kit.TerminalProgram;
 import skep.text.JsonText;
 import skep.text.Value;
 import skep.view.DifferenceText;
+import skep.view.SafeText;
 
 /// `skep service edit`: the service's spec in the user's editor, then what would change, a
 /// question, and the update.
 final class ServiceEdit {
   private static final String DEFAULT_EDITOR = "vi";
+
+  /// Ends the loop for an editor that is a script.
+  private static final int MOST_ROUNDS = 10;
+
+  /// The statuses for a spec that is wrong, or that asks for something that skep does not do.
+  private static final List<Integer> INVALID = List.of(400, 501);
+
+  private static final Pattern NOTE = Pattern.compile("(?m)^// skep: .*\\R?");
+  private static final Pattern POSITION = Pattern.compile("(?:character|position:?) (\\d{1,9})");
+
+  /// The editors that understand `+LINE`.
+  private static final Pattern TAKES_LINE =
+      Pattern.compile(
+          "(^|/)([gn]?vim?|nano|pico|emacs\\w*|micro|kak|hx|joe|mg|mcedit|gedit|editor)( |$)");
 
   private ServiceEdit() {}
 
@@ -53,14 +75,18 @@ final class ServiceEdit {
     try {
       var file = Files.createTempFile("skep-service-", ".json");
       Files.writeString(file, before);
-      edit(file, context.console().environment());
-      var after = Files.readString(file, UTF_8);
-      if (after.equals(before)) {
-        Files.delete(file);
-        context.line("nothing was changed");
-        return Exit.OK;
+      try {
+        var edit = edited(file, write, context.console().environment());
+        if (edit.isEmpty()) {
+          Files.delete(file);
+          context.line("nothing was changed");
+          return Exit.OK;
+        }
+        awaited = update(context, write, edit.get(), name, file);
+      } catch (ApiException | UnreachableException e) {
+        context.warn("note: your text is in " + file);
+        throw e;
       }
-      awaited = update(context, write, spec(after, file), name, file);
       Files.delete(file);
     } catch (IOException e) {
       throw new UserError(
@@ -69,51 +95,116 @@ final class ServiceEdit {
     return ServiceCommands.await(context, arguments, awaited.withName(name));
   }
 
-  private static void edit(Path file, Map<String, String> environment) throws IOException {
+  /// A spec that the swarm accepts, and the response to its dry run.
+  private record Edit(Value spec, String dryRun) {}
+
+  /// Opens the editor again at each mistake, until the user has fixed it or leaves it as it is.
+  /// Returns nothing if the text is the original one.
+  private static Optional<Edit> edited(
+      Path file, ServiceWrite write, Map<String, String> environment) throws IOException {
+    var original = Files.readString(file, UTF_8);
+    var text = original;
+    int line = 0;
+    for (int round = 1; ; round++) {
+      edit(file, line, environment);
+      var before = text;
+      text = NOTE.matcher(Files.readString(file, UTF_8)).replaceAll("");
+      Files.writeString(file, text);
+      if (text.equals(original)) {
+        return Optional.empty();
+      }
+      boolean isLast = text.equals(before) || text.isBlank() || round == MOST_ROUNDS;
+      var mistake = mistake(text);
+      if (mistake.isEmpty() || isLast) {
+        var spec = spec(text, file);
+        try {
+          return Optional.of(new Edit(spec, write.dryRun(spec)));
+        } catch (ApiException e) {
+          if (isLast || !INVALID.contains(e.status())) {
+            throw e;
+          }
+          mistake = Optional.of(new Mistake(1, SafeText.line(ApiException.reason(e))));
+        }
+      }
+      var lines = new ArrayList<>(text.lines().toList());
+      int index = Math.min(lines.size(), mistake.get().line()) - 1;
+      lines.add(
+          index,
+          "// skep: %s. Fix it, or leave without a change to cancel."
+              .formatted(mistake.get().text()));
+      Files.write(file, lines, UTF_8);
+      line = index + 2;
+    }
+  }
+
+  /// @param line from 1
+  private record Mistake(int line, String text) {}
+
+  private static Optional<Mistake> mistake(String text) {
+    try {
+      JsonText.read(text);
+      ModelJson.read(ServiceSpec.class, text);
+      return Optional.empty();
+    } catch (IllegalArgumentException e) {
+      var message = SafeText.line(Failures.message(e));
+      var position = POSITION.matcher(message);
+      if (!position.find()) {
+        return Optional.of(new Mistake(1, message));
+      }
+      int at = Math.min(text.length(), Integer.parseInt(position.group(1)));
+      int line = 1 + (int) text.substring(0, at).chars().filter(c -> c == '\n').count();
+      return Optional.of(new Mistake(line, message.startsWith("not JSON") ? "not JSON" : message));
+    }
+  }
+
+  /// @param line at which the editor is to open; 0 in the first round, when the file has no work of
+  ///   the user yet
+  private static void edit(Path file, int line, Map<String, String> environment)
+      throws IOException {
     var editor =
         environment.getOrDefault("VISUAL", environment.getOrDefault("EDITOR", DEFAULT_EDITOR));
+    var place = line > 0 && TAKES_LINE.matcher(editor).find() ? " +" + line : "";
     // As git does: the setting may have arguments.
-    var process =
-        Subprocess.of("/bin/sh", "-c", editor + " \"$1\"", "sh", file.toString())
-            .inheritStreams()
-            .start();
-    try {
-      int exit = process.waitFor();
-      if (exit != 0) {
+    var program =
+        TerminalProgram.shell(editor + place + " \"$1\"", file.toString()).inheritStreams();
+    int exit = TerminalProgram.await(TerminalProgram.start(program));
+    if (exit != 0) {
+      // The editor may end before this process has handled the same Ctrl-C.
+      var _ = Thread.interrupted();
+      if (line == 0) {
         Files.delete(file);
-        throw new UserError(
-            Exit.FAILED,
-            "%s ended with exit code %d; nothing was changed".formatted(editor, exit),
-            "EDITOR names the editor");
       }
-    } catch (InterruptedException e) {
-      process.destroy();
-      Thread.currentThread().interrupt();
-      throw new UserError(Exit.FAILED, "interrupted; nothing was changed", "");
+      var kept = line == 0 ? "" : "your text is in " + file;
+      throw exit == Exit.INTERRUPTED.code()
+          ? new UserError(Exit.FAILED, "interrupted; nothing was changed", kept)
+          : new UserError(
+              Exit.FAILED,
+              "%s ended with exit code %d; nothing was changed".formatted(editor, exit),
+              kept.isEmpty() ? "EDITOR names the editor" : kept);
     }
   }
 
   private static Value spec(String text, Path file) {
-    try {
-      var spec = JsonText.read(text);
-      ModelJson.read(ServiceSpec.class, text);
-      return spec;
-    } catch (IllegalArgumentException e) {
+    var mistake = mistake(text);
+    if (mistake.isPresent()) {
       throw new UserError(
           Exit.USAGE,
-          "invalid service spec: " + e.getMessage() + "; nothing was changed",
+          "invalid service spec: line %d: %s; nothing was changed"
+              .formatted(mistake.get().line(), mistake.get().text()),
           "your text is in " + file);
     }
+    return JsonText.read(text);
   }
 
   private static AwaitedService update(
-      CommandContext context, ServiceWrite write, Value spec, String name, Path file) {
+      CommandContext context, ServiceWrite write, Edit edit, String name, Path file) {
+    var spec = edit.spec();
     var before = write.service().spec();
     var after = ModelJson.read(ServiceSpec.class, JsonText.write(spec));
     DifferenceText.of(SpecDifference.of(before, after, id -> id)).forEach(context::line);
-    DryRunFlag.show(context, write.dryRun(spec));
+    DryRunFlag.show(context, edit.dryRun());
     context.console().out().flush();
-    if (!context.console().keyboard().line("Update " + name + "? [y/N] ").equals("y")) {
+    if (!context.console().keyboard().confirms("Update " + name + "? [y/N] ")) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION, "nothing was changed", "your text is in " + file);
     }

@@ -68,6 +68,7 @@ public final class ServiceExec {
         .lacks("--detach! --privileged! --env-file --detach-keys")
         .examples("skep service exec -it web.1 sh", "skep service exec web.2 cat /etc/hostname")
         .changesProject()
+        .secrets("--env")
         .runs(ServiceExec::run);
   }
 

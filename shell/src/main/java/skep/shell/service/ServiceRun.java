@@ -111,6 +111,7 @@ public final class ServiceRun {
         .examples("skep run web ./manage.py migrate", "skep run -it db psql -h db")
         .changesProject()
         .retries()
+        .secrets("--env")
         .runs(ServiceRun::run);
   }
 

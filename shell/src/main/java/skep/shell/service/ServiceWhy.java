@@ -131,8 +131,7 @@ public final class ServiceWhy {
       hold(hold, isExplained);
     }
     if (service.rollout().isPaused()) {
-      var message = health.updateMessage();
-      line(message.contains("paused") ? message : "paused: " + message);
+      line(health.updateMessage());
     }
     var slots =
         health.slots().stream()
@@ -214,7 +213,7 @@ public final class ServiceWhy {
     }
     hold.awaited().ifPresent(awaited -> line("    see: skep service why " + awaited.service()));
     if (hold.hasFailed()) {
-      line("    " + RolloutJudge.waysOutOfHold(health.service()));
+      line("    " + RolloutJudge.WAY_OUT_OF_HOLD);
     }
   }
 

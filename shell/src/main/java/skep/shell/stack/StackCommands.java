@@ -21,6 +21,7 @@ import skep.project.stack.FileFaults;
 import skep.project.stack.Stacks;
 import skep.shell.format.Listing;
 import skep.shell.kit.Arguments;
+import skep.shell.kit.ClusterWaits;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
@@ -52,6 +53,7 @@ public final class StackCommands {
             .flags(ComposeFlags.FILE, ComposeFlags.ENV_FILE, ComposeFlags.PROFILE)
             .lacks("--skip-interpolation!")
             .examples("skep stack config", "skep stack config -c stack.yml -c production.yml")
+            .changes(Command.Effect.NEVER)
             .runs(StackCommands::runConfig),
         Command.of("stack deploy", "Create or update a stack from Compose files")
             .takes(Positionals.one("STACK"))
@@ -84,6 +86,7 @@ public final class StackCommands {
                 StackDeploy.RESOLVE_IMAGE,
                 flag("--prune", "", "As if what is in no file were removed"))
             .examples("skep stack diff -c stack.yml shop")
+            .changes(Command.Effect.NEVER)
             .runs(StackDeploy::diff),
         Command.of("stack ls", "List stacks")
             .flags(OutputFlags.FORMAT)
@@ -129,6 +132,7 @@ public final class StackCommands {
         .takes(Positionals.one("STACK"))
         .flags(
             ConvergenceWait.DETACH,
+            ClusterWaits.FLAG,
             ConvergenceWait.QUIET,
             ConvergenceWait.TIMEOUT,
             RevisionCommands.TO,
@@ -202,6 +206,8 @@ public final class StackCommands {
   private static Exit rollBack(CommandContext context, Arguments arguments) {
     var stack = Stacks.checked(arguments.positional(0));
     var changes = new RevisionCommands("stack").rollBack(context, arguments);
+    var names = changes.changes().stream().map(each -> each.name()).toList();
+    ClusterWaits.ofServices(context.api(), names).ignoreIfAsked(arguments);
     if (arguments.isOn("--detach")) {
       return Exit.OK;
     }

@@ -32,10 +32,12 @@ import skep.project.rollout.RolloutWatch;
 import skep.project.rollout.RolloutWatch.RolloutRow;
 import skep.project.volume.VolumeClient;
 import skep.shell.kit.Arguments;
+import skep.shell.kit.ClusterWaits;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.LiveTable;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.service.ProgressScreen;
+import skep.shell.service.RollbackAdvice;
 import skep.shell.service.RolloutSteps;
 import skep.shell.service.RolloutText;
 import skep.shell.service.TaskStart;
@@ -137,12 +139,8 @@ public final class StackWait {
                             && (starts.isAhead(context.pacer().now()) || graces.areRunning())))
             .until(
                 context,
-                "Operation continuing in background.\nUse %s to check progress%s."
-                    .formatted(
-                        psCommand(),
-                        goal.needsVisitors()
-                            ? ", or `skep rollback -p %s` to go back".formatted(stack)
-                            : ""),
+                "Operation continuing in background.\nUse %s to check progress."
+                    .formatted(psCommand()),
                 this::poll,
                 this::late);
     context.console().table().ifPresent(LiveTable::keep);
@@ -166,16 +164,55 @@ public final class StackWait {
               .filter(hint -> !hint.isEmpty())
               .distinct()
               .toList();
+      var hint = hints.isEmpty() ? "see " + psCommand() : String.join("; ", hints);
       throw new UserError(
           Exit.FAILED,
           failure(failed),
-          hints.isEmpty() ? "see " + psCommand() : String.join("; ", hints));
+          leftBehind().map(it -> it + "; " + hint).orElseGet(() -> advised(hint)));
     }
     if (exit == Exit.OK) {
-      watch.deployment().ifPresent(visitors::finish);
+      watch.deployment().ifPresent(deployment -> visitors.finish(deployment, this::advised));
       watch.deployment().ifPresent(this::tellEvidence);
     }
     return exit;
+  }
+
+  private String advised(String hint) {
+    var any =
+        watch.rows().stream().flatMap(row -> row.health().stream()).map(ServiceHealth::service);
+    return RollbackAdvice.addTo(context, any.findFirst(), hint);
+  }
+
+  /// Names the services that keep the version of a release that skep has taken back, because their
+  /// old tasks were gone.
+  private Optional<String> leftBehind() {
+    var names =
+        watch.rows().stream()
+            .filter(StackWait::hasNewVersion)
+            .map(row -> row.rollout().name())
+            .toList();
+    if (watch.verdict() != DeploymentVerdict.ROLLED_BACK || names.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "%s still %s the rejected version, and `skep rollback -p %s` returns %s"
+            .formatted(
+                String.join(", ", names),
+                names.size() == 1 ? "runs" : "run",
+                stack,
+                names.size() == 1 ? "it" : "them"));
+  }
+
+  private static boolean hasNewVersion(RolloutRow row) {
+    var rollout = row.rollout();
+    return rollout.isUpdate()
+        && !rollout.phase().isFailure()
+        && row.health()
+            .map(ServiceHealth::service)
+            .filter(
+                it ->
+                    !it.spec().runsToEnd() && !it.rollout().isHeld() && !it.rollout().isRollback())
+            .isPresent();
   }
 
   private void tellEvidence(Deployment deployment) {
@@ -204,15 +241,17 @@ public final class StackWait {
     context.console().table().ifPresent(LiveTable::keep);
     rows.values().forEach(shown -> text.showFailedRun(shown.row()));
     var open = names(shown -> !shown.isDone());
-    throw new UserError(
-        Exit.TIMED_OUT,
-        "not converged within %s: %s"
-            .formatted(
-                GoDuration.format(ConvergenceWait.timeout(arguments)),
-                open.isEmpty()
-                    ? watch.deployment().flatMap(visitors::line).orElse(stack)
-                    : String.join(", ", open)),
-        "they continue in background; see why: " + psCommand());
+    var late =
+        new UserError(
+            Exit.TIMED_OUT,
+            "not converged within %s: %s"
+                .formatted(
+                    GoDuration.format(ConvergenceWait.timeout(arguments)),
+                    open.isEmpty()
+                        ? watch.deployment().flatMap(visitors::line).orElse(stack)
+                        : String.join(", ", open)),
+            "they continue in background; see why: " + psCommand());
+    throw ClusterWaits.ofServices(context.api(), open).explained(late, arguments);
   }
 
   private UserError replaced() {

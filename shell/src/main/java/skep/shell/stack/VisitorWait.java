@@ -6,13 +6,12 @@ import java.time.format.DateTimeFormatter;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.Comparison;
 import skep.model.Deployment;
-import skep.model.Deployment.DeploymentCause;
 import skep.model.Deployment.ServiceRollout;
-import skep.model.StatusTexts;
 import skep.model.UrlCheck;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.LiveTable.RowState;
@@ -118,11 +117,13 @@ final class VisitorWait {
 
   /// Ends a wait in which every service has run.
   ///
+  /// @param advice adds a rollback to a hint, if one helps
   /// @throws UserError if the deployment has failed its visitors, and the command depends on that
-  void finish(Deployment deployment) {
+  void finish(Deployment deployment, UnaryOperator<String> advice) {
     var stack = deployment.stack();
     if (deployment.hasFailedVisitors()) {
-      var hint = hint(deployment);
+      var logs = deployment.urlCheck().map(UrlCheck::hint).filter(it -> !it.isEmpty());
+      var hint = advice.apply(logs.orElse("see `skep logs`"));
       if (isNeeded) {
         throw new UserError(Exit.FAILED, deployment.reason(), hint);
       }
@@ -135,21 +136,5 @@ final class VisitorWait {
           "note: the swarm is %s; `skep stack wait %s` tells the verdict"
               .formatted(SafeText.line(deployment.urlCheck().get().reason()), stack));
     }
-  }
-
-  private static String hint(Deployment deployment) {
-    var logs =
-        deployment
-            .urlCheck()
-            .map(UrlCheck::hint)
-            .filter(hint -> !hint.isEmpty())
-            .orElse("see `skep logs`");
-    if (deployment.plannedOn() == 0
-        || deployment.cause() == DeploymentCause.ROLLBACK
-        || StatusTexts.isWithoutPort(deployment.reason())) {
-      return logs;
-    }
-    return "`skep rollback -p %s` returns to the last good release; %s"
-        .formatted(deployment.stack(), logs);
   }
 }

@@ -48,6 +48,7 @@ public final class RecoveryCommands {
                 Confirmation.YES)
             .examples("skep swarm recover", "skep swarm recover --from self --confirm default")
             .dryRun()
+            .changes(Command.Effect.WITHOUT_DRY_RUN)
             .runs(RecoveryCommands::runRecover),
         Command.of("swarm transfer-leader", "Hand the leadership of the swarm to another manager")
             .takes(Positionals.any("[NODE]"))
@@ -195,11 +196,12 @@ public final class RecoveryCommands {
       lines.add("");
       lines.add(
           "Without SSH, run `skep swarm leave --force` on such a host, and let it join again.");
-      lines.add("Remove what is gone for good:");
+      lines.add("Remove a host only if it is gone for good, because that gives up its volumes.");
       lines.add("");
-      lines.add(
-          "    skep node rm --force "
-              + others.stream().map(Survey.Row::nodeId).collect(Collectors.joining(" ")));
+      for (var other : others) {
+        lines.add(other.name() + ":");
+        lines.add("    skep node rm --force " + other.nodeId());
+      }
       lines.add("");
     }
     return lines.toString();

@@ -122,6 +122,7 @@ public final class SwarmCommands {
                 "skep swarm join --token SKEPTKN-1-... 192.168.0.41:2377",
                 "skep swarm join --token - 192.168.0.41:2377 <token")
             .dryRun()
+            .secrets("--token")
             .runs(SwarmCommands::runJoin),
         Command.of("swarm join-token", "Manage join tokens")
             .takes(Positionals.one("(worker|manager)"))

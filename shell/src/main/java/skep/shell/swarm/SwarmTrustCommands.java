@@ -156,6 +156,7 @@ public final class SwarmTrustCommands {
                 "skep swarm update --webhook https://hooks.example.com/TOKEN",
                 "skep swarm update --worker-access read")
             .dryRun()
+            .secrets("--webhook")
             .runs(SwarmTrustCommands::runUpdate));
   }
 

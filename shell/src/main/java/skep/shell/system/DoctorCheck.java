@@ -44,6 +44,8 @@ public enum DoctorCheck {
       ProblemKind.ENGINE_SILENT,
       ProblemKind.ROLE_CHANGE_STUCK,
       ProblemKind.MANAGER_OUTDATED,
+      ProblemKind.REBOOT_UNFINISHED,
+      ProblemKind.REMOVAL_UNFINISHED,
       ProblemKind.HOST_COPIED),
   DISKS("disks", CheckScope.LISTED, ProblemKind.DISK_FULL),
   RESOURCES("resources", CheckScope.LISTED, ProblemKind.RESOURCE_SHORT),

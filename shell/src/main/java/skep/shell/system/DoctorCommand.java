@@ -76,8 +76,6 @@ import skep.watch.SwarmReports;
 /// this machine's. Changes no setting; goes on when a check fails.
 final class DoctorCommand {
 
-  private static final ApiPath INGRESS = ApiPath.of("skep", "ingress");
-
   /// Twice what the leader gives a node.
   private static final int PROBE_TIMEOUT_SECONDS = 60;
 
@@ -111,6 +109,7 @@ final class DoctorCommand {
     return Command.of("doctor", "Check this node and its swarm, and suggest fixes")
         .flags(OutputFlags.FORMAT)
         .examples("skep doctor", "skep doctor --format json")
+        .changes(Command.Effect.NEVER)
         .runs((context, arguments) -> new DoctorCommand(context).run(arguments));
   }
 
@@ -409,7 +408,7 @@ final class DoctorCommand {
   }
 
   private List<Finding> routeNames() {
-    return RouteNames.of(context, list(Node.class, ApiPath.of("nodes"))).stream()
+    return RouteNames.of(context.api(), list(Node.class, ApiPath.of("nodes"))).stream()
         .map(
             one ->
                 one.isCertain()
@@ -420,14 +419,14 @@ final class DoctorCommand {
 
   /// A port that a firewall blocks is listed once, with the command that opens it.
   private List<Finding> ingress() {
-    var found = new ArrayList<>(SwarmFindings.ingress(list(IngressPort.class, INGRESS)));
+    var found = new ArrayList<>(SwarmFindings.ingress(list(IngressPort.class, ingressPath())));
     if (findings.stream().anyMatch(each -> each.check() == DoctorCheck.INGRESS)) {
       found.removeIf(finding -> finding.grade() == Grade.OK);
     }
     asked(
         DoctorCheck.FIREWALL,
         () -> {
-          var blocked = list(BlockedPort.class, FirewallWarnings.PATH);
+          var blocked = list(BlockedPort.class, FirewallWarnings.path());
           blocked.stream()
               .filter(port -> !port.problem().isEmpty())
               .forEach(
@@ -448,7 +447,7 @@ final class DoctorCommand {
     var probes = new ProbeFindings(list(Node.class, ApiPath.of("nodes")), reports());
     clockSkews = probes.clockSkews();
     var published =
-        list(IngressPort.class, INGRESS).stream()
+        list(IngressPort.class, ingressPath()).stream()
             .filter(port -> !port.onLoopbackOnly())
             .map(port -> port.publishedPort() + "/" + port.protocol());
     var found = new ArrayList<>(probes.all(published.toList()));
@@ -638,5 +637,9 @@ final class DoctorCommand {
       var address = (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
       return new Dialled(manager, address, TcpProbe.failure(host, port).orElse(""));
     }
+  }
+
+  private static ApiPath ingressPath() {
+    return ApiPath.of("skep", "ingress");
   }
 }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.client.UnreachableException;
 import skep.common.Api.LineFeed;
 import skep.common.Exit;
 import skep.common.UserError;
@@ -37,6 +38,7 @@ import skep.view.SafeText;
 /// `skep events`: what changed in the swarm, one line each, as Docker writes its events.
 public final class EventsCommand {
   private static final Duration POLL = Duration.ofSeconds(1);
+  private static final int POLLS_PER_CHECK = 5;
   private static final Duration RETRY = Duration.ofMillis(500);
 
   /// How long followed events wait for a daemon to come back.
@@ -59,6 +61,9 @@ public final class EventsCommand {
 
   /// Where a stream begins that cannot be taken up by its revision.
   private Instant from;
+
+  private int idlePolls;
+  private boolean hasLeader = true;
 
   private EventsCommand(CommandContext context, Arguments arguments) {
     this.context = context;
@@ -189,9 +194,27 @@ public final class EventsCommand {
           return feed.ended();
         } else if (until.filter(context.pacer().now()::isAfter).isPresent()) {
           return Optional.empty();
+        } else if (++idlePolls % POLLS_PER_CHECK == 0) {
+          reportLeader();
         }
       }
       return Optional.empty();
+    }
+  }
+
+  /// A manager that is cut off keeps its stream open, and learns of no change.
+  private void reportLeader() {
+    boolean hadLeader = hasLeader;
+    try {
+      hasLeader = context.api().swarm().status().writable();
+    } catch (ApiException | UnreachableException _) {
+      hasLeader = false;
+    }
+    if (hasLeader != hadLeader) {
+      context.warn(
+          hasLeader
+              ? "--- a leader answers again ---"
+              : "--- no leader answers, so new events may come late ---");
     }
   }
 

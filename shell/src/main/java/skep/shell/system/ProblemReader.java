@@ -36,7 +36,6 @@ import skep.watch.SwarmReports;
 ///   earlier version lacks is empty
 public record ProblemReader(CommandContext context, BiConsumer<DoctorCheck, String> refused) {
   private static final int NOT_FOUND = 404;
-  private static final ApiPath STATUS = ApiPath.of("skep", "status");
 
   /// Requests what it reads in one round trip.
   public static void prefetch(CommandContext context) {
@@ -48,7 +47,7 @@ public record ProblemReader(CommandContext context, BiConsumer<DoctorCheck, Stri
 
   /// The same for what [#of] also reads for a service of this project.
   public static void prefetchProject(CommandContext context, String stack) {
-    context.api().prefetch(STATUS);
+    context.api().prefetch(statusPath());
     if (!stack.isEmpty()) {
       context.api().prefetch(Stacks.servicesOf(stack), Stacks.tasksOf(stack));
     }
@@ -64,8 +63,16 @@ public record ProblemReader(CommandContext context, BiConsumer<DoctorCheck, Stri
   /// @param problems those that no incident explains
   public record ServiceFindings(List<Diagnosis> incidents, List<Problem> problems) {}
 
-  /// Judges the service together with the rest of its project, as `skep status` does.
-  public ServiceFindings of(ServiceHealth service, List<Node> nodes) {
+  /// The rollback that cures a problem of the service or of its project, if there is one.
+  public Optional<String> rollback(ServiceHealth service, List<Node> nodes) {
+    var project = project(service, nodes);
+    return read(project, nodes, status()).stream()
+        .filter(Problem::isFixedByRollback)
+        .map(Problem::fix)
+        .findFirst();
+  }
+
+  private List<ServiceHealth> project(ServiceHealth service, List<Node> nodes) {
     var now = context.pacer().now();
     var stack = service.service().stack();
     var project = new ArrayList<>(List.of(service));
@@ -79,6 +86,14 @@ public record ProblemReader(CommandContext context, BiConsumer<DoctorCheck, Stri
       }
       project.sort(ServiceHealth.BY_NAME);
     }
+    return project;
+  }
+
+  /// Judges the service together with the rest of its project, as `skep status` does.
+  public ServiceFindings of(ServiceHealth service, List<Node> nodes) {
+    var now = context.pacer().now();
+    var stack = service.service().stack();
+    var project = project(service, nodes);
     var volumes = volumes();
     var all = read(project, nodes, status(), volumes);
     var names = project.stream().map(ServiceHealth::name).toList();
@@ -99,7 +114,7 @@ public record ProblemReader(CommandContext context, BiConsumer<DoctorCheck, Stri
 
   private Optional<SwarmStatus> status() {
     try {
-      return Optional.of(context.get(SwarmStatus.class, STATUS));
+      return Optional.of(context.get(SwarmStatus.class, statusPath()));
     } catch (ApiException e) {
       refused.accept(DoctorCheck.SERVICES, ApiException.reason(e));
       return Optional.empty();
@@ -147,5 +162,9 @@ public record ProblemReader(CommandContext context, BiConsumer<DoctorCheck, Stri
       }
       return List.of();
     }
+  }
+
+  private static ApiPath statusPath() {
+    return ApiPath.of("skep", "status");
   }
 }

@@ -63,6 +63,7 @@ public final class SystemCommands {
         Command.of("version", "Show the skep version information")
             .flags(OutputFlags.INSPECT_FORMAT)
             .examples("skep version")
+            .changes(Command.Effect.NEVER)
             .runs(SystemCommands::runVersion));
   }
 

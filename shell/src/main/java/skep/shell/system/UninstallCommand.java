@@ -114,7 +114,7 @@ final class UninstallCommand {
   private static void confirm(CommandContext context) {
     var keyboard = context.console().keyboard();
     context.console().out().flush();
-    if (!keyboard.isAttended() || !keyboard.line("Go on? [y/N] ").matches("(?i)y(es)?")) {
+    if (!keyboard.isAttended() || !keyboard.confirms("Go on? [y/N] ")) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION,
           "not confirmed; nothing was removed",

@@ -117,6 +117,7 @@ public final class VolumeBackupCommands {
                     flag("--quiet", "-q", "Only display IDs")))
             .examples("skep volume snapshots pgdata")
             .readsProject()
+            .changes(Command.Effect.NEVER)
             .runs(VolumeBackupCommands::runSnapshots));
   }
 

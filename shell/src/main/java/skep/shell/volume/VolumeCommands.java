@@ -288,6 +288,17 @@ public final class VolumeCommands {
       volume
           .copies()
           .forEach(each -> context.warn("    " + VolumeText.copy(each, context.pacer().now())));
+      volume
+          .standby()
+          .filter(standby -> mayBeEmpty && standby.asOf().isPresent())
+          .ifPresent(
+              standby ->
+                  context.warn(
+                      "    %s: standby copy, %s old"
+                          .formatted(
+                              standby.node(),
+                              StandbyText.age(
+                                  standby.asOf().orElseThrow(), context.pacer().now()))));
       Confirmation.severe(context, arguments, "volume", name);
     }
     context.api().post(homePath(name), choice);

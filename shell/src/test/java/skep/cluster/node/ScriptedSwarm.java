@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -50,6 +51,7 @@ public abstract class ScriptedSwarm implements AutoCloseable {
   private volatile List<RouteCounters> routeCounters = List.of();
   private volatile IngressTable ingressTable = IngressTable.EMPTY;
 
+  private volatile Optional<Integer> healthCheckSeconds = Optional.empty();
   private final Ingress withoutPorts =
       new Ingress() {
         @Override
@@ -61,6 +63,11 @@ public abstract class ScriptedSwarm implements AutoCloseable {
         @Override
         public List<RouteCounters> routes() {
           return routeCounters;
+        }
+
+        @Override
+        public Optional<Integer> healthCheckSeconds() {
+          return healthCheckSeconds;
         }
 
         @Override
@@ -103,6 +110,11 @@ public abstract class ScriptedSwarm implements AutoCloseable {
   /// What the nodes that serve no ports report about them from now on.
   public void reportPortFaults(PortFault... faults) {
     portFaults = List.of(faults);
+  }
+
+  /// The nodes that serve no ports report from now on that a balancer checks them this often.
+  public void reportHealthChecks(int seconds) {
+    healthCheckSeconds = Optional.of(seconds);
   }
 
   /// What the nodes that serve no ports report about their routes from now on.

@@ -6,6 +6,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import skep.client.ApiPath;
@@ -78,7 +79,13 @@ final class AdviceAgreement {
     var clock = new DashRows.Clock(now, ZoneOffset.UTC, false);
     var rows =
         new DashRows(
-            view, clock, new TreeMap<>(), Fetched.NOTHING, ShownTime.NOW, DashUser.OPERATOR);
+            view,
+            clock,
+            new TreeMap<>(),
+            Fetched.NOTHING,
+            ShownTime.NOW,
+            DashUser.OPERATOR,
+            OptionalInt.empty());
     var problems = rows.problemList();
     var ofDashboard =
         grave(

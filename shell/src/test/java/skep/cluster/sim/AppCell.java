@@ -8,7 +8,13 @@ import skep.cluster.sim.Application.Flaw;
 import skep.cluster.sim.Application.Trait;
 
 /// One case of the table of applications, and the rule that says what must become of its release.
-record AppCell(Application row, AppShape shape, int replicas, Traffic traffic, boolean hasCanary) {
+record AppCell(
+    Application row,
+    AppShape shape,
+    int replicas,
+    Traffic traffic,
+    boolean hasCanary,
+    Broken broken) {
   static final Duration CANARY_TIME = Duration.ofSeconds(30);
 
   private static final Duration OBSERVATION = Duration.ofSeconds(5);
@@ -40,20 +46,30 @@ record AppCell(Application row, AppShape shape, int replicas, Traffic traffic, b
   enum Expected {
     SUCCEEDS,
     FAILS,
+    /// `up` exits with 1, because a URL is still down, but the good version stays.
+    STAYS,
     /// The evidence allows either verdict. The words and the invariants are still checked.
     EITHER
   }
 
-  /// The possible cells of one row and column.
+  /// The possible cells of one row and column. They take turns through what is [Broken], which then
+  /// meets each value of every other dimension without multiplying the table.
   static List<AppCell> of(Application row, AppShape shape) {
     var cells = new ArrayList<AppCell>();
+    int turn = Applications.ALL.indexOf(row) + 3 * List.of(AppShape.values()).indexOf(shape);
     for (var traffic : Traffic.values()) {
       for (int replicas : List.of(1, 4)) {
-        cells.add(new AppCell(row, shape, replicas, traffic, false));
-        cells.add(new AppCell(row, shape, replicas, traffic, true));
+        for (boolean hasCanary : List.of(false, true)) {
+          var cell =
+              new AppCell(row, shape, replicas, traffic, hasCanary, Broken.inTurn(turn, shape));
+          if (cell.isPossible()) {
+            cells.add(cell);
+            turn++;
+          }
+        }
       }
     }
-    return cells.stream().filter(AppCell::isPossible).toList();
+    return cells;
   }
 
   /// A canary needs a route of its own and the order start-first, and a bot is traffic.
@@ -76,22 +92,32 @@ record AppCell(Application row, AppShape shape, int replicas, Traffic traffic, b
   }
 
   Expected expected() {
+    var ofGood = leavesOwnUrlDown() ? Expected.STAYS : Expected.SUCCEEDS;
     return row.flaw()
         .map(flaw -> canBeShown(flaw) ? Expected.FAILS : Expected.EITHER)
-        .orElse(looksBad() ? Expected.EITHER : Expected.SUCCEEDS);
+        .orElse(looksBad() ? Expected.EITHER : ofGood);
   }
 
-  /// A good version cannot be told from a bad one if it never responds well, or if a lasting fault
-  /// begins with it and nobody knows which version a request has reached.
+  /// Whether a URL of a changed service is down before the release and after it, which no `up` may
+  /// call a success. The project's proxy does not change.
+  boolean leavesOwnUrlDown() {
+    return shape != AppShape.PROXY && (isHomeDown() || broken == Broken.OTHER_URL);
+  }
+
+  private boolean isHomeDown() {
+    return broken == Broken.THIS_URL || row.has(Trait.NOTHING_WORKS);
+  }
+
+  /// A good version cannot be told from a bad one if a lasting fault begins with it, and nobody
+  /// knows which version a request has reached.
   private boolean looksBad() {
-    return row.has(Trait.NOTHING_WORKS)
-        || (row.has(Trait.FAULT_BEGINS_AND_LASTS) && shape.hasRoute() && !shape.dividesVisitors());
+    return row.has(Trait.FAULT_BEGINS_AND_LASTS) && shape.hasRoute() && !shape.dividesVisitors();
   }
 
   private boolean canBeShown(Flaw flaw) {
     return flaw.endsTask()
         ? flaw.delay().compareTo(hasCanary ? CANARY_TIME : OBSERVATION) < 0
-        : probeShows(flaw) || visitorsShow(flaw);
+        : (probeShows(flaw) && !isHomeDown()) || (visitorsShow(flaw) && !broken.failsVisitors());
   }
 
   /// Behind the project's proxy, half of the probe's requests reach the old tasks while they run.
@@ -111,17 +137,31 @@ record AppCell(Application row, AppShape shape, int replicas, Traffic traffic, b
   /// only after its first good response to the probe.
   boolean sparesVisitors() {
     return shape.dividesVisitors()
-        && !row.has(Trait.SHARED_FAULT)
+        && !hasSharedFault()
         && row.flaw().map(it -> it.ofProbe() == 1 || row.life().listensAt().isEmpty()).orElse(true);
   }
 
   /// Whether chance alone can make the good version look worse than the old one.
   boolean isNoisy() {
-    return expected() == Expected.SUCCEEDS && row.has(Trait.SHARED_FAULT);
+    return mustStay() && hasSharedFault();
+  }
+
+  /// Whether the new version has to run in the end, without advice against it.
+  boolean mustStay() {
+    return expected() == Expected.SUCCEEDS || expected() == Expected.STAYS;
+  }
+
+  private boolean hasSharedFault() {
+    return row.has(Trait.SHARED_FAULT) || broken.failsVisitors();
   }
 
   @Override
   public String toString() {
-    return row.name() + " " + shape.word() + " " + variant();
+    return row.name()
+        + " "
+        + shape.word()
+        + " "
+        + variant()
+        + (broken == Broken.NOTHING ? "" : " after " + broken);
   }
 }

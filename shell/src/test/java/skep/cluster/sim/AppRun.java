@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import skep.client.ApiException;
 import skep.client.TaskTransfers;
 import skep.client.TransferRequest;
@@ -34,7 +35,7 @@ import skep.core.urls.ProbeReply;
 /// Runs one [AppCell]: a first `up`, the `up` of the new version, the same `up` again, and
 /// `releases`. It judges only what a user and the visitors can see.
 final class AppRun {
-  private static final String UP = "up --pull never";
+  static final String UP = "up --pull never";
   private static final int OLD = 1;
   private static final int NEW = 2;
 
@@ -70,7 +71,7 @@ final class AppRun {
   }
 
   /// @param requests those of visitors while the command ran
-  private record Ended(int exit, String output, Counts requests) {
+  record Ended(int exit, String output, Counts requests) {
     boolean hasSucceeded() {
       return exit == 0;
     }
@@ -80,14 +81,17 @@ final class AppRun {
   private final Path directory;
   private final SimScheduler world;
   private final SimCluster cluster;
-  private final AppTasks tasks;
-  private final AppVisitors visitors;
+  final AppTasks tasks;
+  final AppVisitors visitors;
   private final SimDaemons daemons;
   private final Map<Wrong, String> wrongs = new EnumMap<>(Wrong.class);
   private final StringBuilder transcript = new StringBuilder();
   private final List<TransferStream> streams = new ArrayList<>();
   private Optional<SimThread> thread = Optional.empty();
   private int commands;
+
+  /// Those of the running command.
+  private int connections;
 
   /// @param directory for the Compose file; runs may use it one after the other
   AppRun(AppCell cell, long seed, Path directory) {
@@ -98,7 +102,7 @@ final class AppRun {
     cluster.network().delayNoMessages();
     cluster.network().repeatNoMessages();
     cluster.group().loseNoResponses();
-    tasks = new AppTasks(world, cluster, cell.row());
+    tasks = new AppTasks(world, cluster, cell.row(), cell.broken());
     visitors = new AppVisitors(world, cluster, cell, tasks);
     daemons =
         new SimDaemons(
@@ -115,6 +119,11 @@ final class AppRun {
 
   /// @return what was wrong, with the details
   Map<Wrong, String> run() {
+    return run(this::deployNewVersion);
+  }
+
+  /// @param rest what happens after the first release
+  Map<Wrong, String> run(Runnable rest) {
     try {
       world.runUntil(
           () ->
@@ -124,7 +133,7 @@ final class AppRun {
       world.runFor(Duration.ofSeconds(2));
       visitors.start();
       if (deployFirstRelease()) {
-        deployNewVersion();
+        rest.run();
       }
     } catch (AssertionError failure) {
       Throwable cause = failure;
@@ -155,14 +164,18 @@ final class AppRun {
     var first = up(line);
     var expected = cell.expected();
     boolean isBad = cell.row().flaw().isPresent();
+    checkAdvice(first);
     if (first.hasSucceeded()) {
-      require(expected != Expected.FAILS, Wrong.BAD_SUCCEEDS, "up exits with 0");
+      require(
+          expected != Expected.FAILS && !cell.leavesOwnUrlDown(),
+          Wrong.BAD_SUCCEEDS,
+          "up exits with 0");
     } else {
       require(expected != Expected.SUCCEEDS, Wrong.GOOD_FAILS, "up exits with " + first.exit());
     }
     if (first.hasSucceeded() && isBad) {
       // Later evidence may rightly change this verdict, so the command is not repeated.
-      if (expected == Expected.EITHER) {
+      if (expected == Expected.EITHER && cell.broken() != Broken.THIS_URL) {
         AppWords.omission(first.output(), cell).ifPresent(why -> wrongs.put(Wrong.WORDS, why));
       }
       return;
@@ -179,6 +192,7 @@ final class AppRun {
           Wrong.REPEAT,
           "up exits with %d, and then with %d".formatted(first.exit(), second.exit()));
     }
+    checkAdvice(second);
     checkReleases(first, second);
     if (cell.sparesVisitors()) {
       world.runFor(AppVisitors.PATIENCE);
@@ -187,9 +201,29 @@ final class AppRun {
     }
   }
 
+  /// What was broken before is reported, and is not held against a good version.
+  private void checkAdvice(Ended up) {
+    var output = up.output();
+    require(
+        !cell.mustStay()
+            || !Pattern.compile("rollback|rolled back|marked as bad").matcher(output).find(),
+        Wrong.GOOD_FAILS,
+        "up takes the version back, or advises that");
+    // An error names only one URL, which may be the project's own.
+    boolean isAdminDown =
+        !cell.row().has(Trait.NOTHING_WORKS)
+            && (cell.broken() == Broken.OTHER_URL || cell.broken() == Broken.OTHER_SERVICE);
+    require(
+        !isAdminDown
+            || !cell.mustStay()
+            || Pattern.compile(Broken.ROUTE + " (was down|does not work)").matcher(output).find(),
+        Wrong.WORDS,
+        "up does not say that the other URL fails");
+  }
+
   private void checkTasks(Ended up) {
     var shape = cell.shape();
-    if (up.hasSucceeded()) {
+    if (up.hasSucceeded() || cell.expected() == Expected.STAYS) {
       awaitVersion(shape.changed(), NEW);
     } else if (shape == AppShape.VOLUME) {
       world.runFor(Duration.ofSeconds(5));
@@ -242,10 +276,25 @@ final class AppRun {
     }
   }
 
+  /// Deploys this version of the changing services.
+  Ended up(int version) {
+    write(version);
+    return up(UP);
+  }
+
+  Ended skep(String line) {
+    return command(Kind.NODE, line);
+  }
+
+  void pass(Duration time) {
+    world.runFor(time);
+  }
+
   private void write(int version) {
     var file =
         cell.shape()
-            .composeFile(version, cell.replicas(), cell.row().has(Trait.BLIND_HEALTH_CHECK));
+            .composeFile(
+                version, cell.replicas(), cell.row().has(Trait.BLIND_HEALTH_CHECK), cell.broken());
     try {
       Files.writeString(directory.resolve("compose.yaml"), file);
       // Keeps git from reading a repository that contains the directory.
@@ -268,6 +317,7 @@ final class AppRun {
     var release = new Release(0, directory, new TreeMap<>());
     var command = new UserCommand("c" + ++commands, kind, release, line, List.of(), start);
     var requests = visitors.count();
+    connections = 0;
     var output = new ByteArrayOutputStream();
     var exits = new ArrayList<Integer>();
     var running =
@@ -307,7 +357,10 @@ final class AppRun {
   private TransferStream connect(TransferRequest request) {
     var own = thread.orElseThrow();
     var task = Objects.requireNonNull(request.params().get(TaskTransfers.TASK));
-    var reply = own.exclusively(() -> tasks.probe(task, Application.HOME, PROBE_TIMEOUT));
+    // The path is not known yet. The command asks for the routes in the order of their names.
+    boolean isOfAdmin = cell.broken() == Broken.OTHER_URL && connections++ == 0;
+    var path = isOfAdmin ? Broken.PATH : Application.HOME;
+    var reply = own.exclusively(() -> tasks.probe(task, path, PROBE_TIMEOUT));
     own.await(reply::isDone, PROBE_TIMEOUT.multipliedBy(2));
     var response =
         switch (reply.getNow(new ProbeReply.Silent())) {

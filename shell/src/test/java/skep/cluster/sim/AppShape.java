@@ -2,6 +2,7 @@ package skep.cluster.sim;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /// A column of the table of applications: the project around the service `web`.
 enum AppShape {
@@ -21,6 +22,7 @@ enum AppShape {
   static final String API = "api";
   static final String WORKER = "worker";
   static final String MIGRATE = "migrate";
+  static final String ADMIN = "admin";
   static final String NGINX = "proxy";
 
   /// The default is longer than `up` waits, so a task that never listens would get no verdict.
@@ -50,8 +52,9 @@ enum AppShape {
     return this == SEVERAL ? List.of(WEB, API) : List.of(WEB);
   }
 
-  String composeFile(int version, int replicas, boolean hasHealthCheck) {
-    var route = route(HOST, this == STICKY ? ",sticky" : "");
+  String composeFile(int version, int replicas, boolean hasHealthCheck, Broken broken) {
+    var hosts = broken == Broken.OTHER_URL ? List.of(HOST, Broken.ROUTE) : List.of(HOST);
+    var route = routes(hosts, this == STICKY ? ",sticky" : "");
     var web =
         switch (this) {
           case ROUTE, STICKY, SEVERAL -> route;
@@ -69,9 +72,13 @@ enum AppShape {
           case VOLUME -> "volumes: {data: {}}\n";
           case MIGRATION -> service(MIGRATE, version, "");
           case SEVERAL ->
-              service(API, version, ", " + route("api." + HOST, "")) + service(WORKER, version, "");
+              service(API, version, ", " + routes(List.of("api." + HOST), ""))
+                  + service(WORKER, version, "");
         };
     return "name: shop\nservices:\n"
+        + (broken == Broken.OTHER_SERVICE
+            ? service(ADMIN, 1, ", " + routes(List.of(Broken.ROUTE), ""))
+            : "")
         + service(
             WEB,
             version,
@@ -79,8 +86,10 @@ enum AppShape {
         + rest;
   }
 
-  private static String route(String host, String options) {
-    return "labels: {skep.route.%s: '80,tls=off%s'}".formatted(host, options);
+  private static String routes(List<String> hosts, String options) {
+    return hosts.stream()
+        .map(host -> "skep.route.%s: '80,tls=off%s'".formatted(host, options))
+        .collect(Collectors.joining(", ", "labels: {", "}"));
   }
 
   private static String service(String name, int version, String settings) {

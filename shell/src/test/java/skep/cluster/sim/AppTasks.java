@@ -29,6 +29,7 @@ final class AppTasks implements SimProxy.Tasks {
   private final SimScheduler world;
   private final SimCluster cluster;
   private final Application row;
+  private Broken broken;
   private final Random random;
   private final Map<String, Program> byTask = new TreeMap<>();
   private Optional<Instant> newVersionAt = Optional.empty();
@@ -38,7 +39,8 @@ final class AppTasks implements SimProxy.Tasks {
   private boolean hasOldVersionReturned;
   private int probes;
 
-  AppTasks(SimScheduler world, SimCluster cluster, Application row) {
+  AppTasks(SimScheduler world, SimCluster cluster, Application row, Broken broken) {
+    this.broken = broken;
     this.world = world;
     this.cluster = cluster;
     this.row = row;
@@ -82,10 +84,29 @@ final class AppTasks implements SimProxy.Tasks {
     var program = Objects.requireNonNull(byTask.get(taskId));
     switch (program.service) {
       case AppShape.NGINX -> forward(path, client, then);
-      case AppShape.WEB ->
-          program.respond(row.behaviour().apply(new WebCall(program, path, client)), then);
+      case AppShape.WEB -> {
+        var page = path.equals(Broken.PATH) ? Application.HOME : path;
+        var reply = row.behaviour().apply(new WebCall(program, page, client));
+        program.respond(reply.isGood() && isBroken(path) ? Reply.status(500) : reply, then);
+      }
+      case AppShape.ADMIN ->
+          program.respond(isBroken(Broken.PATH) ? Reply.status(500) : Reply.OK, then);
       default -> program.respond(Reply.OK, then);
     }
+  }
+
+  private boolean isBroken(String path) {
+    return switch (broken) {
+      case NOTHING -> false;
+      case ONE_PAGE -> path.equals(Application.PAGE);
+      case THIS_URL -> isAfterFirstRelease && path.equals(Application.HOME);
+      case OTHER_URL, OTHER_SERVICE -> isAfterFirstRelease && path.equals(Broken.PATH);
+    };
+  }
+
+  /// What was broken works from now on.
+  void repair() {
+    broken = Broken.NOTHING;
   }
 
   /// A request of skep's own.

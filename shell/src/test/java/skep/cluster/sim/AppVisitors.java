@@ -12,6 +12,9 @@ final class AppVisitors {
   /// How long a visitor waits for the head of a response.
   static final Duration PATIENCE = Duration.ofSeconds(10);
 
+  /// A timeout of 5 s, as the proxy sees it.
+  private static final Duration SHORT_PATIENCE = Duration.ofMillis(4_990);
+
   static final Duration STREAM_TIME = Duration.ofSeconds(20);
 
   private static final Duration BETWEEN_PAGES = Duration.ofMillis(150);
@@ -42,6 +45,7 @@ final class AppVisitors {
   static final class Client {
     private final String name;
     private final KeptCookies kept;
+    private Duration patience = PATIENCE;
     private String stickyCookie = "";
     private String trialCookie = "";
 
@@ -56,6 +60,10 @@ final class AppVisitors {
 
     String name() {
       return name;
+    }
+
+    Duration patience() {
+      return patience;
     }
 
     String stickyCookie() {
@@ -103,6 +111,14 @@ final class AppVisitors {
     }
   }
 
+  /// Somebody loads a page so many times, four times a second.
+  void load(String path, int times) {
+    for (int i = 0; i < times; i++) {
+      request(Client.withoutCookies("developer"), path);
+      world.runFor(Duration.ofMillis(250));
+    }
+  }
+
   /// Begins a period. Its counts grow until its last request has ended.
   Counts count() {
     counts = new Counts();
@@ -124,6 +140,7 @@ final class AppVisitors {
             ? KeptCookies.ONLY_STICKY
             : random.nextInt(4) == 0 ? KeptCookies.NONE : KeptCookies.ALL;
     var client = new Client("visitor " + ++clients, kept);
+    client.patience = cell.row().has(Trait.IMPATIENT_VISITORS) ? SHORT_PATIENCE : PATIENCE;
     for (int i = 0; i < Application.PAGES.size(); i++) {
       var path = Application.PAGES.get(i);
       world.schedule(BETWEEN_PAGES.multipliedBy(i), () -> request(client, path));

@@ -41,6 +41,8 @@ record Application(
     BOT,
     /// No visitor keeps any cookie but that of a sticky route.
     ONLY_STICKY_COOKIES,
+    /// Visitors leave after 5 s without a response.
+    IMPATIENT_VISITORS,
     /// The service has a health check that passes without a look at the port.
     BLIND_HEALTH_CHECK,
     /// The tasks of one version differ, so the row needs several replicas.

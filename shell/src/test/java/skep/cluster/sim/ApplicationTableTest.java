@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.cluster.sim.AppCell.Expected;
@@ -37,5 +40,32 @@ class ApplicationTableTest {
 
     assertThat(cells).extracting(AppCell::shape).contains(shapes);
     table.assertRight();
+  }
+
+  @Test
+  void what_was_broken_before_meets_each_value_of_every_other_dimension() {
+    var cells =
+        Applications.ALL.stream()
+            .flatMap(
+                row ->
+                    Stream.of(AppShape.values()).flatMap(shape -> AppCell.of(row, shape).stream()))
+            .toList();
+    List<Function<AppCell, Object>> dimensions =
+        List.of(
+            it -> it.row().name(),
+            AppCell::shape,
+            AppCell::replicas,
+            AppCell::traffic,
+            AppCell::hasCanary);
+
+    for (var broken : Broken.values()) {
+      for (var dimension : dimensions) {
+        var possible =
+            cells.stream().filter(it -> broken.fits(it.shape())).map(dimension).distinct().toList();
+        assertThat(cells.stream().filter(it -> it.broken() == broken).map(dimension))
+            .as("%s", broken)
+            .containsAll(possible);
+      }
+    }
   }
 }

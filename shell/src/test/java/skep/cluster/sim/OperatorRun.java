@@ -61,6 +61,10 @@ final class OperatorRun implements Operator.Terminal {
     /// A service outside the swarm fails. It follows only a rollback, because skep rightly takes
     /// such errors for those of a new release.
     OUTSIDE_FAILURE,
+    /// Such a service fails before a release, and the home page needs it too.
+    OUTSIDE_OUTAGE,
+    /// Some visitors ask for a page that fails in every version.
+    OLD_ERROR_PAGE,
     DEAD_HOST,
     CUT_OFF_HOST,
     HUNG_ENGINE,
@@ -71,6 +75,10 @@ final class OperatorRun implements Operator.Terminal {
 
     boolean isOfHost() {
       return compareTo(DEAD_HOST) >= 0;
+    }
+
+    boolean isScripted() {
+      return List.of(OUTSIDE_FAILURE, OUTSIDE_OUTAGE, OLD_ERROR_PAGE).contains(this);
     }
 
     boolean isRelease() {
@@ -151,6 +159,9 @@ final class OperatorRun implements Operator.Terminal {
   void run() {
     try {
       setUp();
+      if (world.seed() % 5 == 0) {
+        releaseDuring(world.seed() % 10 == 0 ? Fault.OUTSIDE_OUTAGE : Fault.OLD_ERROR_PAGE);
+      }
       for (int left = 2 + random.nextInt(2); left > 0; left--) {
         harm(choose());
         // The operator may come at once, while another user's command still runs.
@@ -210,6 +221,38 @@ final class OperatorRun implements Operator.Terminal {
     pause(Duration.ofSeconds(2));
   }
 
+  /// A good release comes while something is already broken. Neither skep nor its advice may lose
+  /// it.
+  private void releaseDuring(Fault fault) {
+    harm(fault);
+    pause(Duration.ofSeconds(10).plus(upTo(30)));
+    harm(Fault.GOOD_RELEASE);
+    var up = await(otherUser);
+    pause(upTo(60));
+    attend(oneOf(LOOKS));
+    require(
+        up.exit() == (fault == Fault.OUTSIDE_OUTAGE ? 1 : 0)
+            && !up.text().contains("rollback")
+            && site.running(WEB).map(it -> it.version).toList().equals(List.of(version, version)),
+        Check.NEEDLESS_ROLLBACK,
+        "a good release is lost to %s:\n%s",
+        fault,
+        up.text());
+    deploy();
+    var next = await(otherUser).text();
+    require(
+        !next.contains("marked as bad"),
+        Check.NEEDLESS_ROLLBACK,
+        "a good release is marked:\n%s",
+        next);
+    cure(fault);
+    if (!hasLastUpSucceeded) {
+      deploy();
+      await(otherUser);
+    }
+    pause(NOTICED.multipliedBy(2));
+  }
+
   /// Notes where the data is, and makes the scheduled backups.
   private void watchData(int turn) {
     var db =
@@ -232,7 +275,7 @@ final class OperatorRun implements Operator.Terminal {
     } else if (inPlace.isPresent() && random.nextInt(3) == 0) {
       return Fault.TAKEOVER;
     }
-    var drawn = Stream.of(Fault.values()).filter(it -> it != Fault.OUTSIDE_FAILURE).toList();
+    var drawn = Stream.of(Fault.values()).filter(it -> !it.isScripted()).toList();
     return random.nextInt(6) == 0 ? Fault.DEAD_HOST : oneOf(drawn);
   }
 
@@ -285,6 +328,20 @@ final class OperatorRun implements Operator.Terminal {
       case OUTSIDE_FAILURE -> {
         site.isOutsideFailing = true;
         cures.put(fault, () -> site.isOutsideFailing = false);
+      }
+      case OUTSIDE_OUTAGE -> {
+        site.isOutsideFailing = true;
+        site.isHomeFailing = true;
+        cures.put(
+            fault,
+            () -> {
+              site.isOutsideFailing = false;
+              site.isHomeFailing = false;
+            });
+      }
+      case OLD_ERROR_PAGE -> {
+        site.hasErrorPage = true;
+        cures.put(fault, () -> site.hasErrorPage = false);
       }
       case STOP -> stop(oneOf(List.of(DB, WEB)));
       case RESTORE -> otherUser = byOtherUser("volume restore " + WriteLedger.VOLUME);

@@ -27,17 +27,30 @@ class OperatorSimulationTest {
   /// `-Dskep.situations=true`.
   ///
   /// In seed 12 the operator comes while Docker Compose runs the database. In seed 127 requests
-  /// fail after a rollback, which must not be blamed.
-  private static final List<Long> SEEDS = List.of(12L, 107L, 127L, 158L);
+  /// fail after a rollback, which must not be blamed. In seeds 5 and 10 something is broken before
+  /// a good release.
+  private static final List<Long> SEEDS = List.of(5L, 10L, 12L, 107L, 127L, 158L);
 
   private static final List<String> REACHED =
       List.of(
-          "OUTSIDE_FAILURE", "TAKEOVER", "rollback", "start", "volume promote", "volume restore");
+          "OLD_ERROR_PAGE",
+          "OUTSIDE_OUTAGE",
+          "OUTSIDE_FAILURE",
+          "TAKEOVER",
+          "rollback",
+          "start",
+          "volume promote",
+          "volume restore");
+
+  /// A run may have one excuse, and one more for so many seeds. More would hide a fault.
+  private static final int SEEDS_PER_EXCUSE = 10;
 
   @TempDir Path directory;
 
   private final Set<String> seen = new TreeSet<>();
   private final List<String> failures = new ArrayList<>();
+  private final List<String> excuses = new ArrayList<>();
+  private int seeds;
 
   @Test
   void obeying_never_makes_things_worse() {
@@ -68,6 +81,7 @@ class OperatorSimulationTest {
 
   private void assertNoFailures() {
     assertThat(failures).withFailMessage(() -> String.join("\n", failures)).isEmpty();
+    assertThat(excuses).hasSizeLessThanOrEqualTo(1 + seeds / SEEDS_PER_EXCUSE);
   }
 
   private void run(long seed) {
@@ -84,6 +98,8 @@ class OperatorSimulationTest {
           seed, failure.map(it -> report(seed, it)).orElse("passes"), run.script());
     }
     seen.addAll(run.seen);
+    seeds++;
+    excuses.addAll(run.invariants.excuses);
     run.invariants.excuses.forEach(
         excuse -> System.out.println("seed " + seed + " excuses " + excuse));
     if (Boolean.getBoolean("skep.situations")) {

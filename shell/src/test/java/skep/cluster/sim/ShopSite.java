@@ -28,6 +28,7 @@ final class ShopSite implements SimProxy.Tasks {
   static final String WEB = "web";
 
   private static final double FAILING_SHARE = 0.6;
+  private static final double ERROR_PAGE_SHARE = 0.25;
 
   /// A version counts as seen to fail when so many visitors have got an error from it.
   private static final int WITNESSES = 10;
@@ -42,6 +43,8 @@ final class ShopSite implements SimProxy.Tasks {
 
   boolean isDbCrashing;
   boolean isOutsideFailing;
+  boolean isHomeFailing;
+  boolean hasErrorPage;
 
   /// Whether a migration fails on the schema of a later one, as Alembic does.
   boolean rejectsNewerSchema;
@@ -201,7 +204,10 @@ final class ShopSite implements SimProxy.Tasks {
       failures.merge(version, 1, Integer::sum);
     }
     var reply =
-        isBad || isOutsideFailing || running(DB).noneMatch(this::isReachable)
+        isBad
+                || isOutsideFailing
+                || (hasErrorPage && random.nextDouble() < ERROR_PAGE_SHARE)
+                || running(DB).noneMatch(this::isReachable)
             ? Reply.status(500)
             : Reply.OK;
     world.schedule(Reply.QUICK, () -> then.accept(reply));
@@ -211,7 +217,7 @@ final class ShopSite implements SimProxy.Tasks {
   CompletableFuture<ProbeReply> probe(String taskId) {
     return CompletableFuture.completedFuture(
         accepts(taskId)
-            ? new ProbeReply.Status(200, false)
+            ? new ProbeReply.Status(isHomeFailing ? 500 : 200, false)
             : new ProbeReply.NoConnection("Connection refused"));
   }
 

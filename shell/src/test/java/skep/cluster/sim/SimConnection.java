@@ -26,6 +26,7 @@ import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.Outages;
+import skep.client.StatsHistory;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.cluster.api.ApiRequest;
@@ -264,6 +265,10 @@ final class SimConnection implements Api, Pacer {
   }
 
   private ApiResponse attempt(ApiRequest request, Supplier<Daemon> target) {
+    if (request.path().equals(StatsHistory.PATH)) {
+      // A manager reads them on a real thread.
+      return ApiResponse.error(404, "the simulation records no numbers");
+    }
     if (!isWrite(request)) {
       var response = thread.exclusively(() -> target.get().handle(request));
       if (!response.isDone()) {

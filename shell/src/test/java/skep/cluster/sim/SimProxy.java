@@ -123,7 +123,7 @@ final class SimProxy implements Ingress {
     private final Consumer<Reply> then;
     private final Optional<TrialDraw> draw;
     private final long startNanos = world.nanoTime();
-    private final Timer patience = world.schedule(AppVisitors.PATIENCE, this::clientGivesUp);
+    private final Timer patience;
     private Optional<Target> task = Optional.empty();
     private String stickyTo;
     private int repeatsLeft = REPEATS;
@@ -136,6 +136,7 @@ final class SimProxy implements Ingress {
       this.client = client;
       this.path = path;
       this.then = then;
+      this.patience = world.schedule(client.patience(), this::clientGivesUp);
       this.stickyTo = client.stickyCookie();
       this.draw =
           Optional.ofNullable(
@@ -244,9 +245,11 @@ final class SimProxy implements Ingress {
     }
 
     private void close(Reply reply) {
-      if (task.isPresent()) {
+      if (task.isPresent() && reply instanceof Reply.Hangs) {
+        var _ = route.abandoned(world.nanoTime() - startNanos);
         draw.ifPresent(it -> it.abandoned(world.nanoTime() - startNanos));
       }
+      draw.ifPresent(TrialDraw::closed);
       isClosed = true;
       patience.cancel();
       leaveTask();

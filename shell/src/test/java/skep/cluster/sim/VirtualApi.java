@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -25,7 +26,16 @@ record VirtualApi(Api socket, Supplier<VirtualNode> leader) implements Api {
     // That request was sent so that the daemon checks it, and so that a test can see it.
     feed.close();
     var node = leader.get();
-    var response = node.api().handle(SimConnection.requestOf("GET", path, "")).join();
+    var daemon = node.agent();
+    var pending = node.api().handle(SimConnection.requestOf("GET", path, ""));
+    // A daemon that is killed never responds, and here no closed socket tells the command.
+    while (!pending.isDone()) {
+      if (daemon.isEmpty() || !node.agent().equals(daemon)) {
+        throw new ApiException(503, "the leader was killed", "NO_LEADER", "");
+      }
+      LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
+    }
+    var response = pending.join();
     if (response.body() instanceof Body.Lines(var source)) {
       return new Progress(node, source);
     }

@@ -50,6 +50,8 @@ final class VirtualNode implements NodeControl, AutoCloseable {
   private volatile Optional<ManagerAccess> manager = Optional.empty();
   private volatile Optional<InMemoryAgent> agent = Optional.empty();
   private volatile EmbeddedEngine engine;
+  private volatile int boots;
+  private volatile boolean reportsBootId = true;
   private Optional<UnixApiServer> server = Optional.empty();
 
   /// What outlives the node's daemon.
@@ -89,6 +91,16 @@ final class VirtualNode implements NodeControl, AutoCloseable {
 
   String id() {
     return SimCluster.nodeId(address);
+  }
+
+  /// The next daemon reports a new boot id, which is the number of reboots.
+  synchronized void countBoot() {
+    boots = boots + 1;
+  }
+
+  /// The next daemon reports no boot id, like that of an earlier version.
+  void hideBootId() {
+    reportsBootId = false;
   }
 
   SwarmApi api() {
@@ -139,7 +151,8 @@ final class VirtualNode implements NodeControl, AutoCloseable {
             cluster.tlsInfo(),
             "",
             Optional.of(Runtime.getRuntime().maxMemory()),
-            Optional.of("test"));
+            Optional.of("test"),
+            Optional.of("" + boots).filter(_ -> reportsBootId));
     var made =
         new InMemoryAgent(
             clock,

@@ -265,6 +265,12 @@ public final class VirtualSwarm extends ScriptedSwarm {
     pass(AFTER_COMMAND);
     killDaemon(node);
     engine(node).running().forEach(container -> container.run("exit 0"));
+    nodes.get(node - 1).countBoot();
+  }
+
+  /// From the next start of its daemon, the node reports no boot id, like an earlier version.
+  public void hideBootId(int node) {
+    nodes.get(node - 1).hideBootId();
   }
 
   @Override

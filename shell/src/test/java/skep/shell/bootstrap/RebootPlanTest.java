@@ -2,18 +2,24 @@ package skep.shell.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.bootstrap.host.RebootNeed;
 import skep.common.UserError;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.model.RebootTurn;
 import skep.shell.bootstrap.RebootPlan.RebootHost;
 
 /// A host is its name and its traits. `m1` leads, other names with `m` are managers, and each node
@@ -28,14 +34,17 @@ class RebootPlanTest {
       m1:unnamed m2 m3:unnamed        | m2
       m1 m2:current m3                | m3, m1, no reboot is required on m2
       m1:current m2:current+away      | no reboot is required on m1, m2
-      # an earlier run
-      m1:due m2 m3:due+begun          | m3, m1, this continues an earlier run, without m2
-      m1:due+begun m2:due m3:due      | m1, m2, m3
-      m1:due m2:due+begun+new+away+down+current m3:due | m2 has rebooted, m3, m1
-      m1:due m2:due+new m3:due        | m2 has rebooted, m3, m1
-      m1:due m2:due+begun+silent m3   | the reboot of m2 cannot be continued: no route
-      m1 m2:due+begun+unnamed m3      | the reboot of m2 is not finished
-      m1 m2:due+unnamed m3            | m3, m1
+      m1:current m2:unsure m3         | m3, no reboot is required on m1, cannot tell whether a reboot is required on m2: there is no mark
+      # what an earlier run has left
+      m1:stale m2 m3                  | m2, m3, m1
+      m1:current m2:stale+new m3:stale+current | m2, no reboot is required on m1, m3
+      m1:current m2:begun+activated+current | no reboot is required on m1, m2
+      m1:begun m2 m3                  | m1, m2, m3
+      m1 m2:begun+current m3:current  | m2, m1, no reboot is required on m3
+      m1 m2:begun+new m3              | m2, m3, m1
+      m1 m2:begun+new+away+down+current m3 | m2 only returns, m3, m1, no reboot is required on m2
+      m1 m2:begun+silent m3           | the reboot of m2 cannot be continued: no route
+      m1 m2:begun+unnamed m3          | the reboot of m2 is not finished
       # refusals
       m1 m2 m3:away+unnamed           | the manager m3 is away
       m1 m2:learner+unnamed w1        | the manager m2 is away
@@ -71,18 +80,50 @@ class RebootPlanTest {
               hosts,
               nodes,
               swarm.contains("autolock"),
-              node -> swarm.contains(node.id() + ":db") ? List.of("db is down") : List.of());
+              node -> swarm.contains(node.id() + ":db") ? List.of("db is down") : List.of(),
+              Optional.empty());
       var turns = plan.turns().stream().map(RebootPlanTest::text);
-      assertThat(Stream.concat(turns, plan.notes().stream()).collect(Collectors.joining(", ")))
+      assertThat(
+              Stream.concat(
+                      turns, plan.notes().stream().map(note -> note.replaceFirst(", and .*", "")))
+                  .collect(Collectors.joining(", ")))
           .isEqualTo(expected);
     } catch (UserError e) {
       assertThat(e.getMessage()).startsWith(expected).endsWith("nothing was changed");
     }
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # nodes | boot id | checks | flag | the plan says
+          2 | b |    |    | does not wait for load balancers (nothing checks its health path)
+          2 | b | 5  |    | waits 60 s
+          2 | b | 15 |    | waits 80 s for load balancers, before and after (its health path is checked at least every 15 s)
+          2 | b | 30 |    | waits 155 s
+          2 |   |    |    | waits 60 s for load balancers, before and after (an earlier version
+          1 | b | 15 |    | does not wait for load balancers (no other node
+          1 | b |    | 90 | waits 90 s for load balancers, before and after (--balancer-wait)
+          2 | b | 15 | 0  | does not wait for load balancers (--balancer-wait)
+          """)
+  void the_wait_for_load_balancers(
+      int nodes, String bootId, Integer checks, Integer flag, String text) {
+    var node = node(List.of("w1"));
+    var description =
+        node.description()
+            .withBootId(Optional.ofNullable(bootId))
+            .withHealthCheckSeconds(Optional.ofNullable(checks));
+    var chosen = Optional.ofNullable(flag).map(Duration::ofSeconds);
+
+    assertThat(BalancerWait.of(node.withDescription(description), nodes, chosen).text())
+        .startsWith(text);
+  }
+
   private static String text(RebootPlan.Turn turn) {
     return turn.host().name()
-        + (turn.hasRebooted() ? " has rebooted" : "")
+        + (turn.reboots() ? "" : " only returns")
         + (turn.costs().isEmpty() ? "" : " (" + String.join("; ", turn.costs()) + ")");
   }
 
@@ -93,7 +134,9 @@ class RebootPlanTest {
         name,
         name,
         traits.contains("new") ? "second" : "first",
-        !traits.contains("current"),
+        traits.contains("current")
+            ? RebootNeed.NOT_REQUIRED
+            : traits.contains("unsure") ? RebootNeed.UNKNOWN : RebootNeed.REQUIRED,
         traits.contains("silent") ? Optional.of("no route") : Optional.empty());
   }
 
@@ -113,12 +156,18 @@ class RebootPlanTest {
                     name,
                     traits.contains("down") ? "down" : "ready",
                     name.startsWith("m") ? manager : ""));
-    var spec = traits.contains("due") ? RebootProgress.of(node).queued("first") : node.spec();
+    var spec =
+        traits.contains("begun")
+            ? new RebootTurn(node).begun("first", Instant.EPOCH, Set.of())
+            : traits.contains("stale")
+                ? node.spec().withLabels(new TreeMap<>(Map.of(RebootTurn.EARLIER_LABEL, "first")))
+                : node.spec();
     var copies = traits.contains("copied") ? List.of("192.0.2.9") : List.<String>of();
     return node.withStatus(node.status().withCopies(copies))
         .withDescription(
             node.description()
                 .withLevel(Feature.REBOOTS.level() - (traits.contains("old") ? 1 : 0)))
-        .withSpec(traits.contains("begun") ? new RebootProgress(spec).begun(Set.of()) : spec);
+        .withSpec(
+            traits.contains("activated") ? spec.withAvailability(Node.Availability.ACTIVE) : spec);
   }
 }

@@ -10,11 +10,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -22,17 +27,25 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.base.testing.Obeys;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
+import skep.bootstrap.host.RebootNeed;
+import skep.client.ApiPath;
 import skep.cluster.sim.VirtualSwarm;
 import skep.common.Api;
 import skep.common.Pacer;
+import skep.common.UserError;
+import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.NodeDescription.EngineOutage;
+import skep.model.RebootTurn;
 import skep.shell.ClientApi;
 import skep.shell.Run;
 import skep.shell.bootstrap.RebootPlan.RebootHost;
+import skep.shell.ingress.RouteNames.SingleNode;
 import skep.shell.rehearse.RehearseCommand;
+import skep.text.JsonText;
 
 /// The plan and the runner on three managers in virtual time. The third has a project in place.
 class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
@@ -47,6 +60,18 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
 
   private Runnable afterPause = () -> {};
   private Runnable onReboot = () -> {};
+
+  /// Runs before each line of progress, each write, and each call to a host.
+  private Runnable onStep = () -> {};
+
+  private List<SingleNode> singleNames = List.of();
+
+  @TempDir Path home;
+
+  /// Ends the command as a closed laptop does: no handler runs.
+  private static final class ClosedLaptop extends Error {
+    private static final long serialVersionUID = 1;
+  }
 
   RebootRunnerTest() throws IOException {}
 
@@ -95,13 +120,18 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
     broken.add(3);
 
     assertThatThrownBy(() -> run(plan()))
-        .hasMessage("stopped at node3 after waiting 60 s: it is off");
+        .hasMessage("stopped at node3 after waiting 60 s: it is off")
+        .extracting(error -> ((UserError) error).hint())
+        .asString()
+        .contains("if node3 stays paused, `skep bootstrap reboot --if-required node3`")
+        .endsWith("to continue, run the command again for node1");
     assertThat(reboots).containsExactly("node2: log", "node3: log");
     assertThat(swarm.running("web")).hasSize(2);
 
     boot(3);
     swarm.await("its tasks start without the command", () -> containers(3).equals("log"));
-    run(plan());
+    swarm.await("its turn ends without the command", () -> !node(3).isRebooting());
+    run(plan(RebootNeed.REQUIRED, 1));
 
     assertThat(reboots).containsExactly("node2: log", "node3: log", "node1: log");
     assertThat(nodes()).containsExactly("node1 active {}", "node2 active {}", "node3 active {}");
@@ -117,11 +147,11 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
     assertThatThrownBy(() -> run(plan())).hasMessageContaining("these tasks are not ready: web.");
 
     assertThat(reboots).isEmpty();
-    assertThat(nodes()).allMatch(node -> node.contains("active {skep.reboot-due=0}"));
+    assertThat(nodes()).allMatch(node -> node.endsWith("active {}"));
   }
 
   @Test
-  void a_run_that_ends_in_its_last_wait_is_continued_without_a_reboot() throws Exception {
+  void a_run_that_ends_in_its_last_wait_leaves_nothing_to_do() throws Exception {
     swarm.skep("service create -d --name db --constraint node.hostname==node1 busybox").exits(0);
     swarm.container("db");
     afterPause = () -> swarm.engine(1).refuseStarts(off.contains(1) || boots[1] > 0 ? "no" : "");
@@ -132,11 +162,9 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
     swarm.engine(1).refuseStarts("");
     swarm.skep("service create -d --name web --replicas 6 busybox").exits(0);
     swarm.await("web runs", () -> swarm.running("web").size() == 6);
-    var containers = swarm.running("web");
     assertThat(containers(1)).contains("web");
-    run(plan());
 
-    assertThat(swarm.running("web")).containsExactlyInAnyOrderElementsOf(containers);
+    assertThat(plan(RebootNeed.NOT_REQUIRED, 1, 2, 3).turns()).isEmpty();
     assertThat(reboots).containsExactly("node2: ", "node3: ", "node1: db");
     assertThat(nodes()).containsExactly("node1 active {}", "node2 active {}", "node3 active {}");
   }
@@ -247,6 +275,241 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
     assertThat(reboots).containsExactly("node2: ", "node3: ", "node1: ");
   }
 
+  /// The leader has a database and a task that has used up its restarts.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void the_command_may_end_at_any_step(boolean reportsBootId) throws Exception {
+    var onFirst =
+        "--constraint node.hostname==node1 --restart-condition on-failure --restart-max-attempts 1";
+    swarm
+        .skep(
+            "service create -d --name db --mount src=data,dst=/data %s busybox".formatted(onFirst))
+        .exits(0);
+    var first = swarm.container("db");
+    first.run("exit 1");
+    swarm.awaitContainer("db", List.of(first));
+    swarm.skep("service create -d --name web --replicas 3 busybox").exits(0);
+    swarm.await("web runs", () -> swarm.running("web").size() == 3);
+    if (!reportsBootId) {
+      swarm.hideBootId(1);
+      run(plan(RebootNeed.REQUIRED, 1));
+    }
+    var outcomes = new TreeSet<String>();
+
+    for (int step = 1; ; step++) {
+      swarm.transferLeadership(1);
+      int before = boots[1];
+      if (!endsAt(step)) {
+        break;
+      }
+      boot(1);
+      swarm.pass(Duration.ofSeconds(30));
+      boolean hadBegun = node(1).isRebooting() || boots[1] > before;
+      var outcome =
+          (boots[1] > before ? "rebooted, " : "not rebooted, ")
+              + (node(1).isRebooting() ? "advised" : "healthy");
+      if (node(1).isRebooting()) {
+        assertThat(doctor()).doesNotContain("reboot");
+        backdate(1);
+        assertThat(doctor())
+            .contains(
+                "X nodes: node1 has been paused", "skep bootstrap reboot --if-required node1");
+        run(plan(RebootNeed.NOT_REQUIRED, 1));
+      }
+
+      outcomes.add(outcome);
+      assertThat(boots[1] - before).as("reboots after step " + step).isEqualTo(hadBegun ? 1 : 0);
+      assertThat(nodes()).as("after step " + step).allMatch(node -> node.endsWith("active {}"));
+      assertThat(doctor()).containsPattern("nodes +ok");
+      assertThat(containers(1)).contains("db");
+      assertThat(swarm.running("web")).hasSize(3);
+    }
+
+    assertThat(outcomes)
+        .contains("not rebooted, healthy", "not rebooted, advised", "rebooted, healthy")
+        .hasSize(reportsBootId ? 3 : 4);
+  }
+
+  /// Reboots the first host, and returns whether the command had that many steps.
+  private boolean endsAt(int step) throws Exception {
+    var plan = plan(RebootNeed.REQUIRED, 1);
+    var steps = new AtomicInteger();
+    onStep =
+        () -> {
+          if (steps.incrementAndGet() == step) {
+            throw new ClosedLaptop();
+          }
+        };
+    try {
+      run(plan);
+      return false;
+    } catch (ClosedLaptop _) {
+      return true;
+    } finally {
+      onStep = () -> {};
+    }
+  }
+
+  /// Moves the start of a node's turn to before its deadline, which is cheaper than waiting.
+  private void backdate(int number) {
+    var label = node(number).spec().labels().getOrDefault(Node.REBOOT_LABEL, "");
+    var earlier = label.replaceFirst("since=\\S+", "since=" + now().minus(RebootTurn.LIMIT));
+    swarm.skep("node label node%d '%s=%s'".formatted(number, Node.REBOOT_LABEL, earlier)).exits(0);
+  }
+
+  private String doctor() {
+    var environment = Map.of("HOME", "/nowhere", "DOCKER_HOST", "unix://" + home.resolve("none"));
+    return swarm.skep(environment, "doctor").out();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"activate", "drain"})
+  void the_operator_ends_a_turn_and_its_host_is_not_rebooted(String verb) {
+    afterPause =
+        () -> {
+          if (node(2).isRebooting()) {
+            swarm.skep("node %s node2".formatted(verb)).exits(0);
+          }
+        };
+
+    assertThatThrownBy(() -> run(plan()))
+        .hasMessage("stopped at node2: it is no longer paused for its reboot");
+
+    assertThat(reboots).isEmpty();
+    assertThat(nodes()).contains("node2 %s {}".formatted(verb.equals("drain") ? verb : "active"));
+  }
+
+  @Test
+  void a_host_that_has_the_labels_of_an_old_run_is_rebooted_today() throws Exception {
+    swarm.skep("node update --label-add skep.reboot-due=old node2").exits(0);
+
+    run(plan());
+
+    assertThat(reboots).containsExactly("node2: ", "node3: ", "node1: ");
+    assertThat(nodes()).allMatch(node -> node.endsWith("active {}"));
+  }
+
+  @Test
+  void balancers_get_their_time_before_and_after_each_reboot() throws Exception {
+    swarm.reportHealthChecks(15);
+    swarm.pass(Duration.ofSeconds(25));
+    var changes = new ArrayList<>(List.of(node(1).updatedAt()));
+    var events = new ArrayList<>(List.of("start"));
+    Consumer<String> note =
+        event -> {
+          events.add(event);
+          changes.add(now());
+        };
+    var avoided = new AtomicReference<>(List.<String>of());
+    onStep =
+        () -> {
+          var drained = swarm.ingressTable().httpPorts().drained();
+          if (!drained.equals(avoided.getAndSet(drained))) {
+            note.accept(drained.isEmpty() ? "200" : "503");
+          }
+        };
+    afterPause = onStep;
+    onReboot = () -> note.accept("reboot");
+
+    run(plan(RebootNeed.REQUIRED, 2, 3));
+    note.accept("end");
+
+    assertThat(events)
+        .containsExactly("start", "503", "reboot", "200", "503", "reboot", "200", "end");
+    for (int i = 1; i < events.size(); i++) {
+      if (!events.get(i).equals("200")) {
+        assertThat(Duration.between(changes.get(i - 1), changes.get(i)))
+            .as("before event %d", i)
+            .isBetween(Duration.ofSeconds(75), Duration.ofSeconds(100));
+      }
+    }
+  }
+
+  @Test
+  void a_turn_waits_for_a_host_before_it_that_knew_of_no_balancer() throws Exception {
+    var turns = plan(RebootNeed.REQUIRED, 2, 3).turns();
+    var second = turns.getLast();
+    var wait = new BalancerWait(Duration.ofSeconds(80), "");
+    var lines = new ArrayList<String>();
+
+    new RebootRunner(this, this, Duration.ofMinutes(1), lines::add)
+        .run(
+            new RebootPlan(
+                List.of(
+                    turns.getFirst(), new RebootPlan.Turn(second.host(), true, List.of(), wait)),
+                List.of()));
+
+    assertThat(lines)
+        .anyMatch(line -> line.matches("node3  waiting [78]\\d s .* see the other nodes"));
+  }
+
+  @Test
+  void the_limit_of_a_turn_begins_again_at_the_reboot() throws Exception {
+    var isOnTime = new ArrayList<Boolean>();
+    var isOld = new AtomicBoolean();
+    afterPause =
+        () -> {
+          if (node(2).isRebooting() && !isOld.getAndSet(true)) {
+            backdate(2);
+          }
+        };
+    onReboot = () -> isOnTime.add(new RebootTurn(node(2)).isOnTime(now()));
+
+    run(plan(RebootNeed.REQUIRED, 2));
+
+    assertThat(isOnTime).containsExactly(true);
+  }
+
+  @Test
+  void the_forgotten_turn_of_a_drained_node_ends_and_holds_up_no_other_reboot() throws Exception {
+    swarm.skep("node drain node3").exits(0);
+    var label = "%s=drain boot=0 since=%s".formatted(Node.REBOOT_LABEL, now().minusSeconds(870));
+    swarm.skep("node label node3 '%s'".formatted(label)).exits(0);
+    assertThatThrownBy(() -> plan(RebootNeed.REQUIRED, 2)).hasMessageContaining("not finished");
+
+    swarm.pass(Duration.ofMinutes(1));
+
+    assertThat(nodes()).contains("node3 drain {}");
+    assertThat(plan(RebootNeed.REQUIRED, 2).turns()).hasSize(1);
+  }
+
+  @Test
+  void the_plan_names_a_route_whose_name_leads_to_one_host() {
+    singleNames =
+        List.of(
+            new SingleNode("node2", List.of("a.test"), true),
+            new SingleNode("node3", List.of("b.test"), false));
+
+    assertThat(plan().turns().stream().map(turn -> turn.host().name() + " " + turn.costs()))
+        .containsExactly(
+            "node2 [a.test is down, because it leads only to this host]",
+            "node3 [b.test is down, unless its address is a floating one]",
+            "node1 []");
+  }
+
+  @Obeys("removal-unfinished")
+  @Test
+  void a_node_that_an_interrupted_removal_has_drained_becomes_a_problem() {
+    var spec = SwarmOverSsh.drained(JsonText.read(ModelJson.write(node(2).spec())));
+    var path = ApiPath.of("nodes", node(2).id(), "update");
+    api(1).post(path.with("version", "" + node(2).version().index()), JsonText.write(spec));
+    swarm.skep("node drain node3").exits(0);
+    assertThat(doctor()).doesNotContain("removal");
+
+    swarm.pass(Duration.ofMinutes(16));
+    assertThat(doctor())
+        .contains("node2 was drained by a removal", "skep node activate node2")
+        .doesNotContain("node3 was");
+    swarm.skep("node activate node2").exits(0);
+
+    assertThat(nodes()).contains("node2 active {}");
+    assertThat(doctor()).doesNotContain("removal");
+  }
+
+  private Node node(int number) {
+    return api(number == 1 ? 2 : 1).swarm().node("node" + number);
+  }
+
   private Run compose(Path directory, String line) throws IOException {
     var path = directory.toRealPath().resolve("here").toString();
     return swarm.skep(Map.of("HOME", "/nowhere", "PWD", path), line).exits(0);
@@ -269,21 +532,30 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
   }
 
   private RebootPlan plan() {
+    return plan(RebootNeed.REQUIRED, 1, 2, 3);
+  }
+
+  private RebootPlan plan(RebootNeed need, int... numbers) {
     var api = api(1);
     var hosts =
-        IntStream.rangeClosed(1, 3)
-            .mapToObj(number -> candidate(api.swarm().node("node" + number), boots[number]))
+        IntStream.of(numbers)
+            .mapToObj(number -> candidate(node(number), boots[number], need))
             .toList();
-    var costs = new RebootCosts(RehearseCommand.copy(api), api.swarm().tasks());
-    return RebootPlan.of(hosts, api.swarm().nodes(), false, costs::of);
+    var costs = new RebootCosts(RehearseCommand.copy(api), api.swarm().tasks(), singleNames);
+    // A node without a boot id would get the wait of an earlier version.
+    var wait =
+        node(1).description().bootId().isEmpty()
+            ? Optional.of(Duration.ZERO)
+            : Optional.<Duration>empty();
+    return RebootPlan.of(hosts, api.swarm().nodes(), false, costs::of, wait);
   }
 
-  private static RebootHost candidate(Node node, int boot) {
-    return new RebootHost(node.name(), node.name(), node.id(), "" + boot, true, Optional.empty());
+  private static RebootHost candidate(Node node, int boot, RebootNeed need) {
+    return new RebootHost(node.name(), node.name(), node.id(), "" + boot, need, Optional.empty());
   }
 
-  private void run(RebootPlan plan) throws HostException, InterruptedException {
-    new RebootRunner(this, this, Duration.ofMinutes(1), _ -> {}).run(plan);
+  private void run(RebootPlan plan) throws InterruptedException {
+    new RebootRunner(this, this, Duration.ofMinutes(1), _ -> onStep.run()).run(plan);
   }
 
   private static int number(RebootHost host) {
@@ -295,6 +567,9 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
     return new ClientApi(
         swarm.client(node),
         request -> {
+          if (request.startsWith("POST")) {
+            onStep.run();
+          }
           if (request.contains("transfer-leader")) {
             swarm.transferLeadership(2);
           }
@@ -308,6 +583,7 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
 
   @Override
   public void reboot(RebootHost host) {
+    onStep.run();
     int number = number(host);
     var node = manager(host).swarm().node(host.nodeId());
     assertThat(node.managerStatus().orElseThrow().leader()).isFalse();
@@ -328,6 +604,7 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
 
   @Override
   public String bootId(RebootHost host) throws HostException {
+    onStep.run();
     if (broken.contains(number(host))) {
       throw new HostException(Reason.UNREACHABLE, "it is off", "");
     }
@@ -350,12 +627,14 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
 
   @Override
   public void pause(Duration length) {
-    swarm.pass(length);
-    afterPause.run();
+    for (var rest = length; rest.isPositive(); rest = rest.minusSeconds(2)) {
+      swarm.pass(Collections.min(List.of(rest, Duration.ofSeconds(2))));
+      afterPause.run();
+    }
   }
 
   @Override
-  public Watch onInterrupt(Runnable farewell) {
+  public Pacer.Watch onInterrupt(Runnable farewell) {
     return () -> {};
   }
 }

@@ -11,6 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import skep.model.Node.NodeState;
 import skep.shell.bootstrap.RemovalRules.Claim;
 import skep.shell.bootstrap.RemovalRules.Identity;
@@ -50,6 +51,15 @@ class RemovalRulesTest {
     assertThat(RemovalRules.removesNode("m1", true, NODES.getFirst())).isFalse();
     assertThat(RemovalRules.removesNode("m1", false, NODES.getFirst())).isTrue();
     assertThat(RemovalRules.removesNode("db", true, NODES.get(1))).isTrue();
+  }
+
+  /// A node whose daemon restarts on another host is disconnected for a while.
+  @ParameterizedTest
+  @EnumSource(NodeState.class)
+  void a_host_that_has_left_takes_only_a_node_with_it_that_is_down(NodeState state) {
+    var node = new NodeRow("b", "db", "beta", "192.0.2.2", false, state, List.of());
+
+    assertThat(RemovalRules.removesNode("db", true, node)).isEqualTo(state == NodeState.DOWN);
   }
 
   @Test

@@ -8,6 +8,7 @@ import skep.client.BlockedPort;
 import skep.model.ModelJson;
 import skep.shell.FakeApi;
 import skep.shell.Run;
+import skep.shell.service.InPlacePorts;
 
 class FirewallWarningsTest {
   private static final String ROUTE = "GET /skep/blocked-ports";
@@ -44,6 +45,15 @@ class FirewallWarningsTest {
         .exits(0)
         .complains(
             "warning: ufw blocks 80/tcp on n1, n2\nhint:  on n1, n2: sudo ufw allow 80/tcp\n");
+  }
+
+  @Test
+  void the_wait_for_ports_in_place_does_not_narrow_the_list_of_blocked_ports() throws Exception {
+    Class.forName(InPlacePorts.class.getName()); // runs its static initializer
+
+    Run.of(api.on(ROUTE, "[]"), CREATE).exits(0);
+
+    assertThat(api.calls).filteredOn(call -> call.startsWith(ROUTE)).containsOnly(ROUTE);
   }
 
   @Test

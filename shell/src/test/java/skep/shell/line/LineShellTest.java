@@ -203,6 +203,7 @@ class LineShellTest {
             [service, rm, web]
             [node, ls, --format, table]
             [node, ls, -q]
+            editing-mode emacs
             format json
             time relative
             timing off
@@ -211,7 +212,8 @@ class LineShellTest {
         .prints("[node, ls]\n")
         .line("set tining on")
         .exits(2)
-        .complains("error: no setting is called tining\nhint:  there are: format, time, timing\n");
+        .complains(
+            "error: no setting is called tining\nhint:  there are: editing-mode, format, time, timing\n");
   }
 
   @Test
@@ -252,7 +254,8 @@ class LineShellTest {
     new Lined()
         .line("set tining")
         .exits(2)
-        .complains("error: no setting is called tining\nhint:  there are: format, time, timing\n");
+        .complains(
+            "error: no setting is called tining\nhint:  there are: editing-mode, format, time, timing\n");
     var lined = new Lined().line("exit now");
     lined.exits(2).complains("error: not an exit code: now\nhint:  `exit` alone leaves with 0\n");
     assertThat(lined.shell.isOver()).isFalse();

@@ -92,6 +92,7 @@ final class ShortNamesTest {
                         List.of(),
                         false,
                         c.projectUse(),
+                        c.safety(),
                         noting))
             .toList();
     return Run.with(

@@ -10,11 +10,14 @@ import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.concurrent.Executors;
+import org.jline.reader.Candidate;
+import org.jline.reader.Parser.ParseContext;
 import org.jline.terminal.impl.DumbTerminal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +29,7 @@ import skep.shell.SampleSwarm;
 import skep.shell.Views;
 import skep.shell.context.ConnectionConsole;
 import skep.shell.kit.Console;
+import skep.shell.line.Completer;
 import skep.shell.line.Names;
 import skep.shell.line.ProcessShell;
 import skep.shell.prompt.Repl.ReplParts;
@@ -88,12 +92,46 @@ class PromptScreenTest {
         var terminal =
             new DumbTerminal("test", "dumb", new ByteArrayInputStream(new byte[0]), shown, UTF_8);
         var screen = new PromptScreen(new Editor(terminal), terminal, parts("one"), true)) {
-      one.delay(Duration.ofMillis(200));
+      one.delay(Duration.ofMillis(30));
 
+      long began = System.nanoTime();
       screen.start();
+      var waited = Duration.ofNanos(System.nanoTime() - began);
       screen.beforePrompt(0);
 
-      assertThat(shown.toString(UTF_8)).contains("Tab completes");
+      // On a busy machine, the wait may reach its timeout instead.
+      assertThat(shown.toString(UTF_8))
+          .satisfiesAnyOf(
+              text -> assertThat(text).contains("Tab completes"),
+              _ -> assertThat(waited).isGreaterThanOrEqualTo(Duration.ofSeconds(3)));
+    }
+  }
+
+  @Test
+  void tab_without_a_swarm_leads_to_bootstrap() throws Exception {
+    try (var terminal =
+            new DumbTerminal(
+                "test",
+                "dumb",
+                new ByteArrayInputStream(new byte[0]),
+                new ByteArrayOutputStream(),
+                UTF_8);
+        var screen = new PromptScreen(new Editor(terminal), terminal, parts("none"), true)) {
+      screen.start();
+      screen.follow(
+          new SwarmConnection("local", SwarmConnection.Site.FRESH, connection("none").client(), 0));
+      var words =
+          new Completer(
+              CommandsForTests.table(), CommandsForTests.globals(), new LinkedHashMap<>());
+      var offered = new ArrayList<Candidate>();
+
+      new TabCompleter(words, () -> Names.NONE, screen::isAtBeginning)
+          .complete(
+              new Editor(terminal),
+              new LanguageParser().parse("", 0, ParseContext.COMPLETE),
+              offered);
+
+      assertThat(offered).map(Candidate::value).containsExactly("bootstrap", "demo");
     }
   }
 

@@ -12,6 +12,7 @@ import skep.model.ClusterObject;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.shell.Views;
+import skep.shell.context.SwarmPin;
 import skep.shell.line.LiveNames;
 import skep.shell.line.Names;
 import skep.view.EventLine;
@@ -177,5 +178,18 @@ class PromptTest {
     assertThat(names.of(Names.Kind.NODE_LABEL)).containsEntry("disk", "ssd");
     assertThat(names.of(Names.Kind.SERVICE_LABEL)).containsEntry("team", "a");
     assertThat(names.of(Names.Kind.CONTEXT)).containsEntry("prod", "ssh://ops@m1");
+  }
+
+  @Test
+  void the_status_row_cuts_a_long_error_but_not_the_advice_for_another_swarm() {
+    var why =
+        "cannot connect to the skep daemon at prod: no manager can be reached\n      ssh://m1: ";
+    var refusal = new SwarmPin("prod").refusal();
+
+    assertThat(status(lost(Views.managers(3), why + refusal + "\n      ssh://m2: down", false), 80))
+        .isEqualTo("prod  " + refusal + "  12:00:00");
+    var down = lost(Views.managers(3), why + "down", false);
+    assertThat(status(down, 80)).contains("no answer for 4s: cannot connect").hasSize(80);
+    assertThat(status(down, 200)).contains("reached ssh://m1: down");
   }
 }

@@ -52,9 +52,9 @@ class ReplTest {
 
   @Test
   void a_terminal_that_this_host_does_not_know_is_taken_for_an_xterm() {
-    assertThat(Repl.terminalType(Map.of("TERM", "newest-terminal"))).isEqualTo("xterm-256color");
-    assertThat(Repl.terminalType(Map.of("TERM", "dumb"))).isEqualTo("dumb");
-    assertThat(Repl.terminalType(Map.of())).isEqualTo("dumb");
+    assertThat(SharedTerminal.type(Map.of("TERM", "newest-terminal"))).isEqualTo("xterm-256color");
+    assertThat(SharedTerminal.type(Map.of("TERM", "dumb"))).isEqualTo("dumb");
+    assertThat(SharedTerminal.type(Map.of())).isEqualTo("dumb");
   }
 
   @Test

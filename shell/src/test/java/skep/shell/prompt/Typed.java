@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,10 @@ record Typed(int exit, String screen) {
     try (var terminal =
             new DumbTerminal(
                 "test", "dumb", new ByteArrayInputStream(keys.getBytes(UTF_8)), screen, UTF_8);
-        var repl = new Repl(parts(state, local), terminal)) {
+        var repl =
+            new Repl(
+                parts(state, local),
+                new SharedTerminal(terminal, TtyState.UNKNOWN, InputStream.nullInputStream()))) {
       int exit = repl.loop();
       terminal.flush();
       return new Typed(exit, screen.toString(UTF_8));

@@ -57,6 +57,9 @@ final class EarlyChecksTest {
     swarm.shareFiles(2);
   }
 
+  /// Of the last command.
+  private Duration realTime = Duration.ZERO;
+
   @AfterEach
   void remove() throws IOException {
     skep("down").exits(0);
@@ -68,7 +71,15 @@ final class EarlyChecksTest {
 
   private Run skep(String line) throws IOException {
     var path = directory.toRealPath().resolve(name).toString();
-    return swarm.skep(Map.of("HOME", "/nowhere", "PWD", path), line);
+    long began = System.nanoTime();
+    var run = swarm.skep(Map.of("HOME", "/nowhere", "PWD", path), line);
+    realTime = Duration.ofNanos(System.nanoTime() - began);
+    return run;
+  }
+
+  /// The virtual clock also runs while real threads work, so a slow machine gets that time too.
+  private void assertBelow(int seconds, Duration time, String what) {
+    assertThat(time).as(what).isLessThan(realTime.plusSeconds(seconds));
   }
 
   private Duration timeOf(String line) throws IOException {
@@ -106,8 +117,8 @@ final class EarlyChecksTest {
 
     write(SITE.formatted(name).replace("*web,", "*web, environment: [V=2],"));
     for (var command : List.of("up", "restart web", "rollback --yes")) {
-      assertThat(timeOf(command)).as(command).isLessThan(ofSeconds(10));
-      assertThat(startTime()).as(command).isLessThan(ofSeconds(1));
+      assertBelow(10, timeOf(command), command);
+      assertBelow(1, startTime(), command);
       assertThat(engineHealth()).isEqualTo(Health.STARTING);
     }
 
@@ -195,14 +206,14 @@ final class EarlyChecksTest {
     skep("up --start-empty --in-place").exits(0);
 
     skep("compose stop").exits(0);
-    assertThat(timeOf("compose start")).isLessThan(ofSeconds(5));
+    assertBelow(5, timeOf("compose start"), "compose start");
     assertThat(engineHealth()).isEqualTo(Health.STARTING);
     assertThat(skep("compose start --wait --wait-timeout 10").err()).contains("own health check");
     skep("compose start --wait").exits(0);
     assertThat(engineHealth()).isEqualTo(Health.HEALTHY);
 
     skep("compose up --wait --force-recreate").exits(0);
-    assertThat(startTime()).isLessThan(ofSeconds(1));
+    assertBelow(1, startTime(), "compose up");
     assertThat(engineHealth()).isEqualTo(Health.HEALTHY);
   }
 }

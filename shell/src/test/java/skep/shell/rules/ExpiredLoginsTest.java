@@ -16,9 +16,16 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.testing.Obeys;
+import skep.client.ApiPath;
+import skep.client.RegistryRequests.CheckedLogins;
+import skep.client.RegistryRequests.RegistryResponse;
 import skep.cluster.engine.scripted.ScriptedLogins;
 import skep.cluster.sim.VirtualSwarm;
+import skep.model.ModelJson;
+import skep.shell.ClientApi;
 import skep.shell.Run;
 
 /// A registry begins to refuse the login of a service that runs.
@@ -142,5 +149,32 @@ final class ExpiredLoginsTest {
     swarm.skep("service scale two=0").exits(0);
     assertThat(swarm.skep("why two").out()).doesNotContain(CAUSE);
     assertThat(swarm.skep("why one").out()).contains(CAUSE);
+  }
+
+  /// The first row is Harbor's. In the others, the service's own login fails in other words.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          500 | unknown: artifact app:skep-login-check not found | unauthorized                | true
+          404 | manifest unknown                                 | unknown: token is too old   | true
+          500 | 404 page not found                               | unauthorized                | false
+          404 | manifest unknown                                 | toomanyrequests             | false
+          404 | manifest unknown                                 | TLS handshake timeout       | false
+          """)
+  void the_check_confirms_the_stored_login_only_if_a_pull_would_reach_it(
+      int status, String ifMissing, String ifRefused, boolean isConfirmed) throws IOException {
+    registry.accept("token", "lasting");
+    logIn("lasting");
+    deploy("--with-registry-auth");
+    registry.accept("lasting");
+    registry.respond(new RegistryResponse(status, ifMissing), new RegistryResponse(500, ifRefused));
+
+    var response = new ClientApi(swarm.client()).post(ApiPath.of("skep", "registry-check"), "");
+
+    assertThat(ModelJson.read(CheckedLogins.class, response).unchecked().isEmpty())
+        .isEqualTo(isConfirmed);
+    assertThat(status()).doesNotContain(CAUSE);
   }
 }

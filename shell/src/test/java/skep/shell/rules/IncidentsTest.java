@@ -13,8 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.base.testing.Obeys;
 import skep.cluster.sim.VirtualSwarm;
 import skep.model.NodeDescription.EngineOutage;
+import skep.model.RebootTurn;
 import skep.shell.Run;
 
 /// `status`, `why` and `doctor`, which prints the list of problems, name the same cause and
@@ -137,6 +139,40 @@ final class IncidentsTest {
     beginReboot("node2");
 
     assertThat(commands()).doesNotContain("skep rollback -p shop");
+  }
+
+  @Test
+  void a_turn_past_its_deadline_hides_no_bad_release() throws IOException {
+    project.compose(SHOP.formatted("exit 1"));
+    skep("up").exits(1);
+
+    beginOverdueReboot("node2");
+
+    assertThat(commands()).contains("skep rollback -p shop");
+    assertThat(skep("status").out())
+        .containsPattern("GAP +node2 has been paused")
+        .contains("skep bootstrap reboot --if-required node2");
+  }
+
+  @Obeys("node-down")
+  @Test
+  void a_host_that_does_not_return_from_its_reboot_is_treated_as_dead() throws IOException {
+    skep("volume update --standby 5m shop_data").exits(0);
+    var copied = "volume inspect -f '{{if .Standby.AsOf}}whole{{end}}' shop_data";
+    swarm.await("a standby copy", () -> swarm.skep(copied).out().contains("whole"));
+    beginOverdueReboot("node2");
+    swarm.shutDownHost(2);
+    swarm.pass(Duration.ofMinutes(1));
+
+    assertThat(skep("status").out()).doesNotContain("rebooting");
+    assertThat(commands()).containsExactly("skep volume promote shop_data");
+    skep("volume promote --yes shop_data").exits(0);
+    swarm.await("db runs elsewhere", () -> swarm.running("shop_db").size() == 1);
+  }
+
+  private void beginOverdueReboot(String node) {
+    var label = "skep.rebooting=active boot=0 since=" + swarm.now().minus(RebootTurn.LIMIT);
+    skep("node update --availability pause --label-add '%s' %s".formatted(label, node)).exits(0);
   }
 
   @Test

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -229,6 +230,10 @@ final class ObeyedAdviceTest {
   @Test
   void a_release_that_fails_its_visitors_is_rolled_back() throws IOException {
     deployGoodRelease();
+    for (int i = 0; i < 5; i++) {
+      assertThat(shop.visit()).isTrue();
+      swarm.pass(Duration.ofSeconds(2));
+    }
     web("command: 'http 80 %s500 bad'".formatted("200,".repeat(50) + "500,".repeat(200)));
     ok("up");
     swarm.await("visitors get errors", () -> !shop.visit() && !shop.problems().isEmpty());

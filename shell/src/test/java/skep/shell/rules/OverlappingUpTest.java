@@ -19,6 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.Subprocess;
+import skep.base.testing.Await;
+import skep.cluster.engine.scripted.ScriptedContainer;
 import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 import skep.shell.image.SampleImages;
@@ -77,8 +79,7 @@ final class OverlappingUpTest {
   private static String git(Path in, String words) {
     var command =
         "git -c user.name=Ada -c user.email=ada@example.test -c commit.gpgsign=false " + words;
-    var result =
-        Subprocess.of(List.of(command.split(" "))).in(in).timeout(Duration.ofSeconds(30)).run();
+    var result = Subprocess.of(List.of(command.split(" "))).in(in).timeout(Await.LIMIT).run();
     assertThat(result.isOk()).as(result.stderr()).isTrue();
     return result.stdout().strip();
   }
@@ -178,6 +179,38 @@ final class OverlappingUpTest {
     spy.run(environment(), project.line("up --no-wait")).exits(0);
 
     assertThat(Files.readAllLines(directory.resolve("builds"))).containsExactly("v1", "v2");
+  }
+
+  /// The third `up` changes nothing, and waits for versions that the other two judge. What it sees
+  /// meanwhile is not how the site worked before them.
+  @Test
+  void an_up_that_waits_for_others_does_not_excuse_the_failures_of_their_versions()
+      throws IOException {
+    var file =
+        """
+        services:
+          proxy: {<<: *base, command: http 80 200 ok, labels: {skep.route.waits.test: 80/http}}
+          a: {<<: *base, command: NEW, healthcheck: {test: [CMD, "true"]}, volumes: ["a:/a"]}
+          b: {<<: *base, command: NEW, healthcheck: {test: [CMD, "true"]}, volumes: ["b:/b"]}
+        volumes: {a: {}, b: {}}
+        """;
+    var project = ComposeDirectory.create(directory, "waits");
+    skep(project.compose(file.replace("NEW", "healthy")).line("up")).exits(0);
+    project.compose(file.replace("NEW", "idle"));
+    var starting = new ArrayList<ScriptedContainer>();
+    for (var service : List.of("a", "b")) {
+      var known = swarm.running("waits_" + service);
+      skep(project.line("up --no-wait --timeout 1m " + service)).exits(0);
+      starting.add(swarm.awaitContainer("waits_" + service, known));
+    }
+    // Several checks take turns at this task, so with an even cycle one could get only 200.
+    swarm.container("waits_proxy").run("http 80 200,500,200,500,500 flaky");
+
+    skep(project.line("up --no-wait --timeout 1m")).exits(0);
+    swarm.pass(Duration.ofSeconds(8));
+    starting.forEach(container -> container.run("healthy"));
+
+    assertThat(skep("stack wait waits").exits(1).err()).contains("http://waits.test does not work");
   }
 
   @Test

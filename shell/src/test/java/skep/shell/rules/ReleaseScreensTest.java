@@ -77,7 +77,8 @@ final class ReleaseScreensTest {
     assertThat(screen("releases"))
         .containsPattern("\n1 +" + good + " +\"New banner\" .* still runs\n")
         .containsPattern("\n2 +" + bad + " +\"Cart discount\" .* rolled back\n");
-    assertThat(screen("status")).contains("2 (" + bad + " \"Cart discount\"), ", "runs 1 (" + good);
+    assertThat(screen("status").replaceAll("\\s+", " "))
+        .contains("2 (" + bad + " \"Cart discount\"), ", "shop_web still runs release 1 (" + good);
     assertThat(screen("changes")).contains(bad);
     assertThat(bench.swarm.skep("releases -p shop").out()).startsWith("REVISION   CURRENT");
     assertThat(bench.swarm.skep("status shop").out()).contains("2 (" + good + ", rollback to 1)");
@@ -138,5 +139,18 @@ final class ReleaseScreensTest {
     assertThat(screen("up --dry-run"))
         .contains("would build", "shop changes only if an image does")
         .doesNotContain("up to date");
+  }
+
+  @Test
+  void a_rollback_to_a_release_without_git_does_not_name_what_that_release_changed()
+      throws IOException {
+    for (int level = 1; level <= 3; level++) {
+      bench
+          .here()
+          .compose("services: {web: {<<: *base, environment: {LEVEL: '%d'}}}\n".formatted(level));
+      screen("up");
+    }
+
+    assertThat(screen("rollback")).containsPattern("^Returning shop to release 2, \\w+ ago:");
   }
 }

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.base.testing.Obeys;
 import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 
@@ -161,8 +162,26 @@ final class ReleasesTest {
 
     var up = swarm.skep(project.compose(file.formatted("v2")).line("up --timeout 20s"));
 
-    assertThat(up.exits(1).err()).contains("http://admin.test does not work");
+    assertThat(up.exits(0).err()).contains("warning: http://admin.test does not work");
     assertServes("v2");
+  }
+
+  @Obeys("port-failing")
+  @Test
+  void a_published_port_that_a_release_has_broken_is_a_problem_until_the_rollback()
+      throws IOException {
+    name = "ported";
+    var file =
+        "services:\n  web: {<<: *base, command: http 80 %s, ports: ['8089:80'], volumes: ['data:/data']}\nvolumes: {data: {}}\n";
+    var project = ComposeDirectory.create(directory, name);
+    swarm.skep(project.compose(file.formatted("200 v1")).line("up")).exits(0);
+
+    var up = swarm.skep(project.compose(file.formatted("500 v2")).line("up --timeout 20s"));
+
+    assertThat(up.exits(1).err()).contains("port 8089 does not work", "`skep rollback -p ported`");
+    assertThat(skep("status").exits(1).out()).contains("8089/tcp: skep's own last request failed");
+    skep("rollback").exits(0);
+    assertThat(skep("status").out()).doesNotContain("FAILING");
   }
 
   @Test

@@ -3,14 +3,23 @@ package skep.shell.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.client.ApiPath;
 import skep.cluster.data.copier.InProcessCopier;
 import skep.cluster.sim.VirtualSwarm;
+import skep.common.Api;
+import skep.project.volume.VolumeClient;
+import skep.shell.ClientApi;
 import skep.shell.Run;
 
 /// A swarm is lost, and `skep up --restore` brings its project back on a new one, from the
@@ -72,6 +81,51 @@ final class RestoreTest {
       }
       assertThat(log.text()).contains("backup of volume").doesNotContain(TOKEN, PASSWORD);
     }
+  }
+
+  /// The leader stores new plans only once a second, so the command first sees the earlier ones.
+  @Test
+  void a_backup_waits_for_the_plan_that_a_deployment_has_just_asked_for() throws IOException {
+    var file =
+        """
+        services:
+          a: {<<: *base, volumes: ["a:/data"]}
+          b: {<<: *base, volumes: ["cache:/data"]}
+        volumes: {a: {}, cache: {}}
+        secrets: {restic: {environment: RESTIC}}
+        """
+            + backupSettings(directory.resolve("repository"));
+    try (var swarm = new VirtualSwarm()) {
+      var shop = ComposeDirectory.create(directory, "shop").compose(file);
+      up(swarm, "").exits(0);
+      swarm.pass(Duration.ofSeconds(2));
+      var api = new ClientApi(swarm.client());
+      var earlier = new ConcurrentHashMap<String, String>();
+      for (var path :
+          List.of(
+              VolumeClient.pathWithFiles(), ApiPath.of("skep", "volume-backups", "shop_cache"))) {
+        earlier.put(path.toString(), api.get(path));
+      }
+      shop.compose(file.replace("exclude: [cache]", ""));
+      up(swarm, "").exits(0);
+
+      var backup = swarm.skep(ENVIRONMENT, respondingFirst(earlier, api), line("backup cache"));
+
+      assertThat(earlier).isEmpty();
+      assertThat(backup.exits(0).out()).contains("shop_cache");
+    }
+  }
+
+  /// The first read of each of these paths gets the given response.
+  private static Api respondingFirst(Map<String, String> responses, Api api) {
+    InvocationHandler handler =
+        (_, method, arguments) -> {
+          var given =
+              method.getName().equals("get") ? responses.remove(arguments[0].toString()) : null;
+          return given != null ? given : method.invoke(api, arguments);
+        };
+    return (Api)
+        Proxy.newProxyInstance(Api.class.getClassLoader(), new Class<?>[] {Api.class}, handler);
   }
 
   private String line(String command) {

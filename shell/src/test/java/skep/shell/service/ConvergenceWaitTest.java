@@ -174,7 +174,8 @@ class ConvergenceWaitTest {
         """
         ,"UpdateStatus":{"State":"paused","Message":"task t0 failed"},"PreviousSpec":%s\
         """
-            .formatted(JsonText.write(JsonText.read(service("")).get("Spec")));
+            .formatted(JsonText.write(JsonText.read(service("")).get("Spec")))
+            .replace("\"ContainerSpec\":{}", "\"ContainerSpec\":{\"Image\":\"old\"}");
     var api =
         new FakeApi()
             .on("POST /services/create", "{\"ID\":\"s1\"}")

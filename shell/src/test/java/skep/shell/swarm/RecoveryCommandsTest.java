@@ -73,8 +73,9 @@ class RecoveryCommandsTest {
                 skep bootstrap apply
 
             Without SSH, run `skep swarm leave --force` on such a host, and let it join again.
-            Remove what is gone for good:
+            Remove a host only if it is gone for good, because that gives up its volumes.
 
+            h-m2:
                 skep node rm --force n-m2
 
             """);
@@ -212,5 +213,13 @@ class RecoveryCommandsTest {
     Run.of(api, "swarm transfer-leader")
         .exits(5)
         .complains("error: no new leader was seen within 10 s\nhint:  see 'skep node ls'\n");
+  }
+
+  @Test
+  void each_lost_host_has_its_own_command_for_its_removal() {
+    var api = api(survey(false, "m1", answering("m1", 52), silent("m2"), silent("m3")));
+
+    assertThat(Run.of(api, "swarm recover --yes").exits(0).out())
+        .contains("h-m2:\n    skep node rm --force n-m2\nh-m3:\n    skep node rm --force n-m3\n");
   }
 }

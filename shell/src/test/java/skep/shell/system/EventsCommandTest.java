@@ -2,9 +2,14 @@ package skep.shell.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayDeque;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import skep.common.UserError;
+import skep.model.ModelJson;
 import skep.shell.FakeApi;
 import skep.shell.Run;
+import skep.shell.Views;
 
 class EventsCommandTest {
   private static final String TASK =
@@ -54,6 +59,26 @@ class EventsCommandTest {
         .complains(
             "Events begin at 2026-01-01T10:30:00Z. `skep changes` keeps changes and failures for"
                 + " longer.\n");
+  }
+
+  @Test
+  void a_stream_that_is_silent_says_when_its_manager_has_no_leader() {
+    var reachable = new ArrayDeque<>(List.of(3, 1, 1, 3));
+    var api =
+        events()
+            .stalling()
+            .on(
+                "GET /skep/status",
+                () -> {
+                  if (reachable.isEmpty()) {
+                    throw UserError.interrupted("the test has seen enough", "");
+                  }
+                  return ModelJson.write(Views.status(reachable.remove()));
+                });
+
+    assertThat(Run.of(api, "events -f").err())
+        .containsOnlyOnce("no leader answers")
+        .containsSubsequence("no leader answers", "a leader answers again");
   }
 
   @Test

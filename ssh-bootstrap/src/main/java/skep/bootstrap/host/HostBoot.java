@@ -1,25 +1,28 @@
 package skep.bootstrap.host;
 
-import java.nio.file.Path;
+import skep.base.BootId;
 import skep.bootstrap.host.HostException.Reason;
 
 /// Reboots a host, and tells one of its boots from the next.
 public record HostBoot(RemoteHost host) {
-  /// The kernel makes a new random id at each boot.
-  public static final Path ID_FILE = Path.of("/proc/sys/kernel/random/boot_id");
-
-  /// The marks of Debian, Ubuntu and openSUSE, and the verdict of Fedora's and RHEL's tool.
-  private static final String IS_REQUIRED =
+  /// Prints the signs that [RebootNeed#of] reads: the marks of Debian, Ubuntu and openSUSE, the
+  /// verdict of Fedora's and RHEL's tool, and the kernels. A removed kernel may leave its
+  /// directory, but not its modules.
+  private static final String SIGNS =
       """
-      if [ -e /run/reboot-required ] || [ -e /run/reboot-needed ]; then exit 0; fi
-      command -v needs-restarting >/dev/null && needs-restarting -r | grep -q '^Reboot is required'
+      if [ -e /run/reboot-required ] || [ -e /run/reboot-needed ]; then echo marked; fi
+      if command -v needs-restarting >/dev/null; then LC_ALL=C needs-restarting -r || true; fi
+      echo "running $(uname -r)"
+      for modules in /lib/modules/*/kernel; do
+        if [ -d "$modules" ]; then echo "installed $(basename "${modules%/kernel}")"; fi
+      done
       """;
 
   /// What a shell or ssh exits with when a signal or the end of the connection has stopped it.
   private static final int FIRST_SIGNAL_EXIT = 128;
 
   public String id() throws HostException {
-    var outcome = host.run(Script.asUser("cat " + ID_FILE));
+    var outcome = host.run(Script.asUser("cat " + BootId.FILE));
     var id = outcome.out().strip();
     if (!id.matches("[0-9a-f-]{36}")) {
       throw new HostException(Reason.FAILED, "cannot read its boot id: " + outcome.complaint(), "");
@@ -27,9 +30,8 @@ public record HostBoot(RemoteHost host) {
     return id;
   }
 
-  /// Whether the host's packages ask for a reboot.
-  public boolean isRequired() throws HostException {
-    return host.run(Script.asRoot(IS_REQUIRED)).isOk();
+  public RebootNeed need() throws HostException {
+    return RebootNeed.of(host.run(Script.asRoot(SIGNS)).out().lines().toList());
   }
 
   /// Starts a reboot, unless the boot `id` is over. The connection may end before the command does,
@@ -42,7 +44,7 @@ public record HostBoot(RemoteHost host) {
           systemctl reboot || [ "$(systemctl is-system-running)" = stopping ]
         else reboot; fi
         """
-            .formatted(ID_FILE, Script.quoted(id));
+            .formatted(BootId.FILE, Script.quoted(id));
     try {
       var outcome = host.run(Script.asRoot(script));
       if (outcome.exit() > 0 && outcome.exit() < FIRST_SIGNAL_EXIT) {

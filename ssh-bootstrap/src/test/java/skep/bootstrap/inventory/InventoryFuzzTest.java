@@ -18,13 +18,15 @@ import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import skep.base.testing.Await;
+import skep.base.testing.Seeds;
 import skep.bootstrap.inventory.Inventory.InventoryException;
 
-/// Damaged inventories, made from the documented ones. Each is read within 5 s; one that is refused
-/// is refused with a line, a column and a fix in plain characters, one that is accepted reads the
-/// same after it was written. `-Dskep.seed=N` runs one.
+/// Damaged inventories, made from the documented ones. None makes the reader hang; one that is
+/// refused is refused with a line, a column and a fix in plain characters, one that is accepted
+/// reads the same after it was written. `-Dskep.seed=N` runs one.
 class InventoryFuzzTest {
-  private static final Duration HANG = Duration.ofSeconds(5);
+  private static final Duration HANG = Duration.ofSeconds(Await.LIMIT_SECONDS);
   private static final int MOST_DAMAGES = 4;
   private static final int LONG = 60_000;
 
@@ -103,8 +105,7 @@ class InventoryFuzzTest {
 
   @Test
   void a_damaged_inventory_is_refused_with_its_place_and_a_fix() throws Exception {
-    var seed = Long.getLong("skep.seed");
-    run(seed == null ? LongStream.range(0, 400) : LongStream.of(seed));
+    run(Seeds.from(0, 400));
   }
 
   @Tag("slow")

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import skep.tui.cells.Area.Size;
 import skep.view.DisplayWidth;
@@ -12,8 +13,9 @@ import skep.view.DisplayWidth;
 /// The cells of one screen, while it is drawn and then as it is to be shown. What is drawn outside
 /// is dropped. Not thread-safe; it must not be changed once it is shown.
 ///
-/// A cell holds one code point; the right half of a wide character holds [#RIGHT_HALF]. Box lines
-/// are kept as directions, so that lines that meet become the right corner or crossing.
+/// A cell holds one code point and its combining marks; the right half of a wide character holds
+/// [#RIGHT_HALF]. Box lines are kept as directions, so that lines that meet become the right corner
+/// or crossing.
 public final class Frame {
   public static final int RIGHT_HALF = 0;
 
@@ -22,6 +24,7 @@ public final class Frame {
   static final int LEFT = 4;
   static final int RIGHT = 8;
 
+  private static final int MOST_MARKS = 8;
   private static final String JOINTS = " ╵╷│╴┘┐┤╶└┌├─┴┬┼";
   private static final String PLAIN_JOINTS = " |||-+++-+++-+++";
 
@@ -32,6 +35,10 @@ public final class Frame {
   private final byte[] joints;
   private final boolean[] chosen;
   private final boolean[] faded;
+
+  /// The combining marks of the few cells that have any.
+  private final TreeMap<Integer, String> marks = new TreeMap<>();
+
   private final List<Clickable> clickables = new ArrayList<>();
 
   private record Clickable(Area area, ClickTarget target) {}
@@ -71,6 +78,9 @@ public final class Frame {
       i += Character.charCount(point);
       int width = DisplayWidth.ofCodePoint(point);
       if (width == 0) {
+        if (column > x) {
+          combine(column - 1, y, point);
+        }
         continue;
       }
       if (column + width > limit) {
@@ -80,6 +90,29 @@ public final class Frame {
       column += width;
     }
     return column;
+  }
+
+  private void combine(int x, int y, int point) {
+    int type = Character.getType(point);
+    // A variation selector would make its character wider on some terminals.
+    boolean isMark =
+        (type == Character.NON_SPACING_MARK || type == Character.ENCLOSING_MARK)
+            && (point < 0xfe00 || point > 0xfe0f);
+    if (isMark && !isPlain && Area.of(size).contains(x, y)) {
+      int cell = cell(x > 0 && points[cell(x, y)] == RIGHT_HALF ? x - 1 : x, y);
+      marks.merge(
+          cell,
+          Character.toString(point),
+          (old, more) -> old.length() < MOST_MARKS ? old + more : old);
+    }
+  }
+
+  /// The cell's character with its combining marks.
+  public String text(int x, int y) {
+    var base = Character.toString(point(x, y));
+    return marks.isEmpty() || joints[cell(x, y)] != 0
+        ? base
+        : base + marks.getOrDefault(cell(x, y), "");
   }
 
   /// The same up to the screen's edge.
@@ -197,7 +230,8 @@ public final class Frame {
         && Arrays.equals(styles, from, to, other.styles, from, to)
         && Arrays.equals(joints, from, to, other.joints, from, to)
         && Arrays.equals(chosen, from, to, other.chosen, from, to)
-        && Arrays.equals(faded, from, to, other.faded, from, to);
+        && Arrays.equals(faded, from, to, other.faded, from, to)
+        && marks.subMap(from, to).equals(other.marks.subMap(from, to));
   }
 
   private void set(int x, int y, int point, int width, Style style) {
@@ -223,11 +257,13 @@ public final class Frame {
     int cell = cell(x, y);
     if (points[cell] == RIGHT_HALF && x > 0) {
       points[cell - 1] = ' ';
+      marks.remove(cell - 1);
     }
     if (x + 1 < size.width() && points[cell + 1] == RIGHT_HALF) {
       points[cell + 1] = ' ';
     }
     points[cell] = ' ';
+    marks.remove(cell);
   }
 
   private void join(int x, int y, int directions) {
@@ -238,10 +274,10 @@ public final class Frame {
     joints[cell] |= (byte) directions;
   }
 
-  private void mark(boolean[] marks, Area area) {
+  private void mark(boolean[] flags, Area area) {
     for (int y = Math.max(0, area.y()); y < Math.min(size.height(), area.bottom()); y++) {
       for (int x = Math.max(0, area.x()); x < Math.min(size.width(), area.right()); x++) {
-        marks[cell(x, y)] = true;
+        flags[cell(x, y)] = true;
       }
     }
   }

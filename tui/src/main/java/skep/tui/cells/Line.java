@@ -48,6 +48,23 @@ public record Line(List<Span> spans) {
     return plus(text, Style.PLAIN);
   }
 
+  /// The characters from index `from` up to before `to`.
+  public Line part(int from, int to) {
+    var parts = new ArrayList<Span>();
+    int start = 0;
+    for (var span : spans) {
+      int length = span.text().length();
+      var text =
+          span.text()
+              .substring(Math.clamp(from - start, 0, length), Math.clamp(to - start, 0, length));
+      if (!text.isEmpty()) {
+        parts.add(new Span(text, span.style()));
+      }
+      start += length;
+    }
+    return new Line(parts);
+  }
+
   /// Columns it takes.
   public int width() {
     int width = 0;

@@ -28,6 +28,17 @@ public enum Style {
   MATCH,
   /// Where text is typed.
   INPUT,
+  /// Colours that a program has chosen for its output, and those of task names in a log.
+  RED,
+  GREEN,
+  YELLOW,
+  BLUE,
+  MAGENTA,
+  CYAN,
+  ORANGE,
+  VIOLET,
+  LIME,
+  PINK,
   /// Blocks of the node map, one colour for each service.
   BLOCK_1,
   BLOCK_2,

@@ -31,6 +31,7 @@ public sealed interface Action {
     all.addAll(List.of(Go.values()));
     all.addAll(List.of(Time.values()));
     all.addAll(List.of(ListAct.values()));
+    all.addAll(List.of(Log.values()));
     all.addAll(List.of(Move.values()));
     return all;
   }
@@ -143,7 +144,7 @@ public sealed interface Action {
 
   /// Changes to how the list or text is shown.
   enum ListAct implements Action {
-    FILTER("filter", "filter: regex, !not, -l label=value"),
+    FILTER("filter", "filter (regex, !not, -l k=v), or search a log"),
     NEXT_MATCH("next-match", "next match"),
     PREVIOUS_MATCH("previous-match", "previous match"),
     TROUBLES("problems", "only what is wrong"),
@@ -152,7 +153,7 @@ public sealed interface Action {
     MARK_RANGE("mark-range", "mark up to here"),
     HISTORY("ended-tasks", "ended tasks too"),
     ZOOM("zoom", "this pane alone"),
-    SPLIT("split", "details beside the list"),
+    SPLIT("split", "details beside the list; in a log, select a range"),
     LOG_PANE("log-pane", "hide or show the log below the lists"),
     TIME("time", "ages or times of day"),
     FOLLOW("follow", "follow the newest"),
@@ -162,6 +163,26 @@ public sealed interface Action {
     private final Label label;
 
     ListAct(String word, String help) {
+      label = new Label(word, help);
+    }
+
+    @Override
+    public Label label() {
+      return label;
+    }
+  }
+
+  /// Actions that only a log has.
+  enum Log implements Action {
+    FILTER("log-filter", "hide the lines that do not match: regex, !not"),
+    CONTEXT("log-context", "0, 3 or 10 lines around each match"),
+    TASK("log-task", "only the task of this line"),
+    TIME("log-time", "go to a time"),
+    COMMAND("log-command", "copy the `skep logs` command for these lines");
+
+    private final Label label;
+
+    Log(String word, String help) {
       label = new Label(word, help);
     }
 
@@ -181,11 +202,13 @@ public sealed interface Action {
     EDIT("edit", "edit the service in $EDITOR (asks)"),
     COMMAND("command", "type a command"),
     COPY_COMMAND("copy-command", "copy the last command"),
-    COPY_NAME("copy-name", "copy the name"),
+    COPY_NAME("copy-name", "copy the name, or lines of a log"),
+    COPY_URL("copy-url", "copy the URL"),
+    FORWARD("forward", "forward a port to this machine, or end that"),
     OUTPUT("output", "the running command, or the last one's output"),
     REFRESH("refresh", "reload everything"),
     PAUSE("pause", "hold the screen still"),
-    READ_ONLY("read-only", "no changes (asks before it ends)"),
+    READ_ONLY("read-only", "read-only mode on or off"),
     HELP("help", "this help"),
     MOUSE("mouse", "mouse on or off"),
     REDRAW("redraw", "redraw the screen"),

@@ -95,4 +95,9 @@ public record Key(String name) implements Comparable<Key> {
   public String toString() {
     return name;
   }
+
+  /// Whether it answers a question with yes.
+  public boolean isYes() {
+    return name.equalsIgnoreCase("y");
+  }
 }

@@ -11,11 +11,17 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// Which key does what. A key does one thing; an action may have several keys.
-public record KeyMap(SortedMap<Key, Action> actions) {
+///
+/// @param commands the user's own command lines
+public record KeyMap(SortedMap<Key, Action> actions, SortedMap<Key, String> commands) {
+  /// Stands for the name of the row in a command line.
+  public static final String NAME = "{name}";
+
   public static final KeyMap DEFAULT = defaults();
 
   public KeyMap {
     actions = Collections.unmodifiableSortedMap(new TreeMap<>(actions));
+    commands = Collections.unmodifiableSortedMap(new TreeMap<>(commands));
   }
 
   public Optional<Action> action(Key key) {
@@ -109,6 +115,11 @@ public record KeyMap(SortedMap<Key, Action> actions) {
     bind(map, Action.ListAct.FOLLOW, "f");
     bind(map, Action.ListAct.WRAP, "W");
     bind(map, Action.ListAct.SAVE, "S");
+    bind(map, Action.Log.FILTER, "&");
+    bind(map, Action.Log.CONTEXT, "#");
+    bind(map, Action.Log.TASK, "*");
+    bind(map, Action.Log.TIME, "@");
+    bind(map, Action.Log.COMMAND, "$");
     bind(map, Action.Do.ACTIONS, "a");
     bind(map, Action.Do.SEARCH_LOGS, "F");
     bind(map, Action.Do.ROLL_BACK, "b");
@@ -118,6 +129,8 @@ public record KeyMap(SortedMap<Key, Action> actions) {
     bind(map, Action.Do.COMMAND, ":");
     bind(map, Action.Do.COPY_COMMAND, "y");
     bind(map, Action.Do.COPY_NAME, "c");
+    bind(map, Action.Do.COPY_URL, "Ctrl-Y");
+    bind(map, Action.Do.FORWARD, "Ctrl-O");
     bind(map, Action.Do.OUTPUT, "x");
     bind(map, Action.Do.REFRESH, "r F5");
     bind(map, Action.Do.PAUSE, "p");
@@ -129,7 +142,7 @@ public record KeyMap(SortedMap<Key, Action> actions) {
     bind(map, Action.Do.QUIT, "q");
     bind(map, Action.Do.CLOSE, "F2");
     bind(map, Action.Do.INTERRUPT, "Ctrl-C");
-    return new KeyMap(map);
+    return new KeyMap(map, new TreeMap<>());
   }
 
   private static void bind(TreeMap<Key, Action> map, Action action, String keys) {

@@ -4,10 +4,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /// The keymap file: `action: key` lines, several keys as `[j, Down]`, `#` comments. What is not in
-/// it keeps its default keys, unless the file gives one of them to something else.
+/// it keeps its default keys, unless the file gives one of them to something else. A line `command
+/// KEY: LINE` binds a command line.
 public final class KeysFile {
   /// The map of a file and what is wrong with it, one sentence each, with the line's number.
   ///
@@ -18,24 +22,37 @@ public final class KeysFile {
     }
   }
 
+  private static final Pattern COMMAND = Pattern.compile("command +([^\\s:]\\S*):\\s+(.+)");
+  private static final Pattern QUOTED = Pattern.compile("'[^']*'|\"[^\"]*\"|\\\\.\\w*}?");
+
   private KeysFile() {}
 
   public static Loaded read(String text) {
     var complaints = new ArrayList<String>();
     var bound = new TreeMap<Key, Integer>();
     var wanted = new LinkedHashMap<Action, List<Key>>();
+    var commands = new TreeMap<Key, String>();
     int number = 0;
-    for (var line : text.split("\n", -1)) {
+    for (var line : text.replace("\ufeff", "").split("\\R", -1)) {
       number++;
       var content = withoutComment(line).strip();
-      if (!content.isEmpty()) {
+      var command = COMMAND.matcher(content);
+      if (command.matches()) {
+        var own = unquoted(command.group(2));
+        key(number, unquoted(command.group(1)), bound, complaints)
+            .ifPresent(key -> commands.put(key, own));
+        if (QUOTED.matcher(own).results().anyMatch(it -> it.group().contains(KeyMap.NAME))) {
+          complaints.add(
+              "line %d: write %s outside of quotes; skep quotes it".formatted(number, KeyMap.NAME));
+        }
+      } else if (!content.isEmpty() && !content.equals("---")) {
         entry(number, content, bound, wanted, complaints);
       }
     }
     if (!complaints.isEmpty()) {
       return new Loaded(KeyMap.DEFAULT, complaints);
     }
-    return new Loaded(merged(wanted, bound), complaints);
+    return new Loaded(new KeyMap(merged(wanted, bound), commands), complaints);
   }
 
   private static void entry(
@@ -61,22 +78,27 @@ public final class KeysFile {
     }
     var keys = new ArrayList<Key>();
     for (var name : names(content.substring(colon + 2).strip())) {
-      var key = Key.parse(name);
-      if (key.isEmpty()) {
-        complaints.add("line %d: no key is called %s".formatted(number, name));
-      } else if (bound.containsKey(key.get())) {
-        complaints.add(
-            "line %d: %s is bound in line %d already"
-                .formatted(number, name, bound.get(key.get())));
-      } else {
-        bound.put(key.get(), number);
-        keys.add(key.get());
-      }
+      key(number, name, bound, complaints).ifPresent(keys::add);
     }
     wanted.put(action.get(), keys);
   }
 
-  private static KeyMap merged(Map<Action, List<Key>> wanted, Map<Key, Integer> bound) {
+  /// Takes the key of this name for a line; empty if there is no such key, or another line has it.
+  private static Optional<Key> key(
+      int number, String name, Map<Key, Integer> bound, List<String> complaints) {
+    var key = Key.parse(name);
+    if (key.isEmpty()) {
+      complaints.add("line %d: no key is called %s".formatted(number, name));
+    } else if (bound.putIfAbsent(key.get(), number) != null) {
+      complaints.add(
+          "line %d: %s is bound in line %d already".formatted(number, name, bound.get(key.get())));
+      return Optional.empty();
+    }
+    return key;
+  }
+
+  private static SortedMap<Key, Action> merged(
+      Map<Action, List<Key>> wanted, Map<Key, Integer> bound) {
     var map = new TreeMap<Key, Action>();
     KeyMap.DEFAULT
         .actions()
@@ -87,7 +109,7 @@ public final class KeysFile {
               }
             });
     wanted.forEach((action, keys) -> keys.forEach(key -> map.put(key, action)));
-    return new KeyMap(map);
+    return map;
   }
 
   private static List<String> names(String value) {
@@ -118,7 +140,7 @@ public final class KeysFile {
     if (line.stripLeading().startsWith("#")) {
       return "";
     }
-    int hash = line.indexOf(" #");
+    int hash = QUOTED.matcher(line).replaceAll(it -> "x".repeat(it.group().length())).indexOf(" #");
     return hash < 0 ? line : line.substring(0, hash);
   }
 }

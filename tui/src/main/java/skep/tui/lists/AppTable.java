@@ -122,7 +122,7 @@ public final class AppTable {
         service.running(),
         service.desired(),
         new Cell(service.word(), Style.of(service.tone())),
-        service.image(),
+        ServiceTable.image(service),
         List.of(service));
   }
 
@@ -248,7 +248,7 @@ public final class AppTable {
   /// Of a project its commit or revision, of a service its image without the registry.
   private Cell release(AppRow row) {
     if (!row.isProject()) {
-      return Cell.dim(row.image().substring(row.image().lastIndexOf('/') + 1));
+      return Cell.dim(row.image().replaceAll("\\S*/", ""));
     }
     var time = sight.time().shown().map(minute -> minute.plusSeconds(60));
     var revisions = sight.time().data().revisions().getOrDefault(row.name(), List.of());

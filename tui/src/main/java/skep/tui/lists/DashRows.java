@@ -8,10 +8,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import skep.client.IngressPort;
 import skep.client.PastProblem;
+import skep.client.RouteInfo;
 import skep.client.SwarmStatus;
 import skep.client.SwarmStatus.ReportedHealth;
 import skep.model.Network;
@@ -35,13 +37,15 @@ import skep.watch.SwarmView;
 /// @param clock how times are written
 /// @param lastWords by id: the last line that a failed task has logged, and the commonest error
 ///   line of a failing route's service
+/// @param routePort on which plain HTTP routes are served, if that is not 80
 public record DashRows(
     SwarmView swarm,
     Clock clock,
     SortedMap<String, String> lastWords,
     Fetched fetched,
     ShownTime time,
-    DashUser user) {
+    DashUser user,
+    OptionalInt routePort) {
 
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss");
   private static final DateTimeFormatter DAY_AND_TIME =
@@ -54,6 +58,16 @@ public record DashRows(
   /// @param zone of the user
   /// @param isAbsolute times of day instead of ages
   public record Clock(Instant now, ZoneId zone, boolean isAbsolute) {}
+
+  /// The address at which visitors reach the route.
+  public String url(RouteInfo route) {
+    var place = route.route().split("/", 2);
+    var port = routePort.isPresent() && route.tls().isEmpty() ? ":" + routePort.getAsInt() : "";
+    return (route.tls().isEmpty() ? "http://" : "https://")
+        + place[0]
+        + port
+        + (place.length > 1 ? "/" + place[1] : "");
+  }
 
   /// Empty when it is not known or there is none.
   public String lastWords(String taskId) {
@@ -73,6 +87,11 @@ public record DashRows(
   /// What an empty list says.
   String whenEmpty() {
     return time.isPast() && time.state().isEmpty() ? "not known" : "nothing here";
+  }
+
+  /// The same for a list that only the leader can give.
+  String whenLeaderHasNone(String text) {
+    return swarm().isCurrent(now()) ? text : "not known without a leader";
   }
 
   /// The record knows services and nodes by name. This finds the one that has that name now.

@@ -19,6 +19,7 @@ import skep.text.YamlText;
 import skep.view.NetworkHealth;
 import skep.view.NodeHealth;
 import skep.view.OomText;
+import skep.view.Problem;
 import skep.view.SafeText;
 import skep.view.ServiceHealth;
 import skep.view.TaskHealth;
@@ -150,7 +151,22 @@ public final class Describe {
     var mode = spec.mode();
     add("Mode", mode.word() + (mode.isReplicated() ? ", " + mode.replicas() : ""));
     add("Image", template.containerSpec().image());
+    var container = template.containerSpec();
+    add(
+        "Command",
+        SecretText.command(
+            Stream.concat(container.command().stream(), container.args().stream()).toList()));
     add("Ports", row.map(ServiceHealth::ports).orElse(""));
+    for (var mount : container.mounts()) {
+      add(
+          "Mount",
+          "%s at %s%s"
+              .formatted(
+                  (mount.type() + " " + mount.source()).strip(),
+                  mount.target(),
+                  mount.readOnly() ? ", read-only" : ""));
+    }
+    container.env().forEach(variable -> add("Variable", SafeText.line(SecretText.word(variable))));
     for (var volume : sight.swarm().data().volumesOf(spec.name())) {
       add("Volume", volume.name() + ", " + VolumeText.location(volume));
     }
@@ -329,6 +345,14 @@ public final class Describe {
               add("Reason", node.status().message());
               node.managerStatus().ifPresent(manager -> add("No vote because", manager.message()));
             });
+    var name = sight.swarm().objects().nodeName(id);
+    for (var problem : sight.problemList()) {
+      if (TroubleTable.ref(problem).equals(Ref.node(id))
+          || (problem.subject() == Problem.Subject.MANAGER && problem.name().equals(name))) {
+        add("Problem", problem.text());
+        add("Fix", problem.fix());
+      }
+    }
   }
 
   private void whyTask(String id) {

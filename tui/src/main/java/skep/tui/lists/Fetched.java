@@ -23,6 +23,7 @@ public record Fetched(
     Optional<RehearsalReport> rehearsal,
     List<RevisionInfo> revisions,
     List<FileUser> fileUsers,
+    List<Context> contexts,
     List<String> lines,
     String error)
     implements FetchedBuilder.With {
@@ -35,6 +36,7 @@ public record Fetched(
           List.of(),
           List.of(),
           List.of(),
+          List.of(),
           "");
 
   /// What a view needs.
@@ -42,6 +44,8 @@ public record Fetched(
     record Images() implements Request {}
 
     record FileUsers() implements Request {}
+
+    record Contexts() implements Request {}
 
     /// @param subject id of a service; empty: the whole swarm
     record Changes(String subject) implements Request {}
@@ -64,6 +68,11 @@ public record Fetched(
   ///
   /// @param kind `service`, `page`, `backup`, or a word of a later version
   public record FileUser(String fileId, String kind, String name) {}
+
+  /// A swarm that this machine knows.
+  ///
+  /// @param managers their addresses
+  public record Context(String name, String managers, boolean isInUse) {}
 
   public Fetched {
     images = List.copyOf(images);
@@ -95,6 +104,10 @@ public record Fetched(
 
   public static Fetched of(Request.Printout request, List<String> lines) {
     return answering(request).withLines(lines);
+  }
+
+  public static Fetched of(Request.Contexts request, List<Context> contexts) {
+    return answering(request).withContexts(contexts);
   }
 
   public static Fetched failed(Request request, String error) {

@@ -51,7 +51,7 @@ public final class HistoryTable {
         .whenEmpty(fetched.gap().isEmpty() ? "nothing is recorded" : hasNames ? "" : fetched.gap());
   }
 
-  static Optional<HistoryEntry> find(DashRows rows, String id) {
+  public static Optional<HistoryEntry> find(DashRows rows, String id) {
     return rows.fetched().history().stream()
         .flatMap(history -> history.entries().stream())
         .filter(entry -> entry.id().equals(id))

@@ -43,7 +43,7 @@ public final class IngressTables {
                 Column.wide("NOTE", 10, 1, IngressTables::note)),
             sight.swarm().ports(),
             IngressTables::ref)
-        .whenEmpty("no service publishes a port");
+        .whenEmpty(sight.whenLeaderHasNone("no service publishes a port"));
   }
 
   /// The tasks behind a port.

@@ -1,5 +1,6 @@
 package skep.tui.lists;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -8,6 +9,7 @@ import skep.client.StatsHistory;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 import skep.view.ProjectStatus;
+import skep.view.ProjectStatus.StatusEntry;
 import skep.view.ProjectStatus.StatusState;
 import skep.view.ProjectStatus.StatusTopic;
 import skep.watch.ProjectCheck;
@@ -42,7 +44,24 @@ public final class ProjectFacts {
     return rows.stacks().stream()
         .filter(stack -> stack.name().equals(name))
         .findFirst()
-        .map(stack -> ProjectCheck.of(stack, rows.swarm(), records, rows.now(), NARROWEST));
+        .map(stack -> ProjectCheck.of(stack, rows.swarm(), records, rows.now(), NARROWEST))
+        .map(status -> rows.routePort().isPresent() ? withPorts(status, rows) : status);
+  }
+
+  /// The demo serves its routes on another port than 80.
+  private static ProjectStatus withPorts(ProjectStatus status, DashRows rows) {
+    var lines = new ArrayList<>(status.lines());
+    for (var route : rows.swarm().routes()) {
+      lines.replaceAll(
+          line ->
+              new StatusEntry(
+                  line.topic(),
+                  line.subject(),
+                  line.state(),
+                  line.text().replace("http://" + route.route(), rows.url(route)),
+                  line.next()));
+    }
+    return new ProjectStatus(status.name(), lines);
   }
 
   /// The commonest error line of a failing route of the project, if one is known.

@@ -33,12 +33,17 @@ public record Ref(Kind kind, String id) implements Comparable<Ref> {
     REVISION,
     /// A row of the time line.
     MOMENT,
+    /// The swarm as a whole, for actions that need no row.
+    SWARM,
+    CONTEXT,
     /// A row of the list of views.
     VIEW,
     /// What all logs are searched for; its id is the pattern.
     SEARCH,
     LINE
   }
+
+  public static final Ref SWARM = new Ref(Kind.SWARM, "");
 
   public static Ref node(String id) {
     return new Ref(Kind.NODE, id);

@@ -90,7 +90,9 @@ public final class Repairs {
           problem.fix().equals(NodeHealth.FREE_DISK)
               ? "`skep node df` shows what else fills the disk"
               : problem.fix();
-      case MANAGER_UNREACHABLE, MANAGER_CERTIFICATE -> "run `skep doctor` on " + name;
+      case MANAGER_UNREACHABLE ->
+          "start its host if that is off; else run `skep doctor` on " + name;
+      case MANAGER_CERTIFICATE -> "run `skep doctor` on " + name;
       case PROXY_FAILING, NETWORK_FAILING ->
           "fix this on %s; its daemon keeps trying".formatted(name);
       case PORT_FAILING -> "free the port on that host, or publish another one";

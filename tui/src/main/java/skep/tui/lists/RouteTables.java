@@ -18,34 +18,39 @@ public final class RouteTables {
 
   public static Table<RouteInfo> routes(DashRows sight) {
     return Table.of(
-        List.of(
-            Column.text("ROUTE", 12, 0, (RouteInfo route) -> Cell.of(name(route))),
-            Column.text("SERVICE", 8, 0, (RouteInfo route) -> Cell.of(route.service())),
-            Column.number(
-                "TASKS",
-                5,
-                2,
-                RouteTables::tasks,
-                (RouteInfo route) -> (double) route.tasks().size()),
-            Column.text("CERTIFICATE", 11, 0, (RouteInfo route) -> certificate(route, sight)),
-            Column.number(
-                "REQ/S",
-                6,
-                0,
-                (RouteInfo route) -> Cell.of(IngressTables.rate(route.requestsPerSecond())),
-                RouteInfo::requestsPerSecond),
-            Column.number(
-                "ERR/S", 5, 0, RouteTables::errors, (RouteInfo route) -> route.errorsPerSecond()),
-            Column.number(
-                "P95",
-                7,
-                1,
-                (RouteInfo route) ->
-                    Cell.of(route.p95Millis() == 0 ? "" : "<" + route.p95Millis() + "ms"),
-                route -> (double) route.p95Millis()),
-            Column.wide("NOTE", 10, 1, (RouteInfo route) -> note(route))),
-        sight.swarm().routes(),
-        route -> new Ref(Ref.Kind.ROUTE, route.route()));
+            List.of(
+                Column.text("ROUTE", 12, 0, (RouteInfo route) -> Cell.of(name(route))),
+                Column.text("SERVICE", 8, 0, (RouteInfo route) -> Cell.of(route.service())),
+                Column.number(
+                    "TASKS",
+                    5,
+                    2,
+                    RouteTables::tasks,
+                    (RouteInfo route) -> (double) route.tasks().size()),
+                Column.text("CERTIFICATE", 11, 0, (RouteInfo route) -> certificate(route, sight)),
+                Column.number(
+                    "REQ/S",
+                    6,
+                    0,
+                    (RouteInfo route) -> Cell.of(IngressTables.rate(route.requestsPerSecond())),
+                    RouteInfo::requestsPerSecond),
+                Column.number(
+                    "ERR/S",
+                    5,
+                    0,
+                    RouteTables::errors,
+                    (RouteInfo route) -> route.errorsPerSecond()),
+                Column.number(
+                    "P95",
+                    7,
+                    1,
+                    (RouteInfo route) ->
+                        Cell.of(route.p95Millis() == 0 ? "" : "<" + route.p95Millis() + "ms"),
+                    route -> (double) route.p95Millis()),
+                Column.wide("NOTE", 10, 1, (RouteInfo route) -> note(route))),
+            sight.swarm().routes(),
+            route -> new Ref(Ref.Kind.ROUTE, route.route()))
+        .whenEmpty(sight.whenLeaderHasNone(sight.whenEmpty()));
   }
 
   private static String name(RouteInfo route) {

@@ -63,10 +63,10 @@ public final class ServiceFacts {
   }
 
   /// The addresses of its routes.
-  static List<String> urls(DashRows rows, ServiceHealth service) {
+  public static List<String> urls(DashRows rows, ServiceHealth service) {
     return routes(rows, service).stream()
         .filter(route -> !route.state().equals(RouteInfo.UNUSED))
-        .map(ServiceFacts::url)
+        .map(rows::url)
         .toList();
   }
 
@@ -98,10 +98,6 @@ public final class ServiceFacts {
         .toList();
   }
 
-  private static String url(RouteInfo route) {
-    return (route.tls().isEmpty() ? "http://" : "https://") + route.route();
-  }
-
   private void problems() {
     for (var problem : rows.swarm().problemList(rows.now())) {
       boolean isOwn = problem.id().equals(service.service().id());
@@ -118,7 +114,7 @@ public final class ServiceFacts {
   }
 
   private void route(RouteInfo route) {
-    var line = Line.of(url(route), Style.STRONG);
+    var line = Line.of(rows.url(route), Style.STRONG);
     if (!route.state().equals(RouteInfo.SERVING)) {
       boolean isBroken = route.refusesClients() || route.state().equals(RouteInfo.FAILING);
       line = line.plus("  " + route.stateText(), isBroken ? Style.BAD : Style.WARN);

@@ -13,6 +13,7 @@ import skep.view.CauseText;
 import skep.view.ScheduleText;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
+import skep.view.TaskHealth;
 import skep.watch.SwarmUsage.LoadHistory;
 
 /// The list of services.
@@ -37,7 +38,7 @@ public final class ServiceTable {
         Column.text("NAME", 8, 0, row -> Cell.of(row.name())),
         Column.number("READY", 5, 0, ServiceTable::replicas, row -> (double) row.running()),
         Column.text("STATE", 8, 0, row -> new Cell(row.word(), Style.of(row.tone()))),
-        Column.text("IMAGE", 10, 2, row -> Cell.of(row.image())),
+        Column.text("IMAGE", 10, 2, row -> Cell.of(image(row))),
         Column.number(
             TRAFFIC,
             7,
@@ -120,5 +121,17 @@ public final class ServiceTable {
             .map(ScheduleText::summary)
             .orElseGet(() -> addresses(row, sight));
     return cause.isEmpty() ? Cell.of(calm) : new Cell(cause, Style.of(row.tone()));
+  }
+
+  /// Names the old image too while only tasks of that one run, as after a failed update.
+  static String image(ServiceHealth row) {
+    var running =
+        row.tasks().stream()
+            .filter(TaskHealth::isRunning)
+            .map(task -> ServiceHealth.image(task.task().spec().containerSpec().image()))
+            .toList();
+    boolean isOld =
+        row.service().rollout().isPaused() && !running.isEmpty() && !running.contains(row.image());
+    return isOld ? running.getFirst() + ", not " + row.image() : row.image();
   }
 }

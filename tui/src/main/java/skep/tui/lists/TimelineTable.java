@@ -43,7 +43,7 @@ public final class TimelineTable {
       List<String> subjects) {
 
     /// Its id begins with the minute, in seconds.
-    Ref ref() {
+    public Ref ref() {
       return new Ref(Ref.Kind.MOMENT, since.getEpochSecond() + " " + name + " " + text);
     }
 
@@ -60,7 +60,7 @@ public final class TimelineTable {
   /// @param subject name of a stack, service or node; empty: everything
   public static Table<Moment> of(DashRows rows, String subject) {
     var shown = rows.time().shown();
-    // What has ended is not red.
+    // Only a problem that lasts into the latest recorded minute is shown in red.
     var latest = rows.time().data().minute().map(PastMinute::time).orElse(rows.now());
     List<Column<Moment>> columns =
         List.of(
@@ -167,23 +167,24 @@ public final class TimelineTable {
 
   private static Moment change(List<HistoryEntry> entries) {
     var deploys = entries.stream().filter(TimelineTable::isDeploy).toList();
-    var first = deploys.isEmpty() ? entries.getFirst() : deploys.getFirst();
+    var last = deploys.isEmpty() ? entries.getLast() : deploys.getLast();
     long services = deploys.stream().map(HistoryEntry::name).distinct().count();
-    var text =
-        services > 1
-            ? "deploy of %d services".formatted(services)
-            : text(first) + (entries.size() > 1 ? " and " + (entries.size() - 1) + " more" : "");
+    int others = entries.size() - 1;
+    var more =
+        others == 0 ? "" : ", and %d other change%s".formatted(others, others > 1 ? "s" : "");
+    var text = services > 1 ? "deploy of %d services".formatted(services) : text(last) + more;
     return new Moment(
-        minute(first.time()),
+        minute(last.time()),
         Duration.ZERO,
         Tone.PLAIN,
         deploys.isEmpty() ? "·" : "▲",
-        services > 1 ? first.stack() : first.name(),
-        text + (first.who().isEmpty() ? "" : ", by " + first.who()),
+        services > 1 ? last.stack() : last.name(),
+        text + (last.who().isEmpty() ? "" : ", by " + last.who()),
         subjects(entries));
   }
 
-  private static String text(HistoryEntry entry) {
+  /// What an entry of the history reports, in a few words.
+  public static String text(HistoryEntry entry) {
     var action = entry.type() == EntryType.CHANGE ? HistoryText.action(entry) : entry.action();
     var details = HistoryText.shortDetails(entry);
     return action + (details.isEmpty() ? "" : ": " + details.getFirst());

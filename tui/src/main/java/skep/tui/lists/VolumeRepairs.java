@@ -28,6 +28,9 @@ record VolumeRepairs(DashRows rows, VolumeInfo volume) {
     if (volume.type() != VolumeType.LOCAL || StandbyText.runningMove(volume).isPresent()) {
       return List.of();
     }
+    if (volume.cluster().isPresent() && !volume.problem().isEmpty()) {
+      return isLost(volume) ? List.of(refill()) : List.of();
+    }
     if (canPromote(volume)) {
       var newer = StandbyText.newerBackup(volume).flatMap(_ -> restore());
       return Stream.concat(newer.stream(), Stream.of(promotion(volume.standby().orElseThrow())))
@@ -136,6 +139,14 @@ record VolumeRepairs(DashRows rows, VolumeInfo volume) {
     return new RepairStep(
         "start %s EMPTY on a node ...".formatted(volume.name()),
         "Loses ALL its data: no standby copy can be promoted. " + backup + ".",
+        "volume home --empty %s ".formatted(quoted(volume.name())),
+        Start.PROMPT);
+  }
+
+  private RepairStep refill() {
+    return new RepairStep(
+        "start %s empty on a node ...".formatted(volume.name()),
+        "Its member copies the data from the others, so a majority of them must be healthy.",
         "volume home --empty %s ".formatted(quoted(volume.name())),
         Start.PROMPT);
   }

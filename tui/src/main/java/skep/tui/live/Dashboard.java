@@ -1,6 +1,7 @@
 package skep.tui.live;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,18 +17,25 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import skep.base.Failures;
 import skep.base.ProcessDirectory;
 import skep.client.ApiClient;
-import skep.tui.cells.Frame;
 import skep.tui.keys.KeyMap;
+import skep.tui.keys.Keystroke;
+import skep.tui.lists.Fetched;
+import skep.tui.model.CommandLines;
+import skep.tui.model.CommandRuns;
 import skep.tui.model.DashCall;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
 import skep.tui.model.DashUpdate;
 import skep.tui.model.DemoKeys;
 import skep.tui.model.DemoMode;
+import skep.tui.model.DemoTour;
 import skep.tui.model.LocalProjects;
 import skep.tui.model.Popup;
 import skep.tui.model.TimeKeys;
@@ -99,6 +107,7 @@ public final class Dashboard {
   private final DashScreen screen;
   private final LinkedBlockingQueue<Posted> events = new LinkedBlockingQueue<>(QUEUE);
   private final CommandWorker worker;
+  private final StreamWorker streams;
   private final ExecutorService commands = workers("dash-commands", 1);
 
   /// What is only read does not wait for a command that takes long.
@@ -110,16 +119,17 @@ public final class Dashboard {
   private SwarmFeeds feeds;
   private DashModel model;
 
-  /// What a person sees, and so clicks on.
-  private volatile Optional<Frame> shown = Optional.empty();
+  private final InputGuard guard =
+      new InputGuard(nanos -> LockSupport.parkNanos(nanos - System.nanoTime()));
 
   private boolean isOver;
   private volatile Optional<IOException> broken = Optional.empty();
 
-  private Dashboard(Setup setup, DashScreen screen) throws IOException {
+  private Dashboard(Setup setup, DashScreen screen) {
     this.setup = setup;
     this.screen = screen;
     this.worker = new CommandWorker(setup.desk(), commands, this::post);
+    this.streams = new StreamWorker(setup.desk(), this::postOutput);
     this.feeds = feeds(setup.desk().connection());
     var settings =
         new DashModel.Settings(
@@ -133,7 +143,9 @@ public final class Dashboard {
             feeds.demoMode());
     this.model =
         DashModel.start(screen.size(), setup.keys(), settings, Instant.now())
-            .remembering(setup.desk().history());
+            .remembering(setup.desk().history())
+            .withLines(setup.desk())
+            .withTour(DemoTour.first(settings.demo()));
     setup.at().ifPresent(time -> model = TimeKeys.to(model, time));
   }
 
@@ -142,7 +154,7 @@ public final class Dashboard {
         connection,
         setup.desk(),
         questions,
-        event -> post(new Posted(event, Optional.of(connection))));
+        event -> post(new Posted.Event(event, Optional.of(connection))));
   }
 
   /// Moves to the swarm that commands are for, if this command has changed that.
@@ -150,6 +162,9 @@ public final class Dashboard {
     var connection = setup.desk().connection();
     if (connection.isSameAs(feeds.connection)) {
       update(command);
+      if (!model.lines().isReading(command.line())) {
+        feeds.findProjects();
+      }
       return;
     }
     feeds.close();
@@ -170,7 +185,7 @@ public final class Dashboard {
             .factory());
   }
 
-  /// Shows the dashboard until it is left. The screen stays open.
+  /// Opens the screen, and shows the dashboard until it is left. The screen stays open.
   ///
   /// @throws IOException when the terminal goes away
   public static Departure run(Setup setup, DashScreen screen) throws IOException {
@@ -179,16 +194,47 @@ public final class Dashboard {
     return dashboard.departure;
   }
 
-  /// @param source of an event about a swarm. The event is dropped if that swarm is no longer shown
-  private record Posted(DashEvent event, Optional<Connection> source) {
-    Posted(DashEvent event) {
-      this(event, Optional.empty());
+  private sealed interface Posted {
+    /// @param source of an event about a swarm. The event is dropped if that swarm is no longer
+    ///   shown
+    record Event(DashEvent event, Optional<Connection> source) implements Posted {}
+
+    record Typed(Keystroke keystroke) implements Posted {}
+
+    /// The size may have changed, or the screen may have been drawn over.
+    record Changed() implements Posted {}
+  }
+
+  /// Input that does not fit into the queue is dropped: only a paste without marks is that long.
+  private final class Listener implements DashScreen.Listener {
+    @Override
+    public void typed(Keystroke keystroke) {
+      var _ = events.offer(new Posted.Typed(keystroke));
+    }
+
+    @Override
+    public void changed() {
+      var _ = events.offer(new Posted.Changed());
+    }
+
+    @Override
+    public void failed(IOException cause) {
+      broken = Optional.of(cause);
+      changed();
     }
   }
 
   /// Any thread may call it.
   private void post(DashEvent event) {
-    post(new Posted(event));
+    post(new Posted.Event(event, Optional.empty()));
+  }
+
+  /// Leaves room in the queue for keys, however much a command prints.
+  private void postOutput(DashEvent event) {
+    while (events.size() > AT_ONCE && !Thread.currentThread().isInterrupted()) {
+      LockSupport.parkNanos(PACE.toNanos() / 10);
+    }
+    post(event);
   }
 
   private void post(Posted event) {
@@ -201,46 +247,42 @@ public final class Dashboard {
 
   private void loop() throws IOException {
     setup.notices().forEach(text -> post(new DashEvent.Noticed(text)));
-    screen.watch(() -> events.offer(new Posted(new DashEvent.Resized(model.size()))));
-    var keys = Thread.ofPlatform().daemon(true).name("dash-input").start(this::readKeys);
     feeds.start(TimeKeys.query(model));
     try {
+      screen.open(new Listener());
       draw();
       boolean isDue = false;
       long drawn = System.nanoTime();
       while (!isOver) {
         long wait = isDue ? Math.max(0, PACE.toNanos() - (System.nanoTime() - drawn)) : untilTick();
         var event = Optional.ofNullable(events.poll(wait, TimeUnit.NANOSECONDS));
-        handle(new DashEvent.Ticked(Instant.now()));
+        update(new DashEvent.Ticked(Instant.now()));
         boolean isUrgent = event.isEmpty();
         isDue = true;
         var batch = new ArrayList<Posted>(event.stream().toList());
         events.drainTo(batch, AT_ONCE);
         for (var posted : batch) {
-          if (!isOver && posted.source().orElse(feeds.connection).equals(feeds.connection)) {
-            isUrgent |= isUrgent(posted.event());
-            handle(posted.event());
+          if (broken.isPresent()) {
+            throw broken.get();
           }
+          isUrgent |= !isOver && handle(posted);
         }
         if (isUrgent || System.nanoTime() - drawn >= PACE.toNanos()) {
           draw();
           drawn = System.nanoTime();
           isDue = false;
         }
-        if (broken.isPresent()) {
-          throw broken.get();
-        }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
       feeds.close();
+      streams.close();
       // An interrupt means Ctrl-C, which stops services or a job. A closed terminal must not.
       commands.shutdown();
       questions.shutdownNow();
       // An interrupt would leave a node half stopped.
       demoKeys.shutdown();
-      keys.interrupt();
     }
   }
 
@@ -253,6 +295,7 @@ public final class Dashboard {
   private boolean isUrgent(DashEvent event) {
     return switch (event) {
       case DashEvent.Pressed _,
+          DashEvent.Pasted _,
           DashEvent.Clicked _,
           DashEvent.Scrolled _,
           DashEvent.Resized _,
@@ -263,26 +306,41 @@ public final class Dashboard {
           DashEvent.Identified _,
           DashEvent.Noticed _ ->
           true;
-      case DashEvent.Printed _ -> false;
+      case DashEvent.Printed _, DashEvent.Streamed _, DashEvent.StreamEnded _ -> false;
       case DashEvent.Polled _, DashEvent.Asked _, DashEvent.RecordRead _ -> true;
       case DashEvent.Explained _ -> true;
       // The watch has paced them.
       case DashEvent.SwarmChanged _ -> true;
-      case DashEvent.Ticked _, DashEvent.Logged _, DashEvent.LogsEnded _, DashEvent.LastWords _ ->
-          false;
+      case DashEvent.Ticked _, DashEvent.Logged _, DashEvent.LastWords _ -> false;
     };
   }
 
-  private void handle(DashEvent event) throws IOException {
-    switch (event) {
-      case DashEvent.Resized _ -> update(new DashEvent.Resized(screen.resize()));
-      case DashEvent.Ran command -> ended(command);
-      default -> update(event);
+  /// Returns whether the result must be drawn at once.
+  private boolean handle(Posted posted) throws IOException {
+    switch (posted) {
+      case Posted.Typed(var keystroke) -> take(guard.typed(model, keystroke));
+      case Posted.Changed _ -> {
+        screen.refresh();
+        update(new DashEvent.Resized(screen.size()));
+      }
+      case Posted.Event(var event, var source) -> {
+        if (event instanceof DashEvent.Ran command) {
+          ended(command);
+        } else if (source.orElse(feeds.connection).equals(feeds.connection)) {
+          update(event);
+          feeds.handled(event);
+        }
+        return isUrgent(event);
+      }
     }
+    return true;
   }
 
   private void update(DashEvent event) throws IOException {
-    var step = DashUpdate.update(model, event);
+    take(DashUpdate.update(model, event));
+  }
+
+  private void take(DashUpdate.DashStep step) throws IOException {
     model = step.model();
     feeds.want(TimeKeys.query(model));
     for (var call : step.calls()) {
@@ -292,13 +350,13 @@ public final class Dashboard {
 
   private void draw() throws IOException {
     var frame = DashView.draw(model, setup.isPlain());
-    screen.show(frame);
-    shown = Optional.of(frame);
+    guard.drawn(model, frame, screen.show(frame));
   }
 
   private void carryOut(DashCall call) throws IOException {
     switch (call) {
       case DashCall.Run(var line) -> worker.run(line);
+      case DashCall.Streaming(var lines) -> streams.runOnly(lines);
       case DashCall.Answer(var text) -> worker.answer(text);
       case DashCall.Stop _ -> worker.stop();
       case DashCall.Complete(var line) -> questions.execute(() -> complete(line));
@@ -312,7 +370,7 @@ public final class Dashboard {
       case DashCall.Redraw _ -> screen.forget();
       case DashCall.Suspend _ -> {
         screen.suspend();
-        post(new DashEvent.Resized(model.size()));
+        update(new DashEvent.Resized(screen.size()));
       }
       case DashCall.KillNode(var name) ->
           feeds.connection.demo().ifPresent(demo -> demoKeys.execute(() -> kill(demo, name)));
@@ -350,12 +408,17 @@ public final class Dashboard {
   }
 
   private void lend(String line) throws IOException {
-    screen.lend(
-        () -> {
-          var outcome = setup.desk().lend(line);
-          post(new DashEvent.Ran(line, outcome.exit(), "", outcome.err(), true));
-        });
-    post(new DashEvent.Resized(model.size()));
+    if (!setup.desk().connection().isSameAs(feeds.connection)) {
+      // A running line has switched already, and the rows are still those of the old swarm.
+      update(new DashEvent.Noticed("not run, because the swarm is being switched"));
+      return;
+    }
+    // A command that Ctrl-C does not end is left behind, and has no outcome.
+    var outcome = new AtomicReference<>(new CommandRunner.Outcome(CommandRuns.INTERRUPTED, "", ""));
+    screen.lend(() -> outcome.set(setup.desk().lend(line)));
+    update(new DashEvent.Resized(screen.size()));
+    var result = requireNonNull(outcome.get());
+    ended(new DashEvent.Ran(line, result.exit(), "", result.err(), true));
   }
 
   /// The stack trace is not shown on the screen.
@@ -377,31 +440,8 @@ public final class Dashboard {
     }
   }
 
-  /// Empty for a click on nothing.
-  private Optional<DashEvent> event(DashScreen.Input input) {
-    return switch (input) {
-      case DashScreen.Input.Pressed(var key) -> Optional.of(new DashEvent.Pressed(key));
-      case DashScreen.Input.Scrolled(var isDown) -> Optional.of(new DashEvent.Scrolled(isDown));
-      case DashScreen.Input.Clicked(var x, var y) ->
-          shown.flatMap(frame -> frame.clicked(x, y)).map(DashEvent.Clicked::new);
-    };
-  }
-
-  private void readKeys() {
-    try {
-      while (!Thread.currentThread().isInterrupted()) {
-        screen.input().flatMap(this::event).ifPresent(this::post);
-      }
-    } catch (IOException e) {
-      if (!isOver) {
-        broken = Optional.of(e);
-        events.offer(new Posted(new DashEvent.Noticed("")));
-      }
-    }
-  }
-
   /// The shell's commands, for the dashboard. Called on threads that may block.
-  public interface CommandRunner {
+  public interface CommandRunner extends CommandLines {
 
     /// @param exit code, as a shell would see it
     record Outcome(int exit, String out, String err) {}
@@ -427,6 +467,14 @@ public final class Dashboard {
     ///
     /// @return its exit code, and its errors if it failed
     Outcome lend(String line);
+
+    /// Runs an endless command until its thread is interrupted. May run beside [#run].
+    ///
+    /// @return its exit code
+    int stream(String line, Consumer<List<String>> output);
+
+    /// The swarms that this machine knows.
+    List<Fetched.Context> contexts();
 
     /// What can follow the line.
     List<Popup.Candidate> complete(String line);

@@ -118,6 +118,7 @@ final class DetailPoller implements AutoCloseable {
           yield Fetched.of(
               wanted, Stream.concat(outcome.err().lines(), outcome.out().lines()).toList());
         }
+        case Fetched.Request.Contexts wanted -> Fetched.of(wanted, commands.contexts());
         case Fetched.Request.Rehearse rehearse -> rehearse(rehearse);
         case Fetched.Request.Changes changes -> {
           int limit = changes.subject().isEmpty() ? ENTRIES : ENTRIES_OF_SERVICE;

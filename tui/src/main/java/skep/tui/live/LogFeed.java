@@ -1,16 +1,19 @@
 package skep.tui.live;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 import skep.base.Failures;
 import skep.client.ApiClient;
 import skep.client.ApiClient.LineHandler;
@@ -21,277 +24,298 @@ import skep.client.SavedLogs;
 import skep.client.UnreachableException;
 import skep.model.ModelJson;
 import skep.tui.lists.Ref;
+import skep.tui.logs.ErrorLines;
+import skep.tui.logs.LogBatch;
+import skep.tui.logs.LogFetch;
+import skep.tui.logs.LogScanner;
+import skep.tui.logs.LogSubject;
+import skep.tui.logs.LogText;
 import skep.tui.model.DashEvent;
-import skep.tui.model.ErrorLines;
-import skep.tui.model.LogBook;
-import skep.tui.model.LogBook.LogEntry;
-import skep.tui.model.LogPreview;
-import skep.view.JsonLogLine;
-import skep.view.SafeText;
 
-/// Follows the logs that are shown, merged by the daemon; lines are passed on in batches. When the
-/// stream breaks it resumes from the last line, after a pause. A thread for each that is opened.
+/// Reads the parts of a log that the dashboard wants, each on a thread of its own, and tries again
+/// after a failure.
+///
+/// Each of them has at most one event in the dashboard's queue, so keys never wait behind many
+/// lines. A dashboard that is slower than the log holds the daemon back, and no line is dropped.
 final class LogFeed implements AutoCloseable {
-  private static final int TAIL = 200;
-  private static final int PREVIEW_TAIL = 15;
+  private static final int ERROR_TAIL = 200;
   private static final Duration ERRORS_WITHIN = Duration.ofMinutes(2);
-  private static final int AT_ONCE = 500;
-  private static final int QUEUE = 100;
-
-  /// Of a line. The dashboard keeps thousands of them.
-  private static final int SHOWN_CHARS_MAX = 8_000;
-
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(4);
+  private static final int AT_ONCE = 2000;
+
+  /// Characters of the lines that have been received and not yet read.
+  private static final int WAITING_CHARS = 2 << 20;
+
   private static final int BUNCH_MS = 50;
   private static final int SETTLE_MS = 300;
+  private static final int SILENCE_MS = 1000;
   private static final int RETRY_MS = 2000;
+
+  /// A log that has ended goes on if its container is started again.
+  private static final int ENDED_RETRY_MS = 5000;
+
   private static final int NOT_FOUND = 404;
 
   private final ApiClient client;
   private final Consumer<DashEvent> sink;
-  private Optional<Thread> running = Optional.empty();
+
+  /// Only the dashboard's thread uses it.
+  private final Map<LogFetch, Reading> readings = new HashMap<>();
+
+  /// @param turn has a permit while no event of this reading is in the queue
+  private record Reading(Thread thread, Semaphore turn) {}
 
   LogFeed(ApiClient client, Consumer<DashEvent> sink) {
     this.client = client;
     this.sink = sink;
   }
 
-  void open(Ref about) {
-    int tail = about.kind() == Ref.Kind.SEARCH ? LogBook.SEARCHED : TAIL;
-    start(() -> follow(about, () -> path(about), tail, 0));
+  /// Starts those that are new, and stops all others.
+  void want(List<LogFetch> fetches) {
+    for (var fetch : List.copyOf(readings.keySet())) {
+      if (!fetches.contains(fetch)) {
+        requireNonNull(readings.remove(fetch)).thread().interrupt();
+      }
+    }
+    fetches.forEach(fetch -> readings.computeIfAbsent(fetch, this::started));
   }
 
-  /// Rows that the cursor only passes cause no request.
-  void open(LogPreview preview) {
-    var ids = String.join(",", preview.ids());
-    start(
-        () ->
-            follow(
-                preview.about(),
-                () -> asLines(ApiPath.of("skep", "logs").with("of", ids)),
-                PREVIEW_TAIL,
-                SETTLE_MS));
-  }
-
-  /// The lines of the minutes before `until`, once.
-  void open(Ref about, String name, Instant until) {
-    start(() -> read(about, name, until));
-  }
-
-  private void start(Runnable reader) {
-    close();
-    running = Optional.of(Thread.ofPlatform().daemon(true).name("dash-logs").start(reader));
+  /// The dashboard has taken an event of this fetch from its queue.
+  void handled(LogFetch fetch) {
+    Optional.ofNullable(readings.get(fetch)).ifPresent(reading -> reading.turn().release());
   }
 
   @Override
   public void close() {
-    running.ifPresent(Thread::interrupt);
-    running = Optional.empty();
+    want(List.of());
   }
 
-  /// The last line that a task has logged; empty: there is none, or its node does not answer. Waits
-  /// for the response.
-  String lastWords(String taskId) {
-    var lines = written(path(Ref.task(taskId)).with("tail", "1"));
-    return lines.isEmpty() ? "" : lines.getLast();
-  }
-
-  /// The same for the commonest error among a service's recent lines.
-  String errorLine(String serviceId) {
-    var since = String.valueOf(Instant.now().minus(ERRORS_WITHIN).getEpochSecond());
-    return ErrorLines.commonest(
-        written(
-            path(Ref.service(serviceId)).with("tail", String.valueOf(TAIL)).with("since", since)));
-  }
-
-  private List<String> written(ApiPath path) {
-    try {
-      return client
-          .withTimeout(REQUEST_TIMEOUT)
-          .get(path.toString())
-          .body()
-          .lines()
-          // The daemon keeps a slow response alive with empty lines.
-          .filter(line -> !line.isBlank())
-          .map(line -> ModelJson.read(LogLine.class, line))
-          .filter(line -> line.isWritten())
-          .map(LogFeed::text)
-          .toList();
-    } catch (ApiException | UnreachableException _) {
-      return List.of();
-    }
-  }
-
-  private void follow(Ref about, Supplier<ApiPath> path, int tail, int delayMillis) {
-    Optional<Instant> last = Optional.empty();
-    try {
-      Thread.sleep(delayMillis);
-      while (true) {
-        String why;
-        try {
-          var lines = new LinkedBlockingQueue<Optional<LogLine>>(QUEUE);
-          try (var _ = client.stream(following(path.get(), tail, last), new Handler(lines))) {
-            last = pump(about, lines, Instant.MAX).or(() -> Optional.of(Instant.now()));
+  private Reading started(LogFetch fetch) {
+    var turn = new Semaphore(1);
+    Consumer<LogBatch> out =
+        batch -> {
+          try {
+            turn.acquire();
+            sink.accept(new DashEvent.Logged(fetch, batch));
+          } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
           }
-          why = "the stream has ended";
+        };
+    return new Reading(
+        Thread.ofPlatform().daemon(true).name("dash-logs").start(() -> run(fetch, out)), turn);
+  }
+
+  private void run(LogFetch fetch, Consumer<LogBatch> out) {
+    var scanner = new LogScanner(fetch, (request, taker) -> read(fetch, request, taker), out);
+    try {
+      Thread.sleep(fetch.isDelayed() ? SETTLE_MS : 0);
+      while (true) {
+        try {
+          scanner.run();
+          if (!(fetch.part() instanceof LogFetch.Follow)) {
+            return;
+          }
+          Thread.sleep(ENDED_RETRY_MS);
+          continue;
         } catch (ApiException e) {
-          boolean isOlder = e.status() == NOT_FOUND && about.kind() == Ref.Kind.SEARCH;
-          why =
-              isOlder
-                  ? "the swarm's leader runs an earlier skep, which cannot search"
-                  : ApiException.reason(e);
-        } catch (UnreachableException e) {
-          why = String.valueOf(e.getMessage());
+          boolean isOlder = e.status() == NOT_FOUND && e.kind().isEmpty();
+          out.accept(
+              LogBatch.failed(
+                  isOlder
+                      ? "the swarm's leader runs an earlier skep; use `skep logs`"
+                      : ApiException.reason(e)));
+        } catch (UnreachableException | BrokenStreamException | IllegalArgumentException e) {
+          out.accept(LogBatch.failed(Failures.message(e)));
         }
-        sink.accept(new DashEvent.LogsEnded(about, why));
         Thread.sleep(RETRY_MS);
       }
     } catch (InterruptedException _) {
-      // the log is no longer shown
+      // the lines are no longer wanted
     }
   }
 
-  private void read(Ref about, String name, Instant until) {
-    var since = until.minus(LogBook.PAST);
-    var path =
-        pastPath(about, name)
-            .with("since", String.valueOf(since.getEpochSecond()))
-            .with("until", String.valueOf(until.getEpochSecond()));
-    var lines = new LinkedBlockingQueue<Optional<LogLine>>(QUEUE);
-    try {
-      // A key that is held down passes many minutes.
-      Thread.sleep(SETTLE_MS);
-      try (var _ = client.stream(path.toString(), new Handler(lines))) {
-        var _ = pump(about, lines, since);
-      }
-      var text = "the last %d minutes up to this time".formatted(LogBook.PAST.toMinutes());
-      sink.accept(new DashEvent.LogsEnded(about, text));
-    } catch (ApiException | UnreachableException e) {
-      sink.accept(new DashEvent.LogsEnded(about, Failures.message(e)));
-    } catch (InterruptedException _) {
-      // the log is no longer shown
-    }
-  }
-
-  /// Until the stream ends; returns the time of the newest line.
-  ///
-  /// @param since a record that begins later than this is pointed out
-  private Optional<Instant> pump(
-      Ref about, LinkedBlockingQueue<Optional<LogLine>> lines, Instant since)
+  private void read(LogFetch fetch, LogScanner.Request request, Predicate<List<LogLine>> taker)
       throws InterruptedException {
-    Optional<Instant> last = Optional.empty();
-    while (true) {
-      var bunch = new ArrayList<LogEntry>();
-      var next = Optional.of(lines.take());
-      while (next.isPresent() && next.get().isPresent() && bunch.size() < AT_ONCE) {
-        var line = next.get().get();
-        boolean isBegin = line.stream().equals(LogLine.BEGIN);
-        entry(line).filter(_ -> !isBegin || line.time().isAfter(since)).ifPresent(bunch::add);
-        if (!isBegin && !line.stream().equals(LogLine.NOTE)) {
-          last = Optional.of(line.time());
+    var inbox = new Inbox();
+    try (var _ =
+        client.stream(path(fetch.subject().narrowed(fetch.filter()), request).toString(), inbox)) {
+      while (true) {
+        var lines = inbox.next(request.isFollowing());
+        if (!taker.test(lines)
+            || (!lines.isEmpty() && lines.getLast().stream().equals(LogLine.END))) {
+          return;
         }
-        next = Optional.ofNullable(lines.poll(BUNCH_MS, TimeUnit.MILLISECONDS));
       }
-      if (!bunch.isEmpty()) {
-        sink.accept(new DashEvent.Logged(about, bunch));
-      }
-      if (next.isPresent() && next.get().isEmpty()) {
-        return last;
-      }
+    } finally {
+      inbox.close();
     }
   }
 
-  /// A service's saved logs are found by its name: it has a new id after `down` and `up`, and none
-  /// while it is gone.
-  static ApiPath pastPath(Ref about, String name) {
-    return switch (about.kind()) {
-      case SEARCH -> path(about);
-      case SERVICE ->
-          (name.equals(about.id()) ? asLines(ApiPath.of("skep", "logs")) : path(about))
-              .with(SavedLogs.PARAMETER, SavedLogs.service(name));
-      default -> path(about).with(SavedLogs.PARAMETER, about.id());
-    };
+  /// Logs are asked for by name, because a service has a new id after `down` and `up`, and none
+  /// while it is gone. Leaders that know no `names` take the ids.
+  static ApiPath path(LogSubject subject, LogScanner.Request request) {
+    var about = subject.about();
+    var path = asLines(ApiPath.of("skep", "logs"));
+    var names =
+        switch (about.kind()) {
+          case SEARCH -> SavedLogs.ALL;
+          case STACK -> "stack:" + about.id();
+          case SERVICE ->
+              SavedLogs.service(subject.name())
+                  + (subject.name().equals(about.id()) ? "" : "," + about.id());
+          default -> about.id();
+        };
+    path.with("names", names);
+    if (!subject.ids().isEmpty()) {
+      path.with("of", String.join(",", subject.ids()));
+    }
+    if (!subject.pattern().isEmpty()) {
+      path.with("match", subject.pattern());
+    }
+    if (request.withSaved()) {
+      path.with(SavedLogs.PARAMETER, about.kind() == Ref.Kind.STACK ? about.id() : names);
+    }
+    if (request.since().isAfter(Instant.EPOCH)) {
+      path.with("since", seconds(request.since()));
+    }
+    if (request.until().isBefore(Instant.MAX)) {
+      path.with("until", seconds(request.until()));
+    }
+    if (request.tail() >= 0) {
+      path.with("tail", String.valueOf(request.tail()));
+    }
+    return request.isFollowing() ? path.with("follow", "1") : path;
   }
 
-  private static ApiPath path(Ref about) {
-    var logs =
-        switch (about.kind()) {
-          case SEARCH ->
-              ApiPath.of("skep", "logs")
-                  .with("match", about.id())
-                  .with(SavedLogs.PARAMETER, SavedLogs.ALL);
-          case TASK -> ApiPath.of("tasks", about.id(), "logs");
-          default -> ApiPath.of("services", about.id(), "logs");
-        };
-    return asLines(logs);
+  private static String seconds(Instant time) {
+    return "%d.%09d".formatted(time.getEpochSecond(), time.getNano());
   }
 
   private static ApiPath asLines(ApiPath logs) {
     return logs.with("format", "json").with("stdout", "1").with("stderr", "1");
   }
 
-  @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
-  private static String following(ApiPath logs, int tail, Optional<Instant> last) {
-    var path = logs.with("follow", "1");
-    return last.map(
-            at -> {
-              var next = at.plusNanos(1);
-              return path.with("since", "%d.%09d".formatted(next.getEpochSecond(), next.getNano()));
-            })
-        .orElseGet(() -> path.with("tail", String.valueOf(tail)))
-        .toString();
+  /// The last line that a task has logged; empty: there is none, or its node does not answer. Waits
+  /// for the response.
+  String lastWords(String taskId) {
+    var lines = written(ApiPath.of("tasks", taskId, "logs").with("tail", "1"));
+    return lines.isEmpty() ? "" : lines.getLast();
   }
 
-  private static Optional<LogEntry> entry(LogLine line) {
-    return kind(line.stream())
-        .map(kind -> new LogEntry(line.time(), kind, line.task(), line.node(), text(line)));
+  /// The same for the commonest error among a service's recent lines.
+  String errorLine(String serviceId) {
+    var since = seconds(Instant.now().minus(ERRORS_WITHIN));
+    var path = ApiPath.of("services", serviceId, "logs");
+    return ErrorLines.commonest(written(path.with("tail", "" + ERROR_TAIL).with("since", since)));
   }
 
-  private static Optional<LogEntry.Kind> kind(String stream) {
-    return switch (stream) {
-      case LogLine.OUT -> Optional.of(LogEntry.Kind.OUT);
-      case LogLine.ERR -> Optional.of(LogEntry.Kind.ERR);
-      case LogLine.BEGIN, LogLine.NOTE -> Optional.of(LogEntry.Kind.NOTE);
-      case LogLine.GAP -> Optional.of(LogEntry.Kind.GAP);
-      case LogLine.BACK -> Optional.of(LogEntry.Kind.BACK);
-      default -> Optional.empty();
-    };
+  private List<String> written(ApiPath path) {
+    try {
+      return client
+          .withTimeout(REQUEST_TIMEOUT)
+          .get(asLines(path).toString())
+          .body()
+          .lines()
+          // The daemon keeps a slow response alive with empty lines.
+          .filter(line -> !line.isBlank())
+          .map(LogFeed::decoded)
+          .filter(LogLine::isWritten)
+          .map(line -> LogText.shown(line.text()))
+          .toList();
+    } catch (ApiException | UnreachableException _) {
+      return List.of();
+    }
   }
 
-  static String text(LogLine line) {
+  /// Bytes that are not UTF-8 become replacement characters.
+  private static LogLine decoded(String json) {
+    var line = ModelJson.read(LogLine.class, json);
+    if (!line.isBase64()) {
+      return line;
+    }
     var text = new String(line.bytes(), UTF_8);
-    if (line.stream().equals(LogLine.BEGIN)) {
-      return text.isEmpty() ? "the record begins here" : SafeText.line(text) + " before this";
-    }
-    // A terminal ends its lines with a carriage return too.
-    var bare = text.endsWith("\r") ? text.substring(0, text.length() - 1) : text;
-    var shown =
-        JsonLogLine.of(bare).map(JsonLogLine::withoutTime).orElseGet(() -> SafeText.quoted(bare));
-    return shown.codePointCount(0, shown.length()) <= SHOWN_CHARS_MAX
-        ? shown
-        : shown.substring(0, shown.offsetByCodePoints(0, SHOWN_CHARS_MAX))
-            + " ... (`skep logs` shows the rest)";
+    return LogLine.of(
+            line.time(),
+            line.taskId(),
+            line.stream().equals(LogLine.ERR),
+            text,
+            false,
+            line.isPartial())
+        .of(line.nodeId(), line.node(), line.serviceId(), line.task());
   }
 
-  /// @param lines empty: there is no more
-  private record Handler(LinkedBlockingQueue<Optional<LogLine>> lines) implements LineHandler {
-    @Override
-    public void line(String line) {
-      put(Optional.of(ModelJson.read(LogLine.class, line)));
+  private static final class BrokenStreamException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    BrokenStreamException(String why) {
+      super(why);
     }
+  }
+
+  /// Takes the lines of a response from its thread, which waits while too many are unread.
+  private static final class Inbox implements LineHandler {
+    private final ArrayDeque<String> lines = new ArrayDeque<>();
+    private Optional<String> ended = Optional.empty();
+    private long chars;
 
     @Override
-    public void ended(String why) {
-      put(Optional.empty());
-    }
-
-    @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
-    private void put(Optional<LogLine> line) {
+    public synchronized void line(String line) {
       try {
-        lines.put(line);
+        while (chars > WAITING_CHARS && ended.isEmpty()) {
+          wait();
+        }
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
+      if (lines.isEmpty()) {
+        notifyAll();
+      }
+      lines.add(line);
+      chars += line.length();
+    }
+
+    @Override
+    public synchronized void ended(String why) {
+      ended = Optional.of(why);
+      notifyAll();
+    }
+
+    void close() {
+      ended("closed");
+    }
+
+    /// The next lines; none after a time of silence.
+    ///
+    /// @param isPaced whether to wait a moment for more, so that the dashboard gets few events
+    List<LogLine> next(boolean isPaced) throws InterruptedException {
+      if (await() < AT_ONCE) {
+        Thread.sleep(isPaced ? BUNCH_MS : 1);
+      }
+      return taken().stream().map(LogFeed::decoded).toList();
+    }
+
+    /// Returns the number of lines that wait.
+    @SuppressWarnings("WaitNotInLoop") // An early return is only one more empty bunch.
+    private synchronized int await() throws InterruptedException {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      } else if (lines.isEmpty() && ended.isEmpty()) {
+        wait(SILENCE_MS);
+      }
+      return lines.size();
+    }
+
+    private synchronized List<String> taken() {
+      if (lines.isEmpty() && ended.isPresent()) {
+        throw new BrokenStreamException(ended.get());
+      }
+      var taken = new ArrayList<String>();
+      while (!lines.isEmpty() && taken.size() < AT_ONCE) {
+        taken.add(lines.remove());
+        chars -= taken.getLast().length();
+      }
+      notifyAll();
+      return taken;
     }
   }
 }

@@ -2,6 +2,7 @@ package skep.tui.live;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -57,11 +58,23 @@ final class SwarmFeeds implements AutoCloseable {
     identity.start();
     watch.start();
     record.start(query);
+    findProjects();
+  }
+
+  /// Reads which projects can be deployed from this machine.
+  void findProjects() {
     read(() -> new DashEvent.ProjectsFound(connection.projects().get()));
   }
 
   void want(RecordQuery query) {
     record.want(query);
+  }
+
+  /// The dashboard has taken this event from its queue.
+  void handled(DashEvent event) {
+    if (event instanceof DashEvent.Logged logged) {
+      logs.handled(logged.fetch());
+    }
   }
 
   void carryOut(DashCall.Read call) {
@@ -71,10 +84,7 @@ final class SwarmFeeds implements AutoCloseable {
           read(() -> new DashEvent.LastWords(task, logs.lastWords(task)));
       case DashCall.ReadErrorLine(var id) ->
           read(() -> new DashEvent.LastWords(id, logs.errorLine(id)));
-      case DashCall.OpenLogs(var about) -> logs.open(about);
-      case DashCall.OpenPastLogs(var about, var name, var until) -> logs.open(about, name, until);
-      case DashCall.PreviewLogs(var preview) -> logs.open(preview);
-      case DashCall.CloseLogs _ -> logs.close();
+      case DashCall.ReadLogs(var fetches) -> logs.want(fetches);
       case DashCall.Poll(var request) -> request.ifPresentOrElse(poller::open, poller::close);
       case DashCall.Refresh _ -> {
         watch.refresh();
@@ -93,18 +103,20 @@ final class SwarmFeeds implements AutoCloseable {
     return new DashEvent.Explained(about, output.strip().lines().toList());
   }
 
-  /// A user's rights may change at any time. An operator stays one.
+  /// A user's rights may change at any time, and an operator's connection may fail over to another
+  /// node.
   private void readUser() {
+    var known = Optional.<DashUser>empty();
     try {
       while (true) {
         try {
           var user = UserRequests.self(connection.client());
-          if (user.name().isEmpty()) {
-            var nodeId = connection.client().membership().nodeId();
-            sink.accept(new DashEvent.Identified(new DashUser(user, nodeId)));
-            return;
+          var nodeId = user.name().isEmpty() ? connection.client().membership().nodeId() : "";
+          var found = Optional.of(new DashUser(user, nodeId));
+          if (!found.equals(known)) {
+            sink.accept(new DashEvent.Identified(found.get()));
           }
-          sink.accept(new DashEvent.Identified(new DashUser(user, "")));
+          known = found;
         } catch (ApiException | UnreachableException | IllegalArgumentException _) {
           // the watch reports it
         }

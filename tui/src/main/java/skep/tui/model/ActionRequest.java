@@ -77,7 +77,19 @@ final class ActionRequest {
       case PROMOTE_VOLUME -> VolumeActions.promote(sight, names.getFirst());
       case PRUNE_VOLUME -> VolumeActions.prune(sight, names.getFirst());
       case REMOVE_VOLUME -> VolumeActions.remove(sight, names.getFirst());
+      case BACK_UP_VOLUME -> VolumeActions.backUp(names.getFirst(), typed);
       case LEAD -> lead();
+      case BOOTSTRAP -> HostActions.bootstrap(typed);
+      case ADD_WORKERS -> HostActions.add("worker", typed);
+      case ADD_MANAGERS -> HostActions.add("manager", typed);
+      case REPLACE_HOST -> HostActions.replace(list, typed);
+      case REBOOT_HOST -> HostActions.reboot(list);
+      case DEPLOY_HERE -> deployHere();
+      case PUBLISH_PORT, PUBLISH_NAME -> new PortActions(sight, list).publish(typed);
+      case FIRST_PORT, FIRST_NAME ->
+          new PortActions(sight, typed.split(" +")[0]).publish(typed.split(" +")[1]);
+      case WITHDRAW -> new PortActions(sight, list).withdraw(typed);
+      case FORWARD -> new PortActions(sight, list).forward(typed);
       case ROLL_BACK_PROJECT -> project().rollBack(typed);
       case RESTART_PROJECT -> project().restart();
       case MAINTENANCE_ON -> project().maintenanceOn();
@@ -139,7 +151,7 @@ final class ActionRequest {
         "label " + list + " with " + typed,
         List.of("services with a constraint on it may move"),
         names.stream()
-            .map(name -> "node update --label-add %s %s".formatted(typed, name))
+            .map(name -> "node update --label-add %s %s".formatted(ShellWords.quoted(typed), name))
             .toList());
   }
 
@@ -156,7 +168,10 @@ final class ActionRequest {
         "update " + list,
         replace("with image " + typed),
         names.stream()
-            .map(name -> "service update --detach --image %s %s".formatted(typed, name))
+            .map(
+                name ->
+                    "service update --detach --image %s %s"
+                        .formatted(ShellWords.quoted(typed), name))
             .toList());
   }
 
@@ -238,6 +253,14 @@ final class ActionRequest {
         "deploy " + list + " again",
         List.of("builds its images, and updates the services that differ from its files"),
         upCommands("--no-wait", targets));
+  }
+
+  private ProposedAction deployHere() {
+    return plain(
+            "deploy " + projects.inDirectory().orElse(""),
+            List.of("builds its images, and creates or updates the services of its Compose files"),
+            List.of("up"))
+        .watched();
   }
 
   private ProposedAction removeStack() {
@@ -498,7 +521,11 @@ final class ActionRequest {
 
   private List<String> replace(String how) {
     return actions.services(targets).stream()
-        .map(row -> "%s: %d tasks are replaced, %s".formatted(row.name(), row.desired(), how))
+        .map(
+            row ->
+                row.desired() == 1
+                    ? row.name() + ": its task is replaced"
+                    : "%s: %d tasks are replaced, %s".formatted(row.name(), row.desired(), how))
         .toList();
   }
 

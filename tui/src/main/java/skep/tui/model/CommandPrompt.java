@@ -2,37 +2,12 @@ package skep.tui.model;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import skep.tui.cells.Style;
+import java.util.function.Function;
 import skep.tui.keys.Key;
 import skep.tui.model.DashUpdate.DashStep;
 
 /// `:`: views by their names, and every command of the shell.
 final class CommandPrompt {
-  /// Commands that change nothing, by their last word or alone. What is not known to be harmless is
-  /// held to be a change.
-  private static final List<String> READS =
-      List.of(
-          "ls",
-          "ps",
-          "inspect",
-          "status",
-          "info",
-          "version",
-          "logs",
-          "test",
-          "show",
-          "help",
-          "why",
-          "events",
-          "wait",
-          "doctor",
-          "diff",
-          "rehearse");
-
-  /// Where the part for `/bin/sh` begins, which may do anything. Quoted ones count too.
-  private static final Pattern SHELL = Pattern.compile("[|>;&\n]");
-
   private CommandPrompt() {}
 
   static DashStep pressed(DashModel model, Popup.Command prompt, Key key) {
@@ -43,30 +18,52 @@ final class CommandPrompt {
           DashStep.of(model.withPopup(recalled(model, prompt, prompt.recalled() + 1)));
       case "Down", "Ctrl-N" ->
           DashStep.of(model.withPopup(recalled(model, prompt, prompt.recalled() - 1)));
-      case "Tab" -> tab(model, prompt, 1);
-      case "Shift-Tab" -> tab(model, prompt, -1);
+      case "Tab" -> tab(model, 1);
+      case "Shift-Tab" -> tab(model, -1);
       default -> edited(model, prompt, key);
     };
   }
 
+  /// The open field, if it completes.
+  ///
+  /// @param before what stands before its text in a command line
+  /// @param changed gives the popup with another text in the field
+  private record Field(
+      String before, Popup.Command prompt, Function<Popup.Command, Popup> changed) {
+    static Optional<Field> of(DashModel model) {
+      return switch (model.popup()) {
+        case Popup.Command prompt -> Optional.of(new Field("", prompt, it -> it));
+        case Popup.Ask ask ->
+            ask.verb()
+                .completedAfter(new ProposedActions(model).names(ask.targets()).getFirst())
+                .map(before -> new Field(before, ask.field(), ask::with));
+        default -> Optional.empty();
+      };
+    }
+
+    String line() {
+      return before + head(prompt);
+    }
+  }
+
   /// What can follow has been found out, for a line that may have changed since.
   static DashModel completed(DashModel model, String line, List<Popup.Candidate> candidates) {
-    if (!(model.popup() instanceof Popup.Command prompt) || !head(prompt).equals(line)) {
-      return model;
-    }
-    if (candidates.isEmpty()) {
-      return model.withPopup(new Popup.Command(prompt.line(), candidates, -1, prompt.recalled()));
-    }
+    return Field.of(model)
+        .filter(field -> field.line().equals(line))
+        .map(field -> model.withPopup(field.changed().apply(completed(field.prompt(), candidates))))
+        .orElse(model);
+  }
+
+  private static Popup.Command completed(Popup.Command prompt, List<Popup.Candidate> candidates) {
     var common = common(candidates);
-    var word = word(line);
-    var completed =
-        candidates.size() == 1
-            ? replaced(prompt.line(), word, common.endsWith("=") ? common : common + " ")
-            : common.length() > word.length()
-                ? replaced(prompt.line(), word, common)
-                : prompt.line();
-    var left = candidates.size() == 1 ? List.<Popup.Candidate>of() : candidates;
-    return model.withPopup(new Popup.Command(completed, left, -1, prompt.recalled()));
+    var word = word(head(prompt));
+    if (candidates.size() == 1) {
+      var whole = replaced(prompt.line(), word, common.matches(".*[=/]") ? common : common + " ");
+      return new Popup.Command(whole, List.of(), -1, prompt.recalled());
+    }
+    var line =
+        common.length() > word.length() ? replaced(prompt.line(), word, common) : prompt.line();
+    return new Popup.Command(line, candidates, -1, prompt.recalled());
   }
 
   private static DashStep edited(DashModel model, Popup.Command prompt, Key key) {
@@ -77,14 +74,19 @@ final class CommandPrompt {
         model.withPopup(new Popup.Command(prompt.line().typed(key), List.of(), -1, -1)));
   }
 
-  private static DashStep tab(DashModel model, Popup.Command prompt, int step) {
+  static DashStep tab(DashModel model, int step) {
+    var field = Field.of(model);
+    if (field.isEmpty()) {
+      return DashStep.of(model);
+    }
+    var prompt = field.get().prompt();
     if (prompt.candidates().isEmpty()) {
-      return DashStep.of(model, new DashCall.Complete(head(prompt)));
+      return DashStep.of(model, new DashCall.Complete(field.get().line()));
     }
     int next = Math.floorMod(prompt.chosen() + step, prompt.candidates().size());
     var line = replaced(prompt.line(), word(head(prompt)), prompt.candidates().get(next).text());
-    return DashStep.of(
-        model.withPopup(new Popup.Command(line, prompt.candidates(), next, prompt.recalled())));
+    var chosen = new Popup.Command(line, prompt.candidates(), next, prompt.recalled());
+    return DashStep.of(model.withPopup(field.get().changed().apply(chosen)));
   }
 
   private static Popup recalled(DashModel model, Popup.Command prompt, int index) {
@@ -101,7 +103,7 @@ final class CommandPrompt {
 
   private static DashStep submitted(DashModel model, String typed) {
     var closed = model.withPopup(Popup.NONE);
-    var line = withoutOwnName(typed);
+    var line = model.lines().expanded(withoutOwnName(typed));
     if (line.isEmpty()) {
       return DashStep.of(closed);
     }
@@ -116,28 +118,7 @@ final class CommandPrompt {
       // Even a command that only reads would answer for the present.
       return TimeKeys.refused(closed);
     }
-    if (model.settings().isReadOnly() && !isRead(line)) {
-      return DashStep.of(
-          closed.saying(
-              "read-only: `%s` was not run".formatted(CommandRuns.shown(line)), Style.BAD));
-    }
     return CommandRuns.run(closed, List.of(line));
-  }
-
-  /// Whether the line changes nothing.
-  static boolean isRead(String command) {
-    var words = List.of(command.split("\\s+"));
-    var name = words.subList(0, Math.min(2, words.size()));
-    // Whose other words are a program's own.
-    if (command.startsWith("!") || SHELL.matcher(command).find() || name.contains("exec")) {
-      return false;
-    }
-    return words.contains("--help")
-        || name.stream().anyMatch(READS::contains)
-        || command.equals(RecoveryAdvice.SURVEY)
-        // The program's name alone lists its commands.
-        || command.equals("skep")
-        || command.equals("docker");
   }
 
   /// People paste `skep node ls`, and press the colon twice.

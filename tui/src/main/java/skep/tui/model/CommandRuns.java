@@ -27,15 +27,30 @@ public final class CommandRuns {
   /// How long a person who presses no key is taken to wait for a command's output.
   private static final Duration AWAITED = Duration.ofSeconds(3);
 
-  private static final int INTERRUPTED = 130;
+  public static final int INTERRUPTED = 130;
   private static final int PAGE = 10;
+
+  /// The exit codes of a program that the Engine could not start.
+  private static final List<Integer> NOT_STARTED = List.of(126, 127);
 
   private CommandRuns() {}
 
   /// Runs commands in order, until one fails; after the running one, if there is one.
   static DashStep run(DashModel model, List<String> lines) {
     var line = String.join(" && ", lines);
+    if (isRefused(model, line)) {
+      var refusal = "read-only: `%s` was not run".formatted(shown(line));
+      return DashStep.of(model.withPopup(Popup.NONE).saying(refusal, Style.BAD));
+    }
     var closed = (shown(line).equals(line) ? model.remembering(line) : model).withPopup(Popup.NONE);
+    if (model.lines().isEndless(line)) {
+      return DashStep.of(Streams.start(closed, line));
+    }
+    if (isSwitch(line) && model.transcript().question().isPresent()) {
+      // The question was about the swarm that the user leaves.
+      var stopped = model.transcript().answered("").withQueue(List.of(line));
+      return DashStep.of(closed.withTranscript(stopped), new DashCall.Stop());
+    }
     if (model.transcript().isRunning()) {
       return DashStep.of(
           closed
@@ -43,6 +58,14 @@ public final class CommandRuns {
               .saying("still running; `%s` follows".formatted(shown(line)), Style.WARN));
     }
     return start(closed, Transcript.of(line, List.of()));
+  }
+
+  private static boolean isRefused(DashModel model, String line) {
+    return model.settings().isReadOnly() && !model.isReading(line);
+  }
+
+  private static boolean isSwitch(String line) {
+    return line.startsWith("use ");
   }
 
   private static DashStep start(DashModel model, Transcript transcript) {
@@ -55,7 +78,7 @@ public final class CommandRuns {
             1,
             Place.Text.NONE,
             // What a command that only reads prints is why it was typed.
-            CommandPrompt.isRead(line) ? model.now().plus(AWAITED) : Instant.EPOCH);
+            model.isReading(line) ? model.now().plus(AWAITED) : Instant.EPOCH);
     return DashStep.of(model.withTranscript(transcript).withEcho(echo), new DashCall.Run(line));
   }
 
@@ -110,6 +133,9 @@ public final class CommandRuns {
     if (!isEscape && !key.equals(Key.ENTER)) {
       return DashStep.of(model.withPopup(new Popup.CommandWindow(window.line().typed(key), 0)));
     }
+    if (!isEscape && isRefused(model, transcript.command())) {
+      return DashStep.of(model.saying("read-only: Esc stops this command", Style.BAD));
+    }
     var answer = isEscape ? "" : window.line().text();
     return DashStep.of(
         model
@@ -124,7 +150,9 @@ public final class CommandRuns {
   /// pressed.
   static DashStep ran(DashModel model, DashEvent.Ran ran) {
     var queue = ran.isLent() ? List.<String>of() : model.transcript().queue();
-    if (ran.exit() == 0 && !queue.isEmpty()) {
+    if (!queue.isEmpty()
+        && !isRefused(model, queue.getFirst())
+        && (ran.exit() == 0 || isSwitch(queue.getFirst()))) {
       var next = Transcript.of(queue.getFirst(), queue.subList(1, queue.size()));
       return start(model, next.withIsWatched(false));
     }
@@ -168,14 +196,22 @@ public final class CommandRuns {
     if (ran.exit() == INTERRUPTED) {
       return echo.saying("stopped", Style.WARN);
     }
+    if (ran.line().endsWith(RowKeys.SHELL) && NOT_STARTED.contains(ran.exit())) {
+      return echo.saying(
+          "exit %d: if the image has no shell, run its programs with :exec, and copy files with :cp"
+              .formatted(ran.exit()),
+          Style.BAD);
+    }
     if (ran.exit() != 0) {
       return echo.saying("exit %d: %s".formatted(ran.exit(), error.orElse("failed")), Style.BAD);
     }
-    var first = ran.out().strip().lines().findFirst().filter(_ -> !isWindow);
+    // The first of several lines usually says what the command was about to do.
+    var out = ran.out().strip();
+    var only = Optional.of(out).filter(_ -> !isWindow && out.lines().count() == 1);
     return error
         .or(() -> ran.err().lines().filter(line -> line.startsWith("warning:")).findFirst())
         .map(warning -> echo.saying(warning, Style.WARN))
-        .orElse(echo.saying(first.orElse("done"), Style.GOOD));
+        .orElse(echo.saying(only.orElse("done"), Style.GOOD));
   }
 
   /// Shows the running command, or else what the last one printed.

@@ -1,10 +1,10 @@
 package skep.tui.model;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import skep.tui.lists.Fetched;
 import skep.tui.lists.Ref;
+import skep.tui.logs.LogFetch;
 
 /// Call that an update asks the event loop to make.
 public sealed interface DashCall {
@@ -13,6 +13,9 @@ public sealed interface DashCall {
 
   /// A command line, without the leading `skep`. Nothing else can change the swarm.
   record Run(String line) implements DashCall {}
+
+  /// Runs these endless commands, and stops all others; answered by [DashEvent.Streamed].
+  record Streaming(List<String> lines) implements DashCall {}
 
   /// The answer to the running command's question.
   record Answer(String text) implements DashCall {}
@@ -26,18 +29,9 @@ public sealed interface DashCall {
   /// A command that has the terminal until it ends, such as a shell in a task.
   record Lend(String line) implements DashCall {}
 
-  /// Follows the logs of a service or task, and no others; answered by [DashEvent.Logged].
-  record OpenLogs(Ref about) implements Read {}
-
-  /// The same for the minutes before `until`, without following.
-  ///
-  /// @param name of a service; the id in `about` if the service is gone
-  record OpenPastLogs(Ref about, String name, Instant until) implements Read {}
-
-  /// Like [OpenLogs], but only once the cursor has rested on the row.
-  record PreviewLogs(LogPreview preview) implements Read {}
-
-  record CloseLogs() implements Read {}
+  /// Reads these parts of a log, and no others; answered by [DashEvent.Logged]. A fetch that is
+  /// running goes on.
+  record ReadLogs(List<LogFetch> fetches) implements Read {}
 
   /// Repeats this request, and no other; answered by [DashEvent.Polled].
   ///

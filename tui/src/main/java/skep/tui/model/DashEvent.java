@@ -9,12 +9,16 @@ import skep.tui.lists.DashUser;
 import skep.tui.lists.Fetched;
 import skep.tui.lists.RecordedData;
 import skep.tui.lists.Ref;
-import skep.tui.model.LogBook.LogEntry;
+import skep.tui.logs.LogBatch;
+import skep.tui.logs.LogFetch;
 import skep.watch.SwarmView;
 
 /// Event of the dashboard.
 public sealed interface DashEvent {
   record Pressed(Key key) implements DashEvent {}
+
+  /// Text from the clipboard, which only a field accepts.
+  record Pasted(String text) implements DashEvent {}
 
   /// @param target what was under the mouse when it was clicked
   record Clicked(ClickTarget target) implements DashEvent {}
@@ -35,12 +39,8 @@ public sealed interface DashEvent {
   /// @param context its name on this machine; empty: it has none
   record Switched(Ran command, String context, String hint, DemoMode demo) implements DashEvent {}
 
-  /// Lines of the logs that are open.
-  record Logged(Ref about, List<LogEntry> entries) implements DashEvent {
-    public Logged {
-      entries = List.copyOf(entries);
-    }
-  }
+  /// A response to a [DashCall.ReadLogs].
+  record Logged(LogFetch fetch, LogBatch batch) implements DashEvent {}
 
   /// The response to a [DashCall.Poll].
   record Polled(Fetched fetched) implements DashEvent {}
@@ -52,9 +52,6 @@ public sealed interface DashEvent {
   record Identified(DashUser user) implements DashEvent {}
 
   record ProjectsFound(LocalProjects projects) implements DashEvent {}
-
-  /// No more lines come for now.
-  record LogsEnded(Ref about, String why) implements DashEvent {}
 
   /// @param id of a task or a service
   /// @param text empty: there is none, or its node does not answer
@@ -69,6 +66,11 @@ public sealed interface DashEvent {
 
   /// Output of the running command, on stdout or stderr.
   record Printed(List<String> lines) implements DashEvent {}
+
+  /// Output of an endless command.
+  record Streamed(String line, List<String> output) implements DashEvent {}
+
+  record StreamEnded(String line, int exit) implements DashEvent {}
 
   /// The running command waits for a [DashCall.Answer] or a [DashCall.Stop].
   record Asked(Transcript.Question question) implements DashEvent {}

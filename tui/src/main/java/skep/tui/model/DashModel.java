@@ -17,6 +17,7 @@ import skep.tui.lists.DashUser;
 import skep.tui.lists.Fetched;
 import skep.tui.lists.Ref;
 import skep.tui.lists.ShownTime;
+import skep.tui.logs.LogBook;
 import skep.watch.SwarmView;
 
 /// State of the dashboard.
@@ -27,8 +28,9 @@ import skep.watch.SwarmView;
 /// @param logs the logs that are open
 /// @param lastWords see [DashRows]; an empty text is not known yet, or there is none
 /// @param echoedAt when the echo last changed
-/// @param preview what the log pane follows
 /// @param history command lines typed, newest last
+/// @param streams the output of each endless command that runs, by its line
+/// @param tour where the tour of the demo is; empty if there is none
 @RecordBuilder
 public record DashModel(
     SwarmView swarm,
@@ -50,9 +52,14 @@ public record DashModel(
     Fetched fetched,
     LocalProjects projects,
     Instant echoedAt,
-    Optional<LogPreview> preview,
-    boolean hidesLogPane)
+    boolean hidesLogPane,
+    CommandLines lines,
+    SortedMap<String, List<String>> streams,
+    Optional<DemoTour.Step> tour)
     implements DashModelBuilder.With {
+  /// A smaller window shows one line, and takes only the keys that leave.
+  public static final Size SMALLEST = new Size(60, 15);
+
   private static final int HISTORY_KEPT = 500;
 
   /// The line that says what was done last.
@@ -62,6 +69,7 @@ public record DashModel(
   /// @param running commands that have not ended
   /// @param output what the last one printed, if that is more than a line
   /// @param awaitedUntil until when the user waits for the output; [Instant#EPOCH] if not at all
+  /// @param isOfCommand whether the text is about the command, so that both are shown together
   @RecordBuilder
   public record Echo(
       String command,
@@ -69,8 +77,19 @@ public record DashModel(
       Style style,
       int running,
       Place.Text output,
-      Instant awaitedUntil)
+      Instant awaitedUntil,
+      boolean isOfCommand)
       implements EchoBuilder.With {
+    public Echo(
+        String command,
+        String text,
+        Style style,
+        int running,
+        Place.Text output,
+        Instant awaitedUntil) {
+      this(command, text, style, running, output, awaitedUntil, true);
+    }
+
     public static final Echo NOTHING =
         new Echo("", "", Style.PLAIN, 0, Place.Text.NONE, Instant.EPOCH);
 
@@ -136,8 +155,10 @@ public record DashModel(
         Fetched.NOTHING,
         LocalProjects.NONE,
         now,
-        Optional.empty(),
-        false);
+        false,
+        CommandLines.UNKNOWN,
+        Collections.emptySortedMap(),
+        Optional.empty());
   }
 
   /// Keeps only what belongs to the user: the settings, and the command that has switched.
@@ -146,6 +167,7 @@ public record DashModel(
         start(size, keys, settings.withContext(context).withHint(hint).withDemo(demo), now)
             .remembering(history)
             .withHidesLogPane(hidesLogPane)
+            .withLines(lines)
             .withEcho(echo)
             .withTranscript(transcript);
     return popup instanceof Popup.CommandWindow ? fresh.withPopup(popup) : fresh;
@@ -159,11 +181,20 @@ public record DashModel(
         lastWords,
         fetched,
         time,
-        user);
+        user,
+        settings.demo().routePort());
   }
 
   public Place here() {
     return trail.here();
+  }
+
+  boolean isReading(String line) {
+    return lines.isReading(line);
+  }
+
+  public boolean isTooSmall() {
+    return size.width() < SMALLEST.width() || size.height() < SMALLEST.height();
   }
 
   /// Whether this is a top view, or the page on which the dashboard opens in a project's directory.
@@ -185,7 +216,7 @@ public record DashModel(
 
   /// Says something in the last line but one.
   public DashModel saying(String text, Style style) {
-    return withEcho(echo.saying(text, style));
+    return withEcho(echo.saying(text, style).withIsOfCommand(echo.running() > 0));
   }
 
   /// Pauses or resumes the screen.

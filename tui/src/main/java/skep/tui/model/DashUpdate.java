@@ -10,11 +10,12 @@ import java.util.TreeMap;
 import skep.tui.cells.ClickTarget;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
+import skep.tui.keys.Input;
 import skep.tui.keys.Key;
 import skep.tui.lists.Fetched;
 import skep.tui.lists.Ref;
 import skep.tui.lists.TroubleTable;
-import skep.tui.model.LogBook.LogEntry;
+import skep.view.SafeText;
 import skep.watch.SwarmView.DaemonConnection;
 
 /// Update function of the dashboard: the one place that decides what happens next. Pure.
@@ -35,9 +36,14 @@ public final class DashUpdate {
   public static DashStep update(DashModel model, DashEvent event) {
     var step = happened(model, event);
     var after =
-        Movement.pinned(Panes.withoutTroublesOver(RepairKeys.continued(model, step.model())));
+        Cursor.settled(
+            model,
+            Panes.withoutTroublesOver(
+                RepairKeys.continued(model, RecoveryAdvice.settled(model, step.model()))));
+    var shown = DemoTour.advanced(withFreshEcho(model, after));
     return withPoll(
-        model, withLogs(model, new DashStep(withFreshEcho(model, after), step.calls())));
+        model,
+        LogUpdate.settled(model, Streams.reconciled(model, new DashStep(shown, step.calls()))));
   }
 
   /// An old message leaves the screen. That of a command can still be opened as its output.
@@ -56,6 +62,7 @@ public final class DashUpdate {
   private static DashStep happened(DashModel model, DashEvent event) {
     return switch (event) {
       case DashEvent.Pressed(var key) -> pressed(model, key);
+      case DashEvent.Pasted(var text) -> DashStep.of(pasted(model, text));
       // The commands that are queued were meant for the old swarm.
       case DashEvent.Switched(var ran, var context, var hint, var demo) ->
           CommandRuns.ended(model.switched(context, hint, demo), ran);
@@ -63,7 +70,11 @@ public final class DashUpdate {
       case DashEvent.Identified(var user) -> DashStep.of(model.withUser(user));
       case DashEvent.Clicked(ClickTarget.KeyHint(var key)) ->
           Key.parse(key).map(known -> pressed(model, known)).orElse(DashStep.of(model));
-      case DashEvent.Clicked(ClickTarget.ListRow row) -> DashStep.of(clicked(model, row));
+      case DashEvent.Clicked(ClickTarget.ListRow row) when LogKeys.hasKeys(model) ->
+          DashStep.of(LogKeys.clicked(model, row));
+      case DashEvent.Scrolled(var isDown) when LogKeys.hasKeys(model) ->
+          DashStep.of(LogKeys.scrolled(model, isDown ? WHEEL_ROWS : -WHEEL_ROWS));
+      case DashEvent.Clicked(ClickTarget.ListRow row) -> clicked(model, row);
       case DashEvent.Scrolled(var isDown) -> scrolled(model, isDown ? Key.DOWN : Key.UP);
       case DashEvent.Resized(var size) -> DashStep.of(model.withSize(size), new DashCall.Redraw());
       case DashEvent.Ticked(var now) -> ticked(model, now);
@@ -71,18 +82,17 @@ public final class DashUpdate {
           withRedraw(model, withAlert(model, withLastWords(model.withSwarm(swarm))));
       case DashEvent.LastWords(var task, var text) -> DashStep.of(withTaskLog(model, task, text));
       case DashEvent.Explained(var about, var lines) -> DashStep.of(explained(model, about, lines));
-      case DashEvent.Logged(var about, var entries) ->
-          DashStep.of(
-              isOpen(model, about)
-                  ? model.withLogs(model.logs().with(shown(model, entries)))
-                  : model);
-      case DashEvent.LogsEnded(var about, var why) ->
-          DashStep.of(isOpen(model, about) ? model.withLogs(model.logs().withState(why)) : model);
+      case DashEvent.Logged(var fetch, var batch) ->
+          DashStep.of(LogUpdate.logged(model, fetch, batch));
       case DashEvent.RecordRead(var data) -> DashStep.of(TimeKeys.recorded(model, data));
       case DashEvent.Polled(var fetched) -> DashStep.of(polled(model, fetched));
       case DashEvent.Ran ran -> CommandRuns.ran(model, ran);
       case DashEvent.Printed(var lines) ->
           DashStep.of(model.withTranscript(model.transcript().plus(lines)));
+      case DashEvent.Streamed(var line, var output) ->
+          DashStep.of(Streams.printed(model, line, output));
+      case DashEvent.StreamEnded(var line, var exit) ->
+          DashStep.of(Streams.ended(model, line, exit));
       case DashEvent.Asked(var question) -> CommandRuns.asked(model, question);
       case DashEvent.Completed(var line, var candidates) ->
           DashStep.of(CommandPrompt.completed(model, line, candidates));
@@ -101,7 +111,7 @@ public final class DashUpdate {
 
   /// The news of a demo's node is not the result of the last command, so it replaces that.
   private static DashModel noticed(DashModel model, String text) {
-    return model.echo().running() > 0 || model.settings().demo() == DemoMode.NONE
+    return model.echo().running() > 0 || !model.settings().demo().isOn()
         ? model.saying(text, Style.WARN)
         : model.withEcho(DashModel.Echo.NOTHING).saying(text, Style.WARN);
   }
@@ -123,18 +133,6 @@ public final class DashUpdate {
     var calls = new ArrayList<>(step.calls());
     calls.add(new DashCall.Redraw());
     return new DashStep(step.model(), calls);
-  }
-
-  private static boolean isOpen(DashModel model, Ref about) {
-    return model.logs().about().filter(about::equals).isPresent();
-  }
-
-  /// Lines of the present may still be on their way when the screen has gone to the past.
-  private static List<LogEntry> shown(DashModel model, List<LogEntry> entries) {
-    var end = model.time().at().map(minute -> minute.plusSeconds(60));
-    return entries.stream()
-        .filter(line -> line.task().isEmpty() || end.filter(line.time()::isAfter).isEmpty())
-        .toList();
   }
 
   /// Asks once for the last words of each task that keeps a service from running, and for the error
@@ -199,6 +197,7 @@ public final class DashUpdate {
     var known = model.withProjects(projects);
     return projects
         .current()
+        .filter(_ -> model.projects().equals(LocalProjects.NONE))
         .filter(_ -> model.trail().past().isEmpty() && model.popup().equals(Popup.NONE))
         .map(stack -> known.withTrail(model.trail().down(Place.of(View.STACK, Ref.stack(stack)))))
         .orElse(known);
@@ -248,52 +247,12 @@ public final class DashUpdate {
         : model.withFetched(model.fetched().then(fetched));
   }
 
-  /// A service's page shows its log, unless that means following very many tasks.
-  private static boolean showsLogs(DashModel model) {
-    var here = model.here();
-    return here.view() == View.LOGS
-        || (here.view() == View.SERVICE
-            && here.about()
-                .flatMap(ref -> model.sight().health().service(ref.id()))
-                .filter(service -> service.desired() <= LogBook.TASKS_ON_PAGE)
-                .isPresent());
-  }
-
-  /// Logs are open exactly while they are shown.
-  private static DashStep withLogs(DashModel before, DashStep step) {
-    var here = step.model().here();
-    var preview = LogPreview.of(step.model());
-    Optional<Ref> wanted = showsLogs(step.model()) ? here.about() : preview.map(LogPreview::about);
-    var at = step.model().time().at();
-    if (wanted.equals(step.model().logs().about())
-        && preview.equals(step.model().preview())
-        && (wanted.isEmpty() || (at.equals(before.time().at()) && isSameUser(before, step)))) {
-      return step;
-    }
-    var refusal = wanted.map(step.model().sight().rights()::toRead).orElse("");
-    var calls = new ArrayList<>(step.calls());
-    calls.add(
-        wanted
-            .filter(_ -> refusal.isEmpty())
-            .<DashCall>map(
-                about ->
-                    at.isPresent()
-                        ? new DashCall.OpenPastLogs(
-                            about, Texts.nameOf(step.model(), about), at.get().plusSeconds(60))
-                        : preview
-                            .<DashCall>map(DashCall.PreviewLogs::new)
-                            .orElse(new DashCall.OpenLogs(about)))
-            .orElseGet(DashCall.CloseLogs::new));
-    var book = wanted.map(LogBook::of).orElse(LogBook.CLOSED);
-    return new DashStep(step.model().withLogs(book.withState(refusal)).withPreview(preview), calls);
-  }
-
   /// Puts the cursor on a row; a click on the cursor's own row opens it. What lies over the view is
   /// closed by keys only.
-  private static DashModel clicked(DashModel model, ClickTarget.ListRow target) {
+  private static DashStep clicked(DashModel model, ClickTarget.ListRow target) {
     var here = model.here();
     if (!(model.popup() instanceof Popup.None) || target.pane() >= here.lists().size()) {
-      return model;
+      return DashStep.of(model);
     }
     var place = here.focused(target.pane());
     var table = Panes.table(model.sight(), place);
@@ -303,11 +262,11 @@ public final class DashUpdate {
         boolean isAgain =
             here.focus() == target.pane() && here.list().cursor().filter(ref::equals).isPresent();
         return isAgain
-            ? Keys.Navigation.open(model)
-            : model.with(place.with(place.list().at(ref, row)));
+            ? Keys.act(model, Action.Go.OPEN)
+            : DashStep.of(model.with(place.with(place.list().at(ref, row))));
       }
     }
-    return model;
+    return DashStep.of(model);
   }
 
   private static DashStep scrolled(DashModel model, Key key) {
@@ -323,6 +282,9 @@ public final class DashUpdate {
     if (isInterrupt) {
       return interrupted(model);
     }
+    if (model.isTooSmall()) {
+      return leaving(model, key);
+    }
     // This works over a dialog too, which would otherwise get the line that is meant for the shell.
     if (key.name().length() > 1 && model.keys().keys(Action.Do.CLOSE).contains(key)) {
       return Keys.act(model, Action.Do.CLOSE);
@@ -330,9 +292,13 @@ public final class DashUpdate {
     var calm =
         model.withSettings(model.settings().withIsLeaving(false)).withEcho(model.echo().ignored());
     return switch (calm.popup()) {
-      case Popup.None _ when calm.time().isPast() -> TimeKeys.pressedInThePast(calm, key);
-      case Popup.None _ ->
-          Keys.pressed(calm.withTranscript(calm.transcript().withIsWatched(false)), key);
+      case Popup.None _ when calm.time().isPast() ->
+          LogKeys.pressed(calm, key).orElseGet(() -> TimeKeys.pressedInThePast(calm, key));
+      case Popup.None _ -> {
+        var unwatched = calm.withTranscript(calm.transcript().withIsWatched(false));
+        yield LogKeys.pressed(unwatched, key).orElseGet(() -> Keys.pressed(unwatched, key));
+      }
+      case Popup.LogPrompt prompt -> DashStep.of(LogKeys.typed(calm, prompt, key));
       case Popup.Repair window -> RepairKeys.pressed(calm, window, key);
       case Popup.CommandWindow window -> CommandRuns.pressed(calm, window, key);
       case Popup.Command prompt -> CommandPrompt.pressed(calm, prompt, key);
@@ -340,7 +306,7 @@ public final class DashUpdate {
       case Popup.SearchPrompt prompt -> DashStep.of(PopupKeys.search(calm, prompt, key));
       case Popup.Help help -> DashStep.of(PopupKeys.help(calm, help, key));
       case Popup.Menu menu -> DashStep.of(PopupKeys.menu(calm, menu, key));
-      case Popup.Ask ask -> DashStep.of(PopupKeys.ask(calm, ask, key));
+      case Popup.Ask ask -> PopupKeys.ask(calm, ask, key);
       case Popup.SortMenu menu -> DashStep.of(PopupKeys.sort(calm, menu, key));
       case Popup.Confirm confirm -> PopupKeys.confirm(calm, confirm, key);
       case Popup.Leave _ -> PopupKeys.leave(calm, key);
@@ -348,11 +314,50 @@ public final class DashUpdate {
     };
   }
 
+  /// A window that is too small cannot show a question, so its keys leave without one.
+  private static DashStep leaving(DashModel model, Key key) {
+    return switch (model.keys().action(key).orElse(Action.Do.REDRAW)) {
+      case Action.Do.QUIT -> DashStep.of(model, new DashCall.Quit());
+      case Action.Do.CLOSE -> DashStep.of(model, new DashCall.ToPrompt());
+      case Action.Do.SUSPEND -> DashStep.of(model, new DashCall.Suspend());
+      default -> DashStep.of(model);
+    };
+  }
+
+  /// Types the text into the open field, as one line.
+  private static DashModel pasted(DashModel model, String text) {
+    boolean isField =
+        switch (model.popup()) {
+          case Popup.Command _, Popup.FilterPrompt _, Popup.SearchPrompt _, Popup.Ask _ -> true;
+          case Popup.LogPrompt _ -> true;
+          case Popup.Confirm confirm -> confirm.proposal().isSevere();
+          case Popup.CommandWindow _ -> model.transcript().question().isPresent();
+          default -> false;
+        };
+    if (!isField || model.isTooSmall()) {
+      return model;
+    }
+    if (text.length() > Input.Pasted.LIMIT) {
+      return model.saying(
+          "not pasted: a field takes %d characters at most".formatted(Input.Pasted.LIMIT),
+          Style.BAD);
+    }
+    var line = text.replaceAll("^\\R+|\\R+$", "").replaceAll("\\\\?\\R|\t", " ");
+    var after = model;
+    for (int point : line.codePoints().filter(it -> !SafeText.isControl(it)).toArray()) {
+      after = pressed(after, Key.of(point)).model();
+    }
+    return after;
+  }
+
   /// Once: closes what is open and stops the command in it, twice: leaves.
   private static DashStep interrupted(DashModel model) {
     if (model.popup() instanceof Popup.CommandWindow && model.transcript().isRunning()) {
       return DashStep.of(
           model.withPopup(Popup.NONE).saying("stopping ...", Style.WARN), new DashCall.Stop());
+    }
+    if (model.popup() instanceof Popup.None && !Streams.forwards(model).isEmpty()) {
+      return DashStep.of(Streams.stop(model, Streams.forwards(model)));
     }
     if (model.settings().isLeaving()) {
       return DashStep.of(model, new DashCall.Quit());

@@ -20,8 +20,12 @@ public final class DemoKeys {
 
   /// Empty for any other key, and outside of the demo.
   static Optional<DashStep> pressed(DashModel model, Key key) {
-    if (model.settings().demo() == DemoMode.NONE) {
+    if (!model.settings().demo().isOn()) {
       return Optional.empty();
+    }
+    var tour = DemoTour.pressed(model, key);
+    if (tour.isPresent()) {
+      return tour;
     }
     if (key.equals(PROMPT)) {
       return Optional.of(DashStep.of(model, new DashCall.ToPrompt()));
@@ -35,10 +39,13 @@ public final class DemoKeys {
     if (key.equals(REVIVE)) {
       return Optional.of(DashStep.of(model, new DashCall.ReviveNodes()));
     }
-    return Optional.of(
-        victim(model)
-            .map(node -> DashStep.of(model, new DashCall.KillNode(node.name())))
-            .orElse(DashStep.of(model.saying("no node is left to kill", Style.DIM))));
+    return Optional.of(DemoTour.onMap(kill(model)));
+  }
+
+  static DashStep kill(DashModel model) {
+    return victim(model)
+        .map(node -> DashStep.of(model, new DashCall.KillNode(node.name())))
+        .orElse(DashStep.of(model.saying("no node is left to kill", Style.DIM)));
   }
 
   /// The node under the cursor or of the page. Else one whose loss the swarm can repair: without
@@ -47,7 +54,7 @@ public final class DemoKeys {
     var rows = model.sight();
     var source = rows.swarm().status().map(SwarmStatus::source).orElse("");
     return Stream.concat(Panes.chosen(rows, model.here()).stream(), model.here().about().stream())
-        .flatMap(ref -> rows.health().node(ref.id()).stream())
+        .flatMap(ref -> rows.health().node(Keys.Navigation.target(rows, ref).id()).stream())
         // The map opens with the cursor on the node that cannot be killed.
         .filter(node -> model.here().view() != View.MAP || !node.name().equals(source))
         .findFirst()

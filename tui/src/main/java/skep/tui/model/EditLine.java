@@ -23,7 +23,10 @@ public record EditLine(String text, int cursor) {
       case "End", "Ctrl-E" -> of(text);
       case "Ctrl-U" -> without(0, cursor);
       case "Ctrl-K" -> without(cursor, text.length());
-      case "Ctrl-W" -> without(wordStart(), cursor);
+      case "Ctrl-W", "Alt-Backspace" -> without(wordStart(), cursor);
+      case "Alt-d" -> without(cursor, wordEnd());
+      case "Ctrl-Left", "Alt-Left", "Alt-b" -> new EditLine(text, wordStart());
+      case "Ctrl-Right", "Alt-Right", "Alt-f" -> new EditLine(text, wordEnd());
       default -> key.typed().map(this::with).orElse(this);
     };
   }
@@ -55,5 +58,14 @@ public record EditLine(String text, int cursor) {
       start--;
     }
     return start;
+  }
+
+  private int wordEnd() {
+    int end = cursor;
+    while (end < text.length() && text.charAt(end) == ' ') {
+      end++;
+    }
+    int space = text.indexOf(' ', end);
+    return space < 0 ? text.length() : space;
   }
 }

@@ -1,9 +1,12 @@
 package skep.tui.model;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
+import skep.text.ShellWords;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.keys.Key;
@@ -15,6 +18,7 @@ import skep.tui.lists.Table;
 import skep.tui.lists.Table.Column;
 import skep.tui.lists.TroubleTable;
 import skep.tui.model.DashUpdate.DashStep;
+import skep.tui.model.ProposedActions.ProposedAction;
 
 /// Keys while nothing lies over the view. None of them changes the swarm.
 final class Keys {
@@ -33,6 +37,10 @@ final class Keys {
       }
       return DashStep.of(model.withPopup(new Popup.Confirm(way.get().proposal(), EditLine.EMPTY)));
     }
+    var own = model.keys().commands().get(key);
+    if (own != null) {
+      return DashStep.of(RowKeys.own(model, own));
+    }
     var sorted = sortLetter(model, key);
     if (sorted.isPresent()) {
       return DashStep.of(sorted.get());
@@ -43,10 +51,15 @@ final class Keys {
   static DashStep act(DashModel model, Action action) {
     return switch (action) {
       case Action.Move move -> DashStep.of(Movement.moved(model, move));
+      case Action.Go go when go == Action.Go.OPEN && model.here().view() == View.CONTEXTS ->
+          Panes.chosen(model.sight(), model.here())
+              .map(row -> CommandRuns.run(model, List.of("use " + ShellWords.quoted(row.id()))))
+              .orElse(DashStep.of(model));
       case Action.Go go -> DashStep.of(went(model, go));
       case Action.Inspect inspect -> Navigation.inspect(model, inspect);
       case Action.Time time -> DashStep.of(TimeKeys.act(model, time));
       case Action.ListAct act -> list(model, act);
+      case Action.Log _ -> DashStep.of(model.saying("this key is for an open log", Style.DIM));
       case Action.Do act -> did(model, act);
     };
   }
@@ -105,12 +118,8 @@ final class Keys {
               model.withSettings(model.settings().withIsAbsolute(!model.settings().isAbsolute())));
       case NEXT_MATCH -> DashStep.of(Movement.toMatch(model, 1));
       case PREVIOUS_MATCH -> DashStep.of(Movement.toMatch(model, -1));
-      case FOLLOW ->
-          DashStep.of(
-              here.pane() == Pane.LOGS
-                  ? model.withLogs(model.logs().withIsFollowing(!model.logs().isFollowing()))
-                  : Movement.moved(model, Action.Move.TOP));
-      case WRAP -> DashStep.of(model.withLogs(model.logs().wrapped()));
+      case FOLLOW -> DashStep.of(Movement.moved(model, Action.Move.TOP));
+      case WRAP -> DashStep.of(model);
       case SAVE -> Navigation.save(model);
     };
   }
@@ -123,7 +132,7 @@ final class Keys {
       case ROLL_BACK -> DashStep.of(rollBack(model));
       case REPAIR -> DashStep.of(RepairKeys.open(model));
       case RESTART -> DashStep.of(restart(model));
-      case EDIT -> edit(model);
+      case EDIT -> withOne(model, row -> edit(model, row));
       case COMMAND -> DashStep.of(model.withPopup(Popup.Command.of("")));
       case COPY_COMMAND ->
           model.echo().command().isEmpty()
@@ -131,6 +140,8 @@ final class Keys {
               : DashStep.of(
                   model.saying("copied", Style.DIM), new DashCall.Copy(model.echo().command()));
       case COPY_NAME -> copyName(model);
+      case COPY_URL -> withOne(model, row -> RowKeys.copyUrl(model, row));
+      case FORWARD -> withOne(model, row -> DashStep.of(RowKeys.forward(model, row)));
       case OUTPUT -> DashStep.of(CommandRuns.output(model));
       case REFRESH -> DashStep.of(model.saying("reloading", Style.DIM), new DashCall.Refresh());
       case PAUSE -> DashStep.of(model.paused());
@@ -155,7 +166,7 @@ final class Keys {
               ? DashStep.of(model.withPopup(new Popup.Leave()))
               : DashStep.of(model.withTrail(model.trail().up()));
       case CLOSE ->
-          model.transcript().isRunning() && settings.demo() == DemoMode.NONE
+          model.transcript().isRunning() && !settings.demo().isOn()
               ? DashStep.of(model.withPopup(new Popup.Leave()))
               : DashStep.of(model, new DashCall.ToPrompt());
       case INTERRUPT -> DashStep.of(model);
@@ -165,19 +176,16 @@ final class Keys {
   /// What is acted on: what is marked, else what the cursor is on; a task stands for its service.
   private static DashModel actions(DashModel model) {
     var sight = model.sight();
-    var marks = List.copyOf(model.here().list().marks());
-    var chosen =
-        Panes.chosen(sight, model.here())
+    var targets =
+        Panes.targets(sight, model.here()).stream()
             .filter(ref -> ref.kind() != Ref.Kind.REVISION)
-            .or(model.here()::project);
-    var targets = marks.isEmpty() ? chosen.map(List::of).orElse(List.of()) : marks;
-    var able =
-        targets.stream()
-            .flatMap(ref -> Navigation.subject(sight, ref).stream())
-            .distinct()
             .toList();
+    var able =
+        subjects(sight, targets.isEmpty() ? model.here().project().stream().toList() : targets);
     if (able.isEmpty() || Verb.of(able.getFirst().kind()).isEmpty()) {
-      return model.saying("nothing here to act on", Style.DIM);
+      return Verb.adding(model).isEmpty()
+          ? model.saying("nothing here to act on", Style.DIM)
+          : menu(model, List.of(Ref.SWARM));
     }
     if (able.stream().anyMatch(ref -> ref.kind() != able.getFirst().kind())) {
       return model.saying("mark things of one kind, such as only services", Style.WARN);
@@ -185,11 +193,35 @@ final class Keys {
     return menu(model, able);
   }
 
+  private static List<Ref> subjects(DashRows sight, List<Ref> rows) {
+    return rows.stream()
+        .flatMap(ref -> Navigation.subject(sight, ref).stream())
+        .distinct()
+        .toList();
+  }
+
+  /// Opens the question of an action, or says why the action is not possible.
+  private static DashModel ask(DashModel model, Verb verb, List<Ref> targets, ProposedAction what) {
+    var refusal = new ProposedActions(model).refusal(verb, targets, model.settings().isReadOnly());
+    return refusal.isEmpty()
+        ? model.withPopup(new Popup.Confirm(what, EditLine.EMPTY))
+        : model.saying("not possible: " + refusal, Style.BAD);
+  }
+
   static DashModel menu(DashModel model, List<Ref> able) {
     var proposals = new ProposedActions(model);
-    var names = String.join(" ", proposals.names(able));
-    return model.withPopup(
-        new Popup.Menu(names, able, proposals.items(able, model.settings().isReadOnly()), 0));
+    boolean isReadOnly = model.settings().isReadOnly();
+    boolean hasRow = !able.contains(Ref.SWARM);
+    var items = new ArrayList<>(hasRow ? proposals.items(able, isReadOnly) : List.of());
+    for (var verb : Verb.adding(model)) {
+      // Beside the actions of a row, a missing Compose file is not worth an entry.
+      if (!hasRow || verb != Verb.DEPLOY_HERE || model.projects().inDirectory().isPresent()) {
+        items.add(
+            new Popup.Menu.Item(verb, proposals.refusal(verb, List.of(Ref.SWARM), isReadOnly)));
+      }
+    }
+    var title = hasRow ? String.join(" ", proposals.names(able)) : "the swarm";
+    return model.withPopup(new Popup.Menu(title, able, items, 0));
   }
 
   /// In the overview the list of what is wrong alone; elsewhere only rows with something wrong.
@@ -213,6 +245,19 @@ final class Keys {
   private static DashModel rollBack(DashModel model) {
     var sight = model.sight();
     var here = model.here();
+    var marked = subjects(sight, List.copyOf(here.list().marks()));
+    if (marked.size() == 1 && marked.getFirst().kind() == Ref.Kind.STACK) {
+      return rollBack(model, marked.getFirst(), "");
+    }
+    if (!here.list().marks().isEmpty()) {
+      return areServices(marked)
+          ? ask(
+              model,
+              Verb.ROLL_BACK,
+              marked,
+              new ProposedActions(model).proposal(Verb.ROLL_BACK, marked, ""))
+          : model.saying("mark one project, or only services", Style.WARN);
+    }
     var offered =
         Panes.offering(sight, here).stream()
             .filter(TroubleTable.Trouble::offersRollback)
@@ -252,50 +297,68 @@ final class Keys {
         .filter(ref -> ref.kind() == Ref.Kind.SERVICE);
   }
 
-  /// The task that the cursor is on, else all tasks of the service.
+  private static boolean areServices(List<Ref> refs) {
+    return !refs.isEmpty() && refs.stream().allMatch(ref -> ref.kind() == Ref.Kind.SERVICE);
+  }
+
+  /// The rows that an action is for, or else the object of the page.
+  static List<Ref> targetsOrPage(DashModel model) {
+    var targets = Panes.targets(model.sight(), model.here());
+    return targets.isEmpty() ? model.here().about().stream().toList() : targets;
+  }
+
+  /// Restarts the tasks that are chosen, or else all tasks of the chosen services.
   private static DashModel restart(DashModel model) {
     var sight = model.sight();
-    var chosen = Panes.chosen(sight, model.here()).or(() -> model.here().about());
-    var service = service(model);
-    if (service.isEmpty()) {
+    var rows = targetsOrPage(model);
+    var services = subjects(sight, rows);
+    if (!areServices(services)) {
       return model.saying("only tasks and services are restarted", Style.DIM);
     }
-    var proposals = new ProposedActions(model);
-    var targets = List.of(service.get());
-    var refusal = proposals.refusal(Verb.RESTART, targets, model.settings().isReadOnly());
-    if (!refusal.isEmpty()) {
-      return model.saying("not possible: " + refusal, Style.BAD);
-    }
-    var proposal =
-        chosen
-            .flatMap(ref -> sight.health().task(ref.id()))
-            .map(ProposedActions::restarted)
-            .orElseGet(() -> proposals.proposal(Verb.RESTART, targets, ""));
-    return model.withPopup(new Popup.Confirm(proposal, EditLine.EMPTY));
+    var tasks = rows.stream().flatMap(ref -> sight.health().task(ref.id()).stream()).toList();
+    return ask(
+        model,
+        Verb.RESTART,
+        services,
+        tasks.size() == rows.size()
+            ? ProposedActions.restarted(tasks)
+            : new ProposedActions(model).proposal(Verb.RESTART, services, ""));
+  }
+
+  /// Runs an action that takes the terminal, and so can be for one row only.
+  static DashStep withOne(DashModel model, Function<Ref, DashStep> action) {
+    var rows = targetsOrPage(model);
+    return rows.size() == 1
+        ? action.apply(rows.getFirst())
+        : DashStep.of(
+            model.saying(
+                rows.isEmpty() ? "nothing here to act on" : "this is for one row; Esc unmarks all",
+                Style.WARN));
   }
 
   /// The editor takes the terminal; the command asks before it changes anything.
-  private static DashStep edit(DashModel model) {
-    var forbidden = service(model).map(model.sight().rights()::toChange).orElse("");
+  private static DashStep edit(DashModel model, Ref row) {
+    var service =
+        Navigation.subject(model.sight(), row).filter(ref -> ref.kind() == Ref.Kind.SERVICE);
+    var forbidden = service.map(model.sight().rights()::toChange).orElse("");
     if (!forbidden.isEmpty()) {
       return DashStep.of(model.saying("not possible: " + forbidden, Style.BAD));
     }
     if (!DashUpdate.isWritable(model)) {
       return DashStep.of(model.saying("not now: nothing can be changed from here", Style.BAD));
     }
-    return service(model)
+    return service
         .map(ref -> new ProposedActions(model).names(List.of(ref)).getFirst())
         .map(name -> Navigation.lend(model, "service edit --detach " + name))
         .orElse(DashStep.of(model.saying("only a service can be edited", Style.DIM)));
   }
 
   private static DashStep copyName(DashModel model) {
-    var sight = model.sight();
-    return Panes.chosen(sight, model.here())
-        .map(ref -> new ProposedActions(model).names(List.of(ref)).getFirst())
-        .map(
-            name -> DashStep.of(model.saying("copied " + name, Style.DIM), new DashCall.Copy(name)))
-        .orElse(DashStep.of(model));
+    var targets = Panes.targets(model.sight(), model.here());
+    var names = String.join(" ", new ProposedActions(model).names(targets));
+    return targets.isEmpty()
+        ? DashStep.of(model)
+        : DashStep.of(model.saying("copied " + names, Style.DIM), new DashCall.Copy(names));
   }
 
   private static DashModel marked(DashModel model) {
@@ -382,6 +445,12 @@ final class Keys {
       if (release.isPresent() && project.isPresent() && DashUpdate.isWritable(model)) {
         return rollBack(model, project.get(), release.get().id());
       }
+      // Only administrators may read requests. Others get the route's service.
+      if (chosen.filter(ref -> ref.kind() == Ref.Kind.ROUTE && !ref.id().isEmpty()).isPresent()
+          && sight.rights().toAdminister().isEmpty()) {
+        return Streams.start(
+            model, "route logs -f --tail 50 " + ShellWords.quoted(chosen.get().id()));
+      }
       return chosen
           .flatMap(ref -> TimeKeys.open(model, ref))
           .or(
@@ -395,6 +464,10 @@ final class Keys {
     static DashStep inspect(DashModel model, Action.Inspect action) {
       var sight = model.sight();
       var chosen = Panes.chosen(sight, model.here()).or(() -> model.here().about());
+      var logsThen = chosen.flatMap(row -> LogUpdate.openedAt(model, row, action));
+      if (logsThen.isPresent()) {
+        return DashStep.of(logsThen.get());
+      }
       if (chosen.filter(row -> row.kind() == Ref.Kind.MOMENT).isPresent()) {
         chosen = model.here().about();
       }
@@ -411,7 +484,10 @@ final class Keys {
             DashStep.of(model.withTrail(model.trail().down(Place.of(View.EVENTS_OF, ref))));
         case LOGS -> DashStep.of(logs(model, sight, ref, false));
         case SERVICE_LOGS -> DashStep.of(logs(model, sight, ref, true));
-        case SHELL -> shell(model, sight, ref);
+        case SHELL ->
+            model.here().list().marks().isEmpty()
+                ? shell(model, sight, ref)
+                : withOne(model, row -> shell(model, sight, row));
       };
     }
 
@@ -423,6 +499,11 @@ final class Keys {
             case ROUTE -> Optional.of(List.of("route", "inspect", "--pretty", ref.id()));
             case VOLUME -> Optional.of(List.of("volume", "inspect", "--pretty", ref.id()));
             case CERTIFICATE -> Optional.of(List.of("certificate", "inspect", ref.id()));
+            // The command would explain a service of the same name instead.
+            case STACK ->
+                Optional.of(List.of("service", "why", ref.id()))
+                    .filter(
+                        _ -> sight.services().stream().noneMatch(it -> it.name().equals(ref.id())));
             default ->
                 subject(sight, ref)
                     .flatMap(about -> sight.swarm().objects().service(about.id()))
@@ -435,16 +516,19 @@ final class Keys {
 
     /// @param isWhole of the whole service, also where one of its tasks is meant
     private static DashModel logs(DashModel model, DashRows sight, Ref ref, boolean isWhole) {
-      if (ref.kind() == Ref.Kind.CHANGE && model.here().view() == View.SERVICE) {
+      if ((ref.kind() == Ref.Kind.CHANGE || ref.kind() == Ref.Kind.REVISION)
+          && model.here().about().filter(it -> !it.equals(ref)).isPresent()) {
         return logs(model, sight, model.here().about().orElseThrow(), true);
       }
       var about =
-          ref.kind() == Ref.Kind.ROUTE || (ref.kind() == Ref.Kind.TASK && isWhole)
+          ref.kind() == Ref.Kind.ROUTE
+                  || ref.kind() == Ref.Kind.PORT
+                  || (ref.kind() == Ref.Kind.TASK && isWhole)
               ? subject(sight, ref).orElse(ref)
               : ref;
-      return about.kind() == Ref.Kind.TASK || about.kind() == Ref.Kind.SERVICE
+      return List.of(Ref.Kind.TASK, Ref.Kind.SERVICE, Ref.Kind.STACK).contains(about.kind())
           ? model.withTrail(model.trail().down(Place.of(View.LOGS, about)))
-          : model.saying("logs are of tasks and services", Style.DIM);
+          : model.saying("logs are of projects, services and tasks", Style.DIM);
     }
 
     /// A shell in a task, or in one of a service's, which takes the terminal; it changes nothing of
@@ -462,7 +546,7 @@ final class Keys {
           .task(ref.id())
           .map(swarm::taskName)
           .or(() -> swarm.service(ref.id()).map(service -> service.spec().name()))
-          .map(name -> lend(model, "service exec -it " + name + " sh"))
+          .map(name -> lend(model, "service exec -it " + name + RowKeys.SHELL))
           .orElse(DashStep.of(model.saying("a shell is opened in a task or a service", Style.DIM)));
     }
 
@@ -481,7 +565,7 @@ final class Keys {
 
     /// Saves what a text view shows.
     static DashStep save(DashModel model) {
-      if (model.here().pane() != Pane.TEXT && model.here().pane() != Pane.LOGS) {
+      if (model.here().pane() != Pane.TEXT) {
         return DashStep.of(model);
       }
       var lines = Texts.lines(model);
@@ -532,7 +616,7 @@ final class Keys {
           .isPresent();
     }
 
-    private static Ref target(DashRows sight, Ref ref) {
+    static Ref target(DashRows sight, Ref ref) {
       return switch (ref.kind()) {
         case EVENT -> event(sight, ref).orElse(ref);
         case MANAGER -> node(sight, ref).orElse(ref);

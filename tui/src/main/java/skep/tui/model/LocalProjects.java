@@ -9,6 +9,14 @@ import java.util.TreeMap;
 ///
 /// @param current the deployed stack of the working directory
 /// @param upFlags by stack, those with which `skep up` deploys it again
-public record LocalProjects(Optional<String> current, SortedMap<String, List<String>> upFlags) {
+/// @param inDirectory the project of the working directory, deployed or not
+public record LocalProjects(
+    Optional<String> current,
+    SortedMap<String, List<String>> upFlags,
+    Optional<String> inDirectory) {
   public static final LocalProjects NONE = new LocalProjects(Optional.empty(), new TreeMap<>());
+
+  public LocalProjects(Optional<String> current, SortedMap<String, List<String>> upFlags) {
+    this(current, upFlags, current);
+  }
 }

@@ -3,16 +3,17 @@ package skep.tui.model;
 import java.util.List;
 import java.util.Optional;
 import skep.tui.lists.Ref;
+import skep.tui.logs.LogBook;
 import skep.view.ServiceHealth;
 
 /// The log that a wide terminal shows below its lists: that of the row under the cursor.
-///
-/// @param ids of the task or the services whose lines it has
-public record LogPreview(Ref about, List<String> ids) {
+public final class LogPreview {
   private static final int LEAST_WIDTH = 120;
   private static final int LEAST_HEIGHT = 24;
   private static final List<View> VIEWS =
       List.of(View.OVERVIEW, View.STACKS, View.STACK, View.SERVICES, View.TASKS, View.ROUTES);
+
+  private LogPreview() {}
 
   /// Whether the screen has the pane. That does not depend on the cursor, so the lists stay in
   /// place.
@@ -29,27 +30,24 @@ public record LogPreview(Ref about, List<String> ids) {
   }
 
   /// Empty for a row that has no log, or too many tasks to follow without being asked.
-  static Optional<LogPreview> of(DashModel model) {
+  static Optional<Ref> of(DashModel model) {
     if (!hasPane(model)) {
       return Optional.empty();
     }
     var sight = model.sight();
     var task = Panes.chosen(sight, model.here()).filter(ref -> ref.kind() == Ref.Kind.TASK);
     if (task.isPresent()) {
-      return task.map(ref -> new LogPreview(ref, List.of(ref.id())));
+      return task;
     }
     return Panes.subject(sight, model.here())
-        .flatMap(
+        .filter(
             about -> {
               var services =
                   about.kind() == Ref.Kind.STACK
                       ? sight.servicesOfStack(about.id())
                       : sight.health().service(about.id()).stream().toList();
               long tasks = services.stream().mapToLong(ServiceHealth::desired).sum();
-              var ids = services.stream().map(row -> row.service().id()).toList();
-              return ids.isEmpty() || tasks > LogBook.TASKS_ON_PAGE
-                  ? Optional.empty()
-                  : Optional.of(new LogPreview(about, ids));
+              return !services.isEmpty() && tasks <= LogBook.TASKS_ON_PAGE;
             });
   }
 }

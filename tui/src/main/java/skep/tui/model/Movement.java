@@ -10,29 +10,10 @@ final class Movement {
   /// Rows of a screen that are not rows of a list.
   private static final int AROUND = 9;
 
+  /// The position in a text that keeps its end in sight while it grows.
+  static final int END = Integer.MAX_VALUE / 2;
+
   private Movement() {}
-
-  /// The cursor on the object that it is shown at, so that it stays there when rows come, go or are
-  /// filtered. A list of events begins at the newest one until the user moves in it.
-  static DashModel pinned(DashModel model) {
-    var here = model.here();
-    boolean isTyping = model.popup() instanceof Popup.FilterPrompt;
-    return isOfEvents(here) || isTyping || here.list().cursor().isPresent() ? model : chosen(model);
-  }
-
-  private static boolean isOfEvents(Place place) {
-    return place.pane() == Pane.EVENTS || place.pane() == Pane.EVENTS_OF;
-  }
-
-  /// The cursor on the object that it is shown at now.
-  static DashModel chosen(DashModel model) {
-    var here = model.here();
-    var table = Panes.table(model.sight(), here);
-    int position = table.position(here.list());
-    return position < 0
-        ? model
-        : model.with(here.with(here.list().at(table.refAt(position), position)));
-  }
 
   static DashModel moved(DashModel model, Action.Move action) {
     var here = model.here();
@@ -42,19 +23,23 @@ final class Movement {
       boolean isGone = next.pane() == Pane.TROUBLES && TroubleTable.isEmpty(model.sight());
       return model.with(isGone ? next.focused(next.focus() + step) : next);
     }
-    if (here.pane() == Pane.TEXT || here.pane() == Pane.LOGS) {
-      int last = Math.max(0, Texts.lines(model).size() - 1);
-      boolean isAtEnd = here.pane() == Pane.LOGS && model.logs().isFollowing();
-      int line = target(model, action, isAtEnd ? last : here.list().index(), last);
-      return model
-          .with(here.with(at(here, line)))
-          .withLogs(model.logs().withIsFollowing(line == last));
+    if (here.view() == View.STREAM) {
+      int last = Math.max(0, Texts.rows(model).size() - model.size().height() + AROUND - 1);
+      int line = target(model, action, Math.min(here.list().index(), last), last);
+      return model.with(here.with(at(here, line == last ? END : line)));
+    }
+    if (here.pane() == Pane.TEXT) {
+      if (action == Action.Move.LEFT || action == Action.Move.RIGHT) {
+        return model;
+      }
+      int last = Math.max(0, Texts.rows(model).size() - 1);
+      return model.with(here.with(at(here, target(model, action, here.list().index(), last))));
     }
     var table = Panes.table(model.sight(), here);
     if (table.size() == 0) {
       return model;
     }
-    if (action == Action.Move.TOP && isOfEvents(here)) {
+    if (action == Action.Move.TOP && Cursor.isOfEvents(here)) {
       return model.with(here.with(here.list().atTop()));
     }
     int position = table.position(here.list());
@@ -66,15 +51,14 @@ final class Movement {
   static DashModel toMatch(DashModel model, int step) {
     var here = model.here();
     var wanted = here.list().filter().highlight();
-    boolean isText = here.pane() == Pane.TEXT || here.pane() == Pane.LOGS;
-    if (!isText || wanted.isEmpty()) {
+    if (here.pane() != Pane.TEXT || wanted.isEmpty()) {
       return model;
     }
-    var lines = Texts.lines(model);
+    var lines = Texts.rows(model);
     for (int i = 1; i <= lines.size(); i++) {
       int line = Math.floorMod(here.list().index() + step * i, lines.size());
       if (wanted.get().matcher(lines.get(line)).find()) {
-        return model.with(here.with(at(here, line))).withLogs(model.logs().withIsFollowing(false));
+        return model.with(here.with(at(here, line)));
       }
     }
     return model;

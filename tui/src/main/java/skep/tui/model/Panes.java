@@ -33,6 +33,12 @@ public final class Panes {
     return table(sight, place).chosen(place.list());
   }
 
+  /// What an action is for: the marked rows, else the row under the cursor.
+  static List<Ref> targets(DashRows sight, Place place) {
+    var marks = place.list().marks();
+    return marks.isEmpty() ? chosen(sight, place).stream().toList() : List.copyOf(marks);
+  }
+
   /// What the keys act on: the object under the cursor or of the page; a task's or route's service.
   public static Optional<Ref> subject(DashRows sight, Place place) {
     return chosen(sight, place)

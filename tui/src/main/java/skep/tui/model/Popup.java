@@ -39,6 +39,11 @@ public sealed interface Popup {
   /// @param complaint what is wrong with it; empty: nothing
   record SearchPrompt(EditLine line, String complaint) implements Popup {}
 
+  /// The filter of a log, or the time to go to.
+  ///
+  /// @param complaint what is wrong with it; empty: nothing
+  record LogPrompt(boolean isTime, EditLine line, String complaint) implements Popup {}
+
   /// Menu of actions.
   record Menu(String title, List<Ref> targets, List<Item> items, int index) implements Popup {
     public Menu {
@@ -51,10 +56,15 @@ public sealed interface Popup {
   }
 
   /// Something has to be typed before it is clear what is to be done.
-  record Ask(Verb verb, List<Ref> targets, String label, EditLine line, String complaint)
-      implements Popup {
+  ///
+  /// @param field the answer, with its completions
+  record Ask(Verb verb, List<Ref> targets, Command field, String complaint) implements Popup {
     public Ask {
       targets = List.copyOf(targets);
+    }
+
+    Ask with(Command changed) {
+      return new Ask(verb, targets, changed, "");
     }
   }
 

@@ -18,7 +18,7 @@ final class PopupKeys {
     return switch (key.name()) {
       case "Enter" ->
           prompt.complaint().isEmpty()
-              ? DashStep.of(Movement.chosen(model).withPopup(Popup.NONE))
+              ? DashStep.of(LogKeys.searched(model.withPopup(Popup.NONE)))
               : DashStep.of(model);
       case "Esc" -> DashStep.of(filtered(model, Filter.ALL).withPopup(Popup.NONE));
       default -> {
@@ -82,20 +82,24 @@ final class PopupKeys {
     };
   }
 
-  static DashModel ask(DashModel model, Popup.Ask ask, Key key) {
+  static DashStep ask(DashModel model, Popup.Ask ask, Key key) {
+    var line = ask.field().line();
     return switch (key.name()) {
-      case "Esc" -> model.withPopup(Popup.NONE);
+      case "Esc" -> DashStep.of(model.withPopup(Popup.NONE));
+      case "Tab" -> CommandPrompt.tab(model, 1);
+      case "Shift-Tab" -> CommandPrompt.tab(model, -1);
       case "Enter" -> {
-        var typed = ask.line().text().strip();
+        var typed = line.text().strip();
         var complaint = ask.verb().complaint(typed);
-        yield complaint.isEmpty()
-            ? proposed(model, ask, typed)
-            : model.withPopup(
-                new Popup.Ask(ask.verb(), ask.targets(), ask.label(), ask.line(), complaint));
+        yield DashStep.of(
+            complaint.isEmpty()
+                ? proposed(model, ask.verb(), ask.targets(), typed)
+                : model.withPopup(
+                    new Popup.Ask(ask.verb(), ask.targets(), ask.field(), complaint)));
       }
       default ->
-          model.withPopup(
-              new Popup.Ask(ask.verb(), ask.targets(), ask.label(), ask.line().typed(key), ""));
+          DashStep.of(
+              model.withPopup(ask.with(new Popup.Command(line.typed(key), List.of(), -1, -1))));
     };
   }
 
@@ -119,8 +123,11 @@ final class PopupKeys {
   /// Enter alone is a No, unless the name was typed.
   static DashStep confirm(DashModel model, Popup.Confirm confirm, Key key) {
     var proposal = confirm.proposal();
+    if (key.isYes() && proposal.isUnexplained(model.fetched())) {
+      return DashStep.of(model.saying("answer when the changes are shown", Style.WARN));
+    }
     if (!proposal.isSevere()) {
-      return key.name().equals("y") && !proposal.commands().isEmpty()
+      return key.isYes() && !proposal.commands().isEmpty()
           ? started(model, proposal)
           : DashStep.of(cancelled(model));
     }
@@ -143,14 +150,14 @@ final class PopupKeys {
   }
 
   static DashStep leave(DashModel model, Key key) {
-    return key.name().equals("y")
+    return key.isYes()
         ? DashStep.of(model.withPopup(Popup.NONE), new DashCall.Quit())
         : DashStep.of(model.withPopup(Popup.NONE));
   }
 
   static DashModel unlock(DashModel model, Key key) {
     var closed = model.withPopup(Popup.NONE);
-    return key.name().equals("y")
+    return key.isYes()
         ? closed
             .withSettings(model.settings().withIsReadOnly(false))
             .saying("changes are possible", Style.WARN)
@@ -177,29 +184,34 @@ final class PopupKeys {
       case VARIABLES -> closed.withTrail(model.trail().down(Place.of(View.VARIABLES, target)));
       case SET_VARIABLE -> model.withPopup(Popup.Command.of(project.line("env set") + " "));
       case REMOVE_VARIABLE -> model.withPopup(Popup.Command.of(project.line("env rm") + " "));
-      default -> asked(model, menu, item);
+      default ->
+          asked(model, item.verb(), item.verb().isForSwarm() ? List.of(Ref.SWARM) : menu.targets());
     };
   }
 
-  private static DashModel asked(DashModel model, Popup.Menu menu, Popup.Menu.Item item) {
-    if (!item.verb().question().isEmpty()) {
-      var initial = initial(model, menu, item.verb());
-      return model.withPopup(
-          new Popup.Ask(
-              item.verb(), menu.targets(), item.verb().question(), EditLine.of(initial), ""));
-    }
-    var proposal = new ProposedActions(model).proposal(item.verb(), menu.targets(), "");
-    return model.withPopup(new Popup.Confirm(proposal, EditLine.EMPTY));
+  /// Opens the verb's field if it has one, else its question.
+  static DashModel asked(DashModel model, Verb verb, List<Ref> targets) {
+    return verb.question().isEmpty()
+        ? proposed(model, verb, targets, "")
+        : model.withPopup(
+            new Popup.Ask(
+                verb, targets, Popup.Command.of(initial(model, targets.getFirst(), verb)), ""));
   }
 
   /// What it is now, to be changed.
-  private static String initial(DashModel model, Popup.Menu menu, Verb verb) {
-    var id = menu.targets().getFirst().id();
+  private static String initial(DashModel model, Ref target, Verb verb) {
+    var id = target.id();
+    var ports = new PortActions(model.sight(), Texts.nameOf(model, target));
     var spec = model.swarm().objects().service(id).map(service -> service.spec());
     return switch (verb) {
       case SCALE -> spec.map(known -> String.valueOf(known.mode().replicas())).orElse("");
       case IMAGE -> spec.map(known -> known.taskTemplate().containerSpec().image()).orElse("");
 
+      case WITHDRAW ->
+          ports.published(Panes.chosen(model.sight(), model.here())).stream()
+              .findFirst()
+              .orElse("");
+      case FORWARD -> ports.targets().stream().findFirst().orElse("");
       case DIFF_STACK, DEPLOY_STACK -> files(model.history(), id);
       default -> "";
     };
@@ -224,8 +236,8 @@ final class PopupKeys {
     return "";
   }
 
-  private static DashModel proposed(DashModel model, Popup.Ask ask, String typed) {
-    var proposal = new ProposedActions(model).proposal(ask.verb(), ask.targets(), typed);
+  private static DashModel proposed(DashModel model, Verb verb, List<Ref> targets, String typed) {
+    var proposal = new ProposedActions(model).proposal(verb, targets, typed);
     return model.withPopup(new Popup.Confirm(proposal, EditLine.EMPTY));
   }
 

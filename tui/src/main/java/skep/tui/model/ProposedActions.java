@@ -9,6 +9,7 @@ import skep.model.Node.NodeRole;
 import skep.model.Service;
 import skep.model.StoredFile;
 import skep.tui.lists.DashRows;
+import skep.tui.lists.Fetched;
 import skep.tui.lists.Fetched.Request;
 import skep.tui.lists.Ref;
 import skep.tui.lists.StoredFileTable;
@@ -21,10 +22,12 @@ import skep.watch.SwarmView.DaemonConnection;
 public final class ProposedActions {
   private final DashRows sight;
   private final LocalProjects projects;
+  private final boolean isDemo;
 
   public ProposedActions(DashModel model) {
     this.sight = model.sight();
     this.projects = model.projects();
+    this.isDemo = model.settings().demo().isOn();
   }
 
   /// The menu for things of one kind.
@@ -49,7 +52,13 @@ public final class ProposedActions {
           services(targets).stream().anyMatch(row -> row.desired() > 0 && isReplicated(row));
       case START ->
           services(targets).stream().anyMatch(row -> row.desired() == 0 && isReplicated(row));
-      case RUN_ONCE, RELEASES, ROLL_BACK_PROJECT -> isOne;
+      case RUN_ONCE, RELEASES, ROLL_BACK_PROJECT, REPLACE_HOST -> isOne;
+      case PUBLISH_PORT, PUBLISH_NAME, FORWARD -> isOne && !isJobs(targets);
+      case WITHDRAW ->
+          isOne
+              && !new PortActions(sight, names(targets).getFirst())
+                  .published(Optional.empty())
+                  .isEmpty();
       case PROJECT -> isOne && ProjectActions.of(sight, first).isPresent();
       case RESTART_PROJECT -> isOne && !project.restartable().isEmpty();
       case MAINTENANCE_ON ->
@@ -93,8 +102,17 @@ public final class ProposedActions {
     if (verb == Verb.VARIABLES) {
       return sight.rights().toChange(targets.getFirst());
     }
+    if (verb == Verb.BOOTSTRAP && !isDemo) {
+      return isReadOnly ? "read-only" : "";
+    }
+    if (verb == Verb.DEPLOY_HERE && projects.inDirectory().isEmpty()) {
+      return "no Compose file here";
+    }
     var general =
         targets.stream()
+            .map(
+                ref ->
+                    verb == Verb.DEPLOY_HERE ? Ref.stack(projects.inDirectory().orElse("")) : ref)
             .map(sight.rights()::toChange)
             .filter(forbidden -> !forbidden.isEmpty())
             .findFirst()
@@ -120,18 +138,28 @@ public final class ProposedActions {
               .map(name -> "in use by " + name)
               .orElse("");
       case RUN_JOB -> isJobs(targets) ? "" : "not a job";
+      // They would act on the user's real swarm.
+      case BOOTSTRAP, ADD_WORKERS, ADD_MANAGERS, REPLACE_HOST, REBOOT_HOST ->
+          isDemo ? "not in the demo" : "";
       case PREVIEW_UP, UP ->
           targets.stream()
                   .allMatch(ref -> isProject(ref) && projects.upFlags().containsKey(ref.id()))
               ? ""
               : "only from its directory";
-      case MOVE_VOLUME, PROMOTE_VOLUME, HOME_VOLUME, PRUNE_VOLUME, REMOVE_VOLUME ->
+      case MOVE_VOLUME, BACK_UP_VOLUME, PROMOTE_VOLUME, HOME_VOLUME, PRUNE_VOLUME, REMOVE_VOLUME ->
           VolumeActions.refusal(sight, verb, targets);
       case ROLL_BACK ->
           services(targets).stream().allMatch(row -> row.service().previousSpec().isPresent())
               ? ""
               : "no earlier version";
       case LABEL,
+          DEPLOY_HERE,
+          PUBLISH_PORT,
+          PUBLISH_NAME,
+          FIRST_PORT,
+          FIRST_NAME,
+          WITHDRAW,
+          FORWARD,
           REMOVE_NODE,
           IMAGE,
           VARIABLE,
@@ -195,18 +223,24 @@ public final class ProposedActions {
     return same == 1 ? name : id;
   }
 
-  /// One task alone.
-  static ProposedAction restarted(TaskHealth row) {
-    var task = row.task();
-    // Of a global service, since names of nodes need not be unique.
-    var name = task.serviceName() + "." + task.nodeId().orElse("");
-    name = task.number() > 0 ? row.name() : name;
+  static ProposedAction restarted(List<TaskHealth> rows) {
     return ActionRequest.plain(
-        "restart " + row.name(),
+        "restart " + String.join(" ", rows.stream().map(TaskHealth::name).toList()),
+        rows.stream()
+            .map(
+                row ->
+                    "%s%s stops, and a new task takes its place"
+                        .formatted(row.name(), row.node().isEmpty() ? "" : " on " + row.node()))
+            .toList(),
         List.of(
-            "%s%s stops, and a new task takes its place"
-                .formatted(row.name(), row.node().isEmpty() ? "" : " on " + row.node())),
-        List.of("service restart --detach " + name));
+            "service restart --detach "
+                + String.join(" ", rows.stream().map(ProposedActions::uniqueName).toList())));
+  }
+
+  /// A task of a global service is named by its node's id, since names of nodes need not be unique.
+  private static String uniqueName(TaskHealth row) {
+    var task = row.task();
+    return task.number() > 0 ? row.name() : task.serviceName() + "." + task.nodeId().orElse("");
   }
 
   /// What the first network that is in use is used by; empty: all are free.
@@ -285,6 +319,12 @@ public final class ProposedActions {
 
     public ProposedAction(String title, List<String> effects, List<String> commands, String name) {
       this(title, effects, commands, name, Optional.empty(), false);
+    }
+
+    /// Whether only a dry run says what it changes, and that has not arrived.
+    boolean isUnexplained(Fetched fetched) {
+      return effects.isEmpty()
+          && preview.filter(it -> fetched.to(it).request().isEmpty()).isPresent();
     }
 
     ProposedAction previewing(Request request) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import skep.client.SwarmStatus;
 import skep.text.ShellWords;
+import skep.tui.cells.Style;
 import skep.tui.model.ProposedActions.ProposedAction;
 import skep.view.Quorum;
 import skep.watch.SwarmView;
@@ -76,9 +77,24 @@ public final class RecoveryAdvice {
                             .formatted(status.lastIndex()),
                         "May lose: writes %s never saw. `skep bootstrap apply` brings %s back later."
                             .formatted(status.source(), missing)),
-                    List.of("swarm recover --from self --confirm " + ShellWords.quoted(cluster)),
+                    List.of(
+                        "swarm recover --from %s --confirm %s"
+                            .formatted(
+                                ShellWords.quoted(status.source()), ShellWords.quoted(cluster))),
                     cluster.isEmpty() ? "recover" : cluster)
                 .watched()));
     return ways;
+  }
+
+  /// Closes the question of a way out once the quorum is back.
+  static DashModel settled(DashModel before, DashModel model) {
+    boolean isObsolete =
+        model.popup() instanceof Popup.Confirm confirm
+            && !model.swarm().isWithoutQuorum()
+            && of(before.swarm(), before.settings()).stream()
+                .anyMatch(way -> way.proposal().title().equals(confirm.proposal().title()));
+    return isObsolete
+        ? model.withPopup(Popup.NONE).saying("the quorum is back", Style.GOOD)
+        : model;
   }
 }

@@ -35,7 +35,7 @@ public final class RepairKeys {
   /// Why the step cannot be taken from here; empty: it can.
   public static String refusal(DashModel model, RepairStep step) {
     // It would act on the user's real swarm.
-    if (model.settings().demo() != DemoMode.NONE && step.command().startsWith("bootstrap ")) {
+    if (model.settings().demo().isOn() && step.command().startsWith("bootstrap ")) {
       return "not in the demo";
     }
     var forbidden = model.sight().rights().toTake(step);
@@ -91,10 +91,14 @@ public final class RepairKeys {
   /// takes several steps, back to those that are left.
   static DashModel continued(DashModel before, DashModel model) {
     if (model.popup() instanceof Popup.Repair(var about) && troubles(model, about).isEmpty()) {
-      return model
-          .withPopup(Popup.NONE)
-          .withRepairing(Optional.empty())
-          .saying("the problem has ended", Style.GOOD);
+      // The problem of an unreachable manager becomes that of its node when the node is down.
+      var names = troubles(before, about).stream().map(Trouble::name).toList();
+      var ended = model.withPopup(Popup.NONE).withRepairing(Optional.empty());
+      return TroubleTable.of(model.sight()).items().stream()
+          .filter(row -> names.contains(row.name()))
+          .findFirst()
+          .map(row -> ended.withPopup(new Popup.Repair(row.about())))
+          .orElse(ended.saying("the problem has ended", Style.GOOD));
     }
     if (model.repairing().isEmpty() || !(model.popup() instanceof Popup.None)) {
       return model;

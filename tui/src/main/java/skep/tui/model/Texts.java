@@ -8,11 +8,19 @@ import skep.tui.keys.Action;
 import skep.tui.lists.Describe;
 import skep.tui.lists.Fetched;
 import skep.tui.lists.Ref;
-import skep.tui.model.LogBook.LogEntry;
+import skep.view.DisplayWidth;
 import skep.view.ServiceHealth;
 
 /// Contents of text views.
 public final class Texts {
+  /// The columns of the frame and of the margins.
+  private static final int MARGINS = 4;
+
+  private static final String CONTINUATION = "    ";
+
+  /// A row has at most this many characters for each column, which keeps a huge line cheap.
+  private static final int LOOKAHEAD = 4;
+
   private Texts() {}
 
   /// The lines of the view that is shown.
@@ -25,11 +33,32 @@ public final class Texts {
           here.text().lines().isEmpty()
               ? here.about().map(ref -> Describe.why(model.sight(), ref)).orElse(List.of())
               : here.text().lines();
-      case OUTPUT -> here.text().lines();
+      case OUTPUT, LINE -> here.text().lines();
+      case STREAM -> model.streams().getOrDefault(here.about().orElseThrow().id(), List.of());
       case VARIABLES -> variables(model);
-      case LOGS -> model.logs().entries().stream().map(LogEntry::line).toList();
       default -> List.of();
     };
+  }
+
+  /// The rows of a text on the screen. A long line continues in further rows, indented.
+  public static List<String> rows(DashModel model) {
+    int width = Math.max(2 * CONTINUATION.length(), model.size().width() - MARGINS);
+    var rows = new ArrayList<String>();
+    for (var line : lines(model)) {
+      var rest = line.replace('\t', ' ').stripTrailing();
+      var indent = "";
+      do {
+        var window = rest.substring(0, Math.min(rest.length(), LOOKAHEAD * width));
+        var part = DisplayWidth.cut(window, width - indent.length(), "");
+        int space = part.lastIndexOf(' ') + 1;
+        int end =
+            part.length() < rest.length() && space > part.length() / 2 ? space : part.length();
+        rows.add(indent + rest.substring(0, end));
+        rest = rest.substring(end);
+        indent = CONTINUATION;
+      } while (!rest.isEmpty());
+    }
+    return rows;
   }
 
   private static List<String> variables(DashModel model) {
@@ -62,7 +91,7 @@ public final class Texts {
           case IMAGE -> Optional.of(ServiceHealth.image(ref.id()));
           case CHANGE -> Optional.of("change");
           case REVISION -> Optional.of("release " + ref.id());
-          case SEARCH -> Optional.of("of all tasks: " + ref.id());
+          case SEARCH -> Optional.of("of all tasks" + (ref.id().isEmpty() ? "" : ": " + ref.id()));
           default -> Optional.of(ref.id());
         };
     return name.orElse(model.time().isPast() ? ref.id() : "gone");

@@ -17,6 +17,7 @@ import skep.tui.lists.Ref;
 import skep.tui.lists.TimelineTable;
 import skep.tui.lists.TimelineTable.Moment;
 import skep.tui.model.DashUpdate.DashStep;
+import skep.view.Tone;
 
 /// Moving through time, and the keys of the past. There a key does nothing unless it is listed
 /// here, so a new action is off in the past by default.
@@ -70,7 +71,11 @@ public final class TimeKeys {
     var action = model.keys().action(key);
     if (action.isEmpty()) {
       return DemoKeys.pressed(model, key)
-          .map(step -> step.calls().contains(new DashCall.ToPrompt()) ? step : refused(model))
+          .map(
+              step ->
+                  step.calls().contains(new DashCall.ToPrompt()) || key.equals(DemoTour.LEAVE)
+                      ? step
+                      : refused(model))
           .orElseGet(() -> DashStep.of(Keys.sortLetter(model, key).orElse(model)));
     }
     if (action.get() == Action.Go.BACK) {
@@ -81,7 +86,7 @@ public final class TimeKeys {
     }
     boolean isAllowed =
         switch (action.get()) {
-          case Action.Move _, Action.Go _, Action.Time _ -> true;
+          case Action.Move _, Action.Go _, Action.Time _, Action.Log _ -> true;
           case Action.ListAct list -> list != Action.ListAct.SPLIT;
           case Action.Inspect inspect ->
               inspect == Action.Inspect.LOGS || inspect == Action.Inspect.SERVICE_LOGS;
@@ -108,7 +113,7 @@ public final class TimeKeys {
       case LATER -> time.isPast() ? to(model, here.plus(time.range().stride())) : model;
       case PREVIOUS -> jump(model, here, Comparator.<Instant>reverseOrder(), "earlier");
       case NEXT -> time.isPast() ? jump(model, here, Comparator.naturalOrder(), "later") : model;
-      case NOW -> time.isPast() ? at(model, Optional.empty()) : model;
+      case NOW -> time.isPast() ? withCursor(at(model, Optional.empty())) : model;
       case RANGE -> model.withTime(time.with(time.range().next()));
       case PLOTS -> plots(model);
     };
@@ -158,6 +163,19 @@ public final class TimeKeys {
         .withEcho(model.echo().running() > 0 ? model.echo() : DashModel.Echo.NOTHING);
   }
 
+  /// Goes to the newest incident that began before the last ten minutes.
+  static DashModel toLastProblem(DashModel model) {
+    return TimelineTable.moments(model.sight(), "").stream()
+        .filter(
+            it ->
+                it.tone() == Tone.BAD
+                    && it.since().isBefore(model.now().minus(MINUTE.multipliedBy(10))))
+        .map(Moment::since)
+        .max(Comparator.naturalOrder())
+        .map(since -> withCursor(to(model, since)))
+        .orElseGet(() -> act(model, Action.Time.PREVIOUS));
+  }
+
   private static DashModel earlier(DashModel model, Instant here) {
     var wanted = here.minus(model.time().range().stride());
     var first = model.time().recordedSince().filter(wanted::isBefore);
@@ -193,7 +211,10 @@ public final class TimeKeys {
       var table = Panes.all(model.sight(), place, pane);
       for (int row = 0; row < table.size() && table.refAt(0).kind() == Ref.Kind.MOMENT; row++) {
         if (!TimelineTable.minuteOf(table.refAt(row)).isAfter(at)) {
-          var list = place.lists().get(pane).at(table.refAt(row), row);
+          var list =
+              model.time().isPast()
+                  ? place.lists().get(pane).at(table.refAt(row), row)
+                  : place.lists().get(pane).atTop();
           return model.with(place.focused(pane).with(list).focused(place.focus()));
         }
       }

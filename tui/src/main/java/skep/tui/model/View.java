@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import skep.tui.lists.AppTable;
 import skep.tui.lists.AppTable.AppRow;
+import skep.tui.lists.ContextTable;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Fetched.Request;
 import skep.tui.lists.HistoryTable;
@@ -70,6 +71,10 @@ public enum View {
       Pane.of("History", HistoryTable::of)
           .fetching(Request.Changes::new)
           .inThePast(Pane::timeline)),
+  CONTEXTS(
+      "contexts",
+      "ctx contexts use",
+      Pane.of("Contexts", ContextTable::of).fetching(_ -> new Request.Contexts())),
   PLOTS("plots", "plots", Pane.PLOTS),
   VIEWS("views", "views", Pane.of("Views", _ -> ViewTable.of()).alsoInThePast()),
 
@@ -115,9 +120,13 @@ public enum View {
   WHY("why", "", Pane.TEXT),
   /// What a command printed.
   OUTPUT("output", "", Pane.TEXT),
+  /// What an endless command prints. Its subject is the command line.
+  STREAM("live", "", Pane.TEXT),
   /// The names of a project's variables.
   VARIABLES("variables", "", Pane.TEXT),
-  LOGS("logs", "", Pane.LOGS);
+  LOGS("logs", "", Pane.LOGS),
+  /// One whole line of a log.
+  LINE("line", "", Pane.TEXT);
 
   private final String title;
   private final List<String> words;

@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.VolumeType;
+import skep.text.ShellWords;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
 import skep.tui.model.ProposedActions.ProposedAction;
@@ -47,6 +48,21 @@ final class VolumeActions {
                 "its services stop until its last changes are copied, and then run there",
                 "the old copy is set aside, not deleted"),
             List.of(("volume mv " + quoted(name) + " " + node).strip()))
+        .watched();
+  }
+
+  /// @param file empty for the repository of the volume's backup plan
+  static ProposedAction backUp(String name, String file) {
+    return ActionRequest.plain(
+            "back up " + name,
+            List.of(
+                "its files are saved to "
+                    + (file.isEmpty() ? "its repository" : file + " on this machine"),
+                "its tasks may be frozen for a moment"),
+            List.of(
+                "volume backup "
+                    + quoted(name)
+                    + (file.isEmpty() ? "" : " " + ShellWords.quoted(file))))
         .watched();
   }
 

@@ -1,5 +1,6 @@
 package skep.tui.screens;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import skep.tui.cells.Area;
@@ -8,17 +9,19 @@ import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
+import skep.tui.keys.Key;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
 import skep.tui.model.DashModel;
 import skep.tui.model.DashUpdate;
 import skep.tui.model.DemoKeys;
-import skep.tui.model.DemoMode;
 import skep.tui.model.Pane;
 import skep.tui.model.Panes;
 import skep.tui.model.Popup;
 import skep.tui.model.RecoveryAdvice;
 import skep.tui.model.RepairKeys;
+import skep.tui.model.Streams;
+import skep.tui.model.Verb;
 import skep.tui.model.View;
 import skep.view.DisplayWidth;
 
@@ -38,6 +41,8 @@ final class Footer {
 
   private static final int GAP = 2;
   private static final int LEAST_COMMAND = 20;
+  private static final int WHOLE_ERROR_ROWS = 4;
+  private static final Duration WHOLE_ERROR_SHOWN = Duration.ofSeconds(10);
 
   private static final List<Hint> DEMO_HINTS =
       List.of(
@@ -54,10 +59,10 @@ final class Footer {
     if (model.time().isPast()) {
       Line.of(" THE PAST: nothing can be changed here ", Style.MATCH)
           .plus(
-              model.settings().demo() == DemoMode.NONE ? "" : " made up before the demo's start ",
+              !model.settings().demo().isOn() ? "" : " made up before the demo's start ",
               Style.WARN)
           .draw(frame, 2, bottom - 3, limit);
-    } else if (model.settings().demo() != DemoMode.NONE) {
+    } else if (model.settings().demo().isOn()) {
       int x = frame.put(2, bottom - 3, " DEMO: containers are simulated  ", Style.WARN);
       frame.put(
           x,
@@ -67,6 +72,7 @@ final class Footer {
           Style.PLAIN);
       hints(frame, x, bottom - 3, limit, DEMO_HINTS);
     }
+    forwards(frame, bottom - 3, limit, model);
     switch (model.popup()) {
       case Popup.Command prompt ->
           Prompts.command(frame, new Area(2, bottom - 2, limit - 2, 1), prompt);
@@ -74,6 +80,8 @@ final class Footer {
           Prompts.filter(frame, new Area(2, bottom - 2, limit - 2, 1), prompt);
       case Popup.SearchPrompt prompt ->
           Prompts.search(frame, new Area(2, bottom - 2, limit - 2, 1), prompt);
+      case Popup.LogPrompt prompt ->
+          Prompts.log(frame, new Area(2, bottom - 2, limit - 2, 1), prompt);
       // The window has the command and its result, and takes the keys that this line offers.
       case Popup.CommandWindow _ -> {}
       case Popup.None _,
@@ -90,11 +98,55 @@ final class Footer {
     hints(frame, 2, bottom - 1, limit, hints(model, sight));
   }
 
+  /// Names the forwards that run, at the right end of the line above the footer.
+  private static void forwards(Frame frame, int y, int limit, DashModel model) {
+    var ports =
+        Streams.forwards(model).stream()
+            .map(
+                it ->
+                    model.streams().getOrDefault(it, List.of()).stream()
+                        .findFirst()
+                        .orElse(it + " ..."))
+            .toList();
+    if (!ports.isEmpty()) {
+      var line =
+          Line.of(" " + String.join(", ", ports) + "  ", Style.ACCENT)
+              .plus(model.keys().key(Action.Do.INTERRUPT), Style.KEY)
+              .plus(" ends ", Style.DIM);
+      line.draw(frame, Math.max(2, limit - line.width()), y, limit);
+    }
+  }
+
+  /// Shows a new error whole above the footer, if its one line cuts it.
+  private static void wholeError(Frame frame, int y, int limit, DashModel model) {
+    var echo = model.echo();
+    if (echo.style() != Style.BAD
+        || !(model.popup() instanceof Popup.None)
+        || model.now().isAfter(model.echoedAt().plus(WHOLE_ERROR_SHOWN))) {
+      return;
+    }
+    var rows = TablePane.wrapped(echo.text(), limit - 2).stream().limit(WHOLE_ERROR_ROWS).toList();
+    int top = y - 1 - rows.size();
+    frame.clear(new Area(1, top - 1, limit, rows.size() + 1));
+    frame.horizontal(0, limit + 1, top - 1);
+    for (int i = 0; i < rows.size(); i++) {
+      frame.put(2, top + i, limit, rows.get(i), Style.BAD);
+    }
+  }
+
+  /// The actions that the last line offers in this view, also those for which it has no room.
+  static List<Action> actions(DashModel model) {
+    return hints(model.withPopup(Popup.NONE), model.sight()).stream()
+        .flatMap(hint -> Key.parse(hint.keys()).flatMap(model.keys()::action).stream())
+        .distinct()
+        .toList();
+  }
+
   private static void echo(Frame frame, int y, int limit, DashModel model) {
     var echo = model.echo();
     int x = 2;
     int end = limit;
-    if (!echo.command().isEmpty() && !echo.text().isEmpty()) {
+    if (echo.isOfCommand() && !echo.command().isEmpty() && !echo.text().isEmpty()) {
       int lines = echo.output().lines().size();
       var keys = Line.EMPTY;
       if (lines > 0 && model.here().view() != View.OUTPUT) {
@@ -128,6 +180,9 @@ final class Footer {
               + GAP;
     }
     Line.of(echo.text(), echo.style()).draw(frame, x, y, end);
+    if (x + DisplayWidth.of(echo.text()) > end) {
+      wholeError(frame, y, limit, model);
+    }
   }
 
   /// Those that fit, and those that are kept: who does not know the keys must find the help.
@@ -162,7 +217,12 @@ final class Footer {
               new Hint("Tab", "complete"),
               new Hint("Up", "earlier"),
               new Hint("Esc", "cancel"));
-      case Popup.FilterPrompt _ ->
+      case Popup.None _, Popup.FilterPrompt _, Popup.LogPrompt _
+          when model.here().pane() == Pane.LOGS ->
+          LogScreen.hints(model).stream()
+              .map(it -> new Hint(it.keys(), it.text(), it.isKept()))
+              .toList();
+      case Popup.FilterPrompt _, Popup.LogPrompt _ ->
           List.of(
               new Hint("Enter", "keep"),
               new Hint("Esc", "all rows"),
@@ -173,7 +233,10 @@ final class Footer {
       case Popup.Menu _ ->
           List.of(new Hint("letter or Enter", "choose (asks first)"), new Hint("Esc", "cancel"));
       case Popup.Ask _ ->
-          List.of(new Hint("Enter", "go on (asks first)"), new Hint("Esc", "cancel"));
+          List.of(
+              new Hint("Enter", "go on (asks first)"),
+              new Hint("Tab", "complete"),
+              new Hint("Esc", "cancel"));
       case Popup.CommandWindow _ when model.transcript().question().isPresent() ->
           List.of(new Hint("Enter", "answer"), new Hint("Esc", "cancel the command"));
       case Popup.CommandWindow _ when model.transcript().isRunning() ->
@@ -203,8 +266,7 @@ final class Footer {
   private static List<Hint> keys(DashModel model, DashRows sight) {
     var hints = new ArrayList<Hint>();
     var here = model.here();
-    boolean isLogs = here.pane() == Pane.LOGS;
-    boolean isText = here.pane() == Pane.TEXT || isLogs;
+    boolean isText = here.pane() == Pane.TEXT;
     if (model.transcript().isRunning()) {
       boolean isAsking = model.transcript().question().isPresent();
       add(hints, model, Action.Do.OUTPUT, isAsking ? "ANSWER THE QUESTION" : "watch or stop it");
@@ -213,6 +275,9 @@ final class Footer {
         && !RecoveryAdvice.of(sight.swarm(), model.settings()).isEmpty()
         && sight.rights().toAdminister().isEmpty()) {
       hints.add(new Hint("1-3", "ways out (ask first)"));
+    }
+    if (Verb.adding(model).contains(Verb.BOOTSTRAP) && !isText) {
+      add(hints, model, Action.Do.ACTIONS, "make a swarm");
     }
     if (here.view() != View.OVERVIEW) {
       Panes.troubleAt(sight, here)
@@ -247,11 +312,6 @@ final class Footer {
     if (isText) {
       add(hints, model, Action.ListAct.FILTER, "search");
       add(hints, model, Action.ListAct.SAVE, "save");
-      if (isLogs) {
-        add(hints, model, Action.ListAct.FOLLOW, "follow");
-        add(hints, model, Action.ListAct.WRAP, "wrap");
-        add(hints, model, Action.ListAct.TIME, "times");
-      }
     } else if (here.view() == View.PLOTS) {
       add(hints, model, Action.Time.RANGE, "range");
       add(hints, model, Action.Time.PREVIOUS, "past");
@@ -267,7 +327,7 @@ final class Footer {
         add(hints, model, Action.Inspect.SHELL, "shell");
       }
       add(hints, model, Action.Inspect.WHY, "why");
-      if (mayChange && project.isEmpty()) {
+      if (mayChange && project.isEmpty() && !sight.swarm().objects().isEmpty()) {
         add(hints, model, Action.Do.ACTIONS, "actions");
       }
       if (List.of(View.OVERVIEW, View.STACK, View.SERVICE, View.NODE).contains(here.view())) {
@@ -277,6 +337,13 @@ final class Footer {
       add(hints, model, Action.ListAct.FILTER, "filter");
     }
     add(hints, model, Action.Do.COMMAND, "command");
+    if (!isText
+        && Panes.subject(sight, here).filter(it -> it.kind() == Ref.Kind.SERVICE).isPresent()) {
+      add(hints, model, Action.Do.COPY_URL, "copy URL");
+      if (sight.rights().canChange()) {
+        add(hints, model, Action.Do.FORWARD, "forward");
+      }
+    }
     if (here.view().panes().size() > 1 && here.view() != View.STACK) {
       add(hints, model, Action.Move.PANE, "pane");
     }

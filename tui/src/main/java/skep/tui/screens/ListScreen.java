@@ -108,7 +108,11 @@ final class ListScreen {
     var line =
         Line.of(" " + titled(here, pane) + " ", hasFocus ? Style.TITLE : other)
             .plus(count(sight, here, index), Style.DIM);
-    return line.draw(frame, area.x() + 2, area.y(), area.right() - 2);
+    int end = line.draw(frame, area.x() + 2, area.y(), area.right() - 2);
+    if (hasFocus && here.lists().size() > 1 && !here.isZoomed()) {
+      frame.choose(new Area(area.x() + 2, area.y(), end - area.x() - 2, 1));
+    }
+    return end;
   }
 
   private static void single(Frame frame, Area area, DashModel model, DashRows sight) {
@@ -162,8 +166,9 @@ final class ListScreen {
     int all = Panes.count(sight, here, index);
     var list = here.lists().get(index);
     if (list.filter().isAll()) {
-      // Its rows are projects and services.
-      return pane == Pane.APPS ? "" : all + " ";
+      boolean isUnknown = all == 0 && !sight.swarm().isCurrent(sight.now());
+      // The rows of APPS are both projects and services.
+      return pane == Pane.APPS || isUnknown ? "" : all + " ";
     }
     int shown = Panes.table(sight, here, index).size();
     return "%d of %d, filter %s ".formatted(shown, all, list.filter().text());

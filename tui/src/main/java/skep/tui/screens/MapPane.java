@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import skep.model.Node.NodeState;
 import skep.model.Service;
 import skep.model.Task.TaskState;
 import skep.tui.cells.Area;
@@ -15,6 +16,7 @@ import skep.tui.cells.ClickTarget;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
+import skep.tui.lists.Amounts;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
 import skep.tui.lists.Table;
@@ -31,8 +33,11 @@ import skep.view.Tone;
 /// task that has just come to its node is pointed at; one on its way out is hollow. Where columns
 /// would not show everything, each node is a line with one cell for each task.
 final class MapPane {
-  private static final int[] WIDTHS = {16, 12, 9, 6, 4};
+  private static final int[] WIDTHS = {28, 22, 18, 14, 12, 9, 6, 4};
   private static final int HEAD = 3;
+
+  /// A narrower column shows neither load nor data.
+  private static final int DETAILS_FROM = 12;
 
   /// Columns of `+99 others`.
   private static final int MORE = 10;
@@ -79,6 +84,9 @@ final class MapPane {
       for (int i = 0; i < table.size(); i++) {
         var column = new Area(area.x() + i * (width + 1), area.y(), width, board.height());
         column(frame, column, sight, table.refAt(i), blocks);
+        if (width >= DETAILS_FROM) {
+          details(frame, column.below(HEAD + most + 1), sight, table.refAt(i).id());
+        }
         frame.click(column, new ClickTarget.ListRow(0, table.refAt(i).text()));
         if (i == position) {
           frame.choose(column.top(1));
@@ -186,6 +194,48 @@ final class MapPane {
       var line = new Area(area.x(), area.y() + HEAD + i, area.width(), 1);
       block(frame, line, tasks.get(i));
     }
+  }
+
+  /// The node's load and its volumes, as far as there is room below the tasks.
+  private static void details(Frame frame, Area area, DashRows sight, String nodeId) {
+    var lines = new ArrayList<Line>();
+    var load = sight.swarm().usage().history(nodeId);
+    boolean isUp =
+        sight
+            .health()
+            .node(nodeId)
+            .filter(it -> it.node().status().state() == NodeState.READY)
+            .isPresent();
+    if (isUp && !load.cpu().isEmpty()) {
+      lines.add(gauge("CPU", load.cpu().getLast(), area.width()));
+      lines.add(gauge("MEM", load.memory().getLast(), area.width()));
+      lines.add(Line.EMPTY);
+    }
+    for (var volume : sight.swarm().data().volumes()) {
+      volume
+          .copyOn(nodeId)
+          .ifPresent(
+              copy -> {
+                var size = copy.sizeBytes().map(bytes -> " " + Amounts.bytes(bytes)).orElse("");
+                lines.add(Line.of(ending(volume.name(), area.width()), Style.ACCENT));
+                lines.add(Line.of(" " + copy.role().wire() + size, Style.DIM));
+              });
+    }
+    if (lines.size() > area.height() && area.height() > 0) {
+      lines.set(area.height() - 1, Line.of("more in :vol", Style.DIM));
+    }
+    for (int i = 0; i < Math.min(lines.size(), area.height()); i++) {
+      lines.get(i).draw(frame, area.x(), area.y() + i, area.right());
+    }
+  }
+
+  private static Line gauge(String title, double percent, int width) {
+    var cell = Amounts.percent(percent);
+    var number = "%5s".formatted(cell.text());
+    int bar = width - title.length() - 1 - number.length() - 1;
+    return Line.of(title + " ", Style.DIM)
+        .plus(Amounts.bar(Math.round(percent), 100, bar), Style.ACCENT)
+        .plus(number, cell.style());
   }
 
   private static void block(Frame frame, Area area, Block block) {

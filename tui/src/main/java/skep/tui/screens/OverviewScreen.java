@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import skep.base.OtherSwarm;
 import skep.client.PastMinute;
 import skep.tui.cells.Area;
 import skep.tui.cells.Frame;
@@ -27,6 +28,9 @@ final class OverviewScreen {
   /// From this many rows on, a long list leaves room for plots.
   private static final int PLOTS_FROM = 28;
 
+  /// From this many rows on, the nodes are always shown.
+  private static final int STRIP_FROM = 16;
+
   private static final int PLOT_ROWS = 8;
   private static final int TOUR_ROWS = 11;
   private static final int TOUR_WIDTH = 60;
@@ -48,25 +52,35 @@ final class OverviewScreen {
     var summary =
         sight.time().isPast() ? pastSummary(sight) : summary(model, sight, area.width() - 4);
     summary.draw(frame, 2, area.y(), area.right() - 2);
-    panes(frame, troubles(frame, area.below(1), model, sight), model, sight);
+    var rest = area.below(1 + troubleRows(area.below(1), model, sight));
+    if (Layout.of(rest, model, sight).hasNodes()
+        || sight.time().isPast()
+        || area.height() < STRIP_FROM) {
+      panes(frame, troubles(frame, area.below(1), model, sight), model, sight);
+      return;
+    }
+    NodeStrip.draw(frame, new Area(2, area.y() + 1, area.width() - 4, 1), sight);
+    panes(frame, troubles(frame, area.below(2), model, sight), model, sight);
   }
 
-  /// What is wrong comes first, and takes the room that it needs. Returns the area below.
-  private static Area troubles(Frame frame, Area area, DashModel model, DashRows sight) {
+  /// What is wrong comes first, and takes the rows that it needs, with its title.
+  private static int troubleRows(Area area, DashModel model, DashRows sight) {
     if (TroubleTable.isEmpty(sight)) {
-      return area;
+      return 0;
     }
     int wanted = TroublePane.height(model, sight, area.width() - 2);
-    int rows = Math.clamp(wanted, 1, Math.max(1, area.height() - 1 - LEAST_ROWS));
-    frame.horizontal(0, area.width() - 1, area.y());
-    pane(frame, area.top(rows + 2), model, sight, 0);
-    return area.below(rows + 1);
+    return 1 + Math.clamp(wanted, 1, Math.max(1, area.height() - 1 - LEAST_ROWS));
+  }
+
+  /// Returns the area below.
+  private static Area troubles(Frame frame, Area area, DashModel model, DashRows sight) {
+    return list(frame, area, troubleRows(area, model, sight), model, sight, 0);
   }
 
   /// Numbers of everything; the load goes first when there is no room.
   private static Line summary(DashModel model, DashRows sight, int width) {
     if (sight.swarm().connection() instanceof DaemonConnection.Lost lost) {
-      return Line.of(lost.why(), Style.BAD);
+      return Line.of(OtherSwarm.in(lost.why()).orElse(lost.why()), Style.BAD);
     }
     if (!model.swarm().isCurrent(model.now())) {
       return Line.of("NODES ", Style.HEADING)
@@ -138,39 +152,57 @@ final class OverviewScreen {
         .collect(Collectors.joining(" "));
   }
 
-  /// Hands out the rows in the order of importance. Nodes stand beside the applications only if
-  /// that cuts nothing important, else beside the time line or by themselves.
-  private static void panes(Frame frame, Area area, DashModel model, DashRows sight) {
-    var here = model.here();
-    var plots = new PlotBand(model, sight, Optional.empty());
-    boolean isTour = isTour(sight);
-    int appsWidth = isTour ? TOUR_WIDTH : TablePane.width(Panes.all(sight, here, APPS));
-    int nodesWidth = TablePane.width(Panes.all(sight, here, NODES)) + 3;
-    boolean isBeside = appsWidth + 2 + nodesWidth <= area.width();
-    int nodes = HEAD + Math.max(1, Panes.count(sight, here, NODES));
-    int apps = isTour ? TOUR_ROWS : HEAD + Panes.count(sight, here, APPS) + 1;
-    int reserved = area.height() >= PLOTS_FROM ? plots.height(area.width(), PLOT_ROWS) : 0;
-    int top = Math.min(isBeside ? Math.max(apps, nodes + 1) : apps, area.height() - reserved);
-    int free = area.height() - top;
-    free -= plots.height(area.width(), Math.min(free, PLOT_ROWS));
-    boolean isBelow = !isBeside && nodes <= free;
-    boolean isAtBottom = isBelow && area.width() - nodesWidth >= TIMELINE_WIDTH;
-    int below = isBelow && !isAtBottom ? nodes : 0;
-    free -= below;
-    int moments = Math.clamp(Panes.count(sight, here, TIMELINE), 1, LEAST_MOMENTS);
-    int least = free > HEAD ? Math.min(free, Math.max(HEAD + moments, isAtBottom ? nodes : 0)) : 0;
-    int band = plots.height(area.width(), area.height() - top - below - least);
-    int timeline = least == 0 ? 0 : area.height() - top - below - band;
-    top = area.height() - below - band - timeline;
-
-    var first = row(frame, area.top(top), isBeside ? nodesWidth : 0, model, sight);
-    tabs(frame, first, model, sight, !isBeside && !isBelow, timeline == 0);
-    var rest = list(frame, area.below(top), below, model, sight, NODES);
-    if (band > 0) {
-      plots.draw(frame, rest.top(band));
+  /// The rows of each part. Nodes stand beside the applications only if that cuts nothing
+  /// important, else beside the time line or by themselves.
+  ///
+  /// @param nodesAtTop the width of the nodes beside the applications; 0 if they are not there
+  /// @param nodesAtBottom the same beside the time line
+  /// @param below the rows of the nodes by themselves
+  private record Layout(
+      int top, int nodesAtTop, int below, int band, int timeline, int nodesAtBottom) {
+    /// Hands out the rows in the order of importance.
+    static Layout of(Area area, DashModel model, DashRows sight) {
+      var here = model.here();
+      var plots = new PlotBand(model, sight, Optional.empty());
+      boolean isTour = isTour(sight);
+      int appsWidth = isTour ? TOUR_WIDTH : TablePane.width(Panes.all(sight, here, APPS));
+      int nodesWidth = TablePane.width(Panes.all(sight, here, NODES)) + 3;
+      boolean isBeside = appsWidth + 2 + nodesWidth <= area.width();
+      int nodes = HEAD + Math.max(1, Panes.count(sight, here, NODES));
+      int apps = isTour ? TOUR_ROWS : HEAD + Panes.count(sight, here, APPS) + 1;
+      int reserved = area.height() >= PLOTS_FROM ? plots.height(area.width(), PLOT_ROWS) : 0;
+      int top = Math.min(isBeside ? Math.max(apps, nodes + 1) : apps, area.height() - reserved);
+      int free = area.height() - top;
+      free -= plots.height(area.width(), Math.min(free, PLOT_ROWS));
+      boolean isBelow = !isBeside && nodes <= free;
+      boolean isAtBottom = isBelow && area.width() - nodesWidth >= TIMELINE_WIDTH;
+      int below = isBelow && !isAtBottom ? nodes : 0;
+      free -= below;
+      int moments = Math.clamp(Panes.count(sight, here, TIMELINE), 1, LEAST_MOMENTS);
+      int least =
+          free > HEAD ? Math.min(free, Math.max(HEAD + moments, isAtBottom ? nodes : 0)) : 0;
+      int band = plots.height(area.width(), area.height() - top - below - least);
+      int timeline = least == 0 ? 0 : area.height() - top - below - band;
+      top = area.height() - below - band - timeline;
+      return new Layout(
+          top, isBeside ? nodesWidth : 0, below, band, timeline, isAtBottom ? nodesWidth : 0);
     }
-    if (timeline > 0) {
-      var last = row(frame, rest.below(band), isAtBottom ? nodesWidth : 0, model, sight);
+
+    boolean hasNodes() {
+      return nodesAtTop + below + nodesAtBottom > 0;
+    }
+  }
+
+  private static void panes(Frame frame, Area area, DashModel model, DashRows sight) {
+    var layout = Layout.of(area, model, sight);
+    var first = row(frame, area.top(layout.top()), layout.nodesAtTop(), model, sight);
+    tabs(frame, first, model, sight, !layout.hasNodes(), layout.timeline() == 0);
+    var rest = list(frame, area.below(layout.top()), layout.below(), model, sight, NODES);
+    if (layout.band() > 0) {
+      new PlotBand(model, sight, Optional.empty()).draw(frame, rest.top(layout.band()));
+    }
+    if (layout.timeline() > 0) {
+      var last = row(frame, rest.below(layout.band()), layout.nodesAtBottom(), model, sight);
       pane(frame, last, model, sight, TIMELINE);
     }
   }

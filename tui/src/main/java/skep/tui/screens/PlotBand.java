@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import skep.client.StatsHistory;
@@ -23,6 +24,7 @@ import skep.tui.lists.Ref;
 import skep.tui.lists.ShownTime.SeriesInRange;
 import skep.tui.lists.TimelineTable;
 import skep.tui.model.DashModel;
+import skep.tui.model.View;
 import skep.view.Plot;
 import skep.view.PlotUnit;
 import skep.watch.SwarmUsage;
@@ -51,6 +53,10 @@ final class PlotBand {
   private final DashModel model;
   private final DashRows sight;
   private final List<TitledPlot> plots = new ArrayList<>();
+
+  /// The titles of the plots that are zero throughout, which the heading names instead.
+  private final List<String> flat = new ArrayList<>();
+
   private final Optional<SeriesInRange> recorded;
   private final Optional<StatsPoint> minute;
   private final List<Instant> deploys;
@@ -75,6 +81,9 @@ final class PlotBand {
 
   /// The rows that it takes of `free` ones, with its title; 0 if no plot fits.
   int height(int width, int free) {
+    if (plots.isEmpty() && !flat.isEmpty()) {
+      return Math.clamp(free, 0, 1);
+    }
     if (plots.isEmpty() || free <= LEAST_HEIGHT) {
       // The past says that it has no numbers.
       return plots.isEmpty() && sight.time().isPast() && free > LEAST_HEIGHT ? 2 : 0;
@@ -92,6 +101,9 @@ final class PlotBand {
     frame.horizontal(0, area.width() - 1, area.y());
     title().draw(frame, 2, area.y(), area.right() - 2);
     var inner = area.below(1).inset(2, 0);
+    if (plots.isEmpty() && !flat.isEmpty()) {
+      return;
+    }
     if (plots.isEmpty()) {
       var gap = sight.time().data().gap();
       var why =
@@ -117,12 +129,13 @@ final class PlotBand {
 
   private Line title() {
     var time = sight.time();
-    if (recorded.isEmpty() && !plots.isEmpty()) {
-      return Line.of(" Last 5 minutes ", Style.HEADING);
+    var zeros = Line.of(flat.isEmpty() ? "" : " no " + String.join(", no ", flat) + " ");
+    if (recorded.isEmpty() && !(plots.isEmpty() && flat.isEmpty())) {
+      return Line.of(" Last 5 minutes ", Style.HEADING).plus(zeros);
     }
     var range = time.data().query().range();
     var text = time.isPast() ? " The %s around then " : " Last %s ";
-    var line = Line.of(text.formatted(range.title()), Style.HEADING);
+    var line = Line.of(text.formatted(range.title()), Style.HEADING).plus(zeros);
     if (range != time.range()) {
       line = line.plus("loading " + time.range().title() + " ... ", Style.DIM);
     } else if (!model.keys().key(Action.Time.RANGE).isEmpty()) {
@@ -266,6 +279,13 @@ final class PlotBand {
     if (!sight.time().isPast() && plot.values().stream().noneMatch(Double::isFinite)) {
       return;
     }
+    var known = plot.values().stream().filter(Double::isFinite).toList();
+    if (!known.isEmpty()
+        && known.stream().allMatch(it -> it == 0)
+        && model.here().view() != View.PLOTS) {
+      flat.add(title.toLowerCase(Locale.ROOT));
+      return;
+    }
     var marked = plot.withMarks(deploys);
     plots.add(
         new TitledPlot(title, value, sight.time().shown().map(marked::withCursor).orElse(marked)));
@@ -292,7 +312,11 @@ final class PlotBand {
       addSampled("MEMORY", samples.memory(), isShare ? PlotUnit.PERCENT : PlotUnit.BYTES, "");
     }
     if (plots.size() < 6 && samples.connections().stream().anyMatch(rate -> rate > 0)) {
-      addSampled("CONNECTIONS", samples.connections(), PlotUnit.RATE, "/s");
+      addSampled(
+          "CONNECTIONS",
+          samples.connections(),
+          PlotUnit.RATE,
+          recorded.isEmpty() ? "/s" : "/s, last 5 min");
     }
   }
 

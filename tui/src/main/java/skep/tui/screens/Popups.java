@@ -27,13 +27,14 @@ final class Popups {
           Action.Do.ACTIONS,
           Action.Do.ROLL_BACK,
           Action.Do.RESTART,
+          Action.Do.FORWARD,
           Action.Do.EDIT);
 
   private Popups() {}
 
   static void draw(Frame frame, Area area, DashModel model) {
     switch (model.popup()) {
-      case Popup.None _, Popup.FilterPrompt _, Popup.SearchPrompt _ -> {}
+      case Popup.None _, Popup.FilterPrompt _, Popup.SearchPrompt _, Popup.LogPrompt _ -> {}
       case Popup.Command prompt -> candidates(frame, area, prompt);
       case Popup.CommandWindow window -> TranscriptWindow.draw(frame, area, model, window);
       case Popup.Repair(var about) -> RepairWindow.draw(frame, area, model, about);
@@ -42,7 +43,7 @@ final class Popups {
       case Popup.Ask ask -> ask(frame, area, ask);
       case Popup.SortMenu menu -> sort(frame, area, menu);
       case Popup.Confirm(var proposal, var typed) -> confirm(frame, area, model, proposal, typed);
-      case Popup.Leave _ when model.settings().demo() == DemoMode.FIRST_SCREEN ->
+      case Popup.Leave _ when model.settings().demo().kind() == DemoMode.Kind.FIRST_SCREEN ->
           box(
               frame,
               area,
@@ -106,19 +107,24 @@ final class Popups {
               .plus(item.verb().label(), isOff ? Style.DIM : Style.PLAIN);
       lines.add(isOff ? line.plus("  - " + item.refusal(), Style.WARN) : line);
     }
-    var inner = box(frame, area, menu.title(), lines);
-    frame.choose(new Area(inner.x(), inner.y() + menu.index(), inner.width(), 1));
+    int rows = Math.min(lines.size(), area.height() - 2);
+    int first = TablePane.first(menu.index(), rows, lines.size());
+    var more = rows < lines.size() ? " (%d of %d; j scrolls)".formatted(rows, lines.size()) : "";
+    var inner = box(frame, area, menu.title() + more, lines.subList(first, first + rows));
+    frame.choose(new Area(inner.x(), inner.y() + menu.index() - first, inner.width(), 1));
   }
 
   private static void ask(Frame frame, Area area, Popup.Ask ask) {
     var complaint = ask.complaint();
     var lines = new ArrayList<Line>();
-    lines.add(Line.of(ask.label() + ":", Style.HEADING));
+    lines.add(Line.of(ask.verb().question() + ":", Style.HEADING));
     lines.add(Line.EMPTY);
     lines.add(Line.of(complaint, Style.BAD));
     var title = ask.verb().label().replace(" ...", "");
     var inner = box(frame, area, title, lines);
-    Prompts.typed(frame, new Area(inner.x(), inner.y() + 1, inner.width(), 1), "> ", ask.line());
+    Prompts.typed(
+        frame, new Area(inner.x(), inner.y() + 1, inner.width(), 1), "> ", ask.field().line());
+    candidates(frame, area, ask.field());
   }
 
   private static void sort(Frame frame, Area area, Popup.SortMenu menu) {
@@ -154,21 +160,23 @@ final class Popups {
         lines.add(Line.of(text));
       }
     }
-    // The question must stay in sight: the frame, two gaps, the question and its answer.
-    int room = Math.max(2, area.height() - proposal.commands().size() - 6);
-    if (lines.size() > room) {
-      int hidden = lines.size() - room + 1;
-      lines.subList(room - 1, lines.size()).clear();
-      lines.add(Line.of("and %d more lines".formatted(hidden), Style.WARN));
-    }
-    lines.add(Line.EMPTY);
+    var commands = new ArrayList<Line>();
     for (var command : proposal.commands()) {
       var mark = "$ ";
       for (var part : TablePane.wrapped(CommandRuns.pasteable(command), area.width() - 8)) {
-        lines.add(Line.of(mark, Style.DIM).plus(part, Style.ACCENT));
+        commands.add(Line.of(mark, Style.DIM).plus(part, Style.ACCENT));
         mark = "  ";
       }
     }
+    // The question must stay in sight: the frame, two gaps, the question and its answer.
+    int room = area.height() - 6;
+    shorten(lines, Math.max(2, room - commands.size()), "lines");
+    shorten(
+        commands,
+        Math.max(2, room - lines.size()),
+        "lines, of %d commands in all".formatted(proposal.commands().size()));
+    lines.add(Line.EMPTY);
+    lines.addAll(commands);
     if (!proposal.commands().isEmpty()) {
       lines.add(Line.EMPTY);
     }
@@ -189,6 +197,14 @@ final class Popups {
     Prompts.typed(frame, new Area(inner.x(), inner.bottom() - 1, inner.width(), 1), "> ", typed);
   }
 
+  private static void shorten(List<Line> lines, int room, String what) {
+    if (lines.size() > room) {
+      int hidden = lines.size() - room + 1;
+      lines.subList(room - 1, lines.size()).clear();
+      lines.add(Line.of("and %d more %s".formatted(hidden, what), Style.WARN));
+    }
+  }
+
   private static String title(ProposedAction proposal) {
     return proposal.commands().isEmpty() ? proposal.title() : proposal.title() + "?";
   }
@@ -203,6 +219,12 @@ final class Popups {
   private static void help(Frame frame, Area area, DashModel model, Popup.Help help) {
     var lines = new ArrayList<Line>();
     boolean canChange = model.sight().rights().canChange();
+    lines.add(Line.EMPTY);
+    lines.add(Line.of("In this view", Style.HEADING));
+    for (var action : Footer.actions(model)) {
+      lines.add(help(model.keys().allKeys(action), action.help()));
+    }
+    model.keys().commands().forEach((key, command) -> lines.add(help(key.name(), command)));
     if (canChange) {
       lines.add(Line.EMPTY);
       lines.add(Line.of("First steps", Style.HEADING));
@@ -219,9 +241,7 @@ final class Popups {
       if (CHANGING.contains(action) && !canChange) {
         continue;
       }
-      lines.add(
-          Line.of("  %-18s".formatted(model.keys().allKeys(action)), Style.KEY)
-              .plus(action.help()));
+      lines.add(help(model.keys().allKeys(action), action.help()));
     }
     lines.add(Line.EMPTY);
     lines.add(
@@ -234,6 +254,10 @@ final class Popups {
     box(frame, box, "Keys", lines.subList(first, Math.min(lines.size(), first + rows)));
   }
 
+  private static Line help(String keys, String text) {
+    return Line.of("  %-18s".formatted(keys), Style.KEY).plus(text);
+  }
+
   private static String title(Action action) {
     return switch (action) {
       case Action.Move _ -> "Move";
@@ -241,6 +265,7 @@ final class Popups {
       case Action.Inspect _ -> "Look closer";
       case Action.Time _ -> "Plots and the past";
       case Action.ListAct _ -> "Lists and texts";
+      case Action.Log _ -> "Logs";
       case Action.Do _ -> "Do";
     };
   }

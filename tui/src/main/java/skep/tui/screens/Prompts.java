@@ -2,6 +2,7 @@ package skep.tui.screens;
 
 import skep.tui.cells.Area;
 import skep.tui.cells.Frame;
+import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 import skep.tui.model.EditLine;
 import skep.tui.model.Popup;
@@ -23,6 +24,11 @@ final class Prompts {
   static void search(Frame frame, Area area, Popup.SearchPrompt prompt) {
     int x = typed(frame, area, "in all logs: ", prompt.line());
     frame.put(x + 2, area.y(), area.right(), prompt.complaint(), Style.BAD);
+  }
+
+  static void log(Frame frame, Area area, Popup.LogPrompt prompt) {
+    int x = typed(frame, area, prompt.isTime() ? "go to: " : "only lines with: ", prompt.line());
+    Line.of(prompt.complaint(), Style.BAD).draw(frame, x + 2, area.y(), area.right());
   }
 
   /// Draws the text with its cursor and returns the column after it; a long text shows its end.

@@ -29,6 +29,9 @@ final class ServicePage {
 
   private static final int TASKS_BESIDE_PLOTS = 8;
 
+  /// One row of plots. They get more only within a third of the page.
+  private static final int PLOT_ROWS = 8;
+
   private ServicePage() {}
 
   static void draw(Frame frame, Area area, DashModel model, DashRows rows) {
@@ -45,7 +48,8 @@ final class ServicePage {
     var plots = new PlotBand(model, rows, Optional.of(about));
     // Tasks are not recorded.
     int tasks = isPast ? 0 : height(model, rows, 0, TASKS_BESIDE_PLOTS);
-    int band = plots.height(rest.width(), rest.height() - tasks - BELOW_TASKS + (isPast ? 2 : 0));
+    int free = rest.height() - tasks - BELOW_TASKS + (isPast ? 2 : 0);
+    int band = plots.height(rest.width(), Math.min(free, Math.max(PLOT_ROWS, area.height() / 3)));
     if (band > 0) {
       plots.draw(frame, rest.top(band));
       rest = rest.below(band);
@@ -96,15 +100,14 @@ final class ServicePage {
         .plus(book.state().isEmpty() ? "" : " " + book.state() + " ", Style.WARN)
         .draw(frame, 2, area.y(), area.right() - 2);
     var inner = new Area(1, area.y() + 1, area.width() - 2, area.height() - 1);
-    if (book.entries().isEmpty()) {
+    if (book.current().isEmpty()) {
       var text =
           book.about().isPresent() && !isRefused
               ? (rows.time().isPast() ? "no lines, or none are kept" : "no lines yet")
               : "not followed here";
       frame.put(inner.x() + 1, inner.y(), inner.right(), text, Style.DIM);
     } else {
-      DashView.LogPane.entries(
-          frame, inner, book.entries().size() - 1, Optional.empty(), model, rows);
+      LogScreen.lines(frame, inner, model);
     }
   }
 }

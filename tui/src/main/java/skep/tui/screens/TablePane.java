@@ -5,9 +5,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 import skep.tui.cells.Area;
 import skep.tui.cells.ClickTarget;
+import skep.tui.cells.Ellipsis;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
+import skep.tui.keys.Action;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.ListState;
 import skep.tui.lists.Ref;
@@ -15,7 +17,10 @@ import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.tui.model.DashModel;
+import skep.tui.model.DashUpdate;
 import skep.tui.model.Panes;
+import skep.tui.model.Verb;
+import skep.tui.model.View;
 import skep.view.DisplayWidth;
 
 /// A list: headings, rows, and what does not fit of the row with the cursor.
@@ -35,6 +40,9 @@ final class TablePane {
   private static final int MEASURED = 60;
 
   private static final Pattern OLD_VALUE = Pattern.compile("(?<!\\S)\\S{8,}+ -> ");
+
+  /// One word, possibly indented or behind a symbol.
+  private static final Pattern NAME = Pattern.compile("[^\\p{L}\\p{N}]*+\\S+");
 
   private TablePane() {}
 
@@ -59,7 +67,15 @@ final class TablePane {
       var text =
           list.filter().isAll() ? table.whenEmpty() : "no row matches " + list.filter().text();
       heading(frame, area, table, widths(table, area.width(), List.of()), list);
-      frame.put(area.x() + MARGIN, area.y() + 1, area.right(), text, Style.DIM);
+      var line = Line.of(text, Style.DIM);
+      var adding = Verb.adding(model);
+      if (hasFocus && list.filter().isAll() && !adding.isEmpty() && DashUpdate.isWritable(model)) {
+        int verb = here.view() == View.ROUTES ? 1 : here.view() == View.INGRESS ? index : 0;
+        line =
+            line.plus("   " + model.keys().key(Action.Do.ACTIONS), Style.KEY)
+                .plus(" " + adding.get(Math.min(verb, adding.size() - 1)).label());
+      }
+      line.draw(frame, area.x() + MARGIN, area.y() + 1, area.right());
       return;
     }
     // Without the focus, a list of releases shows the newest ones, wherever its cursor was left.
@@ -74,6 +90,7 @@ final class TablePane {
     int last = Math.min(table.size(), first + rows.height());
     var cells = cells(table, first, last);
     var widths = widths(table, area.width(), cells);
+    shortenNames(table, cells, widths);
     heading(frame, area, table, widths, list);
     for (int row = first; row < last; row++) {
       var line = new Area(area.x(), rows.y() + row - first, area.width(), 1);
@@ -112,7 +129,8 @@ final class TablePane {
       }
       var column = table.columns().get(i);
       var sorted = column.title().equals(list.sort());
-      var title = column.title() + (sorted ? (list.isReverse() ? "▼" : "▲") : "");
+      var title =
+          column.title() + (sorted ? (list.isReverse() != column.isNumber() ? "▼" : "▲") : "");
       int start = column.isNumber() ? x + widths[i] - DisplayWidth.of(title) : x;
       frame.put(Math.max(x, start), area.y(), area.right(), title, Style.HEADING);
       x += widths[i] + GAP;
@@ -129,6 +147,23 @@ final class TablePane {
       rows.add(cells);
     }
     return rows;
+  }
+
+  /// A cell of one word is a name, whose end matters as much as its beginning.
+  private static void shortenNames(Table<?> table, List<List<Cell>> rows, int[] widths) {
+    for (int i = 0; i < widths.length; i++) {
+      int column = i;
+      var texts = rows.stream().map(cells -> cells.get(column).text()).toList();
+      for (var cells : rows) {
+        var cell = cells.get(i);
+        if (widths[i] > 0
+            && (i == 0 || !table.columns().get(i).isWide())
+            && DisplayWidth.of(cell.text()) > widths[i]
+            && NAME.matcher(cell.text()).matches()) {
+          cells.set(i, new Cell(Ellipsis.among(cell.text(), texts, widths[i]), cell.style()));
+        }
+      }
+    }
   }
 
   private static void row(
@@ -223,13 +258,18 @@ final class TablePane {
     }
     int spare = room - (taken - GAP);
     if (wide >= 0) {
-      needed[wide] = Math.max(1, needed[wide] + spare);
-    } else {
-      for (int i = 0; i < needed.length && spare < 0; i++) {
-        int cut = Math.min(-spare, Math.max(0, needed[i] - 4));
-        needed[i] -= cut;
-        spare += cut;
+      int kept = Math.min(needed[wide], wideLeast(table.columns().get(wide)));
+      int width = Math.max(kept, needed[wide] + spare);
+      spare -= width - needed[wide];
+      needed[wide] = width;
+    }
+    // The widest column gives way, which is usually that of the names.
+    for (; spare < 0; spare++) {
+      int widest = 0;
+      for (int i = 0; i < needed.length; i++) {
+        widest = needed[i] > needed[widest] ? i : widest;
       }
+      needed[widest] = Math.max(1, needed[widest] - 1);
     }
     return needed;
   }
@@ -263,8 +303,9 @@ final class TablePane {
         line.setLength(0);
       }
       while (DisplayWidth.of(rest) > width) {
-        lines.add(rest.substring(0, Math.min(rest.length(), width)));
-        rest = rest.substring(Math.min(rest.length(), width));
+        var part = DisplayWidth.cut(rest, Math.max(2, width), "");
+        lines.add(part);
+        rest = rest.substring(part.length());
       }
       line.append(line.isEmpty() ? "" : " ").append(rest);
     }

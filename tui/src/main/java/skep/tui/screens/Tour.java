@@ -24,7 +24,11 @@ final class Tour {
         line(
             keys.key(Action.Inspect.WHY),
             "says why it does not run, %s shows its log".formatted(keys.key(Action.Inspect.LOGS))),
-        line(keys.key(Action.Do.ACTIONS), "changes it, and asks before it does"),
+        line(
+            keys.key(Action.Do.ACTIONS),
+            isEmpty
+                ? "deploys this directory's Compose project"
+                : "changes it, and asks before it does"),
         line("0-9", "all views; nodes, services, tasks, ports, map"),
         line(
             keys.key(Action.Do.HELP),

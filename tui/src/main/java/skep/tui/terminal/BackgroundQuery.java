@@ -2,7 +2,6 @@ package skep.tui.terminal;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -23,9 +22,10 @@ final class BackgroundQuery {
   /// Each empty read takes a tenth of a second.
   private static final int EMPTY_READS = 3;
 
+  private static final int MOST_READ = 4096;
+
   /// @param isLight empty: the terminal does not tell
-  /// @param typed bytes that are not the response, but keys that were pressed meanwhile, one in a
-  ///   character
+  /// @param typed characters that are not the response, but keys that were pressed meanwhile
   record Response(Optional<Boolean> isLight, String typed) {
     static final Response NONE = new Response(Optional.empty(), "");
 
@@ -51,7 +51,7 @@ final class BackgroundQuery {
 
   private BackgroundQuery() {}
 
-  /// Asks only where the response is needed and the question does no harm.
+  /// Asks a raw terminal, but only where the response is needed and the question does no harm.
   static Response response(TerminalDevice device, Map<String, String> environment)
       throws IOException {
     boolean isConsole = environment.getOrDefault("TERM", "").equals("linux");
@@ -63,21 +63,21 @@ final class BackgroundQuery {
   }
 
   private static Response ask(TerminalDevice device) throws IOException {
-    device.raw();
-    try {
-      device.out().write(QUESTION.getBytes(ISO_8859_1));
-      device.out().flush();
-      var read = new ByteArrayOutputStream();
-      var chunk = new byte[1024];
-      int empty = 0;
-      while (empty < EMPTY_READS && !ATTRIBUTES.matcher(read.toString(ISO_8859_1)).find()) {
-        int count = device.in().read(chunk);
-        empty = count > 0 ? 0 : empty + 1;
-        read.write(chunk, 0, Math.max(0, count));
+    device.out().write(QUESTION.getBytes(ISO_8859_1));
+    device.out().flush();
+    var read = new StringBuilder();
+    int empty = 0;
+    while (empty < EMPTY_READS && read.length() < MOST_READ) {
+      int next = device.read();
+      if (next < 0) {
+        empty++;
+        continue;
       }
-      return Response.of(read.toString(ISO_8859_1));
-    } finally {
-      device.restore();
+      read.append((char) next);
+      if (next == 'c' && ATTRIBUTES.matcher(read).find()) {
+        break;
+      }
     }
+    return Response.of(read.toString());
   }
 }

@@ -56,7 +56,7 @@ final class Painter {
   }
 
   private static boolean isSame(Frame before, Frame now, int x, int y) {
-    return before.point(x, y) == now.point(x, y) && isSameAppearance(before, x, y, now, x, y);
+    return before.text(x, y).equals(now.text(x, y)) && isSameAppearance(before, x, y, now, x, y);
   }
 
   private static boolean isSameAppearance(
@@ -93,9 +93,9 @@ final class Painter {
         x = column;
         y = row;
       }
-      int point = frame.point(column, row);
-      text.appendCodePoint(point);
-      if (point >= FIRST_WIDE) {
+      var cell = frame.text(column, row);
+      text.append(cell);
+      if (cell.length() > 1 || cell.charAt(0) >= FIRST_WIDE) {
         end(); // terminals do not agree how wide it is
       }
     }

@@ -7,6 +7,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import skep.tui.cells.Style;
 
 /// Appearance of each style on a terminal. Text has the terminal's own background, except for
@@ -66,6 +67,7 @@ public final class Palette {
   private static Appearance plain(Style style) {
     return switch (style) {
       case PLAIN, LINE, ACCENT, GOOD, DIM, BLOCK_OVER, BLOCK_WAIT -> appearance(OWN);
+      case RED, GREEN, YELLOW, BLUE, MAGENTA, CYAN, ORANGE, VIOLET, LIME, PINK -> appearance(OWN);
       case STRONG, TITLE, KEY, WARN -> appearance(OWN, SGR.BOLD);
       case BAD, ALARM, BLOCK_BAD -> appearance(OWN, SGR.BOLD, SGR.REVERSE);
       case HEADING, INPUT -> appearance(OWN, SGR.UNDERLINE);
@@ -100,6 +102,16 @@ public final class Palette {
       case WARN -> appearance(front(ANSI.YELLOW_BRIGHT, 221, ANSI.MAGENTA, 94));
       case BAD -> appearance(front(ANSI.RED_BRIGHT, 203, ANSI.RED, 160), SGR.BOLD);
       case ACCENT -> appearance(front(ANSI.CYAN, 117, ANSI.BLUE, 25));
+      case RED -> appearance(front(ANSI.RED_BRIGHT, 203, ANSI.RED, 160));
+      case GREEN -> appearance(front(ANSI.GREEN, 114, OWN, 22));
+      case YELLOW -> appearance(front(ANSI.YELLOW_BRIGHT, 221, ANSI.MAGENTA, 94));
+      case BLUE -> appearance(front(ANSI.CYAN, 75, ANSI.BLUE, 25));
+      case MAGENTA -> appearance(front(ANSI.MAGENTA_BRIGHT, 176, ANSI.MAGENTA, 90));
+      case CYAN -> appearance(front(ANSI.CYAN_BRIGHT, 80, ANSI.BLUE, 23));
+      case ORANGE -> appearance(front(ANSI.YELLOW_BRIGHT, 215, ANSI.RED, 88));
+      case VIOLET -> appearance(front(ANSI.WHITE_BRIGHT, 141, ANSI.MAGENTA, 55));
+      case LIME -> appearance(front(ANSI.GREEN_BRIGHT, 149, OWN, 58));
+      case PINK -> appearance(front(ANSI.MAGENTA_BRIGHT, 211, ANSI.RED, 125));
       case ALARM, BLOCK_BAD -> block(ANSI.RED, 160, WHITE);
       case MATCH, BLOCK_WAIT -> block(ANSI.YELLOW_BRIGHT, 221, BLACK);
       case BLOCK_1 -> block(ANSI.BLUE, 67, theme.colours() == Colours.BASIC ? WHITE : BLACK);
@@ -179,6 +191,10 @@ public final class Palette {
     /// 256, of which the terminal's own 16 are not used.
     INDEXED;
 
+    /// SSH passes `TERM` on, but not `COLORTERM`.
+    private static final Pattern MODERN =
+        Pattern.compile("256color|direct|ghostty|kitty|alacritty|wezterm|^foot|^contour|^rio");
+
     /// By `NO_COLOR`, `COLORTERM` and `TERM`.
     public static Colours of(Map<String, String> environment) {
       if (!environment.getOrDefault("NO_COLOR", "").isEmpty()) {
@@ -186,7 +202,7 @@ public final class Palette {
       }
       var kind = environment.getOrDefault("COLORTERM", "");
       var terminal = environment.getOrDefault("TERM", "");
-      if (kind.equals("truecolor") || kind.equals("24bit") || terminal.contains("256color")) {
+      if (kind.equals("truecolor") || kind.equals("24bit") || MODERN.matcher(terminal).find()) {
         return INDEXED;
       }
       return terminal.startsWith("vt") ? NONE : BASIC;

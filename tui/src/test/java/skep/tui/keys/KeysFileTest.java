@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 final class KeysFileTest {
   @Test
   void an_empty_file_changes_nothing() {
-    assertThat(KeysFile.read("# nothing\n\n"))
+    assertThat(KeysFile.read("---\n# nothing\n\n"))
         .isEqualTo(new KeysFile.Loaded(KeyMap.DEFAULT, List.of()));
   }
 

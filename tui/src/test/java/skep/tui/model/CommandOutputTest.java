@@ -31,6 +31,14 @@ final class CommandOutputTest {
   }
 
   @Test
+  void a_command_with_several_lines_of_output_ends_with_done() {
+    var line = "bootstrap add ann@host";
+    var model = ran(typed(line), line, 0, "inspecting 1 host\n3 changes\n", "");
+
+    assertThat(model.echo().text()).isEqualTo("done");
+  }
+
+  @Test
   void it_waits_when_it_has_taken_long() {
     var later = SampleSwarm.NOW.plusSeconds(20);
     var model = SampleSwarm.after(typed("node ls"), new DashEvent.Ticked(later));

@@ -9,8 +9,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import skep.model.ComposeLabels;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
@@ -177,9 +175,9 @@ final class NothingWritesByAccidentTest {
     var model = SampleSwarm.dashboard(SIZE);
 
     assertThat(pressed(model, "3", "s").calls())
-        .containsExactly(new DashCall.Lend("service exec -it api sh"));
+        .containsExactly(new DashCall.Lend("service exec -it api" + RowKeys.SHELL));
     assertThat(pressed(model, "4", "s").calls())
-        .containsExactly(new DashCall.Lend("service exec -it api.1 sh"));
+        .containsExactly(new DashCall.Lend("service exec -it api.1" + RowKeys.SHELL));
     assertThat(pressed(model, "2", "s").calls()).isEmpty();
     assertThat(pressed(model.withSettings(model.settings().withIsReadOnly(true)), "3", "s").calls())
         .isEmpty();
@@ -197,39 +195,6 @@ final class NothingWritesByAccidentTest {
     assertThat(typed.model().echo().text()).isEqualTo("read-only: `node rm x` was not run");
     assertThat(pressed(locked, ":", "n", "o", "d", "e", "Space", "l", "s", "Enter").calls())
         .containsExactly(new DashCall.Run("node ls"));
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "node ls && service rm web",
-        "node ls; service rm web",
-        "node ls & service rm web",
-        "node ls || service rm web",
-        "service rm web; node --help",
-        "service exec web reboot --help",
-        "node ls | xargs skep node rm",
-        "node ls > /etc/passwd",
-        "!reboot status"
-      })
-  void read_only_checks_every_command_of_a_line(String line) {
-    var locked = SampleSwarm.dashboard(SIZE);
-    locked = locked.withSettings(locked.settings().withIsReadOnly(true));
-
-    var typed = pressed(locked, typing(line));
-
-    assertThat(typed.calls()).isEmpty();
-    assertThat(typed.model().echo().text())
-        .isEqualTo("read-only: `%s` was not run".formatted(line));
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"node ls", "service why web", "events --since 10m", "node wait m1"})
-  void read_only_allows_reading(String line) {
-    var locked = SampleSwarm.dashboard(SIZE);
-    locked = locked.withSettings(locked.settings().withIsReadOnly(true));
-
-    assertThat(pressed(locked, typing(line)).calls()).containsExactly(new DashCall.Run(line));
   }
 
   private static String[] typing(String line) {

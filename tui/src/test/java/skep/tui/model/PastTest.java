@@ -6,10 +6,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import skep.tui.SampleLogs;
 import skep.tui.SampleRecord;
 import skep.tui.SampleShop;
 import skep.tui.SampleSwarm;
@@ -21,6 +23,7 @@ import skep.tui.keys.Key;
 import skep.tui.lists.PlotRange;
 import skep.tui.lists.RecordedData;
 import skep.tui.lists.Ref;
+import skep.tui.lists.TimelineTable;
 import skep.tui.screens.DashView;
 import skep.view.SwarmObjects.ObjectChange;
 
@@ -132,12 +135,21 @@ final class PastTest {
     var page = after("3 / w e b Enter Enter");
     var web = Ref.service("s-web");
     var back = DashUpdate.update(page, new DashEvent.Pressed(new Key("<")));
-    assertThat(back.calls())
-        .contains(new DashCall.OpenPastLogs(web, "web", Instant.parse("2026-01-01T13:41:00Z")));
-    var late = SampleSwarm.after(back.model(), new DashEvent.Logged(web, SampleSwarm.log()));
-    assertThat(late.logs().entries()).allMatch(entry -> entry.task().isEmpty());
-    assertThat(DashUpdate.update(late, new DashEvent.Pressed(new Key("="))).calls())
-        .contains(new DashCall.OpenLogs(web));
+    var end = Instant.parse("2026-01-01T13:41:00Z");
+    var logs =
+        new SampleLogs(
+            List.of(
+                SampleLogs.line(end.minusSeconds(1), "web.1", "in that minute"),
+                SampleLogs.line(end, "web.1", "after it")));
+    var then = logs.served(back.model());
+    assertThat(screen(SampleRecord.read(then)))
+        .contains("13:40:59 web.1 │ in that minute")
+        .doesNotContain("after it");
+    assertThat(logs.requests).noneMatch(request -> request.isFollowing());
+
+    var now = logs.served(SampleSwarm.pressed(then, "="));
+    assertThat(now.logs().about()).contains(web);
+    assertThat(screen(now)).contains("after it");
   }
 
   @Test
@@ -146,7 +158,11 @@ final class PastTest {
     var keys = NothingWritesByAccidentTest.keys();
     for (var start : List.of(SampleSwarm.failing(SIZE), SampleSwarm.withoutQuorum(SIZE))) {
       var demo =
-          start.withSettings(start.settings().withContext("demo").withDemo(DemoMode.FIRST_SCREEN));
+          start.withSettings(
+              start
+                  .settings()
+                  .withContext("demo")
+                  .withDemo(new DemoMode(DemoMode.Kind.FIRST_SCREEN, OptionalInt.empty())));
       var model = at(demo, SampleRecord.BURST);
       for (int i = 0; i < 3000; i++) {
         var key = keys.get(random.nextInt(keys.size()));
@@ -201,5 +217,15 @@ final class PastTest {
     var broken = SampleSwarm.changed(paused, SampleSwarm.down(5));
     assertThat(screen(paused)).contains("HEALTHY");
     assertThat(screen(broken)).contains("PAUSED", "1 PROBLEM").doesNotContain("HEALTHY");
+  }
+
+  @Test
+  void the_return_to_now_shows_the_newest_row_of_the_time_line() {
+    var now = after("< < < < =");
+    int pane = 3;
+    var newest = TimelineTable.moments(now.sight(), "").getFirst();
+
+    assertThat(Panes.chosen(now.sight(), now.here().focused(pane))).contains(newest.ref());
+    assertThat(screen(now)).contains("13:40");
   }
 }

@@ -20,6 +20,7 @@ import skep.tui.cells.FrameText;
 import skep.tui.cells.Style;
 import skep.tui.keys.Key;
 import skep.tui.lists.Ref;
+import skep.tui.logs.ErrorLines;
 import skep.tui.screens.DashView;
 
 /// What the dashboard shows beside a project's rows, and for how long.
@@ -50,20 +51,22 @@ final class ProjectKeysTest {
   @Test
   void a_wide_terminal_follows_the_log_of_the_row_until_a_key_hides_it() {
     var project = SampleShop.after(WIDE, ": s t a c k Enter");
-    assertThat(project.preview().orElseThrow().ids()).containsExactly("s-api", "s-db", "s-web");
+    assertThat(project.logs().subject().orElseThrow().ids())
+        .containsExactly("s-api", "s-db", "s-web");
     assertThat(screen(project)).contains("Log of shop").doesNotContain("no lines yet");
 
     var service = SampleSwarm.pressed(project, "Enter");
-    assertThat(DashUpdate.update(service, new DashEvent.Pressed(new Key("j"))).calls())
-        .containsExactly(
-            new DashCall.PreviewLogs(new LogPreview(Ref.service("s-db"), List.of("s-db"))));
-    assertThat(DashUpdate.update(service, new DashEvent.Pressed(new Key("l"))).calls())
-        .contains(new DashCall.OpenLogs(Ref.service("s-api")));
+    var passed = SampleSwarm.pressed(service, "j").logs().stream().orElseThrow();
+    assertThat(passed.subject().about()).isEqualTo(Ref.service("s-db"));
+    assertThat(passed.isDelayed()).isTrue();
+    var opened = SampleSwarm.pressed(service, "l").logs().stream().orElseThrow();
+    assertThat(opened.subject().about()).isEqualTo(Ref.service("s-api"));
+    assertThat(opened.isDelayed()).isFalse();
 
     var hidden = DashUpdate.update(service, new DashEvent.Pressed(new Key("_")));
-    assertThat(hidden.calls()).containsExactly(new DashCall.CloseLogs());
+    assertThat(hidden.calls()).containsExactly(new DashCall.ReadLogs(List.of()));
     assertThat(screen(hidden.model())).doesNotContain("Log of");
-    assertThat(SampleShop.after(SMALL, "3").preview()).isEmpty();
+    assertThat(SampleShop.after(SMALL, "3").logs().about()).isEmpty();
   }
 
   @Test
@@ -94,7 +97,7 @@ final class ProjectKeysTest {
             RouteInfo.class,
             """
         [{"Route":"shop.test","ServiceID":"s-db","Service":"db","TargetPort":80,"Tls":"",
-          "State":"failing","Notes":["38% of the requests got 500"]}]
+          "State":"failing","Worse":true,"ErrorsPerSecond":1,"Notes":["38% of the requests got 500"]}]
         """);
     var failing = SampleSwarm.withNews(SampleSwarm.dashboard(SMALL), SampleSwarm.observed(routes));
 

@@ -102,6 +102,31 @@ final class QuestionsTest {
   }
 
   @Test
+  void read_only_mode_also_holds_for_what_was_begun_before_it() {
+    var queued = pressed(pressed(typed(running, ":node rm n4"), "Enter"), "Ctrl-R");
+
+    var ended = DashUpdate.update(queued, new DashEvent.Ran(LINE, 0, "", ""));
+    assertThat(ended.calls()).isEmpty();
+    assertThat(ended.model().echo().text()).isNotEqualTo("running ...");
+
+    var question = typed(pressed(asked(queued, "Go on? [y/N] ", false), "x"), "y");
+    assertThat(calls(question, "Enter")).isEmpty();
+    assertThat(calls(question, "Esc")).containsExactly(new DashCall.Stop());
+  }
+
+  @Test
+  void a_question_about_many_rows_counts_its_commands_and_keeps_its_answers_in_sight() {
+    var many = idle;
+    for (int number = 0; number < 25; number++) {
+      many = SampleSwarm.grown(many, "extra" + number);
+    }
+
+    assertThat(screen(pressed(many, "3", "Space", "End", "Ctrl-Space", "u")))
+        .containsPattern("of \\d\\d commands in all")
+        .contains("y do it");
+  }
+
+  @Test
   void an_action_on_several_objects_ends_at_its_first_failure() {
     assertThat(calls(pressed(idle, "2", "Space", "Space", "a", "p"), "y"))
         .containsExactly(
@@ -124,7 +149,7 @@ final class QuestionsTest {
 
     assertThat(screen(asked)).contains("Type prod");
     assertThat(calls(typed(asked, "prod"), "Enter"))
-        .containsExactly(new DashCall.Run("swarm recover --from self --confirm prod"));
+        .containsExactly(new DashCall.Run("swarm recover --from m1 --confirm prod"));
     assertThat(pressed(typed(asked, "prod"), "Enter").popup()).isEqualTo(Popup.CommandWindow.OPEN);
     assertThat(pressed(lost, "2", "y").popup()).isEqualTo(Popup.CommandWindow.OPEN);
   }

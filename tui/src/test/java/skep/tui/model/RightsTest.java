@@ -115,7 +115,7 @@ public final class RightsTest {
       var model = stranger.withTrail(stranger.trail().down(place));
       var step = DashUpdate.update(model, new DashEvent.Ticked(SampleSwarm.NOW));
 
-      assertThat(step.calls()).noneMatch(DashCall.OpenLogs.class::isInstance);
+      assertThat(step.calls()).noneMatch(DashCall.ReadLogs.class::isInstance);
       assertThat(screen(step.model())).contains("stack shop is not granted to ann");
     }
     assertThat(calls(stranger, "2", "Enter"))
@@ -124,7 +124,10 @@ public final class RightsTest {
     assertThat(screen(pressed(stranger, "2", "Enter"))).contains("only for administrators");
     assertThat(TroubleTable.failedTasks(stranger.sight())).isEmpty();
     assertThat(calls(as("view", "shop"), "3", "/", "w", "e", "b", "Enter", "l"))
-        .contains(new DashCall.OpenLogs(WEB));
+        .anyMatch(
+            call ->
+                call instanceof DashCall.ReadLogs(var all)
+                    && all.getFirst().subject().about().equals(WEB));
   }
 
   private static DashModel page(DashModel model) {

@@ -35,6 +35,8 @@ final class TimelineTest {
             change("ann", "secret", "restic", "create"),
             change("ann", "cluster", "default", "update", "SkepWebhook added"),
             change("ann", "service", "web", "update", "Env.A added"),
+            change("ann", "node", "n4", "update", "Availability: active -> drain"),
+            change("ann", "node", "n4", "update", "Availability: drain -> active"),
             change("bob", "service", "web", "scale", "Replicas: 1 -> 2"));
     var data =
         new RecordedData(
@@ -55,6 +57,7 @@ final class TimelineTest {
             "· restic  secret created, by ann as root@m1",
             "· default  swarm updated: webhook added, by ann as root@m1",
             "▲ web  service updated: environment A added, by ann as root@m1",
+            "· n4  node updated: availability drain -> active, and 1 other change, by ann as root@m1",
             "· web  service scaled: replicas 1 -> 2, by bob as root@m1");
   }
 }

@@ -114,6 +114,20 @@ final class TroublesTest {
   }
 
   @Test
+  void the_repair_of_an_unreachable_manager_goes_on_when_its_node_is_down() {
+    var model = SampleSwarm.withoutQuorum(SMALL);
+    var manager =
+        TroubleTable.of(model.sight()).items().stream()
+            .filter(row -> row.name().equals("m3") && row.about().kind() == Ref.Kind.MANAGER)
+            .findFirst()
+            .orElseThrow();
+    var repairing = model.withPopup(new Popup.Repair(manager.about()));
+
+    assertThat(SampleSwarm.changed(repairing, SampleSwarm.down(3)).popup())
+        .isEqualTo(new Popup.Repair(Ref.node("m3")));
+  }
+
+  @Test
   void a_service_without_an_earlier_version_is_not_rolled_back() {
     assertThat(pressed(SampleSwarm.failing(SMALL), "3", "j", "j", "b").echo().text())
         .isEqualTo("not possible: no earlier version");

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -100,7 +101,7 @@ final class ListScreensTest {
 
   @Test
   void a_service_page_keeps_its_lists_on_the_smallest_terminal() {
-    assertThat(screen(SampleShop.after(DashView.SMALLEST, "3 / w e b Enter Enter")))
+    assertThat(screen(SampleShop.after(DashModel.SMALLEST, "3 / w e b Enter Enter")))
         .contains("https://shop.example.com", "> web.1", "task failed");
   }
 
@@ -253,7 +254,11 @@ final class ListScreensTest {
   void only_the_demo_kills_nodes() {
     var nodes = SampleShop.after(SMALL, "2 j j");
     var demo =
-        nodes.withSettings(nodes.settings().withContext("demo").withDemo(DemoMode.FIRST_SCREEN));
+        nodes.withSettings(
+            nodes
+                .settings()
+                .withContext("demo")
+                .withDemo(new DemoMode(DemoMode.Kind.FIRST_SCREEN, OptionalInt.empty())));
 
     assertThat(pressed(nodes, "K").calls()).isEmpty();
     assertThat(pressed(demo, "K").calls()).containsExactly(new DashCall.KillNode("m3"));

@@ -151,7 +151,7 @@ final class ProjectPageTest {
 
   @Test
   void the_smallest_terminal_keeps_the_worst_line_and_the_lists() throws IOException {
-    assertThat(screen(page("failing", DashView.SMALLEST)))
+    assertThat(screen(page("failing", DashModel.SMALLEST)))
         .contains("FAILING", "more with :status shop", "> shop_db", "Releases");
   }
 
@@ -164,7 +164,7 @@ final class ProjectPageTest {
   @Test
   void the_help_of_a_deployed_project_begins_with_actions() throws IOException {
     assertThat(screen(SampleSwarm.pressed(page("healthy", SMALL), "?")))
-        .contains("such as status", "roll back the project")
+        .contains("what can be done with it", "roll back the project")
         .doesNotContain("service create", "one row up");
   }
 }

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import skep.model.Task.TaskState;
+import skep.tui.SampleLogs;
 import skep.tui.SampleSwarm;
 import skep.tui.SwarmOfSize;
 import skep.tui.cells.Area.Size;
@@ -188,9 +189,8 @@ final class ScreensTest {
       model = pressed(model, "j");
     }
     model = pressed(model, "l");
-    var about = model.here().about().orElseThrow();
 
-    model = SampleSwarm.after(model, new DashEvent.Logged(about, SampleSwarm.log()));
+    model = new SampleLogs(SampleSwarm.log()).served(model);
 
     Golden.check(name("logs", size), model);
     for (var key : List.of("t", "W", "/", "r", "e", "f", "u", "s", "e", "d", "Enter", "k")) {
@@ -206,10 +206,8 @@ final class ScreensTest {
     for (var key : List.of("F", "r", "e", "f", "u", "s", "e", "d", "|", "5", "0", "2", "Enter")) {
       model = pressed(model, key);
     }
-    var about = model.here().about().orElseThrow();
 
-    var found = SampleSwarm.log().stream().filter(line -> line.line().matches(".*(refused|502).*"));
-    model = SampleSwarm.after(model, new DashEvent.Logged(about, found.toList()));
+    model = new SampleLogs(SampleSwarm.log()).served(model);
 
     Golden.check(name("logs-of-all", size), model);
   }

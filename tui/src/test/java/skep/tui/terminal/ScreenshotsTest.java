@@ -59,6 +59,11 @@ final class ScreenshotsTest {
   }
 
   @Test
+  void a_log() throws IOException {
+    compare("logs", LogScreensTest.after(new Size(120, 30), "l"));
+  }
+
+  @Test
   void the_history() throws IOException {
     compare("history", SampleShop.after(new Size(100, 15), ": h i s t o r y Enter"));
   }

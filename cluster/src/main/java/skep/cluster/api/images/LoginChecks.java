@@ -61,7 +61,6 @@ public record LoginChecks(ManagerAccess manager, Duration timeout) {
             });
   }
 
-  /// Whether the logins from this index on are all refused; empty if the registry does not say.
   private CompletableFuture<Optional<Boolean>> isRefused(LoginNeed need, int index) {
     if (index == need.logins().size()) {
       return CompletableFuture.completedFuture(Optional.of(true));
@@ -71,17 +70,27 @@ public record LoginChecks(ManagerAccess manager, Duration timeout) {
     return RegistryEndpoints.ask(
             manager, self, RegistryAction.DESCRIBE, image, need.logins().get(index), timeout)
         .thenCompose(
-            response ->
-                response.isRefusal() && !RegistryLimits.isRateLimit(response.text())
-                    ? isRefused(need, index + 1)
-                    : CompletableFuture.completedFuture(
-                        isAccepted(response) ? Optional.of(false) : Optional.empty()));
+            response -> {
+              if (isAccepted(response)) {
+                return CompletableFuture.completedFuture(Optional.of(false));
+              }
+              // The asking node itself gives 503 when it or its Engine does not respond.
+              if (response.status() == 503 || !RegistryLimits.triesNextLogin(response.text())) {
+                return CompletableFuture.completedFuture(Optional.empty());
+              }
+              return isRefused(need, index + 1)
+                  .thenApply(rest -> rest.filter(refused -> !refused || response.isRefusal()));
+            });
   }
 
+  /// The Engine passes on Harbor's code for a missing tag with status 500.
   private static boolean isAccepted(RegistryResponse response) {
-    return response.status() == 200
-        || response.status() == 404
-        || response.text().contains("manifest unknown");
+    return !response.isRefusal()
+        && (response.status() == 200
+            || response.status() == 404
+            || response.text().contains("manifest unknown")
+            || (response.status() == 500
+                && response.text().matches("(?s).*" + MISSING_TAG + ":? not found.*")));
   }
 
   /// One for each registry that refuses.

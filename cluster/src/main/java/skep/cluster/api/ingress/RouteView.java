@@ -15,10 +15,13 @@ import skep.client.RouteInfo.RequestsOfNode;
 import skep.client.RouteInfo.RouteTask;
 import skep.core.certificates.PortWait;
 import skep.core.certificates.RouteCertificates;
+import skep.core.deployments.DownUrls;
+import skep.core.deployments.GoodRelease;
 import skep.core.revisions.Revisions;
 import skep.core.routing.IngressRouter;
 import skep.core.routing.MaintainedRoutes;
 import skep.core.store.ClusterState;
+import skep.core.urls.UrlTargets;
 import skep.ingress.table.ErrorSpell;
 import skep.ingress.table.IngressFacts;
 import skep.ingress.table.IngressFacts.NodeFacts;
@@ -125,6 +128,7 @@ public record RouteView(ClusterState state, IngressFacts facts) {
         state = blocked.orElse(state);
       }
     }
+    boolean isWorse = false;
     var nodes = isServed ? nodes(spec) : List.<RequestsOfNode>of();
     if (state.equals(RouteInfo.SERVING) && maintenance.isPresent()) {
       state = stateOfProxies(nodes);
@@ -135,7 +139,13 @@ public record RouteView(ClusterState state, IngressFacts facts) {
           sum ->
               notes.addFirst(
                   "%d of the last %d requests failed".formatted(sum.failed(), sum.requests())));
-      state = failure.isPresent() ? RouteInfo.FAILING : stateOfProxies(nodes);
+      isWorse = failure.filter(sum -> isWorse(service, spec, sum)).isPresent();
+      var probe = DownUrls.failure(state(), service.stack(), UrlTargets.name(spec));
+      boolean isDown = probe.isPresent() && !owner.backends().isEmpty();
+      if (isDown && failure.isEmpty()) {
+        notes.addFirst(StatusTexts.probeFailed(probe.get()));
+      }
+      state = failure.isPresent() || isDown ? RouteInfo.FAILING : stateOfProxies(nodes);
     }
     var recent = isServed ? recent(spec.match()) : List.<Recent>of();
     return new RouteInfo(
@@ -156,7 +166,15 @@ public record RouteView(ClusterState state, IngressFacts facts) {
         isServed ? maintenance.map(Maintenance::name).orElse("") : "",
         state.equals(RouteInfo.FAILING)
             ? outcomes(spec.match()).spell().map(ErrorSpell::since)
-            : Optional.empty());
+            : Optional.empty(),
+        isWorse);
+  }
+
+  private boolean isWorse(Service service, RouteSpec spec, RouteOutcomes.Outcome failure) {
+    var recorded = facts.recorded().getOrDefault(spec.match(), List.of());
+    return GoodRelease.before(state, service)
+        .filter(good -> good.isExceeded(state, UrlTargets.name(spec), failure, recorded))
+        .isPresent();
   }
 
   /// Requests from before the route's newest task started, or before its project was rolled back,

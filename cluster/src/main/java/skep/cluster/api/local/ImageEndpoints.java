@@ -263,7 +263,7 @@ final class ImageEndpoints {
         || (response.status() != 200 && RegistryLimits.isRateLimit(response.text()));
   }
 
-  /// Uses the swarm's login if the client has none, or one that the registry refuses.
+  /// Uses the swarm's login if the client has none, or one that fails.
   ///
   /// @param left of `timeout`
   private ApiResponse askOnce(String image, String registryAuth, Duration left, Duration timeout) {
@@ -273,9 +273,14 @@ final class ImageEndpoints {
           .orElseGet(() -> askEngine(image, registryAuth, left, timeout));
     }
     var own = askEngine(image, registryAuth, left, timeout);
-    return new RegistryRequests.RegistryResponse(own.status(), own.text()).isRefusal()
-        ? logins.distribution(image, left).orElse(own)
-        : own;
+    if (own.status() == 200 || isRateLimit(own) || !RegistryLimits.triesNextLogin(own.text())) {
+      return own;
+    }
+    boolean isRefused = new RegistryRequests.RegistryResponse(own.status(), own.text()).isRefusal();
+    return logins
+        .distribution(image, left)
+        .filter(stored -> isRefused || stored.status() == 200)
+        .orElse(own);
   }
 
   private ApiResponse askEngine(

@@ -43,7 +43,7 @@ final class RollbackBlame {
                         it ->
                             isStack
                                 || it.name().equals(single)
-                                || it.subject() == Problem.Subject.ROUTE))
+                                || it.subject() != Problem.Subject.SERVICE))
         .exceptionally(_ -> false)
         .thenApply(isBlamed -> isBlamed ? state.revision() : 0);
   }

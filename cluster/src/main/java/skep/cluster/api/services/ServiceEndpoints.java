@@ -110,6 +110,7 @@ public final class ServiceEndpoints {
       Service service,
       ControlRequest.UpdateService request,
       List<String> warnings) {
+    var before = writes.manager().state();
     return withDataWarnings(writes, call, service.withSpec(request.spec()), warnings)
         .thenCompose(
             all ->
@@ -118,12 +119,17 @@ public final class ServiceEndpoints {
                     request,
                     all,
                     id -> {
-                      var written = writes.manager().state().service(id).map(Service::specVersion);
+                      var after = writes.manager().state();
+                      var written = after.service(id).map(Service::specVersion);
+                      var told = new ArrayList<>(all);
+                      if (request.blamedAt() > 0) {
+                        BadReleases.newMark(before, after, service).ifPresent(told::add);
+                      }
                       return ApiResponse.json(
                           200,
                           call.isForDocker()
-                              ? new ServiceUpdated(all)
-                              : new ServiceUpdated(all, written));
+                              ? new ServiceUpdated(told)
+                              : new ServiceUpdated(told, written));
                     }));
   }
 

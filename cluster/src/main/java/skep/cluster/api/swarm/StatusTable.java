@@ -14,6 +14,7 @@ import skep.client.ReportedProblem;
 import skep.client.SwarmStatus;
 import skep.cluster.api.swarm.ManagerReports.Reply;
 import skep.core.orchestrator.Capacity;
+import skep.core.orchestrator.MemberStops;
 import skep.core.revisions.BadReleases;
 import skep.core.scheduler.SharedHosts;
 import skep.core.store.ClusterState;
@@ -109,7 +110,8 @@ record StatusTable(
                     .map(webhook -> (long) webhook.waiting().size()),
                 BadReleases.suspects(state, moment.now()),
                 true,
-                SharedHosts.of(state))));
+                SharedHosts.of(state),
+                MemberStops.infos(state))));
   }
 
   private static Quorum quorum(List<SwarmStatus.Manager> managers) {

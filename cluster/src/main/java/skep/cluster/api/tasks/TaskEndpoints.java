@@ -11,6 +11,7 @@ import skep.cluster.api.ClusterWrites;
 import skep.cluster.api.Filters;
 import skep.cluster.api.JsonList;
 import skep.cluster.api.Route;
+import skep.core.orchestrator.MemberStops;
 import skep.core.requests.ControlRequest;
 import skep.core.requests.Lookup;
 import skep.core.store.ClusterState;
@@ -40,12 +41,21 @@ public final class TaskEndpoints {
             (reads, call) ->
                 reads.one(Task.KIND, call, task -> new TaskEndpoints(reads).shown(task, call))),
         Route.write("POST", "/skep/tasks/{id}/restart", TaskEndpoints::restartTask),
+        Route.write("POST", "/skep/tasks/{id}/ignore-cluster", TaskEndpoints::ignoreCluster),
+        Route.read(
+            "/skep/clusters",
+            (reads, _) -> ApiResponse.json(200, MemberStops.infos(reads.state()))),
         Route.leader("/skep/engine-sockets", (manager, _) -> EngineSockets.tasks(manager)));
   }
 
   private static CompletableFuture<ApiResponse> restartTask(ClusterWrites writes, Call call) {
     return writes.submit(
         call, new ControlRequest.RestartTask(call.id()), _ -> ApiResponse.empty(200));
+  }
+
+  private static CompletableFuture<ApiResponse> ignoreCluster(ClusterWrites writes, Call call) {
+    var request = new ControlRequest.IgnoreCluster(call.id(), call.flag("restart"));
+    return writes.submit(call, request, _ -> ApiResponse.empty(200));
   }
 
   /// With filters for few services or nodes, only their tasks are searched.

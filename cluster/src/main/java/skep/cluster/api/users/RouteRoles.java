@@ -57,6 +57,7 @@ public final class RouteRoles {
         GET /skep/events
         GET /skep/file-users
         GET /skep/images
+        GET /skep/clusters
         GET /skep/ingress
         GET /skep/maintenance
         GET /skep/manager
@@ -138,6 +139,7 @@ public final class RouteRoles {
     add(DEPLOY, Scopes.object(Secret.KIND), "DELETE /secrets/{id}\nPOST /secrets/{id}/update");
     add(DEPLOY, Scopes.object(Network.KIND), "DELETE /networks/{id}");
     add(DEPLOY, Scopes.object(Task.KIND), "POST /skep/tasks/{id}/restart");
+    add(DEPLOY, Scopes.object(Task.KIND), "POST /skep/tasks/{id}/ignore-cluster");
     add(DEPLOY, Scopes::wholeVolume, "DELETE /skep/volumes/{id}");
     add(DEPLOY, Scopes::mountSources, "POST /skep/mount-sources");
     add(DEPLOY, Scopes::image, "POST /skep/registry-pull");

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import skep.core.members.ServiceCluster;
 import skep.core.requests.ControlException;
 import skep.core.store.ClusterState;
 import skep.core.volumes.CopyFacts;
@@ -147,7 +148,8 @@ public final class VolumeView {
         copyFacts.lastMove(name),
         copyFacts.replaced(name),
         backups.of(name),
-        volume.homes().stream().flatMap(home -> home.pausedAt().stream()).findFirst());
+        volume.homes().stream().flatMap(home -> home.pausedAt().stream()).findFirst(),
+        facts.clusterOf(name).map(ServiceCluster::name));
   }
 
   private Map<String, List<Task>> tasksByVolume(String serviceId) {

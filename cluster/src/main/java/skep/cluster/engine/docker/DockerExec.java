@@ -8,6 +8,8 @@ import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.core.DockerClientConfig;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
@@ -16,9 +18,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import skep.base.Closeables;
 import skep.base.Failures;
+import skep.base.Subprocess;
 import skep.client.HttpReader;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.QueueFeed;
@@ -44,6 +48,8 @@ final class DockerExec implements ExecProcess {
   private final CompletableFuture<ExecConnection> connection = new CompletableFuture<>();
   private final QueueFeed<ExecEvent> events = new QueueFeed<>(EVENTS_WAITING_MAX, this::close);
 
+  private final AtomicBoolean hasEnded = new AtomicBoolean();
+
   /// Asked for when the reader first falls behind.
   private Optional<CompletableFuture<ProcessState>> stalled = Optional.empty();
 
@@ -54,6 +60,9 @@ final class DockerExec implements ExecProcess {
     ProcessState inspect();
 
     void resize(int rows, int columns);
+
+    /// Tells the process that its terminal is gone.
+    default void hangUp() {}
   }
 
   /// @param exitCode empty while it runs
@@ -91,7 +100,29 @@ final class DockerExec implements ExecProcess {
           public void resize(int rows, int columns) {
             engine.client().resizeExecCmd(id).withSize(rows, columns).exec();
           }
+
+          @Override
+          public void hangUp() {
+            if (isTty) {
+              sendHangup(engine.client(), id);
+            }
+          }
         });
+  }
+
+  /// The Engine keeps a command's terminal open after its client has gone, and has no call that
+  /// signals a command. The control group proves that the Engine's process id is valid here.
+  private static void sendHangup(DockerClient client, String id) {
+    try {
+      var exec = client.inspectExecCmd(id).exec();
+      var pid = String.valueOf(exec.getPidLong());
+      if (Boolean.TRUE.equals(exec.isRunning())
+          && Files.readString(Path.of("/proc", pid, "cgroup")).contains(exec.getContainerID())) {
+        var _ = Subprocess.system("sh", "-c", "kill -HUP " + pid).run();
+      }
+    } catch (IOException | DockerException _) {
+      // The command or its container has ended meanwhile.
+    }
   }
 
   /// The first process of a container.
@@ -129,6 +160,7 @@ final class DockerExec implements ExecProcess {
         return;
       }
       open.read(this::onOutput);
+      hasEnded.set(true);
       events.put(new ExecEvent.Exited(exitCode()));
       events.end();
     } catch (InterruptedException e) {
@@ -228,6 +260,9 @@ final class DockerExec implements ExecProcess {
     var never = EngineException.refused("the connection to the command was closed");
     if (!connection.completeExceptionally(never) && !connection.isCompletedExceptionally()) {
       connection.join().close();
+      if (!hasEnded.getAndSet(true)) {
+        Thread.ofPlatform().daemon().name("skep-exec-hangup").start(subject::hangUp);
+      }
     }
   }
 

@@ -262,13 +262,24 @@ final class DockerImages {
   private void downloadWithAny(String image, List<String> logins, DockerPull pull) {
     try {
       downloadWithRetries(image, logins.getFirst(), pull);
-    } catch (EngineException e) {
-      if (logins.size() == 1 || !RegistryResponse.isRefusal(Failures.message(e))) {
-        throw e;
+    } catch (EngineException first) {
+      if (logins.size() == 1
+          || first.kind() == EngineException.Kind.UNREACHABLE
+          || !RegistryLimits.triesNextLogin(Failures.message(first))) {
+        throw first;
       }
       pull.restart();
-      downloadWithAny(image, logins.subList(1, logins.size()), pull);
+      try {
+        downloadWithAny(image, logins.subList(1, logins.size()), pull);
+      } catch (EngineException next) {
+        // The refusal of a spare login must not hide another cause, such as a full disk.
+        throw isRefusal(next) && !isRefusal(first) ? first : next;
+      }
     }
+  }
+
+  private static boolean isRefusal(EngineException error) {
+    return RegistryResponse.isRefusal(Failures.message(error));
   }
 
   private void downloadWithRetries(String image, String auth, DockerPull pull) {
@@ -316,8 +327,7 @@ final class DockerImages {
         var silence = progress.silence(now);
         var pace = PullPace.of(silence, Duration.ofNanos(now - lastDataAt));
         if (pace == PullPace.STALLED) {
-          throw EngineException.refused(
-              "pulling %s: nothing arrived for %d s".formatted(image, silence.toSeconds()));
+          throw EngineException.refused(RegistryLimits.stalled(image, silence));
         }
         progress.describe(pace, now).ifPresent(pull::tell);
       }

@@ -495,6 +495,13 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
     return new Inside();
   }
 
+  /// The number of containers that run.
+  public int runningCount() {
+    synchronized (containers) {
+      return (int) containers.values().stream().filter(it -> it.phase() == Phase.RUNNING).count();
+    }
+  }
+
   /// Logs, commands and usage of the simulated containers.
   private final class Inside implements TaskStreams {
     @Override

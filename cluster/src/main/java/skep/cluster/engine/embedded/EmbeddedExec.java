@@ -19,6 +19,8 @@ final class EmbeddedExec implements ExecProcess {
   private static final int EVENTS_WAITING_MAX = 1_000;
 
   private final QueueFeed<ExecEvent> events = new QueueFeed<>(EVENTS_WAITING_MAX, () -> {});
+  private static final byte CTRL_D = 4;
+
   private final ExecRequest request;
   private final String hostname;
   private final Function<List<String>, CompletableFuture<Printed>> others;
@@ -86,7 +88,11 @@ final class EmbeddedExec implements ExecProcess {
     if (!isReading) {
       throw EngineException.refused("the command takes no input any more");
     }
-    output(bytes, false);
+    if (request.isTty() && bytes.length > 0 && bytes[bytes.length - 1] == CTRL_D) {
+      closeInput();
+    } else {
+      output(bytes, false);
+    }
   }
 
   @Override

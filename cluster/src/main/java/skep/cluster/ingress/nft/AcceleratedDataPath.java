@@ -81,6 +81,11 @@ public final class AcceleratedDataPath implements DataPath {
   }
 
   @Override
+  public Optional<Integer> healthCheckSeconds() {
+    return proxy.healthCheckSeconds();
+  }
+
+  @Override
   public List<CanaryReport> canaries() {
     return proxy.canaries();
   }

@@ -12,6 +12,7 @@ import skep.cluster.loop.EventLoop;
 import skep.cluster.manager.LeaderLoop;
 import skep.cluster.manager.Store;
 import skep.core.canary.SideCounts;
+import skep.core.deployments.DownUrls;
 import skep.core.deployments.OpenRelease;
 import skep.core.deployments.ReleaseWatch;
 import skep.core.requests.ControlRequest;
@@ -22,16 +23,20 @@ import skep.core.urls.ProbeRequest;
 import skep.core.urls.UrlWatch.UrlProbe;
 import skep.ingress.table.IngressFacts;
 import skep.ingress.table.IngressTable.Backend;
+import skep.model.ClusterObject;
 import skep.view.GroupView;
 
 /// The leader's part that watches open releases. It sends the requests that a [ReleaseWatch] asks
-/// for, and stores its decisions. Runs on the leader's loop.
+/// for, and stores its decisions. Afterwards it asks the [DownUrls] until they respond well. Runs
+/// on the leader's loop.
 public final class UrlChecker implements Store.Listener {
   private static final Duration TICK = Duration.ofMillis(250);
 
   /// After a longer time between two steps, the leader was suspended or its clock was set. The
   /// evidence and its deadlines then begin again.
   private static final Duration GAP = Duration.ofSeconds(5);
+
+  private static final Duration RECHECK_PERIOD = Duration.ofSeconds(5);
 
   private final EventLoop loop;
   private final Store store;
@@ -48,6 +53,8 @@ public final class UrlChecker implements Store.Listener {
   private Instant lastStep = Instant.EPOCH;
   private boolean isPlanned;
   private boolean isTicking;
+  private boolean isRecheckPlanned;
+  private int rechecks;
 
   /// Sends one request to a task.
   @FunctionalInterface
@@ -117,6 +124,10 @@ public final class UrlChecker implements Store.Listener {
             plan();
           });
     }
+    if (!isRecheckPlanned && leader.isReady() && !DownUrls.unwatched(store.state()).isEmpty()) {
+      isRecheckPlanned = true;
+      loop.schedule(RECHECK_PERIOD, this::recheck);
+    }
     if (releases.isEmpty()) {
       return;
     }
@@ -128,13 +139,48 @@ public final class UrlChecker implements Store.Listener {
       var watch = watches.computeIfAbsent(key, _ -> new ReleaseWatch(counters, now));
       var step = watch.step(store.state(), release, counts, counters, facts.nodes(), now);
       step.probes().forEach(this::send);
-      // A write fails if one of its objects has changed. The next step then decides again.
-      if (!step.changes().isEmpty() && writing.add(key)) {
-        var _ =
-            leader
-                .submit("urls-" + ids.get(), new ControlRequest.StoreResult(step.changes()))
-                .whenCompleteAsync((_, _) -> writing.remove(key), loop);
+      write(key, step.changes());
+    }
+  }
+
+  private void recheck() {
+    isRecheckPlanned = false;
+    rechecks++;
+    for (var down :
+        leader.isReady() ? DownUrls.unwatched(store.state()) : List.<DownUrls.DownUrl>of()) {
+      var target = down.target();
+      if (target.isEmpty()) {
+        recover(down);
+      } else if (!target.get().backends().isEmpty()) {
+        var tasks = target.get().backends();
+        send(
+            new UrlProbe(
+                tasks.get(Math.floorMod(rechecks, tasks.size())),
+                target.get().request(),
+                target.get().requestTimeout(),
+                (reply, _) -> {
+                  if (reply.isGood()) {
+                    recover(down);
+                  }
+                }));
       }
+    }
+    plan();
+  }
+
+  private void recover(DownUrls.DownUrl down) {
+    write(
+        down.deploymentId(),
+        List.copyOf(DownUrls.recovered(store.state(), down).stream().toList()));
+  }
+
+  /// A write fails if one of its objects has changed. The next step then decides again.
+  private void write(String key, List<ClusterObject> changes) {
+    if (!changes.isEmpty() && writing.add(key)) {
+      var _ =
+          leader
+              .submit("urls-" + ids.get(), new ControlRequest.StoreResult(changes))
+              .whenCompleteAsync((_, _) -> writing.remove(key), loop);
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import skep.base.BootId;
 import skep.client.DaemonDialer;
 import skep.cluster.agent.Agent;
 import skep.cluster.agent.Agent.AgentConfig;
@@ -155,13 +156,17 @@ public final class AgentRuntime implements AutoCloseable {
                 Optional.of(identity.tlsInfo()),
                 saved.dataPath(),
                 Optional.of(Runtime.getRuntime().maxMemory()),
-                Optional.of(program.version())),
+                Optional.of(program.version()),
+                BootId.ofThisHost()),
             new Random(new SecureRandom().nextLong()),
             listener);
     this.recorder =
         new NodeRecorder(
             new RecorderSources(
-                agent::takeTally, means.engine(), new ProcLoad(Path.of("/proc")), means.ingress()),
+                agent::takeTally,
+                means.engine(),
+                SimulatedLoad.ofHost(means.engine()),
+                means.ingress()),
             new FrameSender(
                 (to, request, limit) -> api.peers().call(dialled.apply(to), request, limit),
                 managers,

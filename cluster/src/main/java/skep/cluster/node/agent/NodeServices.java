@@ -115,7 +115,7 @@ final class NodeServices implements AutoCloseable {
     this.desk =
         new ContainerCalls(
             means.engine().streams(),
-            new ProcLoad(Path.of("/proc")),
+            SimulatedLoad.ofHost(means.engine()),
             clock,
             means.ingress().requestLog(),
             new VolumeCalls(means.engine().volumes(), this::reportVolumes),

@@ -38,6 +38,7 @@ import skep.cluster.api.http.NodeServer;
 import skep.cluster.api.http.PeerRoles;
 import skep.cluster.api.http.ReverseCalls;
 import skep.cluster.api.images.LoginScheduler;
+import skep.cluster.api.ingress.RecordedRequests;
 import skep.cluster.api.problems.LeaderReports;
 import skep.cluster.api.server.SwarmApi;
 import skep.cluster.api.stats.ManagerStats;
@@ -127,6 +128,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   private final SwarmApi api;
   private final GroupReports reports;
   private final StatsStore stats;
+  private final RecordedRequests recorded;
   private final ManagerStats statsJobs;
   private final Epoch epoch;
   private final boolean isReadOnly;
@@ -189,6 +191,10 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
         log.requireHistory();
       }
       epoch = epochOf(log, wiring.epochs());
+      stats = new StatsStore(directory.stats(), InstantSource.system());
+      recorded =
+          new RecordedRequests(
+              stats, Thread.ofPlatform().daemon().name("skep-recorded-requests")::start);
       store = new GroupStore(managerLoop, wiring.ended());
       var security = new RaftSecurity(tls.mutual(Set.of(NodeRole.MANAGER)), store.access(), epoch);
       // A read-only manager does not use its raft id, because the others count on its holder.
@@ -256,7 +262,6 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
       new QuorumNotifier(managerLoop, store, webhook).start();
       reports = new GroupReports(this, group, wiring.tls(), wiring.ended()::outdated);
       opened.add(reports);
-      stats = new StatsStore(directory.stats(), InstantSource.system());
       statsJobs = new ManagerStats(this, stats, wiring.api().peers(), InstantSource.system());
       server = listen(wiring, dispatcher);
       isListening = true;
@@ -357,7 +362,10 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
 
   @Override
   public CompletableFuture<IngressFacts> ingress() {
-    return answered(dispatcher.ingress());
+    return answered(
+        dispatcher
+            .ingress()
+            .thenCompose(facts -> recorded.addTo(facts, state(), managerLoop.now())));
   }
 
   @Override

@@ -2,6 +2,7 @@ package skep.cluster.node.process;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import skep.base.AtomicFile;
 import skep.cluster.agent.Ingress;
 import skep.cluster.firewall.linux.HostFirewall;
@@ -29,6 +31,8 @@ import skep.ingress.DataPath.PortTraffic;
 import skep.ingress.RequestSource;
 import skep.ingress.control.ProxyRequest.WebCertificates;
 import skep.ingress.jdktls.JdkTls;
+import skep.ingress.linux.LinuxDataPath;
+import skep.ingress.linux.ListeningSockets;
 import skep.ingress.portable.PortableDataPath;
 import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressFacts.BlockedSource;
@@ -75,6 +79,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   private final Optional<RemoteDataPath> proxy;
 
   private final Optional<RemoteRequestLog> proxyLog;
+  private volatile Supplier<DataPath> inProcess;
   private volatile boolean hasProxyChanged;
 
   private volatile Optional<DataKeys> dataKeys = Optional.empty();
@@ -101,6 +106,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   private IngressRuntime(String nodeId, Optional<ProxyProcess> process, Optional<Path> kept) {
     this.settings = DataPathSettings.of(nodeId, loop::fail, new HostCertificates(JdkTls::new));
     this.kept = kept;
+    this.inProcess = () -> new PortableDataPath(settings);
     this.proxy = process.map(found -> new RemoteDataPath(found, nodeId, loop, this::proxyLost));
     this.proxyLog = process.map(RemoteRequestLog::new);
     this.firewall = process.map(_ -> HostFirewall.start(loop::fail));
@@ -116,6 +122,14 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   /// Needs no rights beyond those of binding the ports, and leaves nothing behind.
   public static IngressRuntime portable(String nodeId) {
     return new IngressRuntime(nodeId, Optional.empty(), Optional.empty());
+  }
+
+  /// The same on Linux, where the proxy's own data path also serves HTTP routes, at this address.
+  public static IngressRuntime withRoutes(String nodeId, InetSocketAddress address) {
+    var runtime = portable(nodeId);
+    runtime.inProcess =
+        () -> new LinuxDataPath(runtime.settings, new ListeningSockets().routesAt(address));
+    return runtime;
   }
 
   @Override
@@ -296,6 +310,11 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   }
 
   @Override
+  public Optional<Integer> healthCheckSeconds() {
+    return path.flatMap(DataPath::healthCheckSeconds);
+  }
+
+  @Override
   public List<CanaryReport> canaries() {
     return path.map(DataPath::canaries).orElse(List.of());
   }
@@ -427,7 +446,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
 
   private DataPath begin() {
     return proxy.isEmpty()
-        ? new PortableDataPath(settings)
+        ? inProcess.get()
         : new AcceleratedDataPath(
             proxy.get(), settings.nodeId(), loop, port -> firewall().isOpenToAll(port));
   }

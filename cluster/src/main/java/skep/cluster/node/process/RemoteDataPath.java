@@ -103,6 +103,11 @@ final class RemoteDataPath implements DataPath {
   }
 
   @Override
+  public Optional<Integer> healthCheckSeconds() {
+    return status.healthCheckSeconds();
+  }
+
+  @Override
   public List<CanaryReport> canaries() {
     return status.canaries();
   }

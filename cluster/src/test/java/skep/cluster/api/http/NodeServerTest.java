@@ -201,7 +201,7 @@ class NodeServerTest {
                 "",
                 new Origin.Forwarded(id, role)),
             LIMIT)
-        .get(5, SECONDS)
+        .get(Await.LIMIT_SECONDS, SECONDS)
         .status();
   }
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.ReportedProblem;
 import skep.client.RouteInfo;
 import skep.cluster.manager.jobs.RouteOnsets;
+import skep.core.deployments.Deployments;
 import skep.core.notices.NoticeReconciler;
 import skep.core.notices.NoticeReconciler.TroubleChange;
 import skep.core.reconcile.World;
@@ -37,6 +38,7 @@ import skep.model.RouteSpec.Match;
 import skep.model.ServiceMode;
 import skep.model.ServiceRevision;
 import skep.model.ServiceSpec.UpdateConfig;
+import skep.model.UrlCheck;
 import skep.model.VolumeInfo;
 import skep.model.Webhook;
 import skep.view.Problem;
@@ -54,6 +56,10 @@ final class RouteBlameTest {
   private List<ReportedProblem> reported = List.of();
   private SwarmData data = SwarmData.NONE;
   private boolean hasEnded;
+
+  /// The requests and failures of release 1, as its stored statistics have them.
+  private List<Integer> recorded = List.of(600, 0);
+
   private Duration failingFor = Duration.ofSeconds(8);
 
   @BeforeEach
@@ -85,8 +91,14 @@ final class RouteBlameTest {
       var earlier = List.of(new RouteOutcomes.Outcome(now.minusSeconds(5), 24, 20));
       outcomes = new RouteOutcomes(earlier, outcomes.windows(), Optional.empty());
     }
+    var route = new Match("a.test", "/");
+    var minute = new RouteOutcomes.Outcome(Instant.EPOCH, recorded.getFirst(), recorded.getLast());
     var facts =
-        new IngressFacts(1, nodes, new TreeMap<>(Map.of(new Match("a.test", "/"), outcomes)));
+        new IngressFacts(
+            1,
+            nodes,
+            new TreeMap<>(Map.of(route, outcomes)),
+            new TreeMap<>(Map.of(route, List.of(minute))));
     var routes = new RouteView(world.state(), facts).routes(now);
     var releases = Optional.of(BadReleases.suspects(world.state(), now));
     return new SwarmReports(List.of(), List.of(), routes, List.of(), data, reported, releases);
@@ -130,6 +142,9 @@ final class RouteBlameTest {
           it lasts for hours  | the trouble began with | rollback -p shop
           an idle host dies   | the trouble began with | rollback -p shop
           an earlier restore  | the trouble began with | rollback -p shop
+          a few errors before | the trouble began with | rollback -p shop
+          as many before      | does not know why      | service logs shop_web
+          few visitors before | does not know why      | service logs shop_web
           it begins late      | does not know why      | service logs shop_web
           it began before     | does not know why      | service logs shop_web
           a rollback          | does not know why      | service logs shop_web
@@ -151,6 +166,9 @@ final class RouteBlameTest {
       }
       case "an idle host dies" -> world.nodes("n2").nodeState("n2", NodeState.DOWN);
       case "an earlier restore" -> restore(world.now().minusSeconds(600));
+      case "a few errors before" -> recorded = List.of(600, 6);
+      case "as many before" -> recorded = List.of(600, 120);
+      case "few visitors before" -> recorded = List.of(10, 0);
       case "it begins late" -> world.pass(Duration.ofMinutes(16));
       case "it began before" -> failingFor = Duration.ofMinutes(2);
       case "a rollback" -> rollBack(0);
@@ -254,5 +272,18 @@ final class RouteBlameTest {
 
     assertThat(seconds).isEqualTo(delay);
     assertThat(webhook.waiting().getFirst().text()).contains("6 of the last 24 requests failed");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 46", "true, 47"})
+  void a_url_that_is_down_needs_managers_that_know_it(boolean isDown, int level) {
+    var url =
+        new UrlCheck.UrlBaseline("http://a.test", 1, 0, false, false, false).withWasDown(isDown);
+    var check = UrlCheck.of(List.of(), Duration.ZERO).withBaselines(List.of(url));
+
+    var deployment =
+        Deployments.of(world.state(), "shop").getLast().withUrlCheck(Optional.of(check));
+
+    assertThat(deployment.feature().level()).isEqualTo(level);
   }
 }

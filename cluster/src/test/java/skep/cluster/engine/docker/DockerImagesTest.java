@@ -22,6 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -123,6 +124,7 @@ class DockerImagesTest {
   }
 
   @Test
+  @Tag("lab")
   void the_replacement_of_a_failed_task_waits_only_briefly_for_a_silent_registry()
       throws Exception {
     try (var engine = MockEngine.of(Map.of())) {
@@ -146,11 +148,15 @@ class DockerImagesTest {
           500 | unexpected status from HEAD request to r.test: 403 Forbidden      | true
           404 | pull access denied for r.test/app, repository does not exist      | true
           200 | denied: Your authorization token has expired                      | true
-          500 | dial tcp: connection refused                                      | false
-          404 | manifest unknown                                                  | false
+          403 | error from registry: denied                                       | true
+          401 | error from registry: HTTP Basic: Access denied.                   | true
+          500 | words that no Engine has used yet                                 | true
+          404 | manifest unknown                                                  | true
+          500 | dial tcp 192.0.2.1:443: i/o timeout                               | false
+          500 | Get "https://r.test/v2/": context deadline exceeded               | false
           """)
-  void a_pull_takes_the_next_login_only_after_a_refusal(int status, String error, boolean isRefusal)
-      throws Exception {
+  void a_pull_takes_the_next_login_unless_it_has_timed_out(
+      int status, String error, boolean isNextTried) throws Exception {
     var users = new CopyOnWriteArrayList<String>();
     try (var engine = MockEngine.of(Map.of("/_ping", "OK"))) {
       engine.server().createContext("/images/r.test", it -> respond(it, 404));
@@ -179,8 +185,8 @@ class DockerImagesTest {
 
       var failure = catchThrowable(() -> images(engine).pull(container, false, _ -> {}));
 
-      assertThat(users).isEqualTo(isRefusal ? List.of("own", "stored") : List.of("own"));
-      assertThat(failure == null).isEqualTo(isRefusal);
+      assertThat(users).isEqualTo(isNextTried ? List.of("own", "stored") : List.of("own"));
+      assertThat(failure == null).isEqualTo(isNextTried);
     }
   }
 

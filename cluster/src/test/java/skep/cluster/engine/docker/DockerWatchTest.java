@@ -18,6 +18,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import skep.base.testing.Await;
 import skep.cluster.engine.Engine.EngineListener;
 import skep.model.NodeDescription.EngineOutage;
 
@@ -38,12 +39,12 @@ class DockerWatchTest {
       var client = DockerClientImpl.getInstance(config, new EngineHttp(config, Optional.empty()));
       var ping = new EnginePing(config, Duration.ofMillis(20), Duration.ofMillis(500));
       try (var _ = DockerWatch.ofTasks(client, ping, "swarm", new Listener(), _ -> {})) {
-        assertThat(reports.poll(30, TimeUnit.SECONDS)).isEqualTo("SILENT");
+        assertThat(reports.poll(Await.LIMIT_SECONDS, TimeUnit.SECONDS)).isEqualTo("SILENT");
         hangsAfterEvents = false;
         isHung = false;
         var next = "SILENT";
         while ("SILENT".equals(next)) {
-          next = reports.poll(30, TimeUnit.SECONDS);
+          next = reports.poll(Await.LIMIT_SECONDS, TimeUnit.SECONDS);
         }
         assertThat(next).isEqualTo("reachable true");
       }

@@ -6,12 +6,12 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import skep.base.testing.Await;
 import skep.cluster.engine.Engine;
 import skep.cluster.engine.EngineContract;
 import skep.cluster.engine.TaskNetworks;
@@ -80,7 +80,7 @@ class EmbeddedEngineTest implements TaskStreamsContract {
     var port = EngineContract.get(engine.inspect(id)).ports().getFirst();
     var request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:%d/".formatted(port.publishedPort())))
-            .timeout(Duration.ofSeconds(5))
+            .timeout(Await.LIMIT)
             .build();
 
     try (var client = HttpClient.newHttpClient()) {

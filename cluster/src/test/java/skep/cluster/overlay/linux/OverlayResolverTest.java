@@ -29,6 +29,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.testing.Await;
 import skep.cluster.overlay.linux.NameClients.NameClient;
 import skep.core.overlay.table.OverlayTable;
 import skep.core.overlay.table.OverlayTable.OverlayContainer;
@@ -400,7 +401,7 @@ class OverlayResolverTest {
 
   static DatagramSocket client(String ip) throws IOException {
     var socket = new DatagramSocket(new InetSocketAddress(InetAddress.ofLiteral(ip), 0));
-    socket.setSoTimeout(10_000);
+    socket.setSoTimeout((int) Await.LIMIT.toMillis());
     return socket;
   }
 

@@ -14,7 +14,9 @@ import skep.model.NetworkMtu;
 /// The nftables rules of overlay networks in the host's namespace.
 final class OverlayRules {
   /// Rules that keep ARP and neighbour discovery of the hosts out of the tunnel: gateways and
-  /// virtual addresses exist on every node, so no node may answer for them on another.
+  /// virtual addresses exist on every node, so no node may answer for them on another. Requests do
+  /// reach the balancer's namespace, because Engine 28 announces a container's new MAC address with
+  /// one.
   private static final String APART =
       """
         chain to_host {
@@ -29,7 +31,7 @@ final class OverlayRules {
         }
         chain across {
           type filter hook forward priority 0; policy accept;
-          iifname "skx-*" oifname "skl-*" arp operation request arp daddr ip != @legs drop
+          iifname "skl-*" oifname "skx-*" arp operation reply arp saddr ip != @legs drop
         }
       """
           .formatted(

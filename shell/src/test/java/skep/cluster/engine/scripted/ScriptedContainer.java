@@ -38,7 +38,8 @@ import skep.model.Task;
 /// | `idle`, or none | runs without listening |
 ///
 /// The health check `[CMD, listens]` passes while the container listens, and `[CMD, passes]`
-/// always. The engine runs these two after each interval, until they have passed.
+/// always. The engine runs these two after each interval, until they have passed. `[CMD, slow]`
+/// passes only after its first interval.
 public final class ScriptedContainer {
   private final Task task;
   private final Map<String, FileSpec> files;
@@ -146,6 +147,10 @@ public final class ScriptedContainer {
     }
   }
 
+  public boolean isHealthy() {
+    return health == Health.HEALTHY;
+  }
+
   public boolean isToldToStop() {
     return stopGrace.isPresent();
   }
@@ -167,7 +172,7 @@ public final class ScriptedContainer {
   }
 
   void start() {
-    if (hasCheck("listens") || hasCheck("passes")) {
+    if (hasCheck("listens") || hasCheck("passes") || hasCheck("slow")) {
       health = Health.STARTING;
       planCheck(runs.incrementAndGet());
     }
@@ -183,7 +188,7 @@ public final class ScriptedContainer {
     Runnable check =
         () -> {
           if (number == runs.get() && health == Health.STARTING) {
-            if (passes()) {
+            if (passes() || hasCheck("slow")) {
               run("healthy");
             } else {
               planCheck(number);

@@ -48,6 +48,7 @@ public final class ScriptedEngine extends EmbeddedEngine {
   private volatile Optional<String> fullDisk = Optional.empty();
   private volatile boolean refusesInspections;
 
+  private volatile Consumer<ScriptedContainer> beforeStop = _ -> {};
   private volatile boolean isAbsent;
   private volatile String startError = "";
   private volatile List<String> imageIds = List.of();
@@ -89,6 +90,11 @@ public final class ScriptedEngine extends EmbeddedEngine {
   /// The action gets each image that is inspected, and may block as a busy Engine does.
   public void beforeInspection(Consumer<String> action) {
     volumes.beforeInspection(action);
+  }
+
+  /// The action gets each running container that the agent is about to stop.
+  public void beforeStop(Consumer<ScriptedContainer> action) {
+    beforeStop = action;
   }
 
   /// While the agent cannot inspect containers, it reports no change of them.
@@ -225,6 +231,7 @@ public final class ScriptedEngine extends EmbeddedEngine {
 
   @Override
   public CompletableFuture<Void> stop(String containerId, Duration grace) {
+    find(containerId).filter(container -> running().contains(container)).ifPresent(beforeStop);
     return find(containerId)
         .map(container -> container.stop(grace))
         .orElse(CompletableFuture.completedFuture(null))

@@ -20,9 +20,19 @@ public final class ScriptedLogins implements EngineRegistries {
   private volatile Optional<RegistryResponse> fault =
       Optional.of(new RegistryResponse(500, "connection refused"));
 
+  private volatile RegistryResponse missing = new RegistryResponse(404, "manifest unknown");
+  private volatile RegistryResponse refused =
+      new RegistryResponse(401, "unauthorized: authentication required");
+
   public void accept(String... accepted) {
     passwords = Set.of(accepted);
     fault = Optional.empty();
+  }
+
+  /// Sets the responses to a good login that asks for a missing tag, and to a bad login.
+  public void respond(RegistryResponse ifMissing, RegistryResponse ifRefused) {
+    missing = ifMissing;
+    refused = ifRefused;
   }
 
   public void fail(int status, String text) {
@@ -42,14 +52,11 @@ public final class ScriptedLogins implements EngineRegistries {
   @Override
   public RegistryResponse describe(String image, String registryAuth, Duration timeout) {
     asked.add(image);
-    return response(registryAuth, new RegistryResponse(404, "manifest unknown"));
+    return response(registryAuth, missing);
   }
 
   private RegistryResponse response(String registryAuth, RegistryResponse ifAccepted) {
     var login = JsonText.read(new String(Base64.getUrlDecoder().decode(registryAuth), UTF_8));
-    return fault.orElse(
-        passwords.contains(login.get("password").text())
-            ? ifAccepted
-            : new RegistryResponse(401, "unauthorized: authentication required"));
+    return fault.orElse(passwords.contains(login.get("password").text()) ? ifAccepted : refused);
   }
 }

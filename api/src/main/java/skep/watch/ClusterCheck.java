@@ -1,0 +1,82 @@
+package skep.watch;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import skep.model.ClusterInfo;
+import skep.model.ClusterInfo.MemberInfo;
+import skep.view.ProjectStatus.StatusState;
+import skep.view.ProjectStatus.StatusTopic;
+
+/// The part of [ProjectCheck] about one cluster.
+record ClusterCheck(ClusterInfo cluster, SwarmView swarm, StatusSheet sheet) {
+  private static final Pattern COMMAND = Pattern.compile("^`(skep [^`]*)`");
+
+  void addLines() {
+    addMajority();
+    var seen = new TreeMap<String, MemberInfo>();
+    for (var member : cluster.members()) {
+      var node = Optional.ofNullable(swarm.objects().nodes().get(member.nodeId()));
+      var other = seen.putIfAbsent(member.nodeId(), member);
+      if (other != null && node.isPresent() && !member.taskId().isEmpty()) {
+        add(
+            StatusState.GAP,
+            "%s and %s are both on %s".formatted(other.name(), member.name(), node.get().name()),
+            member.volumes().isEmpty()
+                ? "skep restart " + member.name()
+                : "skep volume mv " + member.volumes().getFirst());
+      }
+    }
+  }
+
+  private void addMajority() {
+    int size = cluster.members().size();
+    var text = new StringBuilder("%d of %d members are healthy".formatted(cluster.healthy(), size));
+    if (!cluster.hasMajority()) {
+      text.append(", which is no majority");
+    } else if (!ClusterInfo.isMajority(cluster.healthy() - 1, size)) {
+      text.append(", and the loss of one would leave no majority");
+    }
+    var unwell = cluster.members().stream().filter(member -> !member.isHealthy()).toList();
+    unwell.forEach(member -> text.append("; ").append(member.trouble()));
+    var broken = unwell.stream().filter(member -> !member.repair().isEmpty()).findFirst();
+    if (broken.isEmpty()) {
+      boolean isSafe = unwell.isEmpty() && ClusterInfo.isMajority(size - 1L, size);
+      add(isSafe ? StatusState.OK : StatusState.NOTE, text.toString(), "");
+    } else {
+      add(
+          cluster.hasMajority() ? StatusState.GAP : StatusState.FAILING,
+          text.toString(),
+          next(broken.get()));
+    }
+  }
+
+  /// A repair that begins with its command needs no decision.
+  private String next(MemberInfo member) {
+    var command = COMMAND.matcher(member.repair());
+    return sheet
+        .cure(problem -> problem.services().contains(member.service()))
+        .orElseGet(() -> command.find() ? command.group(1) : "skep why " + member.service());
+  }
+
+  private void add(StatusState state, String text, String next) {
+    sheet.add(
+        StatusTopic.HEALTH,
+        cluster.name(),
+        state,
+        "cluster %s: %s".formatted(cluster.name(), text),
+        next);
+  }
+
+  /// The volumes of the other members, once all those of one member have their backups.
+  ///
+  /// @param isBackedUp by the name of a volume
+  List<String> coveredVolumes(Predicate<String> isBackedUp) {
+    var volumes = cluster.members().stream().map(MemberInfo::volumes).toList();
+    return volumes.stream().anyMatch(own -> !own.isEmpty() && own.stream().allMatch(isBackedUp))
+        ? volumes.stream().flatMap(List::stream).filter(isBackedUp.negate()).toList()
+        : List.of();
+  }
+}

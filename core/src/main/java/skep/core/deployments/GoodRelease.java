@@ -1,0 +1,54 @@
+package skep.core.deployments;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import skep.core.revisions.BadReleases;
+import skep.core.store.ClusterState;
+import skep.core.urls.UsualErrors;
+import skep.ingress.table.RouteOutcomes;
+import skep.model.Service;
+import skep.model.Service.UpdateStatus;
+import skep.model.UrlCheck.UrlBaseline;
+
+/// The time of the last good release before the one that a service runs. Outside a project, it is
+/// the time before the service's last update.
+public record GoodRelease(String stack, Instant from, Instant until) {
+
+  /// Empty if there is no release to blame.
+  public static Optional<GoodRelease> before(ClusterState state, Service service) {
+    if (service.stack().isEmpty()) {
+      return service
+          .updateStatus()
+          .flatMap(UpdateStatus::startedAt)
+          .map(start -> new GoodRelease("", service.createdAt(), start));
+    }
+    return BadReleases.suspect(state, service.stack())
+        .map(it -> new GoodRelease(it.stack(), it.goodFrom(), it.since()));
+  }
+
+  /// Whether a route fails clearly more often than under this release, and than just before the
+  /// newest one.
+  ///
+  /// @param failure the requests that make the route a problem
+  /// @param recorded the route's stored minutes of this time
+  public boolean isExceeded(
+      ClusterState state,
+      String url,
+      RouteOutcomes.Outcome failure,
+      List<RouteOutcomes.Outcome> recorded) {
+    var baseline =
+        Deployments.of(state, stack).reversed().stream()
+            .filter(it -> it.changesServices() && it.endedAt().orElse(Instant.MAX).isAfter(until))
+            .findFirst()
+            .flatMap(it -> DownUrls.baseline(it, url));
+    var latest =
+        baseline
+            .map(it -> new RouteOutcomes.Outcome(until, it.requests(), it.failed()))
+            .orElse(new RouteOutcomes.Outcome(until, 0, 0));
+    var usual = UsualErrors.either(latest, UsualErrors.of(recorded, from, until));
+    return baseline.filter(UrlBaseline::wasDown).isEmpty()
+        && UsualErrors.areExceeded(usual, failure)
+        && !UsualErrors.areRepeated(recorded, from, failure);
+  }
+}

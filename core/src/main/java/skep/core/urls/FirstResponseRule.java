@@ -1,0 +1,43 @@
+package skep.core.urls;
+
+import java.time.Duration;
+import skep.core.urls.ReleaseEvidence.UrlEvidence;
+
+/// The new version must give one good response at the URL in time.
+record FirstResponseRule(ReleaseEvidence release, UrlEvidence url, Findings findings) {
+  /// So many good responses in a row show that the old tasks work, and are no lucky ones.
+  private static final int OLD_GOOD_RESPONSES = 3;
+
+  /// A version that responds with 500 while the old tasks work is unlikely to be starting, so its
+  /// timeout is divided by this.
+  static final int ERROR_TIMEOUT_DIVISOR = 6;
+
+  void apply() {
+    if (url.isExcused()) {
+      if (url.isPending() && url.lastBad().isPresent()) {
+        findings.await(url, release.end(), "");
+      }
+    } else if (url.lastBad().isEmpty() || !(release.isRolledOut() || release.canReturn())) {
+      findings.await(url, release.end(), "");
+    } else {
+      var reply = url.lastBad().get();
+      var from = release.isRolledOut() ? release.startedAt() : url.since();
+      if (!findings.await(url, from.plus(timeout(reply)), url.waitingText())) {
+        var reason =
+            oldTasksWork() ? url.worseThanOldText(reply.text()) : url.timeoutText(timeout(reply));
+        findings.neverResponded(url, reason, oldTasksWork() || !url.baseline().isFailing());
+      }
+    }
+  }
+
+  private boolean oldTasksWork() {
+    var latest = url.old().last(OLD_GOOD_RESPONSES);
+    return latest.requests() == OLD_GOOD_RESPONSES && latest.failed() == 0;
+  }
+
+  private Duration timeout(ProbeReply reply) {
+    return oldTasksWork() && reply.isServerError()
+        ? release.timeout().dividedBy(ERROR_TIMEOUT_DIVISOR)
+        : release.timeout();
+  }
+}

@@ -1,0 +1,84 @@
+package skep.shell.line;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import skep.shell.kit.Command;
+import skep.shell.kit.CommandTable;
+import skep.shell.kit.Shell;
+
+/// What the command table says about a whole line: whether it only reads, and whether it may hold a
+/// secret.
+public final class LineSafety {
+  /// Tokens, keys, passwords in URLs, and the words that usually stand beside a secret.
+  private static final Pattern SECRET =
+      Pattern.compile(
+          "SKEPTKN-|SWMTKN-|SKEPKEY-|SWMKEY-|--token\\b|--webhook\\b|passw(or)?d|passphrase"
+              + "|secret[_-]?key|api[_-]?key|(?:^|[\\s_-])token=|-----BEGIN|://[^\\s/:]*:[^\\s/]*@"
+              + "|\\b(?:config|secrets?)[ :]+set\\b|\\benv\\b.*\\b(?:set|import)\\b",
+          Pattern.CASE_INSENSITIVE);
+
+  /// For text that the table does not describe: an assignment, or a command that reads a secret.
+  private static final Pattern SECRET_ELSEWHERE =
+      Pattern.compile(
+          "(?:^|[\\s'\"=;&|(!]|\\s-[a-z]+)[A-Za-z_]\\w*=\\S"
+              + "|\\bsecret\\s+(?:create|update)\\b|\\blogin\\b|\\bswarm\\s+unlock\\b");
+
+  private final CommandTable table;
+  private final LineWords words;
+
+  /// A line that begins with an alias counts as an unknown command.
+  public LineSafety(CommandTable table) {
+    this.table = table;
+    this.words = new LineWords(table);
+  }
+
+  /// Whether no command of the line can change anything. A part for `/bin/sh` can.
+  public boolean isReading(String text) {
+    return InputLine.parse(text, 1).stream()
+        .allMatch(line -> isPlain(line) && line.shell().isEmpty() && isReading(words(line)));
+  }
+
+  private boolean isReading(List<String> line) {
+    return Shell.isReading(table, line)
+        || line.isEmpty()
+        || table.commandOf(line).filter(it -> it.changesNothing(arguments(it, line))).isPresent();
+  }
+
+  /// The words of the line's only command, without a part for `/bin/sh`. Any other line has none.
+  public List<String> onlyCommand(String text) {
+    var lines = InputLine.parse(text, 1);
+    return lines.size() == 1 && isPlain(lines.getFirst()) ? words(lines.getFirst()) : List.of();
+  }
+
+  /// Whether the line must not be written to a file.
+  public boolean hasSecret(String text) {
+    // A comment is no part of any parsed line.
+    var comment = text.contains("#") ? text.substring(text.indexOf('#') + 1) : "";
+    return SECRET.matcher(text).find()
+        || SECRET_ELSEWHERE.matcher(comment).find()
+        || InputLine.parse(text, 1).stream().anyMatch(this::hasSecret);
+  }
+
+  private boolean hasSecret(InputLine line) {
+    var given = words(line);
+    var command = isPlain(line) ? table.commandOf(given) : Optional.<Command>empty();
+    boolean isUnderstood = command.filter(it -> it.accepts(arguments(it, given))).isPresent();
+    var rest = isUnderstood ? line.shell().map(shell -> shell.text()).orElse("") : line.text();
+    return SECRET_ELSEWHERE.matcher(rest).find()
+        || command.filter(it -> it.hasSecret(arguments(it, given))).isPresent();
+  }
+
+  private boolean isPlain(InputLine line) {
+    return line.problem().isEmpty() && words.ofEngine(line).isEmpty();
+  }
+
+  private List<String> words(InputLine line) {
+    return table.verbFirst(
+        words.expanded(line.words().stream().map(InputLine.Word::text).toList()));
+  }
+
+  private static List<String> arguments(Command command, List<String> line) {
+    return line.subList(command.path().size(), line.size());
+  }
+}

@@ -1,0 +1,43 @@
+package skep.shell.service;
+
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.common.UserError;
+import skep.model.Node;
+import skep.model.Service;
+import skep.shell.kit.CommandContext;
+import skep.shell.system.ProblemReader;
+import skep.view.ServiceHealth;
+
+/// Adds a rollback to the hint of a command that has failed, if `skep status` would advise one. The
+/// swarm's problems decide that.
+public final class RollbackAdvice {
+  private RollbackAdvice() {}
+
+  /// @param service any of the project, or the single one, that the command has changed
+  /// @param hint the other next steps
+  public static String addTo(CommandContext context, Optional<Service> service, String hint) {
+    var command = service.flatMap(it -> command(context, it));
+    if (command.isEmpty()) {
+      return hint;
+    }
+    return service.get().stack().isEmpty()
+        ? "%s, `%s` undoes the last change".formatted(hint, command.get())
+        : "`%s` returns to the last good release; %s".formatted(command.get(), hint);
+  }
+
+  /// A failure to read the problems must not hide the command's own error.
+  private static Optional<String> command(CommandContext context, Service known) {
+    try {
+      var nodes = context.list(Node.class, ApiPath.of("nodes"));
+      var service = context.get(Service.class, ApiPath.of("services", known.id()));
+      var tasks = context.api().swarm().tasksOfService(service.id());
+      var health = ServiceHealth.of(service, tasks, nodes, context.pacer().now());
+      return new ProblemReader(context, (_, _) -> {}).rollback(health, nodes);
+    } catch (ApiException | UncheckedIOException | UserError _) {
+      return Optional.empty();
+    }
+  }
+}

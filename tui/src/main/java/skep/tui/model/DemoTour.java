@@ -1,0 +1,139 @@
+package skep.tui.model;
+
+import java.util.List;
+import java.util.Optional;
+import skep.model.Node.NodeState;
+import skep.tui.cells.Line;
+import skep.tui.cells.Style;
+import skep.tui.keys.Key;
+import skep.tui.model.DashUpdate.DashStep;
+
+/// The tour of the demo: one line that says what has happened and what the next key does. It goes
+/// on by what the swarm shows, so it does not matter which keys have brought that about.
+public final class DemoTour {
+  /// The service of the demo's stack that takes a failed update back by itself.
+  public static final String SERVICE = "shop_web";
+
+  static final Key NEXT = new Key("T");
+  static final Key LEAVE = new Key("Q");
+
+  /// In their order.
+  public enum Step {
+    KILL("kills a node; watch its tasks move"),
+    MOVING("The node is dead. After 15 s its tasks start on others."),
+    RELEASE("ships a broken release, now that all tasks run again"),
+    RELEASING("The new task crashes, while the old ones serve."),
+    QUORUM("kills two managers; skep has taken the release back"),
+    LOSING("Two of three managers are gone."),
+    REGAIN("starts all nodes again; no quorum, but traffic goes on"),
+    REGAINING("The managers return, and elect a leader."),
+    NIGHT("looks at last night, now that the quorum is back"),
+    END("< and > step through the night, and = returns to now.");
+
+    private final String text;
+
+    Step(String text) {
+      this.text = text;
+    }
+
+    private boolean isOffer() {
+      return Character.isLowerCase(text.charAt(0));
+    }
+  }
+
+  private static final List<Step> STEPS = List.of(Step.values());
+
+  private DemoTour() {}
+
+  public static Optional<Step> first(DemoMode demo) {
+    return demo.kind() == DemoMode.Kind.FIRST_SCREEN ? Optional.of(Step.KILL) : Optional.empty();
+  }
+
+  public static Optional<Line> line(DashModel model) {
+    return model
+        .tour()
+        .map(
+            step ->
+                Line.of(" %d/5 ".formatted(STEPS.indexOf(step) / 2 + 1), Style.STRONG)
+                    .plus(step.isOffer() ? NEXT + " " : "", Style.KEY)
+                    .plus(step.text + "  ")
+                    .plus(LEAVE.name(), Style.KEY)
+                    .plus(" ends tour"));
+  }
+
+  static DashModel advanced(DashModel model) {
+    return model.tour().filter(step -> isOver(step, model)).isPresent() ? next(model) : model;
+  }
+
+  private static DashModel next(DashModel model) {
+    return model.withTour(
+        model.tour().flatMap(step -> STEPS.stream().skip(STEPS.indexOf(step) + 1L).findFirst()));
+  }
+
+  private static boolean isOver(Step step, DashModel model) {
+    var sight = model.sight();
+    var rollout =
+        sight.services().stream()
+            .filter(row -> row.name().equals(SERVICE))
+            .map(row -> row.service().rollout());
+    boolean hasQuorum = !model.swarm().isWithoutQuorum();
+    return switch (step) {
+      case KILL ->
+          sight.nodes().stream().anyMatch(row -> row.node().status().state() != NodeState.READY);
+      case MOVING ->
+          sight.nodes().stream().anyMatch(row -> row.node().status().state() == NodeState.DOWN)
+              && sight.services().stream().allMatch(row -> row.state().isSettled());
+      case RELEASE -> rollout.anyMatch(it -> it.isUpdating() || it.isRollback());
+      case RELEASING -> rollout.anyMatch(it -> it.isRollback() && !it.isUpdating());
+      case QUORUM, LOSING -> !hasQuorum;
+      case REGAIN, REGAINING -> hasQuorum && model.swarm().isCurrent(model.now());
+      case NIGHT -> model.time().isPast();
+      case END -> !model.time().isPast();
+    };
+  }
+
+  /// Empty for a key that is not the tour's.
+  static Optional<DashStep> pressed(DashModel model, Key key) {
+    if (model.tour().isPresent() && key.equals(LEAVE)) {
+      return Optional.of(DashStep.of(model.withTour(Optional.empty())));
+    }
+    return model.tour().filter(_ -> key.equals(NEXT)).map(step -> take(step, model));
+  }
+
+  private static DashStep take(Step step, DashModel model) {
+    if (model.settings().isReadOnly() && step != Step.NIGHT) {
+      return DashStep.of(model.saying("not now: read-only", Style.BAD));
+    }
+    var top = model.withTrail(model.trail().to(View.OVERVIEW));
+    var overview = top.with(top.here().focused(View.OVERVIEW.panes().indexOf(Pane.APPS)));
+    return switch (step) {
+      case KILL -> onMap(DemoKeys.kill(overview));
+      case RELEASE ->
+          DashStep.of(overview.withPopup(new Popup.Confirm(badRelease(), EditLine.EMPTY)));
+      case QUORUM ->
+          new DashStep(
+              next(overview),
+              List.of(new DashCall.KillNode("node2"), new DashCall.KillNode("node3")));
+      case REGAIN -> DashStep.of(next(overview), new DashCall.ReviveNodes());
+      case NIGHT -> DashStep.of(TimeKeys.toLastProblem(overview));
+      // The user does not want to wait.
+      case MOVING, RELEASING, LOSING, REGAINING, END -> DashStep.of(next(model));
+    };
+  }
+
+  /// Shows the map, on which the tasks of a killed node are seen to move.
+  static DashStep onMap(DashStep kill) {
+    var model = kill.model();
+    boolean isFirst = model.tour().filter(Step.KILL::equals).isPresent() && !kill.calls().isEmpty();
+    var shown =
+        model.here().view() == View.OVERVIEW ? model.withTrail(model.trail().to(View.MAP)) : model;
+    return new DashStep(isFirst ? next(shown) : shown, kill.calls());
+  }
+
+  private static ProposedActions.ProposedAction badRelease() {
+    return ActionRequest.plain(
+        "ship a broken release of " + SERVICE,
+        List.of("its new image crashes at once, and the old tasks go on serving"),
+        List.of("service update --detach --image shop/web:crash " + SERVICE));
+  }
+}

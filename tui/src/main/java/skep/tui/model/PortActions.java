@@ -1,0 +1,145 @@
+package skep.tui.model;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import skep.client.IngressPort;
+import skep.client.RouteInfo;
+import skep.model.PortConfig;
+import skep.text.ShellWords;
+import skep.tui.lists.DashRows;
+import skep.tui.lists.IngressTables;
+import skep.tui.lists.Ref;
+import skep.tui.model.ProposedActions.ProposedAction;
+import skep.view.NodeHealth;
+
+/// Entries of the actions menu for the ports and host names of one service.
+record PortActions(DashRows sight, String service) {
+  /// The short form of a port, or a long form without a host name.
+  private static final Pattern PORT =
+      Pattern.compile("[\\d.:\\[\\]-]+(/\\w+)?|(?!(.*,)?host=).*=.*");
+
+  /// @param what a port or a route, as `--publish` takes it
+  ProposedAction publish(String what) {
+    var effect =
+        PORT.matcher(what).matches()
+            ? "the nodes accept connections at this port, and pass them to " + service
+            : "the nodes pass requests for this name to %s; its DNS record must lead to them"
+                .formatted(service);
+    return update(
+        "publish %s for %s".formatted(what, service), List.of(effect), "--publish-add", what);
+  }
+
+  /// The command withdraws all ports that lead to the container's port.
+  ProposedAction withdraw(String what) {
+    var effects = new ArrayList<String>();
+    for (var port : ports()) {
+      if (List.of(target(port), port.targetPort() + "/" + port.protocol()).contains(what)) {
+        effects.add("nobody answers port %s any more".formatted(IngressTables.name(port)));
+      }
+    }
+    for (var route : routes()) {
+      if (route.route().equals(what)) {
+        effects.add("nobody answers %s any more".formatted(sight.url(route)));
+      }
+    }
+    if (effects.isEmpty()) {
+      effects.add(
+          "%s publishes nothing for %s, as far as this screen knows".formatted(service, what));
+    }
+    return update("withdraw %s from %s".formatted(what, service), effects, "--publish-rm", what);
+  }
+
+  ProposedAction forward(String port) {
+    return ActionRequest.plain(
+        "forward port %s of %s".formatted(port, service),
+        List.of("a port of 127.0.0.1 on this machine leads to it, until you end that"),
+        List.of("forward %s %s".formatted(service, port.contains(":") ? port : "0:" + port)));
+  }
+
+  private ProposedAction update(String title, List<String> effects, String flag, String value) {
+    var command =
+        "service update --detach %s %s %s"
+            .formatted(flag, ShellWords.quoted(value), ShellWords.quoted(service));
+    return ActionRequest.plain(title, effects, List.of(command));
+  }
+
+  /// What can be withdrawn, with that of the given row first.
+  List<String> published(Optional<Ref> row) {
+    var chosen =
+        row.flatMap(
+            ref ->
+                ref.kind() == Ref.Kind.ROUTE
+                    ? Optional.of(ref.id())
+                    : sight.port(ref.id()).map(PortActions::target));
+    return Stream.of(
+            chosen.stream(),
+            ports().stream().map(PortActions::target),
+            routes().stream().map(RouteInfo::route))
+        .flatMap(Function.identity())
+        .distinct()
+        .toList();
+  }
+
+  /// The container's TCP ports that the swarm knows of.
+  List<String> targets() {
+    return Stream.concat(
+            ports().stream()
+                .filter(port -> port.protocol().equals("tcp"))
+                .map(IngressPort::targetPort),
+            routes().stream().map(RouteInfo::targetPort).filter(port -> port > 0))
+        .distinct()
+        .map(String::valueOf)
+        .toList();
+  }
+
+  /// The address of the row's route or port, else of the service's first one.
+  Optional<String> url(Ref row) {
+    boolean isPort = row.kind() == Ref.Kind.PORT;
+    return routes().stream()
+        .filter(
+            route -> !isPort && (row.kind() != Ref.Kind.ROUTE || route.route().equals(row.id())))
+        .map(sight::url)
+        .findFirst()
+        .or(
+            () ->
+                ports().stream()
+                    .filter(port -> !isPort || IngressTables.ref(port).equals(row))
+                    .flatMap(
+                        port ->
+                            host(port)
+                                .map(host -> "http://" + host + ":" + port.publishedPort())
+                                .stream())
+                    .findFirst());
+  }
+
+  private Optional<String> host(IngressPort port) {
+    return port.hostIps().stream()
+        .filter(ip -> !PortConfig.isWildcard(ip))
+        .findFirst()
+        .or(
+            () ->
+                sight.nodes().stream()
+                    .filter(NodeHealth::isReady)
+                    .map(node -> node.node().status().addr())
+                    .findFirst())
+        .map(ip -> ip.contains(":") ? "[" + ip + "]" : ip);
+  }
+
+  private static String target(IngressPort port) {
+    return port.targetPort() + (port.protocol().equals("tcp") ? "" : "/" + port.protocol());
+  }
+
+  private List<IngressPort> ports() {
+    return sight.swarm().ports().stream().filter(port -> port.service().equals(service)).toList();
+  }
+
+  private List<RouteInfo> routes() {
+    return sight.swarm().routes().stream()
+        .filter(route -> route.service().equals(service) && !route.route().isEmpty())
+        .toList();
+  }
+}
