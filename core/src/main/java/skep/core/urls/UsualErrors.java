@@ -32,14 +32,18 @@ public final class UsualErrors {
   /// From the leader's counters of the last minutes. A request whose client has left in vain counts
   /// as failed, so that a release may turn a hang into an error.
   ///
-  /// @param since when the release that serves got its verdict
+  /// @param since when the release that serves got its verdict. A window that began earlier is left
+  ///   out, because the errors of a start or of a failed release would dominate so few windows
   public static RouteOutcomes.Outcome of(RouteOutcomes counters, Instant since, Instant now) {
     if (counters.isExpired(now)) {
       return new RouteOutcomes.Outcome(now, 0, 0);
     }
     var latest = withAbandoned(sum(counters.reports()));
     var windows =
-        counters.windows().windows().reversed().stream().map(UsualErrors::withAbandoned).toList();
+        counters.windows().windows().reversed().stream()
+            .filter(it -> !it.time().isBefore(since))
+            .map(UsualErrors::withAbandoned)
+            .toList();
     return either(latest, of(windows, since, now));
   }
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.core.deployments.GoodRelease;
 import skep.core.store.ClusterState;
+import skep.ingress.table.RouteOutcomes;
 import skep.ingress.table.RouteOutcomes.Outcome;
 
 class UsualErrorsTest {
@@ -51,5 +52,22 @@ class UsualErrorsTest {
     assertThat(good.isExceeded(ClusterState.EMPTY, "http://shop.test", outcome(time, now), periods))
         .as(name)
         .isEqualTo(isWorse);
+  }
+
+  /// The route gets 20 requests a second, and all fail until the release's verdict.
+  @ParameterizedTest
+  @CsvSource({"6, 18", "14, 26", "26, 38", "19, 90"})
+  void errors_before_the_verdict_of_a_release_are_not_usual_for_it(int verdict, int end) {
+    var counters = RouteOutcomes.NONE;
+    for (int second = 0; second < end; second++) {
+      counters =
+          counters.with(new Outcome(Instant.ofEpochSecond(second), 20, second < verdict ? 20 : 0));
+    }
+
+    var usual =
+        UsualErrors.of(counters, Instant.ofEpochSecond(verdict), Instant.ofEpochSecond(end));
+
+    assertThat(usual.failed()).isZero();
+    assertThat(usual.requests()).isGreaterThanOrEqualTo(100);
   }
 }
