@@ -68,8 +68,9 @@ public final class DemoKeys {
                             .thenComparingInt(NodeHealth::running)));
   }
 
+  /// The tasks tell, because the list of volumes arrives later than the first screen.
   private static boolean hasData(DashRows rows, NodeHealth node) {
-    return rows.swarm().data().volumes().stream()
-        .anyMatch(volume -> volume.copyOn(node.node().id()).isPresent());
+    return rows.health().tasksOnNode(node.node().id()).stream()
+        .anyMatch(row -> !row.task().spec().containerSpec().mounts().isEmpty());
   }
 }
