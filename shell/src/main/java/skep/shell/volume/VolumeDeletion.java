@@ -86,12 +86,19 @@ public final class VolumeDeletion {
 
   /// For a caller that has asked. A volume that does not exist is no error.
   public static void deleteConfirmed(CommandContext context, String name) {
+    deleteIfKnown(context, VolumeClient.path(name));
+  }
+
+  /// Returns false if the data has left the swarm since it was listed.
+  private static boolean deleteIfKnown(CommandContext context, ApiPath path) {
     try {
-      delete(context, VolumeClient.path(name));
+      delete(context, path);
+      return true;
     } catch (ApiException e) {
       if (e.status() != 404) {
         throw e;
       }
+      return false;
     }
   }
 
@@ -156,8 +163,8 @@ public final class VolumeDeletion {
         context.console(),
         List.copyOf(deletions.keySet()),
         text -> {
-          delete(context, Objects.requireNonNull(deletions.get(text)));
-          context.line("deleted " + text);
+          boolean wasKnown = deleteIfKnown(context, Objects.requireNonNull(deletions.get(text)));
+          context.line((wasKnown ? "deleted " : "the swarm no longer has ") + text);
         });
   }
 
