@@ -109,8 +109,10 @@ final class RegistryProxy implements AutoCloseable {
           response(
               "401 Unauthorized", challenge, error("UNAUTHORIZED", "authentication required")));
     }
+    var artifact = head.replaceFirst("(?s)\\S+ /v2/(\\S+)/manifests/(\\S+) .*", "$1:$2");
+    var missing = error("NOT_FOUND", "artifact " + artifact + " not found");
     return head.contains("/manifests/skep-login-check")
-        ? Optional.of(response("404 Not Found", "", error("NOT_FOUND", "artifact not found")))
+        ? Optional.of(response("404 Not Found", "", missing))
         : Optional.empty();
   }
 
