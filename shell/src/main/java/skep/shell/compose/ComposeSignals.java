@@ -86,9 +86,9 @@ final class ComposeSignals {
       progress.line("no container to " + verb);
     }
     for (var task : tasks) {
-      if (verb.equals("kill")) {
-        var service = stack.service(stack.keyOf(task.serviceName())).orElseThrow();
-        var id = ComposeEvent.container(stack, service.spec(), Math.max(1, task.number()));
+      var service = stack.service(stack.keyOf(task.serviceName()));
+      if (verb.equals("kill") && service.isPresent()) {
+        var id = ComposeEvent.container(stack, service.get().spec(), Math.max(1, task.number()));
         ComposeProgress.announce(() -> List.of(new ComposeEvent(id, EventAction.KILL)));
       }
       if (ComposeArguments.isDry(arguments)) {
