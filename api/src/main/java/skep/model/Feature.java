@@ -130,14 +130,16 @@ public record Feature(String name, int level) {
   public static final Feature LOGIN_CHECKS = new Feature("a refused registry login", 46);
   public static final Feature REBOOTS = new Feature("a node that is being rebooted", 46);
 
-  // The changes of the next release all have level 47.
+  // These were released together in 0.8.0.
   public static final Feature OUTDATED_MANAGERS = new Feature("an outdated manager", 47);
   public static final Feature DOWN_URLS = new Feature("a URL that is down", 47);
   public static final Feature BOOT_IDS = new Feature("a node's boot id and health checks", 47);
   public static final Feature CLUSTERS = new Feature("the label " + ClusterInfo.LABEL, 47);
 
+  // The changes of the next release all have level 48.
+
   /// The feature level of this version. The first format change after a release raises it by one.
-  public static final int LEVEL = 47;
+  public static final int LEVEL = 48;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {
