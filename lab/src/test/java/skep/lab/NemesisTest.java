@@ -26,7 +26,7 @@ import skep.lab.UnixHttp.Response;
 /// and in the end all managers agree.
 ///
 /// `-Dskep.nemesis.seconds=600` is how long each group is tormented (default 45), `-Dskep.seed=N`
-/// repeats the choice of faults, though not their timing. Prints what it counted.
+/// chooses other faults. A seed does not fix their timing. The test prints what it counted.
 @Tag("slow")
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 final class NemesisTest {
@@ -56,7 +56,7 @@ final class NemesisTest {
     var swarm = new TormentedSwarm(skep, managers, new Tally());
     awaitHealth(swarm);
     skep.typed(1, "service create --detach --replicas 2 --name web " + skep.image("nginx")).ok();
-    var run = new Run(swarm, Long.getLong("skep.seed", System.nanoTime() % 1_000_000));
+    var run = new Run(swarm, Long.getLong("skep.seed", 1));
 
     try {
       run.torment(Duration.ofSeconds(Integer.getInteger("skep.nemesis.seconds", 45)));

@@ -9,10 +9,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.base.testing.Seeds;
 import skep.cluster.agent.AgentSession.SessionState;
 import skep.cluster.sim.SimCluster.Host;
 import skep.core.requests.ControlRequest;
@@ -251,9 +254,13 @@ class HostCopySimulationTest {
     assertThat(site.copy.engine.disk).containsKey("rows");
   }
 
+  static LongStream seeds() {
+    return Seeds.from(1, 5);
+  }
+
   /// The copy is a snapshot with memory, so its container runs at first.
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @MethodSource("seeds")
   void no_fault_lets_a_copy_run_the_task_once_it_has_reached_a_leader(long seed) {
     var site = new Site(seed);
     var random = site.world.random("faults");

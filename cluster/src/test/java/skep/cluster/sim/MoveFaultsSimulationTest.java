@@ -61,7 +61,7 @@ class MoveFaultsSimulationTest {
     FULL_DISK_OF_TARGET
   }
 
-  private final SimScheduler world = new SimScheduler(1);
+  private final SimScheduler world = new SimScheduler(Long.getLong("skep.seed", 1));
   private final SimCluster cluster = new SimCluster(world, 5);
   private final Host source = host("h4");
   private final Host target = host("h5");

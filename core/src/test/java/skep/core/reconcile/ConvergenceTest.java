@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import skep.base.testing.Seeds;
 import skep.core.store.ClusterState;
 import skep.model.Node;
 import skep.model.Node.Availability;
@@ -35,8 +37,12 @@ final class ConvergenceTest {
   private int servicesMade;
   private int images;
 
+  static LongStream seeds() {
+    return Seeds.from(1, 8);
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  @MethodSource("seeds")
   void every_service_ends_with_exactly_its_replicas(long seed) {
     for (int run = 0; run < RUNS_PER_SEED; run++) {
       var test = new ConvergenceTest();

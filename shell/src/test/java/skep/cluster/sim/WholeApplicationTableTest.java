@@ -22,16 +22,14 @@ class WholeApplicationTableTest {
 
   @TempDir Path directory;
 
-  /// `-Dskep.sample=N` chooses the cells. Those that chance can fail are left to the whole table,
+  /// The seed also chooses the cells. Those that chance can fail are left to the whole table,
   /// because a sample is too small to tell a rare failure from a regular one.
   @Test
   @Timeout(60 * 60)
   void a_sample_of_the_cells_is_right() {
-    long sample = Long.getLong("skep.sample", 1);
-    System.out.println("The table of applications is sampled with -Dskep.sample=" + sample);
     var cells = new ArrayList<>(AppTable.selected());
     cells.removeIf(AppCell::isNoisy);
-    Collections.shuffle(cells, new Random(sample));
+    Collections.shuffle(cells, new Random(AppTable.SEED));
     var table = new AppTable(directory);
 
     table.run(cells.stream().limit(SAMPLE_CELLS).toList(), AppTable.SEED);

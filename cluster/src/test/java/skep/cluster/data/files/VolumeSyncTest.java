@@ -26,6 +26,7 @@ import skep.base.Directories;
 import skep.base.DiskBudget;
 import skep.base.Inodes;
 import skep.base.Subprocess;
+import skep.base.testing.Seeds;
 import skep.tree.FileTree;
 import skep.tree.FileTree.EntryKind;
 import skep.tree.FileTree.TreeEntry;
@@ -305,7 +306,7 @@ final class VolumeSyncTest {
   }
 
   private void runSeeds(int count) throws IOException {
-    for (int seed = 0; seed < count; seed++) {
+    for (long seed : Seeds.from(0, count).toArray()) {
       createVolume();
       var random = new Random(seed);
       var local = randomFiles(random, "0");
