@@ -559,6 +559,8 @@
             <SKEP_RUNTIME_MIRROR>off</SKEP_RUNTIME_MIRROR>
           </environmentVariables>
           <excludedGroups>${skep.excluded.tags}</excludedGroups>
+          <!-- The default order is the file system's, which differs between checkouts. -->
+          <runOrder>alphabetical</runOrder>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
         <dependencies>
@@ -580,7 +582,7 @@
         <skep.excluded.tags>slow</skep.excluded.tags>
       </properties>
     </profile>
-    <!-- adds those and the slow ones; .ci/slow leaves out those that are also tagged `long` -->
+    <!-- adds those and the slow ones; .ci/all leaves out those that are also tagged `long` -->
     <profile>
       <id>slow</id>
       <properties>
@@ -648,11 +650,15 @@
       </build>
     </profile>
     <!-- What .ci/lint runs, up to the phase process-test-classes. It has a directory of its own,
-         because the compiler would skip classes that were compiled without lint. -->
+         because the compiler would skip classes that were compiled without lint. .ci/run cleans
+         and uses `target` instead. -->
     <profile>
       <id>lint</id>
+      <properties>
+        <skep.lint.directory>target/lint</skep.lint.directory>
+      </properties>
       <build>
-        <directory>${project.basedir}/target/lint</directory>
+        <directory>${project.basedir}/${skep.lint.directory}</directory>
         <plugins>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
@@ -680,7 +686,7 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <!-- Generated JSON adapters are excluded. The checks that are off conflict with the style guide. -->
-                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/lint/generated-(test-)?sources/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:CustomGeneratedCodeAnnotations=io.avaje.jsonb.spi.Generated -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF</arg>
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/${skep.lint.directory}/generated-(test-)?sources/.* -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:CustomGeneratedCodeAnnotations=io.avaje.jsonb.spi.Generated -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

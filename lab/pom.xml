@@ -12,7 +12,7 @@
   <name>skep lab</name>
 
   <properties>
-    <!-- The classes share one lab, and the demo's ports. -->
+    <!-- The classes share one lab. -->
     <skep.test.forks>1</skep.test.forks>
   </properties>
 

@@ -139,9 +139,10 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>
-            <!-- the jar's entry point, which an old Java can load -->
+            <!-- Compiles the jar's entry point, which an old Java can load. In a later phase, the new class
+                 would make the next build compile the tests again. -->
             <id>java-8</id>
-            <phase>prepare-package</phase>
+            <phase>compile</phase>
             <goals>
               <goal>compile</goal>
             </goals>

@@ -26,17 +26,9 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
-      - name: Install the linters
-        run: |
-          sudo apt-get update
-          sudo apt-get install -y shellcheck
-          pipx install mypy==2.3.0
-          pipx install ruff==0.16.9
-      - run: ./mvnw verify
-      - run: .ci/selftest
-        if: ${{ !cancelled() }}
+      - uses: mamba-org/setup-micromamba@v2 # .ci/lint fetches its pinned linters with it.
       - run: .ci/lint
-        if: ${{ !cancelled() }}
+      - run: ./mvnw verify
 
   packages:
     if: github.ref_type == 'tag'

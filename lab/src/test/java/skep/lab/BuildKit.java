@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 final class BuildKit {
   private BuildKit() {}
 
-  /// It comes from the path, or from where `.ci/run` puts it.
+  /// It comes from the path, or from where `.ci/install` puts it.
   static Path plugin() {
     var cache =
         System.getenv().getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache");

@@ -14,11 +14,13 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Slow is not dead: daemons that get 15 % of a core are upgraded and restart, and then containers
 /// use all CPU and sync files. No node is Down and no container is replaced. The test saturates the
 /// machine, for as long as `-Dskep.busy.seconds` says.
 @Tag("slow")
+@Isolated("it loads all cores")
 @OrderedSteps
 final class BusyHostsTest {
   private static final Duration BUSY = Duration.ofSeconds(Long.getLong("skep.busy.seconds", 30));

@@ -14,12 +14,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// One of three managers loses its daemon, its power, its disk or its network. The others go on
 /// within seconds, every acknowledged write is kept, and what `skep rehearse` forecast comes true.
 ///
 /// `-Dskep.kills=20` kills more leaders, for a better median of the time that a write waits.
 @Tag("slow")
+@Isolated("it asserts short times")
 final class FailoverTest {
   private static final int KILLS = Integer.getInteger("skep.kills", 3);
   private static final Duration NEW_LEADER = Duration.ofSeconds(10);

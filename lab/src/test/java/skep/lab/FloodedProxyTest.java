@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Floods of slow clients at the leader of three managers cause no election and no restart, and
 /// visitors are still served. The proxy has the heap that it would get on a host with 1 GB, which
 /// each flood would overfill. `-Dskep.connections` raises the size of the floods.
 @Tag("lab")
 @Tag("slow")
+@Isolated("it loads all cores")
 final class FloodedProxyTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration FLOOD_TIMEOUT = Duration.ofMinutes(3);

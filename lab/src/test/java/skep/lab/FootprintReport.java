@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/// What the {@link FixedStack} costs skep, for `.ci/run` to print. No figure fails a test.
+/// Reports what the {@link FixedStack} costs skep. No figure fails a test.
 final class FootprintReport {
   private static final Path FILE = Path.of("target/footprint.txt");
 

@@ -8,9 +8,9 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// Records the CPU time of each test class beside Surefire's report, for `.ci/reports times`. The
-/// file has two numbers in milliseconds: the time of the test JVM with the programs that it has
-/// waited for, and that of the whole machine, which includes the lab's hosts.
+/// Records the CPU time of each test class beside Surefire's report, for `.ci/reports.py`. The file
+/// has two numbers in milliseconds: the time of the test JVM with the programs that it has waited
+/// for, and that of the whole machine, which includes the lab's hosts.
 public final class CpuTimes implements BeforeAllCallback, AfterAllCallback {
   private static final Path PROCESS = Path.of("/proc/self/stat");
   private static final Path MACHINE = Path.of("/proc/stat");
