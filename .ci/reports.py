@@ -19,7 +19,7 @@ EXPECTED_SKIPS = {
     # Compares the file that a developer names on the command line.
     "skep.compose.StackSpecsTest#the_file_that_is_asked_for_is_the_same_in_both",
     # Checks the weights of cgroup v1, which a machine with v2 lacks.
-    "skep.lab.BusyHostsTest",
+    "skep.lab.BusyHostsTest#a_busy_host_is_not_dead_and_a_dead_one_is_noticed",
 }
 
 
@@ -34,7 +34,12 @@ def class_name(report: Path) -> str:
 
 
 def failures(report: Path) -> Iterator[str]:
-    for case in ElementTree.parse(report).iter("testcase"):
+    try:
+        suite = ElementTree.parse(report)
+    except ElementTree.ParseError as error:
+        yield f"{report} is damaged: {error}"
+        return
+    for case in suite.iter("testcase"):
         for failure in [*case.findall("failure"), *case.findall("error")]:
             lines = [line.strip() for line in (failure.text or "").splitlines() if line.strip()]
             message = [line for line in lines if not line.startswith("at ")]
@@ -44,8 +49,6 @@ def failures(report: Path) -> Iterator[str]:
 
 
 def skips(report: Path) -> Iterator[str]:
-    if class_name(report) in EXPECTED_SKIPS:
-        return
     cases = list(ElementTree.parse(report).iter("testcase"))
     # An assumption that fails in @BeforeAll can leave a report without test cases.
     if not cases:

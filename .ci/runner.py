@@ -5,7 +5,6 @@ import os
 import signal
 import subprocess
 import sys
-import threading
 import time
 from collections import deque
 from collections.abc import Callable, Iterable
@@ -18,7 +17,8 @@ CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "skep
 LOGS = Path("target/ci")
 ME = f".ci/{Path(sys.argv[0]).name}"
 Job = TypeVar("Job")
-stopped = threading.Event()
+# The times of the signals that have asked the run to stop.
+stops: list[float] = []
 
 
 def say(*lines: str) -> None:
@@ -37,7 +37,7 @@ def begin() -> None:
     for number in signal.SIGINT, signal.SIGQUIT, signal.SIGTERM, signal.SIGHUP:
         # A run under nohup has to outlive its terminal.
         if number != signal.SIGHUP or signal.getsignal(number) != signal.SIG_IGN:
-            signal.signal(number, lambda *_: stopped.set())
+            signal.signal(number, lambda *_: stops.append(time.time()))
 
 
 def succeeds(command: list[str], log: Path) -> bool:
@@ -45,7 +45,7 @@ def succeeds(command: list[str], log: Path) -> bool:
     limited = ["timeout", "--verbose", "--kill-after=60", "60m", *command]
     with log.open("w") as output:
         process = subprocess.Popen(limited, stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True)
-    while process.poll() is None and not stopped.is_set():
+    while process.poll() is None and not stops:
         time.sleep(0.2)
     process.terminate()
     if process.wait() != 0:
@@ -64,7 +64,7 @@ def prepare(step: str, *command: str) -> None:
     say(f"{step} ({log})")
     if not succeeds(list(command), log):
         end = "".join(log.read_text(errors="replace").splitlines(keepends=True)[-25:])
-        sys.exit(f"{ME}: stopped before any test ran" if stopped.is_set() else f"{end}{ME}: the {step} FAILED")
+        sys.exit(f"{ME}: stopped before any test ran" if stops else f"{end}{ME}: the {step} FAILED")
 
 
 def maven(worker: int, *arguments: str) -> list[str]:
@@ -81,7 +81,7 @@ def drain(jobs: Iterable[Job], run: Callable[[Job, int], None], workers: int = 2
     queue = deque(jobs)
 
     def work(worker: int) -> None:
-        while not stopped.is_set():
+        while not stops:
             try:
                 job = queue.popleft()
             except IndexError:
