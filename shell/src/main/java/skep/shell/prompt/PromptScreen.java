@@ -283,13 +283,18 @@ final class PromptScreen implements AutoCloseable {
 
   /// Names for Tab. It waits a little for those of this machine's daemon, but never for a network.
   Names names() {
+    return names(FIRST_NAMES);
+  }
+
+  /// @param timeout for the first view of a local swarm
+  Names names(Duration timeout) {
     SwarmView now;
     Supplier<SequencedMap<String, String>> userNames;
     Function<StoredNameList, SequencedMap<String, String>> storedNames;
     User caller;
     synchronized (this) {
-      long deadline = System.nanoTime() + FIRST_NAMES.toNanos();
-      long left = FIRST_NAMES.toMillis();
+      long deadline = System.nanoTime() + timeout.toNanos();
+      long left = timeout.toMillis();
       try {
         while (reach.isLocal() && isUnread(view) && left > 0) {
           wait(left);

@@ -21,6 +21,7 @@ import org.jline.reader.Parser.ParseContext;
 import org.jline.terminal.impl.DumbTerminal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.model.ModelJson;
 import skep.shell.CommandsForTests;
@@ -53,11 +54,11 @@ class PromptScreenTest {
       one.delay(Duration.ZERO);
       other.delay(Duration.ofMillis(50));
       screen.start();
-      assertThat(screen.names().of(Names.Kind.NODE)).containsOnlyKeys("one");
+      assertThat(screen.names(Await.LIMIT).of(Names.Kind.NODE)).containsOnlyKeys("one");
 
       screen.follow(connection("other"));
 
-      assertThat(screen.names().of(Names.Kind.NODE)).containsOnlyKeys("other");
+      assertThat(screen.names(Await.LIMIT).of(Names.Kind.NODE)).containsOnlyKeys("other");
     }
   }
 
