@@ -199,7 +199,7 @@ final class PromptScreen implements AutoCloseable {
     }
   }
 
-  private void changed(SwarmConnection of, SwarmView now) {
+  void changed(SwarmConnection of, SwarmView now) {
     long known;
     List<Runnable> notified;
     synchronized (this) {
@@ -223,7 +223,10 @@ final class PromptScreen implements AutoCloseable {
         .reduce((_, last) -> last)
         .map(event -> TerminalAlert.of(event.sentence(), parts.environment()))
         .ifPresent(editor::send);
-    firstView.countDown();
+    // The objects may arrive before the status, without which the prompt has nothing to show.
+    if (!(now.connection() instanceof DaemonConnection.Opening)) {
+      firstView.countDown();
+    }
     synchronized (terminalLock) {
       if (!isClosed) {
         editor.show(prompt(), status());

@@ -35,6 +35,7 @@ import skep.shell.line.Names;
 import skep.shell.line.ProcessShell;
 import skep.shell.prompt.Repl.ReplParts;
 import skep.shell.prompt.SwarmConnection.Swarms;
+import skep.watch.SwarmView;
 
 class PromptScreenTest {
   @TempDir Path directory;
@@ -88,12 +89,15 @@ class PromptScreenTest {
 
   @Test
   void the_first_prompt_of_a_dumb_terminal_waits_for_a_slow_swarm() throws Exception {
+    var parts = parts("one");
     var shown = new ByteArrayOutputStream();
     try (var one = daemon("one");
         var terminal =
             new DumbTerminal("test", "dumb", new ByteArrayInputStream(new byte[0]), shown, UTF_8);
-        var screen = new PromptScreen(new Editor(terminal), terminal, parts("one"), true)) {
+        var screen = new PromptScreen(new Editor(terminal), terminal, parts, true)) {
       one.delay(Duration.ofMillis(30));
+      // The watch may report a view before it has the daemon's status.
+      screen.changed(parts.swarms().current(), SwarmView.UNKNOWN);
 
       long began = System.nanoTime();
       screen.start();
@@ -150,6 +154,7 @@ class PromptScreenTest {
   }
 
   private ReplParts parts(String node) {
+    var connection = connection(node);
     var swarms =
         new Swarms() {
           @Override
@@ -159,7 +164,7 @@ class PromptScreenTest {
 
           @Override
           public SwarmConnection current() {
-            return connection(node);
+            return connection;
           }
 
           @Override
