@@ -32,7 +32,6 @@ import skep.cluster.transport.WebSocketLink.LinkSettings;
 /// certificate.
 public final class WebSocketConnector implements SessionConnector, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(WebSocketConnector.class.getName());
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final EventLoop loop;
   private final LinkSettings settings;
@@ -48,18 +47,18 @@ public final class WebSocketConnector implements SessionConnector, AutoCloseable
   public WebSocketConnector(SSLContext tls, EventLoop loop, LinkSettings settings) {
     this.loop = loop;
     this.settings = settings;
-    this.client = new WebSocketClient(http(tls));
+    this.client = new WebSocketClient(http(tls, settings.connectTimeout()));
     client.setMaxTextMessageSize(LinkSettings.MANAGER_MESSAGE_BYTES_MAX);
     client.setMaxFrameSize(LinkSettings.MANAGER_MESSAGE_BYTES_MAX);
     client.setIdleTimeout(Duration.ZERO);
-    client.setConnectTimeout(TIMEOUT.toMillis());
+    client.setConnectTimeout(settings.connectTimeout().toMillis());
     client.setStopTimeout(0);
     // 8 idle threads otherwise
     client.getContainedBeans(QueuedThreadPool.class).forEach(pool -> pool.setMinThreads(1));
     LifeCycle.start(client);
   }
 
-  private static HttpClient http(SSLContext tls) {
+  private static HttpClient http(SSLContext tls, Duration connectTimeout) {
     var ssl = new SslContextFactory.Client();
     ssl.setSslContext(tls);
     ssl.setIncludeProtocols("TLSv1.3");
@@ -73,7 +72,7 @@ public final class WebSocketConnector implements SessionConnector, AutoCloseable
     connector.setSelectors(1);
     connector.setSslContextFactory(ssl);
     connector.setExecutor(threads);
-    connector.setConnectTimeout(TIMEOUT);
+    connector.setConnectTimeout(connectTimeout);
     return new HttpClient(new HttpClientTransportOverHTTP(connector));
   }
 
@@ -81,12 +80,12 @@ public final class WebSocketConnector implements SessionConnector, AutoCloseable
   public CompletableFuture<SessionLink> connect(String address, SessionHandler handler) {
     var link = new WebSocketLink(loop, handler, settings, "");
     var request = new ClientUpgradeRequest(URI.create("wss://" + address + SessionLink.PATH));
-    request.setTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    request.setTimeout(settings.connectTimeout().toMillis(), TimeUnit.MILLISECONDS);
     try {
       return client
           .connect(link, request, new PeerReader(link))
           .thenCompose(_ -> link.opened())
-          .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+          .orTimeout(settings.connectTimeout().toMillis(), TimeUnit.MILLISECONDS)
           .whenComplete(
               (_, failure) -> {
                 if (failure != null) {

@@ -278,12 +278,17 @@ public final class WebSocketLink implements SessionLink, Session.Listener {
 
   /// Limits of a connection.
   ///
+  /// @param connectTimeout for the agent to connect, with the TLS and WebSocket handshakes
   /// @param pingAfter silence after which a ping is sent
   /// @param deadAfter silence after which the connection is closed
   /// @param queuedMessagesMax messages that may wait to be sent; one more closes the connection
   /// @param queuedBytesMax bytes that may wait to be sent
   public record LinkSettings(
-      Duration pingAfter, Duration deadAfter, int queuedMessagesMax, long queuedBytesMax) {
+      Duration connectTimeout,
+      Duration pingAfter,
+      Duration deadAfter,
+      int queuedMessagesMax,
+      long queuedBytesMax) {
 
     /// Largest message that a manager accepts.
     public static final int MESSAGE_BYTES_MAX = 8 << 20;
@@ -292,6 +297,7 @@ public final class WebSocketLink implements SessionLink, Session.Listener {
     public static final int MANAGER_MESSAGE_BYTES_MAX = 64 << 20;
 
     public static final LinkSettings DEFAULT =
-        new LinkSettings(Duration.ofSeconds(2), Duration.ofSeconds(6), 10_000, 16 << 20);
+        new LinkSettings(
+            Duration.ofSeconds(5), Duration.ofSeconds(2), Duration.ofSeconds(6), 10_000, 16 << 20);
   }
 }

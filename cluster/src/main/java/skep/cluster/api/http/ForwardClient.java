@@ -64,7 +64,11 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
 
   /// @param tls see {@link skep.cluster.ca.SwarmTls#forManagers}
   public ForwardClient(Supplier<SSLContext> tls) {
-    client = new PeerHttp(tls, CONNECT_TIMEOUT);
+    this(tls, CONNECT_TIMEOUT);
+  }
+
+  ForwardClient(Supplier<SSLContext> tls, Duration connectTimeout) {
+    client = new PeerHttp(tls, connectTimeout);
   }
 
   @Override

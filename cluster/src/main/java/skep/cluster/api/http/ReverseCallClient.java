@@ -29,11 +29,17 @@ public final class ReverseCallClient implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final PeerHttp client;
+  private final Duration timeout;
   private final Set<LineSource> open = ConcurrentHashMap.newKeySet();
 
   /// @param tls as for {@link ForwardClient}
   public ReverseCallClient(Supplier<SSLContext> tls) {
-    client = new PeerHttp(tls, CONNECT_TIMEOUT);
+    this(tls, CONNECT_TIMEOUT, TIMEOUT);
+  }
+
+  ReverseCallClient(Supplier<SSLContext> tls, Duration connectTimeout, Duration timeout) {
+    this.client = new PeerHttp(tls, connectTimeout);
+    this.timeout = timeout;
   }
 
   /// Call it for each new session. A manager that lost power has not closed the pooled connections,
@@ -57,7 +63,7 @@ public final class ReverseCallClient implements AutoCloseable {
   private void send(String address, String id, int status, String text) {
     var request =
         HttpRequest.newBuilder(uri(address, id, "status=" + status))
-            .timeout(TIMEOUT)
+            .timeout(timeout)
             .POST(BodyPublishers.ofString(text))
             .build();
     var _ =

@@ -25,10 +25,8 @@ import skep.cluster.ca.NodeKey;
 import skep.cluster.ca.PeerIdentity;
 import skep.cluster.ca.RootCa;
 import skep.cluster.ca.SwarmTls;
-import skep.cluster.loop.ThreadLoop;
 import skep.cluster.session.AgentMessage;
-import skep.cluster.session.SessionLink.SessionHandler;
-import skep.cluster.transport.WebSocketLink.LinkSettings;
+import skep.cluster.sim.SimScheduler;
 import skep.cluster.transport.WebSocketSessions;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
@@ -46,8 +44,6 @@ final class NodePair implements AutoCloseable {
   final FakeManager manager = new FakeManager(SampleSwarm.ledBy("n1"));
   final FakeNode node = new FakeNode();
   final Set<String> removed = ConcurrentHashMap.newKeySet();
-  final ThreadLoop serverLoop = new ThreadLoop("server", Throwable::printStackTrace);
-  final ThreadLoop clientLoop = new ThreadLoop("client", Throwable::printStackTrace);
 
   /// What nodes were asked: every node has a session.
   final BlockingQueue<AgentMessage.Call> asked = new LinkedBlockingQueue<>();
@@ -57,7 +53,12 @@ final class NodePair implements AutoCloseable {
   final NodeServer.Routes routes;
   final NodeServer server;
 
-  NodePair(SessionHandler handler, LinkSettings settings) throws Exception {
+  /// For tests without sessions, whose loop never runs.
+  NodePair() throws Exception {
+    this(new WebSocketSessions(new SimScheduler(1).process("n1"), new IgnoredSessions()));
+  }
+
+  NodePair(WebSocketSessions sessions) throws Exception {
     manager.write(SampleSwarm::fill);
     node.manager = Optional.of(manager);
     var tls = new SwarmTls(identity(ca, "n1", NodeRole.MANAGER), _ -> false, CLOCK);
@@ -67,7 +68,7 @@ final class NodePair implements AutoCloseable {
             ApiOnSocket.api(node),
             _ -> CompletableFuture.failedFuture(ControlException.noLeader()),
             reverseCalls,
-            new WebSocketSessions(serverLoop, handler, settings)::configure,
+            sessions::configure,
             this::roleOf);
     server = new NodeServer("127.0.0.1", 0, tls.welcoming(EnumSet.allOf(NodeRole.class)), routes);
   }
@@ -105,8 +106,6 @@ final class NodePair implements AutoCloseable {
   @Override
   public void close() {
     server.close();
-    serverLoop.close();
-    clientLoop.close();
   }
 
   /// Admits every node that sends the token `good`.

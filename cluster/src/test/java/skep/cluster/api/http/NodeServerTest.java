@@ -9,7 +9,6 @@ import static skep.base.testing.Await.LIMIT_SECONDS;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,8 +27,8 @@ import skep.cluster.api.ApiResponse;
 import skep.cluster.api.SampleSwarm;
 import skep.cluster.ca.RootCa;
 import skep.cluster.ca.SwarmTls;
+import skep.cluster.loop.ThreadLoop;
 import skep.cluster.transport.WebSocketConnector;
-import skep.cluster.transport.WebSocketLink.LinkSettings;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.model.ClusterSpec.WorkerAccess;
@@ -43,7 +42,7 @@ class NodeServerTest {
 
   @BeforeEach
   void serve() throws Exception {
-    pair = new NodePair(new IgnoredSessions(), LinkSettings.DEFAULT);
+    pair = new NodePair();
   }
 
   private static JoinAsk ask(String token) {
@@ -53,8 +52,8 @@ class NodeServerTest {
   @Test
   void a_host_without_a_certificate_may_join_and_nothing_else() throws Exception {
     var tls = SwarmTls.trusting(pair.ca.certificate(), NodePair.CLOCK);
-    try (var join = new JoinClient(tls);
-        var forward = new ForwardClient(() -> tls)) {
+    try (var join = new JoinClient(tls, LIMIT);
+        var forward = new ForwardClient(() -> tls, LIMIT)) {
       assertThat(join.rootPem(pair.address()).get(LIMIT_SECONDS, SECONDS)).isEqualTo("the root");
       assertThat(join.join(pair.address(), ask("good")).get(LIMIT_SECONDS, SECONDS).nodeId())
           .isEqualTo("new");
@@ -83,7 +82,8 @@ class NodeServerTest {
 
   @Test
   void tokens_cannot_be_guessed_by_trying() throws Exception {
-    try (var join = new JoinClient(SwarmTls.trusting(pair.ca.certificate(), NodePair.CLOCK))) {
+    try (var join =
+        new JoinClient(SwarmTls.trusting(pair.ca.certificate(), NodePair.CLOCK), LIMIT)) {
       for (int i = 0; i < 10; i++) {
         assertThat(refusal(join)).contains("A valid join token is necessary");
       }
@@ -102,7 +102,7 @@ class NodeServerTest {
 
   @Test
   void a_member_renews_its_own_certificate() throws Exception {
-    try (var join = new JoinClient(pair.worker("w1"))) {
+    try (var join = new JoinClient(pair.worker("w1"), LIMIT)) {
       assertThat(join.renew(pair.address(), RENEWAL).get(LIMIT_SECONDS, SECONDS).nodeId())
           .isEqualTo("w1");
     }
@@ -110,7 +110,7 @@ class NodeServerTest {
 
   @Test
   void requests_are_handed_on_with_their_responses() throws Exception {
-    try (var client = new ForwardClient(pair.workerTls("w1")::forManagers)) {
+    try (var client = new ForwardClient(pair.workerTls("w1")::forManagers, LIMIT)) {
       var read = forwarded(client, "GET", "/v1.51/nodes/alpha");
       var filtered = forwarded(client, "GET", "/nodes?filters={\"role\":[\"worker\"]}");
       var refused = forwarded(client, "POST", "/swarm/leave");
@@ -128,8 +128,8 @@ class NodeServerTest {
     var manager =
         new SwarmTls(pair.identity(pair.ca, "n2", NodeRole.MANAGER), _ -> false, NodePair.CLOCK);
 
-    try (var fromManager = new ForwardClient(manager::forManagers);
-        var fromWorker = new ForwardClient(pair.workerTls("w1")::forManagers)) {
+    try (var fromManager = new ForwardClient(manager::forManagers, LIMIT);
+        var fromWorker = new ForwardClient(pair.workerTls("w1")::forManagers, LIMIT)) {
       assertThat(forwarded(fromManager, "GET", "/swarm").text()).contains("manager-token");
       assertThat(of("w1", NodeRole.WORKER, fromManager, "/swarm")).isEqualTo(503);
       assertThat(of("w1", NodeRole.WORKER, fromManager, "/nodes/w1")).isEqualTo(200);
@@ -143,7 +143,7 @@ class NodeServerTest {
   @Test
   void a_new_certificate_is_used_at_once_and_open_streams_continue() throws Exception {
     var tls = pair.workerTls("w1");
-    try (var client = new ForwardClient(tls::forManagers);
+    try (var client = new ForwardClient(tls::forManagers, LIMIT);
         var events =
             ((ApiResponse.Body.Lines) forwarded(client, "GET", "/skep/events?since=1").body())
                 .source()) {
@@ -169,7 +169,7 @@ class NodeServerTest {
     closeToWorkers();
     var tls = pair.workerTls("n2");
     var unchanging = tls.forManagers();
-    try (var client = new ForwardClient(() -> unchanging)) {
+    try (var client = new ForwardClient(() -> unchanging, LIMIT)) {
       assertThat(forwarded(client, "GET", "/nodes").status()).isEqualTo(503);
 
       tls.update(pair.identity(pair.ca, "n2", NodeRole.MANAGER));
@@ -207,13 +207,13 @@ class NodeServerTest {
 
   @Test
   void a_stream_is_handed_on_as_it_comes() throws Exception {
-    try (var client = new ForwardClient(pair.workerTls("w1")::forManagers)) {
+    try (var client = new ForwardClient(pair.workerTls("w1")::forManagers, LIMIT)) {
       var response = forwarded(client, "GET", "/skep/events?since=1");
       pair.manager.write(d -> d.put(SampleSwarm.service("s2", "two", 1)));
 
       assertThat(response.body()).isInstanceOf(ApiResponse.Body.Lines.class);
       try (var source = ((ApiResponse.Body.Lines) response.body()).source()) {
-        assertThat(source.next(Duration.ofSeconds(5)).orElseThrow())
+        assertThat(source.next(Await.LIMIT).orElseThrow())
             .singleElement()
             .asString()
             .contains("\"id\":\"s2\"");
@@ -224,7 +224,7 @@ class NodeServerTest {
   @Test
   void a_manager_that_is_not_there_did_not_see_the_request() throws Exception {
     var request = SampleSwarm.request("GET", "/_ping", "");
-    try (var client = new ForwardClient(pair.workerTls("w1")::forManagers)) {
+    try (var client = new ForwardClient(pair.workerTls("w1")::forManagers, LIMIT)) {
       assertThat(kind(client.call("127.0.0.1:1", request, LIMIT))).isEqualTo(Kind.NO_MANAGER);
     }
   }
@@ -248,8 +248,8 @@ class NodeServerTest {
     var outsider =
         new SwarmTls(pair.identity(foreignCa, "w3", NodeRole.WORKER), _ -> false, NodePair.CLOCK)
             .mutual(java.util.Set.of(NodeRole.MANAGER));
-    try (var removed = new ForwardClient(pair.workerTls("w2")::forManagers);
-        var foreign = new ForwardClient(() -> outsider)) {
+    try (var removed = new ForwardClient(pair.workerTls("w2")::forManagers, LIMIT);
+        var foreign = new ForwardClient(() -> outsider, LIMIT)) {
       assertThat(forwarded(removed, "GET", "/nodes").status()).isEqualTo(401);
       assertThatThrownBy(() -> forwarded(foreign, "GET", "/nodes"))
           .cause()
@@ -260,7 +260,8 @@ class NodeServerTest {
   @Test
   void a_session_needs_a_certificate() throws Exception {
     var tls = SwarmTls.trusting(pair.ca.certificate(), NodePair.CLOCK);
-    try (var connector = new WebSocketConnector(tls, pair.clientLoop)) {
+    try (var loop = new ThreadLoop("client", Throwable::printStackTrace);
+        var connector = new WebSocketConnector(tls, loop)) {
       assertThatThrownBy(
               () ->
                   connector

@@ -30,7 +30,6 @@ import skep.cluster.api.ApiResponse.LineSource;
 import skep.cluster.api.SampleSwarm;
 import skep.cluster.node.address.HostPort;
 import skep.cluster.session.AgentMessage;
-import skep.cluster.transport.WebSocketLink.LinkSettings;
 import skep.core.requests.ControlException;
 
 /// A node that listens on nothing is asked and responds, over real TLS.
@@ -42,8 +41,8 @@ class ReverseCallsTest {
 
   @BeforeEach
   void serve() throws Exception {
-    pair = new NodePair(new IgnoredSessions(), LinkSettings.DEFAULT);
-    worker = new ReverseCallClient(pair.workerTls("w1")::forManagers);
+    pair = new NodePair();
+    worker = new ReverseCallClient(pair.workerTls("w1")::forManagers, LIMIT, LIMIT);
   }
 
   @AfterEach

@@ -16,22 +16,34 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import skep.base.testing.Await;
+import skep.cluster.engine.Gate;
+import skep.cluster.loop.EventLoop;
 import skep.cluster.session.AgentMessage;
 import skep.cluster.session.SessionLink;
 import skep.cluster.session.SessionLink.SessionHandler;
+import skep.cluster.sim.SimLoop;
+import skep.cluster.sim.SimScheduler;
 import skep.cluster.transport.WebSocketConnector;
 import skep.cluster.transport.WebSocketLink.LinkSettings;
+import skep.cluster.transport.WebSocketSessions;
 
-/// Sessions between a worker and a manager over real WebSockets with real TLS on loopback.
+/// Sessions between a worker and a manager over real WebSockets with real TLS on loopback. The
+/// test's thread runs the loops of both ends in virtual time, so a link counts only the silence
+/// that a test lets pass.
 class SessionsTest {
-  private static final LinkSettings QUICK =
-      new LinkSettings(Duration.ofMillis(100), Duration.ofMillis(500), 100, 1 << 20);
+  private static final Duration PING_AFTER = LinkSettings.DEFAULT.pingAfter();
+  private static final Duration DEAD_AFTER = LinkSettings.DEFAULT.deadAfter();
+  private static final LinkSettings SETTINGS =
+      new LinkSettings(Await.LIMIT, PING_AFTER, DEAD_AFTER, 100, 1 << 20);
 
+  private final SimScheduler world = new SimScheduler(1);
+  private final SimLoop serverLoop = world.process("n1");
   private final Ear server = new Ear();
   private final Ear client = new Ear();
   private NodePair pair;
@@ -39,8 +51,9 @@ class SessionsTest {
 
   @BeforeEach
   void serve() throws Exception {
-    pair = new NodePair(server, QUICK);
-    connector = new WebSocketConnector(pair.worker("w1"), pair.clientLoop, QUICK);
+    pair = new NodePair(new WebSocketSessions(server.watching(serverLoop), server, SETTINGS));
+    connector =
+        new WebSocketConnector(pair.worker("w1"), client.watching(world.process("w1")), SETTINGS);
   }
 
   @AfterEach
@@ -50,7 +63,19 @@ class SessionsTest {
   }
 
   private SessionLink connect(String address) throws Exception {
-    return connector.connect(address, client).get(LIMIT_SECONDS, SECONDS);
+    var link = connector.connect(address, client);
+    runUntil("the attempt to connect ends", link::isDone);
+    return link.get();
+  }
+
+  /// Runs the loops while no virtual time passes.
+  private void runUntil(String what, BooleanSupplier condition) {
+    Await.await(
+        what,
+        () -> {
+          world.runFor(Duration.ZERO);
+          return condition.getAsBoolean();
+        });
   }
 
   @Test
@@ -93,11 +118,14 @@ class SessionsTest {
   void a_silent_link_stays_open_while_pings_are_answered() throws Exception {
     connect(pair.address());
     assertThat(client.next()).startsWith("opened");
-    var later = new CountDownLatch(1);
+    assertThat(server.next()).startsWith("opened");
 
-    pair.clientLoop.schedule(QUICK.deadAfter().multipliedBy(2), later::countDown);
+    while (world.nanoTime() < 2 * DEAD_AFTER.toNanos()) {
+      world.runFor(PING_AFTER.dividedBy(2));
+      runUntil("the pings are answered", () -> !client.awaitsPong() && !server.awaitsPong());
+    }
 
-    assertThat(later.await(LIMIT_SECONDS, SECONDS)).isTrue();
+    assertThat(server.isQuiet()).isTrue();
     assertThat(client.isQuiet()).isTrue();
   }
 
@@ -109,6 +137,7 @@ class SessionsTest {
       assertThat(client.next()).startsWith("opened");
 
       relay.swallow();
+      world.runFor(DEAD_AFTER.plus(PING_AFTER));
 
       assertThat(client.next()).isEqualTo("closed n1");
       assertThat(server.next()).isEqualTo("closed w1");
@@ -123,6 +152,7 @@ class SessionsTest {
       assertThat(client.next()).startsWith("opened");
 
       relay.swallow();
+      world.runFor(DEAD_AFTER.plus(PING_AFTER));
 
       assertThat(server.next()).isEqualTo("closed w1");
       assertThat(client.isQuiet()).isTrue();
@@ -148,8 +178,7 @@ class SessionsTest {
     var link = connect(pair.address());
     assertThat(server.next()).startsWith("opened");
     assertThat(client.next()).startsWith("opened");
-    var release = new CountDownLatch(1);
-    pair.serverLoop.execute(() -> await(release));
+    serverLoop.pause(Duration.ofHours(1));
 
     var big =
         new AgentMessage.NotLeader(Optional.empty(), Collections.nCopies(200, "x".repeat(1_000)));
@@ -158,15 +187,22 @@ class SessionsTest {
     }
 
     assertThat(client.next()).isEqualTo("closed n1");
-    release.countDown();
   }
 
-  private static void await(CountDownLatch latch) {
-    try {
-      assertThat(latch.await(LIMIT_SECONDS, SECONDS)).isTrue();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+  /// The manager reads nothing behind a message that waits for its loop, not even a ping.
+  @Test
+  void a_manager_that_is_stuck_on_a_message_counts_as_silent() throws Exception {
+    var link = connect(pair.address());
+    assertThat(server.next()).startsWith("opened");
+    assertThat(client.next()).startsWith("opened");
+    serverLoop.pause(Duration.ofHours(1));
+    link.send(new AgentMessage.Report(1, List.of()));
+
+    world.runFor(DEAD_AFTER);
+    assertThat(client.isQuiet()).isTrue();
+
+    world.runFor(PING_AFTER);
+    assertThat(client.next()).isEqualTo("closed n1");
   }
 
   @Test
@@ -175,10 +211,32 @@ class SessionsTest {
     assertThat(client.isQuiet()).isTrue();
   }
 
-  /// Records a handler's events, and waits at most 5 s for the next.
-  private static final class Ear implements SessionHandler {
+  /// Records a handler's events.
+  private final class Ear implements SessionHandler {
     private final BlockingQueue<String> queue = new ArrayBlockingQueue<>(1_000);
     private final CompletableFuture<SessionLink> link = new CompletableFuture<>();
+    private volatile long lastFrameNanos;
+
+    /// The handler sees no pings and pongs, but the link reads the loop's clock for each of them,
+    /// on a thread of Jetty.
+    EventLoop watching(EventLoop loop) {
+      var testThread = Thread.currentThread();
+      return Gate.before(
+          EventLoop.class,
+          loop,
+          "nanoTime",
+          _ -> {
+            long now = loop.nanoTime();
+            if (!Thread.currentThread().equals(testThread)) {
+              lastFrameNanos = now;
+            }
+            return now;
+          });
+    }
+
+    boolean awaitsPong() {
+      return world.nanoTime() - lastFrameNanos >= PING_AFTER.toNanos();
+    }
 
     @Override
     public void opened(SessionLink opened) {
@@ -200,12 +258,13 @@ class SessionsTest {
       return link.get(LIMIT_SECONDS, SECONDS);
     }
 
-    String next() throws InterruptedException {
-      var event = queue.poll(LIMIT_SECONDS, SECONDS);
-      return event == null ? "nothing came" : event;
+    String next() {
+      runUntil("the next event comes", () -> !queue.isEmpty());
+      return queue.remove();
     }
 
     boolean isQuiet() {
+      world.runFor(Duration.ZERO);
       return queue.isEmpty();
     }
   }

@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import skep.base.testing.Await;
 import skep.cluster.api.SampleSwarm;
 import skep.cluster.ca.SwarmTls;
-import skep.cluster.transport.WebSocketLink.LinkSettings;
 import skep.model.Limits;
 import skep.model.Node.NodeRole;
 
@@ -43,7 +43,7 @@ class UnauthenticatedPeersTest {
 
   @BeforeEach
   void serve() throws Exception {
-    pair = new NodePair(new IgnoredSessions(), LinkSettings.DEFAULT);
+    pair = new NodePair();
     outsider = client(outsiderTls());
   }
 
@@ -65,7 +65,7 @@ class UnauthenticatedPeersTest {
             .sslContext(tls)
             .version(HttpClient.Version.HTTP_1_1)
             .executor(threads)
-            .connectTimeout(Duration.ofSeconds(5))
+            .connectTimeout(Await.LIMIT)
             .build();
     clients.add(client);
     return client;
