@@ -7,19 +7,23 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.testing.Await;
+import skep.cluster.engine.Gate;
+import skep.cluster.loop.EventLoop;
 import skep.cluster.loop.ThreadLoop;
 import skep.cluster.manager.Store;
 import skep.cluster.manager.StoreContract;
 import skep.cluster.raft.JGroupsTransport.JGroupsConfig;
 import skep.cluster.raft.RaftGroupConfig.RaftPorts;
+import skep.cluster.raft.RaftGroupConfig.RaftTiming;
 import skep.model.Epoch;
 
 /// Three real managers in one JVM, on loopback, with logs on disk. They serve all tests; one that
@@ -38,6 +42,15 @@ class GroupStoreContractTest implements StoreContract {
         @Override
         public void outdated(Epoch newer) {}
       };
+
+  /// No stall of a busy machine lasts long enough for an election. After a kill, the clocks skip
+  /// the silence that the other managers wait for.
+  private static final RaftTiming TIMING =
+      new RaftTiming(
+          RaftTiming.DEFAULT.tick(),
+          (int) Await.LIMIT.dividedBy(RaftTiming.DEFAULT.tick()),
+          RaftTiming.DEFAULT.electionTimeout(),
+          Await.LIMIT);
 
   private final SortedMap<String, Manager> managers = new TreeMap<>();
 
@@ -81,6 +94,16 @@ class GroupStoreContractTest implements StoreContract {
     @Override
     public void kill(String id) {
       Optional.ofNullable(managers.remove(id)).orElseThrow().kill();
+      // A late message of the dead leader starts the silence again.
+      await(
+          () -> {
+            var followers =
+                managers.values().stream()
+                    .filter(each -> each.store.group().leader().equals(Optional.of(id)))
+                    .toList();
+            followers.forEach(each -> each.skippedNanos.addAndGet(Await.LIMIT.toNanos()));
+            return followers.isEmpty();
+          });
     }
 
     @Override
@@ -90,6 +113,7 @@ class GroupStoreContractTest implements StoreContract {
   }
 
   private static final class Manager {
+    private final AtomicLong skippedNanos = new AtomicLong();
     private final ThreadLoop managerLoop;
     private final ThreadLoop raftLoop;
     private final JGroupsTransport transport;
@@ -106,14 +130,19 @@ class GroupStoreContractTest implements StoreContract {
       store = new GroupStore(managerLoop, NO_LISTENER);
       store.startWith(
           RaftGroup.start(
-              RaftGroupConfig.of(id, new TreeSet<>(IDS)),
+              new RaftGroupConfig(
+                  id, new TreeSet<>(IDS), TIMING, RaftGroupConfig.DEFAULT_SNAPSHOT_EVERY),
               new RaftPorts(
-                  raftLoop,
+                  Gate.before(
+                      EventLoop.class,
+                      raftLoop,
+                      "nanoTime",
+                      _ -> System.nanoTime() + skippedNanos.get()),
                   transport,
                   RaftLog.open(new DirectoryStorage(directory, SimDisk.KEY)),
                   store,
                   store,
-                  ThreadLocalRandom.current())));
+                  new SplittableRandom(id.hashCode()))));
     }
 
     /// The process dies: nobody is notified, the log is not closed.
