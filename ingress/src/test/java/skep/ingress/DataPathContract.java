@@ -321,6 +321,7 @@ abstract class DataPathContract extends DataPathFixture {
   @Test
   @Tag("lab")
   void a_silent_task_costs_one_client_the_timeout() throws IOException {
+    reopen(CONNECT_TIMEOUT, EJECTION, NEVER);
     try (var silent = new SilentServer()) {
       serve(TcpTask.backend("a", silent.port()), started(TcpTask.naming("b")));
 
@@ -336,6 +337,7 @@ abstract class DataPathContract extends DataPathFixture {
 
   @Test
   void a_client_waits_for_a_task_that_is_too_busy_to_accept() throws IOException {
+    reopen(CONNECT_TIMEOUT, EJECTION, NEVER);
     try (var busy = new SilentServer()) {
       var backends =
           List.of(TcpTask.backend("a", busy.port()), TcpTask.backend("dead", Client.freePort()));
@@ -369,14 +371,15 @@ abstract class DataPathContract extends DataPathFixture {
 
   @Test
   void the_only_task_is_asked_twice() throws IOException {
-    int late = Client.freePort();
-    serve(TcpTask.backend("a", late));
+    reopen(NEVER, NEVER, NEVER);
+    serve(TcpTask.backend("a", Client.freePort()));
+    long began = System.nanoTime();
 
-    try (var socket = Client.connect(port)) {
-      await("the first try fails", () -> traffic().backends().getFirst().failedConnects() > 0);
-      started(new TcpTask("a", late, client -> client.getOutputStream().write('a')));
-      assertThat(socket.getInputStream().read()).isEqualTo('a');
-    }
+    assertThatThrownBy(() -> Client.ask(port, "anybody?")).isInstanceOf(IOException.class);
+
+    assertThat(Duration.ofNanos(System.nanoTime() - began))
+        .isGreaterThanOrEqualTo(ConnectRetries.PAUSE);
+    assertThat(traffic().backends().getFirst().failedConnects()).isEqualTo(2);
   }
 
   @Test

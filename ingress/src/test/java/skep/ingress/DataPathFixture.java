@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import skep.ingress.DataPath.AppliedTable;
@@ -24,11 +25,11 @@ import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
 import skep.ingress.tls.TlsLibrary;
 
-/// A data path with short times and one port.
+/// A data path with one port. A test that wants a timeout to expire calls [#reopen].
 abstract class DataPathFixture {
   static final Duration CONNECT_TIMEOUT = Duration.ofMillis(250);
   static final Duration EJECTION = Duration.ofMillis(300);
-  static final Duration UDP_IDLE = Duration.ofMillis(400);
+  static final Duration NEVER = Duration.ofHours(1);
 
   DataPath path;
   int port;
@@ -50,8 +51,21 @@ abstract class DataPathFixture {
 
   @BeforeEach
   void open() throws IOException {
-    path = open(SampleSettings.of("here", CONNECT_TIMEOUT, EJECTION, UDP_IDLE, bugs::add));
+    path = open(SampleSettings.of("here", NEVER, EJECTION, NEVER, bugs::add));
     port = Client.freePort();
+  }
+
+  /// Replaces the data path, before it has a table.
+  void reopen(Duration connectTimeout, Duration ejection, Duration udpIdle) {
+    path.close();
+    path = open(SampleSettings.of("here", connectTimeout, ejection, udpIdle, bugs::add));
+  }
+
+  /// Replaces the data path with one whose epoll loops read `nanoClock`.
+  void reopen(LongSupplier nanoClock) {
+    path.close();
+    var settings = SampleSettings.of("here", NEVER, EJECTION, NEVER, bugs::add);
+    path = open(SampleSettings.withHttpTimeouts(settings, settings.httpTimeouts(), nanoClock));
   }
 
   /// Clients and tasks end first, because the data path would wait for them.

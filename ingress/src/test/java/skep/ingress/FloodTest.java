@@ -15,7 +15,6 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -58,13 +57,8 @@ class FloodTest extends DataPathFixture {
 
   @Override
   DataPath open(DataPathSettings settings) {
-    var longTimeouts =
-        SampleSettings.of(
-            settings.nodeId(), CONNECT_TIMEOUT, EJECTION, Duration.ofHours(1), settings.onBug());
     return new LinuxDataPath(
-        SampleSettings.withCertificates(longTimeouts, certificates),
-        BUDGET,
-        new ListeningSockets());
+        SampleSettings.withCertificates(settings, certificates), BUDGET, new ListeningSockets());
   }
 
   private static void respond(Socket client) throws IOException {

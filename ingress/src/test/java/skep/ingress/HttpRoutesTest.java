@@ -265,6 +265,7 @@ class HttpRoutesTest extends DataPathFixture {
 
   @Test
   void a_request_waits_for_a_task_that_is_too_busy_to_accept() throws Exception {
+    reopen(CONNECT_TIMEOUT, EJECTION, NEVER);
     try (var busy = new SilentServer();
         var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       serve(route("a.test", "80/http", TcpTask.backend("t1", busy.port())));

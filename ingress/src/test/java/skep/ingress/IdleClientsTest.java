@@ -45,7 +45,6 @@ import skep.model.RouteLabels;
 @EnabledOnOs(OS.LINUX)
 class IdleClientsTest extends DataPathFixture {
   private static final Duration SHORT = Duration.ofMillis(100);
-  private static final Duration NEVER = Duration.ofHours(1);
   private static final Duration PAUSE = SHORT.multipliedBy(4);
 
   /// The proxy checks its timeouts ten times within the shortest one.

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,22 @@ class LinuxDataPathTest extends DataPathContract {
 
     await("all files are closed", () -> openFiles() <= base);
     assertThat(traffic().active()).isZero();
+  }
+
+  @Test
+  void the_only_task_may_begin_to_listen_between_its_two_tries() throws IOException {
+    long began = System.nanoTime();
+    var isListening = new AtomicBoolean();
+    reopen(() -> isListening.get() ? System.nanoTime() : began);
+    int late = Client.freePort();
+    serve(TcpTask.backend("a", late));
+    try (var socket = Client.connect(port)) {
+      await("the first try fails", () -> traffic().backends().getFirst().failedConnects() > 0);
+      started(new TcpTask("a", late, client -> client.getOutputStream().write('a')));
+      isListening.set(true);
+
+      assertThat(socket.getInputStream().read()).isEqualTo('a');
+    }
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
@@ -34,6 +35,7 @@ abstract class UdpContract extends DataPathFixture {
       try (var client = client()) {
         var name = asked(client, "127.0.0.1");
         names.add(name);
+        assertThat(traffic().active()).isEqualTo(i + 1);
         for (int again = 0; again < 5; again++) {
           assertThat(asked(client, "127.0.0.1")).isEqualTo(name);
         }
@@ -56,11 +58,12 @@ abstract class UdpContract extends DataPathFixture {
 
   @Test
   void an_idle_client_is_forgotten() throws IOException {
+    reopen(NEVER, NEVER, Duration.ofMillis(400));
     serve(new UdpTask("a"));
 
     try (var client = client()) {
-      asked(client, "127.0.0.1");
-      assertThat(traffic().active()).isEqualTo(1);
+      client.send(packet(new byte[] {'?'}, "127.0.0.1"));
+      await("it has a session", () -> traffic().accepted() == 1);
     }
     await("it is forgotten", () -> traffic().active() == 0);
   }
@@ -79,6 +82,7 @@ abstract class UdpContract extends DataPathFixture {
 
   @Test
   void a_client_of_a_task_that_died_gets_another() throws IOException {
+    reopen(NEVER, NEVER, NEVER);
     var dying = new UdpTask("a");
     serve(dying, new UdpTask("b"));
 
