@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import skep.client.SwarmRequests.JoinRequest;
 import skep.cluster.agent.Agent;
@@ -82,7 +83,7 @@ public final class SimulatedAgents {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty()),
-            new Random(),
+            new SplittableRandom(hostname.hashCode()),
             new AgentListener() {});
     agent.start();
     var sender =
@@ -105,7 +106,7 @@ public final class SimulatedAgents {
     var embedded =
         new ServerlessEngine(hostname, new TreeMap<>(), InstantSource.system(), Runnable::run);
     var large = new Resources(16_000_000_000L, 64L << 30);
-    var random = new Random();
+    var random = new Random(hostname.hashCode());
     var streams =
         Gate.before(
             TaskStreams.class,

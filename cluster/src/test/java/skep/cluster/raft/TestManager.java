@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import skep.cluster.loop.ThreadLoop;
@@ -79,7 +79,7 @@ final class TestManager implements AutoCloseable {
                     outdatedBy = Optional.of(newer);
                   }
                 },
-                ThreadLocalRandom.current()));
+                new SplittableRandom(id.hashCode())));
   }
 
   /// Each sync of the log writes a page of acknowledgements.

@@ -5,9 +5,12 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -23,6 +26,10 @@ import skep.common.Pacer;
 public final class VirtualClock implements InstantSource, AutoCloseable {
   /// The seed decides the ids of objects. No test may depend on their order; `-Dskep.seed=N` tries
   /// another one.
+  ///
+  /// The start is the real time, because the code under test compares this clock with times from
+  /// the system's: those of certificates, of files and of the copier. So a test with a schedule
+  /// chooses one that is not due, or calls [VirtualSwarm#passToNext].
   private final SimScheduler world = new SimScheduler(Long.getLong("skep.seed", 1), Instant.now());
 
   private final long createdNanos = System.nanoTime();
@@ -33,6 +40,7 @@ public final class VirtualClock implements InstantSource, AutoCloseable {
           .uncaughtExceptionHandler((_, failure) -> end(failure))
           .unstarted(this::runWorld);
   private final AtomicInteger holds = new AtomicInteger();
+  private final Map<String, Random> randoms = new ConcurrentHashMap<>();
 
   /// Completes with the reason why no event runs any more.
   private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
@@ -42,6 +50,11 @@ public final class VirtualClock implements InstantSource, AutoCloseable {
   /// Until [#start], the caller may run it. Afterwards only events may touch what runs in it.
   SimScheduler world() {
     return world;
+  }
+
+  /// Returns the seeded generator of this name. A daemon that restarts continues its sequence.
+  public Random random(String name) {
+    return randoms.computeIfAbsent(name, world::random);
   }
 
   void start() {

@@ -164,6 +164,12 @@ public final class VirtualSwarm extends ScriptedSwarm {
     test.pause(length);
   }
 
+  /// Passes to the next multiple of `period` on the clock, so that a test meets a schedule in the
+  /// same phase at any time of day.
+  public void passToNext(Duration period) {
+    pass(period.minusMillis(now().toEpochMilli() % period.toMillis()));
+  }
+
   @Override
   public Run skep(Map<String, String> environment, Api api, String line, String... typed) {
     var run = Run.paced(test, new VirtualApi(api, this::leader), environment, line, typed);

@@ -30,6 +30,10 @@ final class MemberDataTest {
   /// The members run on the nodes 2 to 4, and node5 is drained.
   private void start(Shape shape, String label, UnaryOperator<String> edit) throws IOException {
     db = new ClusterSwarm(directory, shape, 4);
+    deploy(label, edit);
+  }
+
+  private void deploy(String label, UnaryOperator<String> edit) throws IOException {
     db.skep("node drain node5").exits(0);
     db.write(1, "idle", label, edit);
     db.skep("up").exits(0);
@@ -160,7 +164,9 @@ final class MemberDataTest {
         x-skep-backup: {repo: %s, password-secret: restic, schedule: "*/2 * * * *"}
         """
             .formatted(directory.resolve("repository"));
-    start(Shape.REPLICAS, LABEL, text -> text + settings);
+    db = new ClusterSwarm(directory, Shape.REPLICAS, 4);
+    db.swarm.passToNext(Duration.ofMinutes(2));
+    deploy(LABEL, text -> text + settings);
     for (var member : db.members()) {
       Files.writeString(member.file("/data/rows"), "rows");
     }

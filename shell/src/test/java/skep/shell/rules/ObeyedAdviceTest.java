@@ -272,6 +272,7 @@ final class ObeyedAdviceTest {
   @Test
   void a_run_that_hangs_is_ended_and_the_schedule_goes_on() throws IOException {
     start(0);
+    swarm.passToNext(Duration.ofMinutes(3));
     ok("service create --no-resolve-image --name report --schedule '*/3 * * * *' web");
     var hung = swarm.container("report");
 
@@ -385,6 +386,7 @@ final class ObeyedAdviceTest {
     var noise = new byte[100_000];
     new Random(1).nextBytes(noise);
     secret("large", HexFormat.of().formatHex(noise));
+    swarm.passToNext(Duration.ofMinutes(1));
     ok("swarm backup" + plan().replace("@yearly", "'* * * * *'"));
     var snapshots = repository().resolve("snapshots");
     swarm.await("a scheduled backup", () -> Files.exists(snapshots));

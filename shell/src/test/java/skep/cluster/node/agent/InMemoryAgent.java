@@ -4,7 +4,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -85,7 +84,9 @@ public final class InMemoryAgent implements AutoCloseable {
             clock.holding(MountPreparer.class, services.mounts()),
             copies,
             clock.holding(LogKeeper.class, services.logs()));
-    agent = new Agent(loop, ports, config, new Random(), new AgentListener() {});
+    agent =
+        new Agent(
+            loop, ports, config, clock.random("agent " + config.nodeId()), new AgentListener() {});
   }
 
   private Agent agent() {
