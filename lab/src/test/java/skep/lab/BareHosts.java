@@ -44,8 +44,13 @@ record BareHosts(Lab lab) implements AutoCloseable {
   /// @param options of `lab up`
   static BareHosts many(int count, String... options) {
     var lab = Lab.recreate(count, options);
-    lab.hosts().forEach(host -> host.exec("sh", "-ec", SPARE_TRAINING).ok());
+    lab.hosts().forEach(BareHosts::spareTraining);
     return new BareHosts(lab);
+  }
+
+  /// Keeps the launcher on `host` from training AOT caches.
+  static void spareTraining(Host host) {
+    host.exec("sh", "-ec", SPARE_TRAINING).ok();
   }
 
   static BareHosts withSystemd(int count) {

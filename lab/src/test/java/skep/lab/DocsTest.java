@@ -20,8 +20,8 @@ final class DocsTest {
   private static final Pattern FOR_OTHER_HOSTS =
       Pattern.compile("skep (bootstrap|swarm (init|join|update --encrypt-ports)).*");
 
-  /// Pages that need a deployed project. `GuideTest`, `RunbooksTest`, `TeamTest`, `NightTest` and
-  /// `MaintenanceTest` cover their commands.
+  /// Pages that need a deployed project. `GuideTest`, `TeamTest`, `NightTest` and `MaintenanceTest`
+  /// cover their commands.
   private static final List<String> WITH_PROJECT =
       List.of("guide.md", "runbooks.md", "team.md", "stats.md", "maintenance.md");
 

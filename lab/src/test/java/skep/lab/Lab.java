@@ -90,6 +90,14 @@ record Lab(List<Host> hosts, String registry) implements AutoCloseable {
     run(SHORT_LIMIT, List.of("distance", Long.toString(roundTrip.toMillis()))).ok();
   }
 
+  /// From now on, every name leads to `host` in the DNS of the CA of `--rough`.
+  void pointCaAt(Host host) {
+    var url =
+        "http://%s:8055/set-default-ipv4".formatted(host.address().replaceFirst("\\d+$", "1"));
+    var body = "{\"ip\": \"%s\"}".formatted(host.publicAddress());
+    Result.of(SHORT_LIMIT, List.of("curl", "-fsS", "--noproxy", "*", "-d", body, url)).ok();
+  }
+
   /// The test certificates of `--rough`.
   Path tlsDirectory() {
     return Path.of(run(SHORT_LIMIT, List.of("tls")).ok());

@@ -21,6 +21,7 @@ final class Newcomer {
       Pattern.compile("^(skep (bootstrap \\w+|volume (promote|restore)|swarm recover))");
 
   private final Operator operator;
+  private final Lab lab;
   private final Host laptop;
   private final Map<String, String> names = new LinkedHashMap<>();
   private String composeFile = "";
@@ -30,6 +31,7 @@ final class Newcomer {
   /// @param laptop a host outside the swarm, whose Engine builds the images
   Newcomer(Path home, Lab lab, Host laptop) {
     this.operator = Operator.at(home);
+    this.lab = lab;
     this.laptop = laptop;
     assertThat(home.resolve("shop").toFile().mkdir()).isTrue();
     operator.write(
@@ -97,6 +99,21 @@ final class Newcomer {
   /// Types `line` until it prints `text`.
   void awaits(String line, String text) {
     Await.within(SOON, line + " prints " + text, () -> types(line).stdout().contains(text));
+  }
+
+  /// Makes the swarm ask pebble for its certificates.
+  void choosesTheLabsCa() {
+    types("skep swarm update --acme-url https://acme.test:14000/dir").ok();
+  }
+
+  /// Returns a curl command that trusts the lab's CA, and finds the site at `host`.
+  String curl(Host host) {
+    return "curl -fsS -m 20 --noproxy '*' --cacert %s --resolve app.example.com:443:%s"
+        .formatted(lab.tlsDirectory().resolve("issuer.pem"), host.publicAddress());
+  }
+
+  Result requestsVersion(Host host) {
+    return Result.of(SOON, List.of("sh", "-c", curl(host) + " https://app.example.com/version"));
   }
 
   void writesAnOrder() {

@@ -15,9 +15,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestWatcher;
 
-/// The class's tests are steps on the same {@link BareHosts}. They run on one instance, by their
-/// `@Order`, and each begins where the one before it ended. So the steps after a failure are
-/// skipped.
+/// The class's tests are steps on the same hosts. They run on one instance, by their `@Order`, and
+/// each begins where the one before it ended. So the steps after a failure are skipped.
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
