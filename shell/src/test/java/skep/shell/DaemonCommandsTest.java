@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -157,7 +156,7 @@ class DaemonCommandsTest {
               silence.acquireUninterruptibly();
             });
 
-    var first = frames.next(Duration.ofSeconds(30)).orElseThrow();
+    var first = frames.next(Await.LIMIT).orElseThrow();
     silence.release();
 
     assertThat(first).singleElement().asString().endsWith("warning: no leader");
@@ -214,7 +213,7 @@ class DaemonCommandsTest {
               }
               ended.countDown();
             });
-    assertThat(frames.next(Duration.ofSeconds(10))).isPresent();
+    assertThat(frames.next(Await.LIMIT)).isPresent();
 
     frames.close();
 
@@ -263,9 +262,9 @@ class DaemonCommandsTest {
 
     Printed(Body.Bytes body) throws IOException, InterruptedException {
       var bytes = new ByteArrayOutputStream();
-      for (var frames = body.source().next(Duration.ofSeconds(10));
+      for (var frames = body.source().next(Await.LIMIT);
           frames.isPresent();
-          frames = body.source().next(Duration.ofSeconds(10))) {
+          frames = body.source().next(Await.LIMIT)) {
         frames.get().forEach(frame -> bytes.writeBytes(body.bytes().apply(frame)));
       }
       var both = List.of(new ByteArrayOutputStream(), new ByteArrayOutputStream());

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.base.Subprocess;
+import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.cluster.node.Demo;
 
@@ -120,7 +121,10 @@ class LauncherTest {
     var file = Files.createDirectories(root.resolve("shop/src")).resolveSibling("compose.yaml");
     var services = "services:\n  web: {image: web}\n";
     Files.writeString(file, services);
-    Run.live(ApiClient.unix(swarm.socket()), "up --no-wait --pull never -f " + file).exits(0);
+    Run.live(
+            ApiClient.unix(swarm.socket()).withTimeout(Await.LIMIT),
+            "up --no-wait --pull never -f " + file)
+        .exits(0);
     Files.createSymbolicLink(root.resolve("link"), root.resolve("shop"));
     var found = new Result(0, "shop_web\n", "");
 

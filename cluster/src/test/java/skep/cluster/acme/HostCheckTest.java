@@ -142,7 +142,8 @@ class HostCheckTest {
   }
 
   private static NameResult check(InetSocketAddress... addresses) throws InterruptedException {
-    return new HostCheck(new SecureRandom()).askAll(List.of(addresses), "app.test", "ours");
+    return new HostCheck(new SecureRandom(), HttpPorts.DEFAULT, Await.LIMIT)
+        .askAll(List.of(addresses), "app.test", "ours");
   }
 
   private InetSocketAddress nodeOf(String swarmId) throws IOException {

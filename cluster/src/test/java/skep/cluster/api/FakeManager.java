@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import skep.cluster.api.ManagerAccess.NodeCalls;
 import skep.cluster.manager.LeaderLoop.Preview;
 import skep.cluster.manager.StoreException;
@@ -31,7 +32,7 @@ public final class FakeManager implements ManagerAccess {
   private volatile GroupView group;
   private final EventLog events = new EventLog(state, InstantSource.fixed(AS_OF));
   public final List<ControlRequest> submitted = new ArrayList<>();
-  public final List<String> requestIds = new ArrayList<>();
+  public final List<String> requestIds = new CopyOnWriteArrayList<>();
   public final List<Author> authors = new ArrayList<>();
   public final List<String> transfers = new ArrayList<>();
   public volatile Optional<RuntimeException> refusal = Optional.empty();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static skep.cluster.api.SampleSwarm.request;
 
 import io.avaje.jsonb.Json;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
@@ -14,6 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import skep.base.testing.Await;
 import skep.client.SwarmEvent;
 import skep.cluster.api.server.SwarmApi;
 import skep.cluster.api.users.UserEndpoints.LoginAccount;
@@ -148,7 +148,7 @@ class MadeUpKindTest {
 
     List<String> lines;
     try (var source = manager.events().since(1, false).orElseThrow()) {
-      lines = source.next(Duration.ofSeconds(5)).orElseThrow();
+      lines = source.next(Await.LIMIT).orElseThrow();
     }
 
     assertThat(lines)

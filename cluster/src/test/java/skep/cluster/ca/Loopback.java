@@ -13,12 +13,13 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
+import skep.base.testing.Await;
 import skep.ingress.pem.CaException;
 
 /// A TLS server on a loopback port that answers one byte to each connection. A byte has to go both
 /// ways, because a client of TLS 1.3 has finished its handshake before the server has judged it.
 final class Loopback implements AutoCloseable {
-  private static final int TIMEOUT_MS = 2000;
+  private static final int TIMEOUT_MS = (int) Await.LIMIT.toMillis();
 
   private final SSLServerSocket listener;
 

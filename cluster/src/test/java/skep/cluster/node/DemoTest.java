@@ -65,6 +65,7 @@ final class DemoTest {
     var cluster = demo.daemon(1).node().manager().orElseThrow().state().cluster().orElseThrow();
     var spec = cluster.spec().withWorkerAccess(Optional.of(WorkerAccess.FULL));
     ApiClient.unix(demo.socket(1))
+        .withTimeout(Await.LIMIT)
         .post(
             "/swarm/update?version=" + cluster.version().index(), ModelJson.write(spec), "access");
     return demo;
@@ -362,7 +363,10 @@ final class DemoTest {
     var request = new JoinRequest("", "127.0.0.1", List.of(manager), token, Optional.empty());
     assertThatExceptionOfType(ApiException.class)
         .isThrownBy(
-            () -> ApiClient.unix(socket).post("/swarm/join", ModelJson.write(request), token))
+            () ->
+                ApiClient.unix(socket)
+                    .withTimeout(Await.LIMIT)
+                    .post("/swarm/join", ModelJson.write(request), token))
         .withMessageContaining(text);
   }
 }

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.TransferGrant;
@@ -60,7 +61,7 @@ abstract class TransferCases {
   }
 
   private ApiClient client(int number) {
-    return ApiClient.unix(demo.socket(number));
+    return ApiClient.unix(demo.socket(number)).withTimeout(Await.LIMIT);
   }
 
   private static TransferRequest request(String node, String kind) {

@@ -18,13 +18,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.base.testing.Await;
 import skep.core.urls.ProbeReply;
 import skep.core.urls.ProbeRequest;
 import skep.core.urls.ProbeRequest.ProbeProtocol;
 
 final class HttpProbeTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Await.LIMIT;
 
   private final List<String> requests = new CopyOnWriteArrayList<>();
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.testing.Await;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.relay.Multiplexer;
@@ -131,7 +132,7 @@ final class KeptConnectionTest {
   }
 
   private static String nodes(DaemonDialer dialer) {
-    return ApiClient.over("", "", dialer).withTimeout(Duration.ofSeconds(30)).get("/nodes").body();
+    return ApiClient.over("", "", dialer).withTimeout(Await.LIMIT).get("/nodes").body();
   }
 
   private DaemonChannel command(Secrets secrets) throws HostException {
@@ -269,7 +270,7 @@ final class KeptConnectionTest {
     }
 
     assertThat(login.relays).hasSize(1);
-    assertThat(login.relays.getFirst().awaitEnd(Duration.ofSeconds(30))).isTrue();
+    assertThat(login.relays.getFirst().awaitEnd(Await.LIMIT)).isTrue();
     assertThat(nodes(command(typing("secret")))).isEqualTo("[1]");
   }
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.cluster.engine.scripted.ScriptedContainer;
 import skep.cluster.node.RealSwarm;
@@ -109,7 +110,7 @@ final class SteadyTrafficTest {
 
       assertThat(client.results()).containsExactlyInAnyOrder("v1", "v2", "v3");
     }
-    assertThat(ApiClient.unix(swarm.socket(1)).get("/tasks").body())
+    assertThat(ApiClient.unix(swarm.socket(1)).withTimeout(Await.LIMIT).get("/tasks").body())
         .contains("\"Ports\":[\"80/tcp\"],\"MemoryBytes\":8388608,\"AvailableBytes\":1073741824");
   }
 

@@ -100,7 +100,10 @@ final class UpRequestsTest {
         softly -> {
           for (var row : limits.lines().map(line -> line.split(" ", 2)).toList()) {
             var trips = new RoundTrips(swarm.socket(1));
-            var client = ApiClient.over("", "", trips).withTimeout(ScriptedSwarm.REQUEST_TIMEOUT);
+            var client =
+                ApiClient.over("", "", trips)
+                    .withTimeout(Await.LIMIT)
+                    .withTimeout(ScriptedSwarm.REQUEST_TIMEOUT);
             swarm.skep(environment, new DaemonApi(client, _ -> {}), row[1]).exits(0);
             softly
                 .assertThat(trips.count())
@@ -117,7 +120,7 @@ final class UpRequestsTest {
     var shown = new CompletableFuture<Void>();
     try (var watch =
         SwarmWatch.of(
-            ApiClient.over("", "", trips),
+            ApiClient.over("", "", trips).withTimeout(Await.LIMIT),
             true,
             view -> {
               if (!view.objects().isEmpty()) {

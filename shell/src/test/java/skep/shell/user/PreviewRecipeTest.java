@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
@@ -67,7 +68,7 @@ final class PreviewRecipeTest {
     var environment = new TreeMap<>(variables);
     environment.putAll(
         Map.of("HOME", "/nowhere", "PATH", root + ":/usr/bin:/bin", "PWD", root + "/checkout"));
-    return swarm.skep(environment, ApiClient.unix(socket), line);
+    return swarm.skep(environment, ApiClient.unix(socket).withTimeout(Await.LIMIT), line);
   }
 
   private static Run admin(String line) {

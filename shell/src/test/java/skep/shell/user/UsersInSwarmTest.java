@@ -285,7 +285,10 @@ final class UsersInSwarmTest {
           return new StreamConnection(connection.in(), out, connection);
         };
 
-    var run = swarm.skep(ApiClient.over("relay", "", revoking), "exec bank_web echo withheld");
+    var run =
+        swarm.skep(
+            ApiClient.over("relay", "", revoking).withTimeout(Await.LIMIT),
+            "exec bank_web echo withheld");
 
     assertThat(run.exits(1).err()).contains("was removed");
   }

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.testing.Await;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.RemoteHost;
@@ -39,8 +40,9 @@ class KilledRunTest {
       new Release.JavaRuntime("java-25", "amd64", "glibc", 1);
   private static final Release OLD = Facts.release("1", "a".repeat(64), 1, JAVA);
   private static final Release NEW = Facts.release("2", "b".repeat(64), 1, JAVA);
-  private static final WaitLimits NONE =
-      new WaitLimits(Duration.ofMillis(50), Duration.ofMillis(5), Duration.ofMillis(1));
+  private static final WaitLimits LIMITS =
+      new WaitLimits(
+          Duration.ofSeconds(Await.LIMIT_SECONDS), Duration.ofMillis(5), Duration.ofMillis(1));
 
   @TempDir Path directory;
 
@@ -204,7 +206,7 @@ class KilledRunTest {
               new Journal(directory.resolve("journal"), name, InstantSource.system()),
               new Silent());
       try {
-        new Bootstrapper(context, NONE).run(plan, name);
+        new Bootstrapper(context, LIMITS).run(plan, name);
       } catch (Killed _) {
         // that was the end of it
       } catch (HostException e) {

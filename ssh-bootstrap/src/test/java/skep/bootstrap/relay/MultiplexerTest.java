@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
@@ -30,7 +31,7 @@ import skep.client.UnreachableException;
 
 @Timeout(60)
 final class MultiplexerTest {
-  private static final Duration LONG = Duration.ofSeconds(30);
+  private static final Duration LONG = Duration.ofSeconds(Await.LIMIT_SECONDS);
 
   private final List<Multiplexer> open = new ArrayList<>();
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.base.testing.Await;
 
 /// The download, against a local stand-in for Adoptium's API.
 class TemurinTest {
@@ -83,7 +84,8 @@ class TemurinTest {
   }
 
   private Temurin temurin(String mirror) {
-    return new Temurin(Map.of(Temurin.MIRROR, mirror), cache, Duration.ofSeconds(30));
+    return new Temurin(
+        Map.of(Temurin.MIRROR, mirror), cache, Duration.ofSeconds(Await.LIMIT_SECONDS));
   }
 
   @Test

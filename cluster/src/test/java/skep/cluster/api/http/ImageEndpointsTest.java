@@ -14,6 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ImageRequests.ResolveImages;
@@ -50,7 +51,8 @@ class ImageEndpointsTest {
   private List<ResolvedImage> resolve(String... images) {
     var questions = List.of(images).stream().map(image -> new TaggedImage(image, "e30=")).toList();
     var body = ModelJson.write(new ResolveImages(questions));
-    var response = ApiClient.unix(api.socket).post("/skep/images/resolve", body, "r");
+    var response =
+        ApiClient.unix(api.socket).withTimeout(Await.LIMIT).post("/skep/images/resolve", body, "r");
     return ModelJson.readList(ResolvedImage.class, response.body());
   }
 
@@ -162,6 +164,10 @@ class ImageEndpointsTest {
     engine.on("GET /distribution/slow.local/a%3A1/json", 200, RESPONSE);
     assertThat(resolve("slow.local/a:1").getFirst().digest()).isEqualTo("sha256:ab");
     assertThatExceptionOfType(ApiException.class)
-        .isThrownBy(() -> ApiClient.unix(api.socket).post("/skep/images/resolve", "[]", "r"));
+        .isThrownBy(
+            () ->
+                ApiClient.unix(api.socket)
+                    .withTimeout(Await.LIMIT)
+                    .post("/skep/images/resolve", "[]", "r"));
   }
 }

@@ -168,7 +168,7 @@ class NodeApiTest {
     assertThat(ask("GET /info"))
         .contains("\"Containers\":7", "\"LocalNodeState\":\"active\"")
         .contains("\"Warnings\":[\"no limits\",\"WARNING: Running Swarm in a two-manager");
-    assertThat(ApiClient.unix(api.socket).get("/version").body())
+    assertThat(ApiClient.unix(api.socket).withTimeout(Await.LIMIT).get("/version").body())
         .as("skep's own commands ask skep")
         .contains("\"Version\":\"0.1\"");
   }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.client.ApiClient.LineHandler;
 import skep.client.ApiException;
@@ -44,7 +45,7 @@ class UnixApiServerTest {
   @BeforeEach
   void serve() throws IOException {
     api = new ApiOnSocket(directory);
-    client = ApiClient.unix(api.socket);
+    client = ApiClient.unix(api.socket).withTimeout(Await.LIMIT);
   }
 
   @Test
@@ -192,7 +193,8 @@ class UnixApiServerTest {
     try (var _ =
         new UnixApiServer(
             left, Optional.empty(), ApiOnSocket.nodeApi(api.node, EngineDialer.NONE))) {
-      assertThat(ApiClient.unix(left).get("/_ping").body()).isEqualTo("OK");
+      assertThat(ApiClient.unix(left).withTimeout(Await.LIMIT).get("/_ping").body())
+          .isEqualTo("OK");
     }
   }
 

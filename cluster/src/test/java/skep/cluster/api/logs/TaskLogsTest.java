@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.base.testing.Await;
 import skep.client.AnsweredRequest;
 import skep.client.LogLine;
 import skep.cluster.api.ApiResponse;
@@ -256,8 +257,7 @@ class TaskLogsTest {
     answers("w1", part, line(0, "t2", " more"), line(1, "t2", "last error"), end());
 
     try (var lines = open("/skep/logs?stdout=1&of=t2&match=error")) {
-      var first =
-          ModelJson.read(LogLine.class, lines.next(Duration.ofSeconds(5)).orElseThrow().getFirst());
+      var first = ModelJson.read(LogLine.class, lines.next(Await.LIMIT).orElseThrow().getFirst());
       assertThat(first.text()).isEqualTo("error, and");
       assertThat(first.isPartial()).isFalse();
     }

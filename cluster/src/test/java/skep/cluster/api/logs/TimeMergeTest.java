@@ -9,10 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import skep.base.testing.Await;
 
 @Timeout(LIMIT_SECONDS)
 class TimeMergeTest {
-  private static final Duration LONG = Duration.ofSeconds(10);
+  private static final Duration LONG = Await.LIMIT;
 
   private static Instant at(String item) {
     return Instant.ofEpochSecond(Long.parseLong(item.replaceAll("\\D", "")));

@@ -213,10 +213,12 @@ class QuorumLossTest {
   @Test
   void during_an_election_a_write_waits_and_is_done_once() {
     manager.setGroup(electing());
-    CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS)
-        .execute(() -> manager.setGroup(SampleSwarm.ledBy("n1")));
+    var response = api.handle(request("DELETE", "/services/web", ""));
+    assertThat(response).isNotDone();
 
-    assertThat(call("DELETE", "/services/web").status()).isEqualTo(200);
+    manager.setGroup(SampleSwarm.ledBy("n1"));
+
+    assertThat(response.join().status()).isEqualTo(200);
     assertThat(manager.submitted).hasSize(1);
   }
 
@@ -235,10 +237,11 @@ class QuorumLossTest {
   void what_became_of_a_write_whose_leader_was_lost_is_reported_as_unknown() {
     manager.setGroup(SampleSwarm.ledBy("n1"));
     manager.refusal = Optional.of(new StoreException.OutcomeUnknown("lost its majority"));
-    CompletableFuture.delayedExecutor(100, java.util.concurrent.TimeUnit.MILLISECONDS)
-        .execute(() -> manager.setGroup(SampleSwarm.leaderless()));
+    var pending = api.handle(request("DELETE", "/services/web", ""));
+    Await.await("the write is tried again", () -> manager.requestIds.size() > 1);
 
-    var response = call("DELETE", "/services/web");
+    manager.setGroup(SampleSwarm.leaderless());
+    var response = pending.join();
 
     assertThat(LeaderRetry.refusal(response)).contains(Kind.OUTCOME_UNKNOWN);
     assertThat(response.text()).contains("it is not known whether it was done");

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.base.testing.Await;
 import skep.cluster.engine.TaskContainer;
 
 /// What the Engine says about the commands and the files of a container.
@@ -19,7 +20,7 @@ class ContainerWorkTest {
   private static final TaskContainer CONTAINER = TaskContainer.created("c1", "t1");
 
   private static EngineHttp http(MockEngine engine) {
-    return new EngineHttp(engine.config(), Optional.of(Duration.ofSeconds(30)));
+    return new EngineHttp(engine.config(), Optional.of(Await.LIMIT));
   }
 
   @ParameterizedTest

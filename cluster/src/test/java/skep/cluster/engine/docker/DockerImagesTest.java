@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.base.testing.Await;
 import skep.cluster.engine.RegistryLimits;
 import skep.core.images.RegistryLogins;
 import skep.model.ClusterObject.Version;
@@ -40,7 +41,7 @@ import skep.text.Value;
 /// Pulls from an Engine whose responses the test writes, with a clock that the test moves.
 class DockerImagesTest {
   private static final Executor THREADS = Thread::startVirtualThread;
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration LIMIT = Await.LIMIT;
 
   private final AtomicLong clock = new AtomicLong();
 

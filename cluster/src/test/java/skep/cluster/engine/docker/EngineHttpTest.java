@@ -18,6 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import skep.base.testing.Await;
 
 /// {@link DockerEngineTest} has the transport work with a real engine. This one is an engine that
 /// stops in the middle of a response.
@@ -30,7 +31,7 @@ class EngineHttpTest {
   }
 
   /// Asks an engine that answers with `text` and then keeps the connection open, or ends it.
-  private InputStream body(String text, boolean isOpen) {
+  private InputStream body(String text, boolean isOpen, Duration timeout) {
     Thread.ofVirtual()
         .start(
             () -> {
@@ -48,12 +49,13 @@ class EngineHttpTest {
             .withDockerHost("tcp://127.0.0.1:" + engine.getLocalPort())
             .build();
     var request = Request.builder().method(Request.Method.GET).path("/info").build();
-    return new EngineHttp(config, Optional.of(Duration.ofSeconds(2))).execute(request).getBody();
+    return new EngineHttp(config, Optional.of(timeout)).execute(request).getBody();
   }
 
   @Test
   void silence_in_the_middle_of_a_response_is_a_time_out() throws IOException {
-    var body = body("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf", true);
+    var body =
+        body("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf", true, Duration.ofSeconds(2));
 
     assertThat(body.readNBytes(4)).asString().isEqualTo("half");
     assertThatThrownBy(body::read).isInstanceOf(SocketTimeoutException.class);
@@ -61,7 +63,11 @@ class EngineHttpTest {
 
   @Test
   void a_response_that_was_cut_off_does_not_look_complete() {
-    var body = body("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n4\r\nhalf\r\n", false);
+    var body =
+        body(
+            "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n4\r\nhalf\r\n",
+            false,
+            Await.LIMIT);
 
     assertThatThrownBy(body::readAllBytes).isInstanceOf(EOFException.class);
   }

@@ -1,6 +1,7 @@
 package skep.cluster.engine.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,6 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.base.testing.Await;
 
 class TaskResolverTest {
 
@@ -36,9 +38,7 @@ class TaskResolverTest {
       LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
       Files.createDirectories(file.getParent());
       Files.writeString(file, text);
-      for (int tries = 0; tries < 2_000 && Files.readString(file).equals(text); tries++) {
-        LockSupport.parkNanos(Duration.ofMillis(5).toNanos());
-      }
+      Await.await("the file is rewritten", () -> !contentOf(file.toFile()).equals(text));
       return Files.readString(file);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
