@@ -121,7 +121,7 @@ class EarlierVersionTest {
   }
 
   /// Every line of `before` is in `after`, which may have more fields.
-  private static void keepsAll(String before, String after) {
+  static void keepsAll(String before, String after) {
     var now = after.lines().toList();
     var lines = before.lines().toList();
     assertThat(now).hasSameSizeAs(lines);
