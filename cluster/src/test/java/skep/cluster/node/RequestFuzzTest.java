@@ -84,7 +84,7 @@ final class RequestFuzzTest {
     try (var daemon = new Daemon(settings)) {
       var address = Demo.address();
       var id = daemon.node().init(EmbeddedNodes.init(address)).get(60, TimeUnit.SECONDS);
-      var client = ApiClient.unix(settings.socket());
+      var client = ApiClient.unix(settings.socket()).withTimeout(Await.LIMIT);
       client.post("/services/create", service("web"), "web");
       attack(requests, daemon, settings.socket(), address, List.of(id, "web", "nothing"));
 

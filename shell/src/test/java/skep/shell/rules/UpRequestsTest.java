@@ -100,10 +100,7 @@ final class UpRequestsTest {
         softly -> {
           for (var row : limits.lines().map(line -> line.split(" ", 2)).toList()) {
             var trips = new RoundTrips(swarm.socket(1));
-            var client =
-                ApiClient.over("", "", trips)
-                    .withTimeout(Await.LIMIT)
-                    .withTimeout(ScriptedSwarm.REQUEST_TIMEOUT);
+            var client = ApiClient.over("", "", trips).withTimeout(ScriptedSwarm.REQUEST_TIMEOUT);
             swarm.skep(environment, new DaemonApi(client, _ -> {}), row[1]).exits(0);
             softly
                 .assertThat(trips.count())
