@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,47 +25,93 @@ import org.junit.jupiter.api.io.TempDir;
 /// All hosts have cgroup v2. The operator builds with BuildKit. The third server has the classic
 /// image store, so images also cross to it from the containerd store.
 @Tag("lab")
+@OrderedSteps
+@SuppressWarnings("NullAway.Init") // set before the first step
 final class RoughHostsTest {
   private static final Duration SOON = Duration.ofMinutes(2);
 
   private static final Pattern WARNING = Pattern.compile("(?i)\\bwarn(ings?)?\\b");
 
   private final List<String> warnings = new ArrayList<>();
-  @TempDir Path home;
-  private Lab lab;
+  @AutoClose private Lab lab;
+  @AutoClose private HttpsReceiver receiver;
 
-  @BeforeEach
-  void rent_hosts() throws IOException {
+  @AutoClose("disconnect")
+  private Operator operator;
+
+  private Path home;
+
+  @BeforeAll
+  void rent_hosts(@TempDir Path directory) throws Exception {
+    home = directory;
     lab = Lab.recreate(4, "--rough", "--containerd-store", "h1,h2,h4");
     assertThat(lab.hosts())
         .extracting(Host::engine)
         .allMatch(Host.Engine::usesCgroup2WithSystemd)
         .extracting(Host.Engine::isNew)
         .containsExactly(true, true, false, true);
+    operator = Operator.at(home);
+    receiver = HttpsReceiver.start(lab);
     BuildKit.installFor(home);
   }
 
   @AfterEach
-  void return_hosts() {
-    if (lab != null) {
-      Skep.scrap(lab);
-      Operator.at(home).disconnect();
-    }
+  void no_command_has_warned() {
+    assertThat(warnings).isEmpty();
   }
 
   @Test
-  void the_commands_of_the_readme_work() throws Exception {
+  @Order(1)
+  void the_example_is_deployed_and_gets_https_and_notices() throws IOException {
     prepareExample();
     bootstrap();
     deployApplication();
-    runFirstService();
+    var unprotected = type(inProject() + "skep status");
+    assertThat(unprotected.exit()).isEqualTo(10);
+    assertThat(unprotected.stdout()).contains("skep backup --setup", "--webhook");
+
+    getCertificateAndNotice();
+  }
+
+  /// Up to here, the CA's address is the only setting that is typed and not in the README. The S3
+  /// server ends with its host. The later steps also work without this one.
+  @Test
+  @Order(2)
+  @Tag("slow")
+  void the_readme_alone_leads_to_a_status_without_gaps() throws IOException {
+    var start = Readme.block("## Start", "sh");
+    var notices = Readme.block("## HTTPS and notices", "sh");
+    var backups = Readme.block("## Backups", "sh");
+    int installation = 1;
+    assertThat(installation + start.size() + notices.size() + backups.size())
+        .isLessThanOrEqualTo(14);
+
+    lab.host(4).exec("ufw", "allow", "8333/tcp").ok();
+    var s3 = S3Server.start(lab.host(4));
+    var inProject = inProject();
+    s3.awaitReady();
+    setUpBackups(inProject + backups.getFirst(), s3);
+    type(inProject + backups.get(1)).ok();
+
+    assertThat(type(inProject + backups.get(2)).ok())
+        .contains("https://app.example.com", "verified")
+        .doesNotContain("GAP", "$ skep");
+    Await.within(
+        SOON,
+        "the first standby copy is whole",
+        () -> type(inProject + backups.get(2)).ok().matches("(?s).*standby \\d+[sm].*"));
+  }
+
+  @Test
+  @Order(3)
+  void the_other_commands_of_the_readme_work() throws IOException {
+    // This comes first, while no refresh of the standby copy is due to freeze the database.
     backUpDatabase();
+    changeAndRollBack();
+    runFirstService();
     readTenMegabytesFromAnotherNode();
-    try (var receiver = HttpsReceiver.start(lab)) {
-      getCertificateAndNotice(receiver);
-      assertThat(type("skep doctor").ok())
-          .contains("full-size packets pass between nodes (6 tested)", "\n0 problems");
-    }
+    assertThat(type("skep doctor").ok())
+        .contains("full-size packets pass between nodes (6 tested)", "\n0 problems");
 
     for (var host : servers()) {
       assertThat(host.exec("ip", "route", "get", "10.0.1.50").ok()).contains("dev eth0");
@@ -71,47 +119,6 @@ final class RoughHostsTest {
       assertThat(host.root().resolve("etc/needrestart/conf.d/skep.conf")).isNotEmptyFile();
     }
     assertEachManagerAnswers();
-    assertThat(warnings).isEmpty();
-  }
-
-  /// The CA's address is the only thing that is typed and not in the README.
-  @Test
-  @Tag("slow")
-  void the_readme_alone_leads_to_a_status_without_gaps() throws Exception {
-    lab.host(4).exec("ufw", "allow", "8333/tcp").ok();
-    prepareExample();
-    try (var s3 = S3Server.start(lab.host(4));
-        var receiver = HttpsReceiver.start(lab)) {
-      var start = Readme.block("## Start", "sh");
-      var notices = Readme.block("## HTTPS and notices", "sh");
-      var backups = Readme.block("## Backups", "sh");
-      int installation = 1;
-      assertThat(installation + start.size() + notices.size() + backups.size())
-          .isLessThanOrEqualTo(14);
-      var inProject = start.get(1) + "; ";
-
-      type(Skep.program() + " install --prefix ~/.local").ok();
-      type(start.getFirst() + " --yes --ssh-config " + Operator.at(home).sshConfig()).ok();
-      type("curl -d text=hello " + type(inProject + start.get(2)).ok().lines().toList().getLast())
-          .ok();
-      var unprotected = type(inProject + "skep status");
-      assertThat(unprotected.exit()).isEqualTo(10);
-      assertThat(unprotected.stdout()).contains("skep backup --setup", "--webhook");
-
-      getCertificateAndNotice(receiver);
-      s3.awaitReady();
-      setUpBackups(inProject + backups.getFirst(), s3);
-      type(inProject + backups.get(1)).ok();
-
-      assertThat(type(inProject + backups.get(2)).ok())
-          .contains("https://app.example.com", "verified")
-          .doesNotContain("GAP", "$ skep");
-      Await.within(
-          SOON,
-          "the first standby copy is whole",
-          () -> type(inProject + backups.get(2)).ok().matches("(?s).*standby \\d+[sm].*"));
-    }
-    assertThat(warnings).isEmpty();
   }
 
   /// Answers the questions on a terminal.
@@ -159,7 +166,7 @@ final class RoughHostsTest {
     type(Skep.program() + " install --prefix ~/.local").ok();
     var apply = Readme.block("## Start", "sh").getFirst();
     // Later commands have to remember this file.
-    var options = " --yes --ssh-config " + Operator.at(home).sshConfig();
+    var options = " --yes --ssh-config " + operator.sshConfig();
 
     var closed = type(apply.replace(" --open-firewall", "") + options);
     assertThat(closed.exit()).isNotZero();
@@ -177,30 +184,42 @@ final class RoughHostsTest {
     assertThat(type("skep service ls").ok()).contains("5/5", "nginx:1.27");
   }
 
-  /// The example goes up, is changed and rolled back, and keeps its rows.
-  private void deployApplication() throws IOException {
-    var start = Readme.block("## Start", "sh");
-    var up = String.join("; ", start.subList(1, start.size()));
+  /// Returns the README's `cd`, as the beginning of a line.
+  private static String inProject() throws IOException {
+    return Readme.block("## Start", "sh").get(1) + "; ";
+  }
 
-    var url = type(up).ok().lines().toList().getLast();
-    assertThat(url).isEqualTo("http://" + lab.host(1).publicAddress() + ":8081");
+  private String up() throws IOException {
+    var start = Readme.block("## Start", "sh");
+    return type(String.join("; ", start.subList(1, start.size()))).ok();
+  }
+
+  private String url() {
+    return "http://" + lab.host(1).publicAddress() + ":8081";
+  }
+
+  private void deployApplication() throws IOException {
+    assertThat(up().lines().toList().getLast()).isEqualTo(url());
     BuildKit.assertHasBuiltOn(lab.host(4));
     assertEachManagerAnswers();
-    type("curl -d text=hello " + url).ok();
+    type("curl -d text=hello " + url()).ok();
     for (var host : servers()) {
       assertThat(type("curl -i http://" + host.publicAddress() + ":8081").ok())
           .contains("X-Guestbook: first", "<h1>Guestbook", "<li>hello");
     }
+  }
 
+  /// The example keeps its rows throughout.
+  private void changeAndRollBack() throws IOException {
     BuildKit.keepImage(lab.host(4), "guestbook-web");
     type("cd examples/guestbook; sed -i s/first/second/ nginx.conf").ok();
     type("cd examples/guestbook; sed -i 's/\"Guestbook\"/\"Changed\"/' web/app.py").ok();
-    assertThat(type(up).ok()).doesNotContainPattern("update +service +guestbook_db");
-    assertThat(type("curl -i " + url).ok())
+    assertThat(up()).doesNotContainPattern("update +service +guestbook_db");
+    assertThat(type("curl -i " + url()).ok())
         .contains("X-Guestbook: second", "<h1>Changed", "<li>hello");
 
     type("skep service rollback guestbook_web && skep service rollback guestbook_proxy").ok();
-    assertThat(type("curl -i " + url).ok())
+    assertThat(type("curl -i " + url()).ok())
         .contains("X-Guestbook: first", "<h1>Guestbook", "<li>hello");
     assertThat(type("curl http://" + lab.registry() + "/v2/_catalog").ok())
         .doesNotContain("guestbook");
@@ -258,7 +277,7 @@ final class RoughHostsTest {
     assertThat(type("skep exec client sh -c '" + query + "'").ok()).isEqualTo("10000001");
   }
 
-  private void getCertificateAndNotice(HttpsReceiver receiver) throws IOException {
+  private void getCertificateAndNotice() throws IOException {
     type("skep swarm update --acme-url https://acme.test:14000/dir").ok();
     for (var line : Readme.block("## HTTPS and notices", "sh")) {
       type(line.replace("hooks.example.com", receiver.authority())).ok();
