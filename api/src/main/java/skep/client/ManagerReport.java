@@ -143,6 +143,8 @@ public record ManagerReport(
   /// @param hasQuorum whether any manager that answered has a leader and a majority
   /// @param best id of the manager with the newest log, of those that answered
   /// @param managers the manager that asked comes first
+  /// @param level feature level of the manager that asked; 0 from versions that take no address for
+  ///   a recovery
   @Json
   public record Survey(
       @Json.Property("ClusterID") String clusterId,
@@ -150,8 +152,21 @@ public record ManagerReport(
       @Json.Property("Self") String self,
       @Json.Property("HasQuorum") boolean hasQuorum,
       @Json.Property("Best") String best,
-      @Json.Property("Managers") List<Row> managers) {
+      @Json.Property("Managers") List<Row> managers,
+      @Json.Property("Level") int level) {
 
+    /// Without a level.
+    public Survey(
+        String clusterId,
+        String clusterName,
+        String self,
+        boolean hasQuorum,
+        String best,
+        List<Row> managers) {
+      this(clusterId, clusterName, self, hasQuorum, best, managers, 0);
+    }
+
+    @Json.Creator
     public Survey {
       managers = Fields.list(managers);
     }

@@ -82,7 +82,8 @@ public interface NodeControl {
     /// manager with newer data answers.
     ///
     /// @param evenIfBehind proceed although a manager with newer data answers
-    CompletableFuture<Recovered> recover(boolean evenIfBehind);
+    /// @param advertiseAddr what other nodes dial from now on; empty: unchanged
+    CompletableFuture<Recovered> recover(boolean evenIfBehind, String advertiseAddr);
 
     /// The complete state of the swarm at one revision, secrets included.
     CompletableFuture<Backup> backup();

@@ -58,54 +58,45 @@ final class Recovery implements RecoveryControl {
     this.member = member;
   }
 
-  /// Docker's `init --force-new-cluster`. On the node's own thread.
-  ///
-  /// @throws ControlException when there is nothing to force
-  Recovered forceNewCluster(InitRequest request) throws IOException {
-    var running = recoverable();
-    var group = manager(running).group();
-    if (group.hasQuorum() && group.quorum().voters() > 1) {
-      throw ControlException.rpc(
-          Kind.PRECONDITION,
-          "%d of %d managers answer and %s leads: there is no need to force a new cluster"
-              .formatted(
-                  group.quorum().reachable(),
-                  group.quorum().voters(),
-                  group.leader().orElse("one of them")));
-    }
+  /// Docker's `init --force-new-cluster`.
+  CompletableFuture<Recovered> forceNewCluster(InitRequest request) {
     if (request.dataPathPort() != 0 || !request.dataPathAddr().isEmpty()) {
-      throw ControlException.invalid(
-          "the data path of a swarm cannot be changed by --force-new-cluster");
+      return CompletableFuture.failedFuture(
+          ControlException.invalid(
+              "the data path of a swarm cannot be changed by --force-new-cluster"));
     }
-    var saved = running.saved();
-    var advertise =
-        request.advertiseAddr().isEmpty()
-            ? saved.advertiseAddress()
-            : Addresses.ofThisHost().advertise(request.advertiseAddr(), saved.listenAddress());
-    return beginNewEpoch(running, advertise);
+    return surveyor()
+        .thenCompose(Surveyor::permitForcedCluster)
+        .thenCompose(_ -> recoverAt(request.advertiseAddr()));
   }
 
   @Override
   public CompletableFuture<Survey> survey() {
-    return thread.run(this::recoverable).thenCompose(running -> surveyor(running).survey());
+    return surveyor().thenCompose(Surveyor::survey);
   }
 
-  private static Surveyor surveyor(Parts running) {
-    return new Surveyor(manager(running));
+  private CompletableFuture<Surveyor> surveyor() {
+    return thread.run(() -> manager(recoverable())).thenApply(it -> Surveyor.of(it, it.reports()));
   }
 
   @Override
-  public CompletableFuture<Recovered> recover(boolean evenIfBehind) {
-    return survey()
-        .thenCompose(
-            survey -> {
-              Surveyor.refuseRecovery(survey, evenIfBehind);
-              return thread.run(
-                  () -> {
-                    var running = running();
-                    return beginNewEpoch(running, running.saved().advertiseAddress());
-                  });
-            });
+  public CompletableFuture<Recovered> recover(boolean evenIfBehind, String advertiseAddr) {
+    return surveyor()
+        .thenCompose(surveyor -> surveyor.permitRecovery(evenIfBehind))
+        .thenCompose(_ -> recoverAt(advertiseAddr));
+  }
+
+  private CompletableFuture<Recovered> recoverAt(String advertiseAddr) {
+    return thread.run(
+        () -> {
+          var running = running();
+          var saved = running.saved();
+          return beginNewEpoch(
+              running,
+              advertiseAddr.isEmpty()
+                  ? saved.advertiseAddress()
+                  : Addresses.ofThisHost().advertise(advertiseAddr, saved.listenAddress()));
+        });
   }
 
   @Override

@@ -136,11 +136,11 @@ final class SwarmNode implements NodeControl, AutoCloseable {
 
   @Override
   public CompletableFuture<String> init(InitRequest request) {
+    if (request.forceNewCluster()) {
+      return recovery.forceNewCluster(request).thenApply(recovered -> recovered.id());
+    }
     return thread.run(
         () -> {
-          if (request.forceNewCluster()) {
-            return recovery.forceNewCluster(request).id();
-          }
           member.requireOutside();
           var founding = Founding.of(request, Addresses.ofThisHost(), settings.minCertExpiry());
           member.begin(founding.identity(), founding.saved(), Epoch.FIRST, () -> {});

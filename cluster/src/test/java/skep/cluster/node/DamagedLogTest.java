@@ -103,7 +103,11 @@ final class DamagedLogTest extends NodesTest {
     assertThat(Files.readAllBytes(log("m1"))).as("left as it is").isEqualTo(log);
 
     var recovered =
-        daemon("m1").node().recoveryControl().recover(false).get(LIMIT_SECONDS, TimeUnit.SECONDS);
+        daemon("m1")
+            .node()
+            .recoveryControl()
+            .recover(false, "")
+            .get(LIMIT_SECONDS, TimeUnit.SECONDS);
 
     assertThat(Files.readAllBytes(Path.of(recovered.kept()).resolve("raft").resolve("raft.log")))
         .isEqualTo(log);

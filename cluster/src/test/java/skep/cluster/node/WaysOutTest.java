@@ -118,13 +118,13 @@ final class WaysOutTest extends NodesTest {
                 daemon("m1")
                     .node()
                     .recoveryControl()
-                    .recover(true)
+                    .recover(true, "")
                     .get(LIMIT_SECONDS, TimeUnit.SECONDS))
         .isInstanceOf(ExecutionException.class)
         .hasMessageContaining("there is nothing to recover: m1, m2 answer");
     assertThatThrownBy(
             () -> daemon("m1").node().init(init("m1", true)).get(LIMIT_SECONDS, TimeUnit.SECONDS))
-        .hasMessageContaining("there is no need to force a new cluster");
+        .hasMessageContaining("there is nothing to recover: m1, m2 answer");
     assertThatThrownBy(
             () ->
                 daemon("w1").node().recoveryControl().survey().get(LIMIT_SECONDS, TimeUnit.SECONDS))
@@ -143,7 +143,11 @@ final class WaysOutTest extends NodesTest {
     assertThat(survey.silent()).hasSize(1);
 
     var recovered =
-        daemon("m1").node().recoveryControl().recover(false).get(LIMIT_SECONDS, TimeUnit.SECONDS);
+        daemon("m1")
+            .node()
+            .recoveryControl()
+            .recover(false, "")
+            .get(LIMIT_SECONDS, TimeUnit.SECONDS);
 
     assertThat(recovered.epoch().number()).isEqualTo(2);
     assertThat(Path.of(recovered.kept()).resolve("raft").resolve("raft.log")).exists();

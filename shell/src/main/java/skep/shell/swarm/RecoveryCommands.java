@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import skep.client.ApiPath;
 import skep.client.ManagerReport.PeerReport;
@@ -40,6 +41,7 @@ public final class RecoveryCommands {
                 "swarm recover",
                 "Continue with this manager alone after most managers are lost for good")
             .flags(
+                SwarmCommands.ADVERTISE,
                 Confirmation.CONFIRM,
                 value(
                     "--from",
@@ -61,6 +63,16 @@ public final class RecoveryCommands {
     var survey = context.get(Survey.class, ApiPath.of("skep", "survey"));
     context.console().out().print(table(survey));
     refuse(survey, arguments.text("--from"));
+    var path = ApiPath.of("skep", "recover");
+    if (arguments.has("--advertise-addr")) {
+      if (survey.level() == 0) {
+        throw new UserError(
+            Exit.CONFLICT,
+            "this daemon is too old for --advertise-addr",
+            "upgrade skep on its host, and run this again");
+      }
+      path = path.with("advertise-addr", arguments.text("--advertise-addr"));
+    }
     var self = survey.row(survey.self()).orElseThrow();
     context.line("");
     context.console().out().print(effects(survey, self));
@@ -72,13 +84,25 @@ public final class RecoveryCommands {
         "swarm",
         title.isEmpty() ? survey.clusterName() : title,
         survey.clusterName());
-    var path = ApiPath.of("skep", "recover");
     var response =
         context
             .api()
             .post(arguments.has("--from") ? path.with("even-if-behind", "true") : path, "");
     context.console().out().print(outcome(survey, self, ModelJson.read(Recovered.class, response)));
     return Exit.OK;
+  }
+
+  /// Runs `force`, the request of `swarm init --force-new-cluster`, and says what it has cost.
+  static String forced(CommandContext context, Supplier<String> force) {
+    var survey = context.get(Survey.class, ApiPath.of("skep", "survey"));
+    var response = force.get();
+    if (!others(survey).isEmpty()) {
+      context.warn("warning: " + loss(survey));
+      context.warn(
+          "warning: these are no longer managers: %s; `%s` brings them back"
+              .formatted(names(others(survey)), Problem.repairOfHosts()));
+    }
+    return response;
   }
 
   private static String table(Survey survey) {
@@ -122,7 +146,7 @@ public final class RecoveryCommands {
               .formatted(
                   names(
                       survey.managers().stream().filter(row -> row.report().isPresent()).toList())),
-          "see 'skep node ls'");
+          "see 'skep swarm status'");
     }
     var chosen = from.isEmpty() ? survey.best() : named(survey, from).id();
     if (!chosen.equals(survey.self())) {
@@ -164,14 +188,17 @@ public final class RecoveryCommands {
     if (!others.isEmpty()) {
       lines.add("- these are no longer managers, even if they come back: " + names(others) + ";");
     }
-    var silent = survey.silent();
-    lines.add(
-        silent.isEmpty()
-            ? "- nothing is lost that any answering manager has."
-            : "- changes that this manager never received are lost; these may have had some: "
-                + names(silent)
-                + ".");
-    return lines.toString();
+    return lines.add("- " + loss(survey) + ".").toString();
+  }
+
+  private static String loss(Survey survey) {
+    var lost = "changes that this manager never received are lost; ";
+    if (!survey.best().equals(survey.self())) {
+      return lost + survey.row(survey.best()).orElseThrow().name() + " has a newer log";
+    }
+    return survey.silent().isEmpty()
+        ? "nothing is lost that any answering manager has"
+        : lost + "these may have had some: " + names(survey.silent());
   }
 
   private static List<Survey.Row> others(Survey survey) {

@@ -6,6 +6,7 @@ import static skep.shell.kit.Command.Option.value;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.DaemonInfo;
@@ -35,7 +36,7 @@ public final class SwarmCommands {
           "--listen-addr",
           "node-addr",
           "Listen address (format: <ip|interface>[:port], default 0.0.0.0:2377)");
-  private static final Option ADVERTISE =
+  static final Option ADVERTISE =
       value("--advertise-addr", "string", "Advertised address (format: <ip|interface>[:port])");
   private static final Option AVAILABILITY =
       value(
@@ -100,10 +101,7 @@ public final class SwarmCommands {
                 NO_SERVICE,
                 value("--task-history-limit", "int", "Task history retention limit (default 5)"))
             .lacks("--external-ca --max-snapshots --snapshot-interval")
-            .examples(
-                "skep swarm init",
-                "skep swarm init --advertise-addr 192.168.0.41",
-                "skep swarm init --force-new-cluster")
+            .examples("skep swarm init", "skep swarm init --advertise-addr 192.168.0.41")
             .dryRun()
             .runs(SwarmCommands::runInit),
         Command.of("swarm join", "Join a swarm as a node and/or manager")
@@ -190,8 +188,11 @@ public final class SwarmCommands {
 
   /// A swarm whose first node does not reach itself is taken back by the daemon.
   private static String founded(CommandContext context, Arguments arguments, String request) {
+    Supplier<String> init = () -> context.api().post(ApiPath.of("swarm", "init"), request);
     try {
-      return context.api().post(ApiPath.of("swarm", "init"), request);
+      return arguments.isOn("--force-new-cluster")
+          ? RecoveryCommands.forced(context, init)
+          : init.get();
     } catch (ApiException e) {
       boolean isAlone = String.valueOf(e.getMessage()).startsWith(NOT_JOINED);
       if (!isAlone || arguments.isOn("--force-new-cluster")) {

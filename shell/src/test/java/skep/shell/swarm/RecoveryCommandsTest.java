@@ -18,7 +18,7 @@ import skep.shell.FakeApi;
 import skep.shell.Run;
 
 class RecoveryCommandsTest {
-  private static Survey.Row answering(String id, long lastIndex) {
+  static Survey.Row answering(String id, long lastIndex) {
     return new Survey.Row(
         id,
         "n-" + id,
@@ -33,7 +33,7 @@ class RecoveryCommandsTest {
     return new Survey.Row(id, "n-" + id, "h-" + id, "10.0.0.9:2377", true, Optional.empty());
   }
 
-  private static Survey survey(boolean hasQuorum, String best, Survey.Row... rows) {
+  static Survey survey(boolean hasQuorum, String best, Survey.Row... rows) {
     return new Survey("c1", "default", "m1", hasQuorum, best, List.of(rows));
   }
 
@@ -94,6 +94,19 @@ class RecoveryCommandsTest {
     assertThat(api.calls).containsExactly("GET /skep/survey");
   }
 
+  @Test
+  void a_new_address_goes_only_to_a_daemon_that_takes_it() {
+    var old = survey(false, "m1", answering("m1", 52), silent("m2"));
+    var oldApi = api(old);
+    var api = api(new Survey("c1", "default", "m1", false, "m1", old.managers(), 48));
+
+    Run.of(oldApi, "swarm recover --yes --advertise-addr eth1").exits(4);
+    Run.of(api, "swarm recover --yes --advertise-addr eth1").exits(0);
+
+    assertThat(oldApi.calls).containsExactly("GET /skep/survey");
+    assertThat(api.calls).contains("POST /skep/recover?advertise-addr=eth1");
+  }
+
   /// What is typed, and what comes of it.
   record Answer(String flags, List<String> typed, int exit, String complaint) {}
 
@@ -137,7 +150,7 @@ class RecoveryCommandsTest {
         .complains(
             """
             error: this swarm has its majority of managers, there is nothing to recover: h-m1, h-m2 answer
-            hint:  see 'skep node ls'
+            hint:  see 'skep swarm status'
             """);
   }
 

@@ -3,6 +3,7 @@ package skep.shell.swarm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import skep.model.ModelJson;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 
@@ -102,8 +103,14 @@ class SwarmCommandsTest {
   }
 
   @Test
-  void init_forces_a_new_cluster() {
-    var api = manager();
+  void init_forces_a_new_cluster_without_a_question_and_names_the_loss() {
+    var survey =
+        RecoveryCommandsTest.survey(
+            false,
+            "m2",
+            RecoveryCommandsTest.answering("m1", 5),
+            RecoveryCommandsTest.answering("m2", 7));
+    var api = manager().on("GET /skep/survey", ModelJson.write(survey));
 
     var run = Run.of(api, "swarm init --force-new-cluster");
 
@@ -111,6 +118,9 @@ class SwarmCommandsTest {
         .startsWith(
             "Swarm initialized: current node (ynz304mbltxx10v3i15ldkmj1) is now a manager.");
     assertThat(api.body("POST /swarm/init")).contains("\"ForceNewCluster\":true");
+    assertThat(run.err())
+        .contains(
+            "are lost; h-m2 has a newer log", "h-m2; `skep bootstrap apply` brings them back");
   }
 
   @Test

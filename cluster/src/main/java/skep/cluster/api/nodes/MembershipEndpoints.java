@@ -169,7 +169,7 @@ public record MembershipEndpoints(NodeControl node, String version) {
   private CompletableFuture<ApiResponse> recover(Call call) {
     requireEarnest(call, "a recovery");
     return node.recoveryControl()
-        .recover(call.flag("even-if-behind"))
+        .recover(call.flag("even-if-behind"), call.request().query("advertise-addr").orElse(""))
         .thenApply(recovered -> ApiResponse.json(200, recovered));
   }
 

@@ -1,65 +1,91 @@
 package skep.cluster.node.manager;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import skep.client.ManagerReport.PeerReport;
 import skep.client.ManagerReport.Survey;
+import skep.cluster.api.ManagerAccess;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
+import skep.core.store.ClusterState;
 import skep.model.Cluster;
+import skep.model.Epoch;
+import skep.model.Feature;
 import skep.model.Node;
 import skep.view.GroupView;
 
-/// Asks all managers of a group that lost its majority who they are and what they know.
-public record Surveyor(ManagerRuntime manager) {
+/// The guard of every recovery: asks all managers who they are and what they know, and refuses
+/// while they have a majority.
+///
+/// @param own gives this manager's report
+/// @param ask gives the report of the manager at an address
+public record Surveyor(
+    GroupView group,
+    ClusterState state,
+    Epoch epoch,
+    Supplier<CompletableFuture<PeerReport>> own,
+    Function<String, CompletableFuture<PeerReport>> ask) {
+
+  public static Surveyor of(ManagerAccess manager, GroupReports reports) {
+    return new Surveyor(
+        manager.group(), manager.state(), manager.epoch(), reports::own, reports::ask);
+  }
+
+  /// For `swarm recover`. Fails with a [ControlException] if there is nothing to recover, or not
+  /// here.
+  public CompletableFuture<Void> permitRecovery(boolean evenIfBehind) {
+    return survey().thenAccept(survey -> refuseRecovery(survey, evenIfBehind));
+  }
+
+  /// For `swarm init --force-new-cluster`. As in Docker, it takes this manager's log, and also
+  /// works on the only voter, which replaces nobody's majority.
+  public CompletableFuture<Void> permitForcedCluster() {
+    return survey()
+        .thenAccept(
+            survey -> {
+              if (!isOnlyVoter(survey)) {
+                refuseRecovery(survey, true);
+              }
+            });
+  }
+
+  /// A manager that has been away may not know that a learner has a vote by now.
+  private boolean isOnlyVoter(Survey survey) {
+    return group.quorum().voters() == 1
+        && survey.managers().stream()
+            .flatMap(row -> row.report().stream())
+            .allMatch(report -> !report.hasQuorum() || report.leader().equals(group.self()));
+  }
 
   public CompletableFuture<Survey> survey() {
-    var addresses = manager.reports().addresses();
-    var ids = new TreeSet<>(addresses.keySet());
-    manager.group().members().forEach(member -> ids.add(member.id()));
-    ids.remove(manager.group().self());
-    var pendingRows = new ArrayList<CompletableFuture<Survey.Row>>();
-    pendingRows.add(row(manager.group().self(), ownAddress(), manager.reports().own()));
-    for (var id : ids) {
-      var address = addresses.getOrDefault(id, "");
-      pendingRows.add(
-          row(
-              id,
-              address,
-              address.isEmpty()
-                  ? CompletableFuture.failedFuture(ControlException.noLeader())
-                  : manager.reports().ask(address)));
-    }
+    var ids = new TreeSet<String>();
+    state
+        .nodes()
+        .values()
+        .forEach(node -> node.managerStatus().ifPresent(it -> ids.add(it.raftId())));
+    group.members().forEach(member -> ids.add(member.id()));
+    ids.remove(group.self());
+    var pendingRows = Stream.concat(Stream.of(group.self()), ids.stream()).map(this::row).toList();
     return CompletableFuture.allOf(pendingRows.toArray(CompletableFuture[]::new))
         .thenApply(_ -> summary(pendingRows.stream().map(CompletableFuture::join).toList()));
   }
 
-  private Optional<Node> node(String raftId) {
-    return manager.state().nodes().values().stream()
-        .filter(
-            node ->
-                node.managerStatus().filter(status -> status.raftId().equals(raftId)).isPresent())
-        .findFirst();
-  }
-
-  private String ownAddress() {
-    return node(manager.group().self())
-        .flatMap(Node::managerStatus)
-        .map(status -> status.addr())
-        .orElse("");
-  }
-
-  private CompletableFuture<Survey.Row> row(
-      String id, String address, CompletableFuture<PeerReport> pending) {
-    var node = node(id);
-    boolean isVoter =
-        manager.group().members().stream()
-            .filter(member -> member.id().equals(id))
-            .anyMatch(GroupView.Member::voter);
+  private CompletableFuture<Survey.Row> row(String id) {
+    var node = state.manager(id);
+    var address = node.flatMap(Node::managerStatus).map(status -> status.addr()).orElse("");
+    boolean isVoter = group.member(id).filter(GroupView.Member::voter).isPresent();
+    CompletableFuture<PeerReport> pending =
+        id.equals(group.self())
+            ? own.get()
+            : address.isEmpty()
+                ? CompletableFuture.failedFuture(ControlException.noLeader())
+                : ask.apply(address);
     return pending
         .thenApply(Optional::of)
         .exceptionally(_ -> Optional.empty())
@@ -75,7 +101,7 @@ public record Surveyor(ManagerRuntime manager) {
   }
 
   private Survey summary(List<Survey.Row> rows) {
-    var self = manager.group().self();
+    var self = group.self();
     // The first of equals, which is this manager itself.
     var best =
         rows.stream()
@@ -83,14 +109,15 @@ public record Surveyor(ManagerRuntime manager) {
             .reduce((a, b) -> PeerReport.BY_KNOWLEDGE.compare(b, a) > 0 ? b : a)
             .map(PeerReport::id)
             .orElse(self);
-    var cluster = manager.state().cluster();
+    var cluster = state.cluster();
     return new Survey(
         cluster.map(Cluster::id).orElse(""),
         cluster.map(known -> known.spec().name()).orElse(""),
         self,
-        hasQuorum(rows, manager.group().quorum().needed()),
+        hasQuorum(rows, group.quorum().needed()),
         best,
-        rows);
+        rows,
+        Feature.LEVEL);
   }
 
   /// Also while they are electing: managers that are enough will find a leader by themselves.
@@ -99,24 +126,24 @@ public record Surveyor(ManagerRuntime manager) {
         rows.stream()
             .filter(Survey.Row::voter)
             .flatMap(row -> row.report().stream())
-            .filter(report -> report.epoch().equals(manager.epoch()))
+            .filter(report -> report.epoch().equals(epoch))
             .filter(report -> !report.role().equals("stopped"))
             .count();
     return alive >= quorum
         || rows.stream().flatMap(row -> row.report().stream()).anyMatch(PeerReport::hasQuorum);
   }
 
-  /// @throws ControlException when `survey` says that there is nothing to recover, or not here
-  public static void refuseRecovery(Survey survey, boolean evenIfBehind) {
+  private static void refuseRecovery(Survey survey, boolean evenIfBehind) {
     if (survey.hasQuorum()) {
       throw ControlException.rpc(
-          Kind.PRECONDITION,
-          "this swarm has its majority of managers, there is nothing to recover: %s answer"
-              .formatted(
-                  survey.managers().stream()
-                      .filter(row -> row.report().isPresent())
-                      .map(Survey.Row::name)
-                      .collect(Collectors.joining(", "))));
+              Kind.PRECONDITION,
+              "this swarm has its majority of managers, there is nothing to recover: %s answer"
+                  .formatted(
+                      survey.managers().stream()
+                          .filter(row -> row.report().isPresent())
+                          .map(Survey.Row::name)
+                          .collect(Collectors.joining(", "))))
+          .withHint("see 'skep swarm status'");
     }
     if (!survey.best().equals(survey.self()) && !evenIfBehind) {
       var best = survey.row(survey.best()).orElseThrow();
