@@ -10,7 +10,7 @@ import skep.cluster.seal.SealKey;
 
 /// A disk in memory that outlives its process. A crash keeps what was forced, and a part, chosen by
 /// chance, of what was written after that.
-final class SimDisk implements LogStorage {
+public final class SimDisk implements LogStorage {
   static final SealKey KEY = SealKey.of(new byte[SealKey.BYTES]);
 
   private MemoryFile live = new MemoryFile();
@@ -114,6 +114,14 @@ final class SimDisk implements LogStorage {
     var left = new SimDisk();
     left.contents(Arrays.copyOf(live.bytes, live.forced));
     return left;
+  }
+
+  /// A snapshot of the disk, as its provider takes one.
+  public SimDisk copy() {
+    var copy = new SimDisk();
+    copy.contents(contents());
+    copy.acks(readAcks());
+    return copy;
   }
 
   /// The bytes as a reader of the file sees them.

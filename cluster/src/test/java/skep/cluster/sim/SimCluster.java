@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -52,12 +53,11 @@ final class SimCluster {
 
   private final SimScheduler world;
   private final SimNetwork network;
-  private final SimGroup group;
+  private final Group group;
   private final Map<String, Host> hosts = new TreeMap<>();
 
   private Consumer<Manager> onManagerStart = _ -> {};
   private Agents agents = Host::startSimulatedAgent;
-  private Epoch epoch = Epoch.FIRST;
 
   /// The parts of one manager, from its start until its loop crashes.
   record Manager(
@@ -69,6 +69,20 @@ final class SimCluster {
       Epoch epoch) {}
 
   final SimVisitors visitors;
+
+  /// The replicated log of the managers.
+  interface Group {
+    /// The store of `host`, whose manager runs on `loop` from now until the loop crashes.
+    Store start(String host, SimLoop loop);
+
+    void stopped(String host);
+
+    Epoch epoch(String host);
+
+    Optional<String> leader();
+
+    ClusterState committed();
+  }
 
   /// Starts the agent of a host, in place of the one with simulated ports.
   interface Agents {
@@ -98,13 +112,29 @@ final class SimCluster {
       Cluster cluster,
       RootKey key,
       NodeDescription joining) {
+    this(world, names, managers, it -> new SimGroup(world, it.network, managers));
+    initialise(cluster, key, joining);
+  }
+
+  /// Hosts on which nothing runs yet; see [#form].
+  SimCluster(
+      SimScheduler world,
+      List<String> names,
+      List<String> managers,
+      Function<SimCluster, Group> groups) {
     this.world = world;
     this.visitors = new SimVisitors(world.random("visitors"));
     this.network = new SimNetwork(world, this::listener);
     names.forEach(name -> hosts.put(name, new Host(name, managers.contains(name))));
-    this.group = new SimGroup(world, network, managers);
-    hosts.values().forEach(Host::startManager);
-    initialise(cluster, key, joining);
+    this.group = groups.apply(this);
+  }
+
+  /// Starts the managers and forms the swarm, without agents.
+  void form() {
+    initialise(
+        firstCluster(world.now()),
+        RootKey.first(world.now(), "cert", "key", ""),
+        NodeDescription.UNKNOWN);
   }
 
   /// One manager and workers, whose names are IP addresses, as the proxy's code needs them.
@@ -155,8 +185,19 @@ final class SimCluster {
     return network;
   }
 
+  /// Only for a swarm without real Raft.
   SimGroup group() {
-    return group;
+    return (SimGroup) group;
+  }
+
+  /// Cuts every link of a host.
+  void disconnect(Host host) {
+    for (var other : hosts.keySet()) {
+      if (!other.equals(host.name)) {
+        network.cut(host.name, other);
+        network.cut(other, host.name);
+      }
+    }
   }
 
   Map<String, Host> hosts() {
@@ -199,10 +240,8 @@ final class SimCluster {
         host.isOutdated = true;
       }
     }
-    survivor.managerLoop().crash();
-    network.processDied(survivor.managerLoop(), false);
-    epoch = epoch.next("epoch" + epoch.number());
-    group.beginEpoch(survivor.name, from, first);
+    survivor.stopManager();
+    group().beginEpoch(survivor.name, from, first);
     survivor.startManager();
   }
 
@@ -217,7 +256,7 @@ final class SimCluster {
 
   private SimNetwork.@Nullable Listener listener(String address) {
     var host = hosts.get(address);
-    return host == null || !host.isManager || !host.isRunning()
+    return host == null || host.manager().isEmpty() || !host.isRunning()
         ? null
         : new SimNetwork.Listener(
             host.name, host.managerLoop(), host.manager().orElseThrow().dispatcher());
@@ -225,6 +264,7 @@ final class SimCluster {
 
   /// The swarm is formed, one node row per host, as init and join would have.
   private void initialise(Cluster cluster, RootKey key, NodeDescription joining) {
+    hosts.values().forEach(Host::startManager);
     var founder = hosts.values().iterator().next();
     var first = node(founder, joining);
     until("init", () -> submit("init", new ControlRequest.InitCluster(cluster, key, first)));
@@ -347,11 +387,21 @@ final class SimCluster {
       }
     }
 
-    private void startManager() {
+    /// The agent goes on.
+    void stopManager() {
+      group.stopped(name);
+      managerLoop().crash();
+      network.processDied(managerLoop(), false);
+      managerLoop = null;
+      manager = null;
+    }
+
+    void startManager() {
       if (isManager) {
         managerLoop = world.process(name + " manager");
         managerLoop.skewWallClock(clockSkew);
         var store = group.start(name, managerLoop);
+        var epoch = group.epoch(name);
         var leader = new LeaderLoop(managerLoop, store, ids(name));
         var dispatcher = new Dispatcher(managerLoop, store, leader, epoch);
         manager = new Manager(name, managerLoop, store, leader, dispatcher, epoch);
@@ -370,6 +420,27 @@ final class SimCluster {
 
     private void startSimulatedAgent(SimLoop loop, SessionConnector connector) {
       var addresses = hosts.values().stream().filter(h -> h.isManager).map(h -> h.name).toList();
+      runAgent(
+          loop,
+          connector,
+          addresses,
+          Epoch.FIRST,
+          new AgentListener() {
+            @Override
+            public void session(SessionState state) {
+              session = state;
+              sessionSince = world.now();
+            }
+          });
+    }
+
+    /// Starts a real agent with simulated ports.
+    Agent runAgent(
+        SimLoop loop,
+        SessionConnector connector,
+        List<String> addresses,
+        Epoch epoch,
+        AgentListener listener) {
       var agent =
           new Agent(
               loop,
@@ -386,24 +457,19 @@ final class SimCluster {
                   nodeId(name),
                   name,
                   addresses,
-                  Epoch.FIRST,
+                  epoch,
                   Optional.empty(),
                   "",
                   Optional.empty(),
                   Optional.empty(),
                   Optional.empty()),
               world.random("agent " + name),
-              new AgentListener() {
-                @Override
-                public void session(SessionState state) {
-                  session = state;
-                  sessionSince = world.now();
-                }
-              });
+              listener);
       agent.start();
       if (isOutdated) {
         agent.managerOutdated();
       }
+      return agent;
     }
 
     /// kill -9 of the daemon, or the power of the whole machine.

@@ -15,13 +15,14 @@ import skep.core.SampleGroup;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.store.StoreFsm;
+import skep.model.Epoch;
 import skep.view.GroupView;
 import skep.view.GroupView.RaftRole;
 
 /// What a manager group promises, without the raft: one committed log, a leader whenever a majority
 /// is connected, followers that lag, leaders that do not know yet that they were replaced, writes
 /// whose outcome is never reported. Held to the real group by the store contract.
-final class SimGroup {
+final class SimGroup implements SimCluster.Group {
   private static final Duration TICK = Duration.ofMillis(100);
   private static final Duration ELECTION = Duration.ofMillis(700);
 
@@ -38,6 +39,7 @@ final class SimGroup {
   /// The number of batches in the snapshot with which the present epoch began.
   private int epochBegin;
 
+  private Epoch epoch = Epoch.FIRST;
   private long term;
   private @Nullable String leader;
   private long leaderLostAt = -1;
@@ -65,23 +67,31 @@ final class SimGroup {
     return states.get(batches);
   }
 
-  ClusterState committed() {
+  @Override
+  public ClusterState committed() {
     return states.getLast();
   }
 
-  Optional<String> leader() {
+  @Override
+  public Optional<String> leader() {
     return Optional.ofNullable(leader);
   }
 
-  /// The store of `host`, whose manager runs on `loop` from now until the loop crashes.
-  Store start(String host, SimLoop loop) {
+  @Override
+  public Store start(String host, SimLoop loop) {
     var member = new Member(host, loop);
     alive.put(host, member);
     return member;
   }
 
-  void stopped(String host) {
+  @Override
+  public void stopped(String host) {
     alive.remove(host);
+  }
+
+  @Override
+  public Epoch epoch(String host) {
+    return epoch;
   }
 
   /// Continues with one voter, whose manager has to be started again.
@@ -91,6 +101,7 @@ final class SimGroup {
     if (!(StoreFsm.apply(from, first) instanceof StoreFsm.Outcome.Applied(var state))) {
       throw new AssertionError("the first batch of an epoch has a conflict");
     }
+    epoch = epoch.next("epoch" + epoch.number());
     log.add(first);
     states.add(state);
     epochBegin = log.size();

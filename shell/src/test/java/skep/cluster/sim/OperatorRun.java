@@ -1,15 +1,9 @@
 package skep.cluster.sim;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static skep.cluster.sim.OperatorInvariants.require;
 import static skep.cluster.sim.ShopSite.DB;
 import static skep.cluster.sim.ShopSite.WEB;
 
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.PrintStream;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -20,7 +14,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -28,12 +21,10 @@ import skep.cluster.engine.Engine.ForeignContainer;
 import skep.cluster.sim.OperatorInvariants.Check;
 import skep.cluster.sim.ShopSite.Flaw;
 import skep.cluster.sim.SimCluster.Host;
-import skep.cluster.sim.SimProject.Release;
 import skep.shell.Operator;
 import skep.shell.Operator.End;
 import skep.shell.Operator.Screen;
 import skep.shell.Operator.Visit;
-import skep.shell.kit.Console.Keyboard;
 
 /// One seed: a few faults hit a project, and an [Operator] obeys skep after and between them. Then
 /// people do what only they can, and the operator has to reach a healthy project.
@@ -41,7 +32,6 @@ final class OperatorRun implements Operator.Terminal {
   private static final String STATUS = "status shop";
   private static final List<String> LOOKS =
       List.of(STATUS, STATUS, STATUS, STATUS, "why shop", "doctor");
-  private static final Duration COMMAND_LIMIT = Duration.ofMinutes(12);
 
   /// After this time, skep has all the evidence about a fault.
   private static final Duration NOTICED = Duration.ofSeconds(35);
@@ -93,18 +83,17 @@ final class OperatorRun implements Operator.Terminal {
 
   private final SimScheduler world;
   private final Random random;
-  private final Path directory;
   private final SimCluster cluster;
   private final UserScript script;
   private final ShopSite site;
   private final ShopHosts hosts;
+  private final ShopShell shell;
   private final SimDaemons daemons;
   private final OpenView dashboard;
   private final Optional<Host> inPlace;
   private final boolean hasOneManager;
   private final boolean hasStandby;
   private final boolean hasBackups;
-  private final Map<String, SimThread> threads = new TreeMap<>();
 
   /// What ends each fault that lasts.
   private final Map<Fault, Runnable> cures = new EnumMap<>(Fault.class);
@@ -116,7 +105,6 @@ final class OperatorRun implements Operator.Terminal {
   /// The developer's version that the operator has last rolled back.
   private int rolledBack;
 
-  private int commands;
   private String home = "";
   private boolean hasLastUpSucceeded;
 
@@ -124,7 +112,6 @@ final class OperatorRun implements Operator.Terminal {
   private boolean isReleaseOnlySuspect;
 
   OperatorRun(long seed, Path directory) {
-    this.directory = directory;
     world = new SimScheduler(seed);
     random = new Random(world.random("operator").nextLong());
     hasOneManager = random.nextInt(3) > 0;
@@ -142,7 +129,7 @@ final class OperatorRun implements Operator.Terminal {
     daemons = new SimDaemons(world, cluster, (task, _, _) -> site.probe(task.taskId()));
     invariants = new OperatorInvariants(world, cluster, site);
     dashboard = new OpenView(world, cluster, daemons);
-    world.afterEveryEvent(() -> threads.values().forEach(SimThread::poll));
+    shell = new ShopShell(world, script, hosts, directory);
   }
 
   String script() {
@@ -166,7 +153,7 @@ final class OperatorRun implements Operator.Terminal {
         harm(choose());
         // The operator may come at once, while another user's command still runs.
         if (random.nextInt(4) > 0) {
-          await(otherUser);
+          shell.await(otherUser);
         }
         pause(upTo(oneOf(List.of(5, 30, 60))));
         if (random.nextInt(6) == 0) {
@@ -177,7 +164,7 @@ final class OperatorRun implements Operator.Terminal {
         } else if (random.nextInt(6) > 0) {
           attend(oneOf(LOOKS));
         }
-        await(otherUser);
+        shell.await(otherUser);
         if (world.seed() % 3 == 1 && rolledBack == version && cures.isEmpty()) {
           harm(Fault.OUTSIDE_FAILURE);
           pause(Duration.ofSeconds(15));
@@ -194,8 +181,7 @@ final class OperatorRun implements Operator.Terminal {
       dashboard.requireCurrent();
       beginEpoch();
     } finally {
-      threads.values().forEach(SimThread::cancel);
-      hosts.close();
+      shell.close();
     }
   }
 
@@ -208,13 +194,13 @@ final class OperatorRun implements Operator.Terminal {
     cluster.hosts().values().forEach(host -> host.isCopierSteady = true);
     deploy();
     require(
-        await(otherUser).exit() == 0,
+        shell.await(otherUser).exit() == 0,
         Check.HEALED,
         "the first up fails:\n%s",
         otherUser.join().text());
     site.open();
     if (hasStandby) {
-      await(byOtherUser("volume update --standby 30s " + WriteLedger.VOLUME));
+      shell.await(byOtherUser("volume update --standby 30s " + WriteLedger.VOLUME));
     }
     pause(Duration.ofSeconds(8));
     watchData(0);
@@ -227,7 +213,7 @@ final class OperatorRun implements Operator.Terminal {
     harm(fault);
     pause(Duration.ofSeconds(10).plus(upTo(30)));
     harm(Fault.GOOD_RELEASE);
-    var up = await(otherUser);
+    var up = shell.await(otherUser);
     pause(upTo(60));
     attend(oneOf(LOOKS));
     require(
@@ -239,7 +225,7 @@ final class OperatorRun implements Operator.Terminal {
         fault,
         up.text());
     deploy();
-    var next = await(otherUser).text();
+    var next = shell.await(otherUser).text();
     require(
         !next.contains("marked as bad"),
         Check.NEEDLESS_ROLLBACK,
@@ -248,7 +234,7 @@ final class OperatorRun implements Operator.Terminal {
     cure(fault);
     if (!hasLastUpSucceeded) {
       deploy();
-      await(otherUser);
+      shell.await(otherUser);
     }
     pause(NOTICED.multipliedBy(2));
   }
@@ -367,15 +353,9 @@ final class OperatorRun implements Operator.Terminal {
     script.add("# ... on " + host.name);
     switch (fault) {
       case DEAD_HOST, REINSTALLED_HOST -> {
-        var running = site.all(host).filter(it -> it.isRunning).toList();
-        host.die(true);
+        site.cutPower(host);
         // The simulated group takes every connected manager for a live one.
-        disconnect(host);
-        running.forEach(
-            it ->
-                host.engine
-                    .all()
-                    .computeIfPresent(it.containerId, (_, ended) -> ended.interrupted()));
+        cluster.disconnect(host);
         if (fault == Fault.REINSTALLED_HOST) {
           Stream.of(host.engine.all(), host.engine.disk, host.content, host.copyStore)
               .forEach(Map::clear);
@@ -389,7 +369,7 @@ final class OperatorRun implements Operator.Terminal {
       }
       case CUT_OFF_HOST -> {
         site.isolated.add(host.name);
-        disconnect(host);
+        cluster.disconnect(host);
         cures.put(
             fault,
             () -> {
@@ -406,15 +386,6 @@ final class OperatorRun implements Operator.Terminal {
         cures.put(fault, () -> fill(host, false));
       }
       default -> startClone(host);
-    }
-  }
-
-  private void disconnect(Host host) {
-    for (var other : cluster.hosts().keySet()) {
-      if (!other.equals(host.name)) {
-        cluster.network().cut(host.name, other);
-        cluster.network().cut(other, host.name);
-      }
     }
   }
 
@@ -478,39 +449,7 @@ final class OperatorRun implements Operator.Terminal {
   }
 
   private void deploy() {
-    var file =
-        """
-        name: shop
-        volumes: {data: {}}
-        services:
-          db:
-            image: db:1
-            restart: always
-            volumes: ["data:/data"]
-            healthcheck: &check {test: [CMD, check], interval: 2s}
-            deploy: {placement: {constraints: [%2$s]}}
-          migrate:
-            image: migrate:%1$d
-            depends_on: {db: {condition: service_healthy}}
-          web:
-            image: web:%1$d
-            restart: always
-            healthcheck: *check
-            labels: {skep.route.shop.test: '80,tls=off'}
-            deploy: {replicas: 2}
-            depends_on:
-              db: {condition: service_healthy}
-              migrate: {condition: service_completed_successfully}
-        """
-            .formatted(++version, hasOneManager && inPlace.isEmpty() ? "node.role==worker" : "");
-    try {
-      Files.createDirectories(directory);
-      Files.writeString(directory.resolve("compose.yaml"), file);
-      // Keeps git from reading a repository that contains the directory.
-      Files.writeString(directory.resolve(".git"), "");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    shell.writeRelease(++version, hasOneManager && inPlace.isEmpty() ? "node.role==worker" : "");
     otherUser =
         byOtherUser("up --pull never --timeout 90s" + (inPlace.isPresent() ? " --in-place" : ""))
             .whenComplete((screen, _) -> hasLastUpSucceeded = screen.exit() == 0);
@@ -518,7 +457,7 @@ final class OperatorRun implements Operator.Terminal {
 
   private void deployTurningBad(Flaw flaw) {
     deploy();
-    await(otherUser);
+    shell.await(otherUser);
     pause(Duration.ofSeconds(10).plus(upTo(30)));
     script.add("# web:%d turns bad".formatted(version));
     site.flaws.put(version, flaw);
@@ -538,7 +477,7 @@ final class OperatorRun implements Operator.Terminal {
     invariants.visited(visit);
     if (visit.end() == End.REFUSED || visit.end() == End.CIRCLE) {
       // That was excused, so the advice has to be right once the world stands still.
-      await(otherUser);
+      shell.await(otherUser);
       pause(NOTICED);
       return attend(look);
     }
@@ -608,7 +547,7 @@ final class OperatorRun implements Operator.Terminal {
     if (runsBadVersion() || (visit.end() != End.HEALTHY && !hasLastUpSucceeded)) {
       isReleaseOnlySuspect = false;
       deploy();
-      await(otherUser);
+      shell.await(otherUser);
       pause(Duration.ofSeconds(10));
       visit = attend(STATUS);
     }
@@ -638,7 +577,7 @@ final class OperatorRun implements Operator.Terminal {
   /// managers back, and the project has to be healthy with all its data.
   private void beginEpoch() {
     var backup = Optional.of(cluster.committed()).filter(_ -> world.seed() % 2 == 1);
-    await(byOtherUser("node update --label-add later=yes " + home));
+    shell.await(byOtherUser("node update --label-add later=yes " + home));
     script.add("# the swarm is " + (backup.isPresent() ? "restored" : "recovered"));
     invariants.changed();
     var lost = NewEpochs.play(world, cluster, backup);
@@ -694,7 +633,7 @@ final class OperatorRun implements Operator.Terminal {
     var begin = world.now();
     double before = site.failedShare(10);
     invariants.operatorTypes(line);
-    var screen = await(start("operator", line));
+    var screen = shell.await(start("operator", line));
     if (line.contains("rollback") && screen.exit() == 0) {
       rolledBack = version;
     }
@@ -712,71 +651,12 @@ final class OperatorRun implements Operator.Terminal {
     return start("developer", line).whenComplete((_, _) -> invariants.otherUserEnds());
   }
 
-  private Screen await(CompletableFuture<Screen> command) {
-    if (!world.runUntil(command::isDone, COMMAND_LIMIT)) {
-      throw new AssertionError("a command hangs");
-    }
-    return command.join();
-  }
-
   private CompletableFuture<Screen> start(String user, String line) {
     var begin = world.now();
     var homeAtBegin = home;
-    var release = new Release(version, directory, new TreeMap<>());
-    var command =
-        new UserCommand("c" + ++commands, UserCommand.Kind.NODE, release, line, List.of(), begin);
-    var output = new ByteArrayOutputStream();
-    var out = new PrintStream(output, true, UTF_8);
-    var result = new CompletableFuture<Screen>();
-    script.add("skep %s  # %s".formatted(line, user));
-    Runnable body =
-        () -> {
-          var connection =
-              new SimConnection(
-                      world,
-                      daemons,
-                      Objects.requireNonNull(threads.get(command.id)),
-                      command,
-                      () -> false)
-                  .reaching(hosts::transfer);
-          int exit =
-              SimShell.run(hosts.around(connection, line), connection, command, out, agreeing(out));
-          var text = output.toString(UTF_8);
-          var screen =
-              new Screen(
-                  line,
-                  text.contains(ShopHosts.EXPORTED) || text.contains(ShopHosts.NO_LOGS) ? 0 : exit,
-                  text);
-          world.schedule(
-              Duration.ZERO,
-              () -> {
-                threads.remove(command.id);
-                script.detail(text);
-                if (!Operator.onlyReads(line)) {
-                  script.add("# `%s` exits with %d".formatted(line, screen.exit()));
-                }
-                invariants.announced(text, homeAtBegin, begin);
-                result.complete(screen);
-              });
-        };
-    world.schedule(Duration.ZERO, () -> Objects.requireNonNull(threads.get(command.id)).start());
-    threads.put(command.id, new SimThread(world, body));
-    return result;
-  }
-
-  private static Keyboard agreeing(PrintStream out) {
-    return new Keyboard() {
-      @Override
-      public boolean isAttended() {
-        return true;
-      }
-
-      @Override
-      public String line(String prompt) {
-        out.println(prompt + Operator.answer(prompt));
-        return Operator.answer(prompt);
-      }
-    };
+    return shell
+        .start(daemons, user, line)
+        .whenComplete((screen, _) -> invariants.announced(screen.text(), homeAtBegin, begin));
   }
 
   private Duration upTo(int seconds) {

@@ -108,6 +108,14 @@ final class ShopSite implements SimProxy.Tasks {
     proxies.put(host.name, proxy);
   }
 
+  void cutPower(Host host) {
+    var running = all(host).filter(it -> it.isRunning).toList();
+    host.die(true);
+    running.forEach(
+        it ->
+            host.engine.all().computeIfPresent(it.containerId, (_, ended) -> ended.interrupted()));
+  }
+
   void onStart(Consumer<Program> listener) {
     onStart = listener;
   }

@@ -34,7 +34,7 @@ import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ApiResponse.Body;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.cluster.api.RequestLimits;
-import skep.cluster.sim.SimDaemons.Daemon;
+import skep.cluster.sim.Entrances.Entrance;
 import skep.common.Api;
 import skep.common.Pacer;
 import skep.core.deployments.StackRead;
@@ -52,7 +52,7 @@ final class SimConnection implements Api, Pacer {
       List.of("/access", "/mount-sources", "/registry-pull");
 
   private final SimScheduler world;
-  private final SimDaemons daemons;
+  private final Entrances daemons;
   private final SimThread thread;
   private final UserCommand command;
   private final BooleanSupplier isCutOff;
@@ -75,7 +75,7 @@ final class SimConnection implements Api, Pacer {
 
   SimConnection(
       SimScheduler world,
-      SimDaemons daemons,
+      Entrances daemons,
       SimThread thread,
       UserCommand command,
       BooleanSupplier isCutOff) {
@@ -214,7 +214,7 @@ final class SimConnection implements Api, Pacer {
     return () -> {};
   }
 
-  private record Reply(Daemon entry, ApiResponse response) {}
+  private record Reply(Entrance entry, ApiResponse response) {}
 
   /// @param isForEntry whether the manager that receives the request answers from its own data
   private Reply call(ApiRequest request, boolean isForEntry) {
@@ -245,11 +245,11 @@ final class SimConnection implements Api, Pacer {
     return new Reply(entry, response);
   }
 
-  private ApiResponse retried(ApiRequest request, Daemon entry, boolean isForEntry) {
+  private ApiResponse retried(ApiRequest request, Entrance entry, boolean isForEntry) {
     var deadline = world.now().plus(RequestLimits.RETRIES);
     var lost = Optional.<ApiResponse>empty();
     while (true) {
-      var response = attempt(request, () -> isForEntry ? entry : daemons.answering(entry));
+      var response = attempt(request, () -> isForEntry ? entry : entry.answering(request));
       if (response.status() < 500) {
         return response;
       }
@@ -264,13 +264,16 @@ final class SimConnection implements Api, Pacer {
     }
   }
 
-  private ApiResponse attempt(ApiRequest request, Supplier<Daemon> target) {
+  private ApiResponse attempt(ApiRequest request, Supplier<Entrance> target) {
     if (request.path().equals(StatsHistory.PATH)) {
       // A manager reads them on a real thread.
       return ApiResponse.error(404, "the simulation records no numbers");
     }
     if (!isWrite(request)) {
       var response = thread.exclusively(() -> target.get().handle(request));
+      if (request.path().equals("/skep/survey")) {
+        thread.await(response::isDone, RequestLimits.RETRIES);
+      }
       if (!response.isDone()) {
         throw new AssertionError("the simulation cannot answer at once: " + request);
       }
@@ -363,12 +366,12 @@ final class SimConnection implements Api, Pacer {
   }
 
   private final class Feed implements LineFeed {
-    private final Daemon daemon;
+    private final Entrance daemon;
     private final LineSource source;
     private final Queue<String> received = new ArrayDeque<>();
     private Optional<String> end = Optional.empty();
 
-    Feed(Daemon daemon, LineSource source) {
+    Feed(Entrance daemon, LineSource source) {
       this.daemon = daemon;
       this.source = source;
     }

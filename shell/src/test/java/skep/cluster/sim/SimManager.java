@@ -24,7 +24,7 @@ abstract class SimManager implements ManagerAccess {
     manager.store().addListener(events);
   }
 
-  boolean isAlive() {
+  public boolean isAlive() {
     return manager.loop().isAlive();
   }
 

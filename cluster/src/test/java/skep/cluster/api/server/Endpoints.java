@@ -23,8 +23,13 @@ public final class Endpoints {
   /// An API that starts no thread and tries each request once. It reaches no other manager.
   public static SwarmApi alone(NodeControl node, InstantSource clock) {
     PeerCalls nobody = (_, _, _) -> CompletableFuture.failedFuture(ControlException.noLeader());
+    return among(nobody, node, clock);
+  }
+
+  /// The same with other managers, whose responses must come at once.
+  public static SwarmApi among(PeerCalls peers, NodeControl node, InstantSource clock) {
     return new SwarmApi(
-        node, nobody, clock, Runnable::run, "test", LoginAccount.NONE, Duration.ZERO);
+        node, peers, clock, Runnable::run, "test", LoginAccount.NONE, Duration.ZERO);
   }
 
   static String name(Route route) {
