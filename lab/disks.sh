@@ -38,3 +38,32 @@ shut_down_disks() { # HOST PID_OF_ITS_INIT
       ioctl $directory, 0x8004587d, my $flags = pack "L", 2 or die "lab: shutdown ioctl: $!\n";
     }' "${disks[@]}"
 }
+
+# A provider's snapshot. A running host is not stopped: its file systems are frozen for the copy.
+save_disks() { # HOST
+  known_host "${1:-}"
+  lock
+  local mounts=() mount failed=0
+  if is_up "$1"; then
+    mounts=(/var/lib/docker)
+    [[ ! -e $dir/$1/skep.img ]] || mounts+=(/var/lib/skep)
+  fi
+  rm -rf "$dir/$1/saved"
+  mkdir "$dir/$1/saved"
+  for mount in "${mounts[@]}"; do in_host "$1" fsfreeze -f "$mount" || failed=1; done
+  cp --sparse=always "$dir/$1"/*.img "$dir/$1/saved" || failed=1
+  for mount in "${mounts[@]}"; do in_host "$1" fsfreeze -u "$mount" || failed=1; done
+  if ((failed)); then
+    rm -rf "$dir/$1/saved"
+    die "could not save the disks of $1"
+  fi
+}
+
+restore_disks() { # HOST
+  known_host "${1:-}"
+  lock
+  [[ -e $dir/$1/saved/disk.img ]] || die "$1 has no saved disk; run: lab save $1"
+  power_off "$1"
+  wait_for 20 disks_are_free "$1" || die "a process still has a file of $1 open"
+  cp --sparse=always --remove-destination "$dir/$1/saved"/*.img "$dir/$1"
+}

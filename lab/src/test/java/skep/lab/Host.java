@@ -71,6 +71,16 @@ record Host(String name, String address) {
     lab(POWER_LIMIT, "kill").ok();
   }
 
+  /// Takes a snapshot of its disks, as a provider does while the host runs.
+  void saveDisks() {
+    lab(POWER_LIMIT, "save").ok();
+  }
+
+  /// Cuts its power, and puts the last snapshot back.
+  void restoreDisks() {
+    lab(POWER_LIMIT, "restore").ok();
+  }
+
   /// An orderly shutdown of a host with systemd.
   void shutDown() {
     exec(POWER_LIMIT, "sh", "-ec", SHUT_DOWN).ok();
