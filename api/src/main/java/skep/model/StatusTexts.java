@@ -1,8 +1,10 @@
 package skep.model;
 
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskCause.CauseKind;
@@ -52,6 +54,10 @@ public final class StatusTexts {
   private static final Pattern BIND_FAILURE =
       Pattern.compile(
           "port is already allocated|failed to bind (host )?port|userland proxy: listen");
+  private static final String HALF_WRITTEN = "Docker has a half-written network in ";
+  private static final Pattern NETWORK_STORE =
+      Pattern.compile("^" + HALF_WRITTEN + "(/.*/local-kv\\.db)$");
+
   private static final Pattern VOLUMES =
       Pattern.compile("^volume (\\S+)(?: is on [^,;]+ and volume (\\S+) on )?");
   private static final Pattern DEPENDENCY = Pattern.compile("^waits for ([^\\s,]+),? ");
@@ -141,6 +147,17 @@ public final class StatusTexts {
   /// Whether the Engine says that it cannot open a host port.
   public static boolean isBindFailure(String engineError) {
     return BIND_FAILURE.matcher(engineError).find();
+  }
+
+  /// The error of a network, and of its tasks, that conflicts with a bridge which the Engine has
+  /// stored without its network.
+  public static String halfWrittenNetwork(String dataRoot) {
+    return HALF_WRITTEN + dataRoot + "/network/files/local-kv.db";
+  }
+
+  /// The file that such an error names.
+  public static Optional<String> damagedNetworkStore(String error) {
+    return Stream.of(groups(NETWORK_STORE, error)).findFirst();
   }
 
   public static boolean isInvalidImageName(String engineError) {

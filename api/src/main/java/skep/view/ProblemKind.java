@@ -50,6 +50,8 @@ public enum ProblemKind {
   MAINTENANCE(Subject.ROUTE),
   CERTIFICATE_FAILING(Subject.CERTIFICATE),
   NETWORK_FAILING(Subject.NETWORK),
+  /// A power cut has left a part of a network in the store of the node's Docker Engine.
+  NETWORK_HALF_WRITTEN(Subject.NETWORK),
   /// The host no longer has the address to which other nodes send its tasks' packets.
   DATA_PATH_LOST(Subject.NETWORK),
   /// Published ports are encrypted, and the node cannot take part.

@@ -378,6 +378,7 @@ public final class ProblemList {
       return;
     }
     if (!awaitedNodes(health, nodes, reports.data()).isEmpty()
+        || HalfWrittenNetworks.rejected(health).isPresent()
         || waitsForUnwellService(health)
         || waitsForStart(health)) {
       return;
@@ -586,8 +587,15 @@ public final class ProblemList {
   private void networks() {
     var seen = new TreeSet<String>();
     nodes.stream().filter(node -> !isAbsent(node.id())).forEach(this::dataPath);
+    var unwell = services.stream().filter(ProblemList::isUnwell).toList();
+    for (var node : nodes) {
+      HalfWrittenNetworks.problem(node, unwell, reports.networks())
+          .ifPresent(problem -> add(problem, absent(node::equals)));
+    }
     for (var report : reports.networks()) {
-      if (isAbsent(report.nodeId()) || !seen.add(report.nodeId() + " " + report.explained())) {
+      if (isAbsent(report.nodeId())
+          || HalfWrittenNetworks.isCause(report.text())
+          || !seen.add(report.nodeId() + " " + report.explained())) {
         continue;
       }
       var names =

@@ -165,6 +165,7 @@ record ReleaseBlame(
     boolean needsSamePorts =
         row.service().previousSpec().filter(it -> it.endpointSpec().equals(ports)).isPresent();
     return release.services().contains(row.name())
+        && HalfWrittenNetworks.rejected(row).isEmpty()
         && !(needsSamePorts && (ServiceSteps.lacksPort(row) || ServiceSteps.isPausedByPort(row)))
         && (isBlocked || UpdateBlame.fitsUpdate(row))
         && (release.unproven().contains(row.name()) || isOnProbation(release, time))

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.testing.Obeys;
 import skep.lab.PowerCuts.Step;
 
 /// The power is cut once for each kind of write: in or right after init, push, `up`, backup,
@@ -33,6 +35,14 @@ final class PowerCutTest {
 
   private static final String DATA = DataSwarm.dataOf("data");
   private static final String CHANGE = "cd %s; echo changed | tee a b; sync a b".formatted(DATA);
+
+  /// Pauses the Engine after each sync of its store of networks.
+  private static final String SLOW_NETWORK_STORE =
+      """
+      setsid strace -f -o /run/syncs -e trace=fdatasync -e inject=fdatasync:delay_exit=15s \
+        -P /var/lib/docker/network/files/local-kv.db -p $(cat /run/docker.pid) &>/run/strace &
+      until grep -q attached /run/strace; do sleep 0.1; done
+      """;
 
   @TempDir static Path home;
 
@@ -100,7 +110,12 @@ final class PowerCutTest {
             "up", "-f", Files.writeString(project.resolve("compose.yaml"), compose).toString());
 
     cuts.cutAfter(wrote(STATE, "files/trees/*"), up);
-    Result.of(Operator.LIMIT, up).ok();
+    var repeated = Result.of(Operator.LIMIT, up);
+    if (repeated.exit() != 0) {
+      // The cut may have hit the creation of the project's network.
+      repairNetworks(first, repeated + swarm.typed("why shop_web").stdout());
+      Result.of(Operator.LIMIT, up).ok();
+    }
     assertThat(inTask("cat /site/file /work/file")).isEqualTo("site\nwork");
 
     Files.writeString(project.resolve("site/file"), "site 2\n");
@@ -188,6 +203,44 @@ final class PowerCutTest {
     swarm.awaitResponse(2, "/info", "\"active\"");
     swarm.awaitReady();
     assertThat(skep.socket(1).nodes()).hasSize(2);
+  }
+
+  @Obeys("network-half-written")
+  @Test
+  @Order(10)
+  void a_half_written_network_is_avoided_and_its_repair_works() {
+    DataSwarm.requireProgram("strace");
+    sh(2, "docker network create own; docker volume create kept; sync -f /");
+    sh(1, "skep network create -d overlay back");
+    var create = "service create --restart-delay 1s --network back %s " + skep.image("nginx");
+    sh(2, SLOW_NETWORK_STORE);
+    sh(1, "skep " + create.formatted("-d --name bound --constraint node.role==worker"));
+    // Two syncs commit the first record, which is the bridge's.
+    sh(2, "until [ $(grep -c DELAYED /run/syncs) -ge 2 ]; do sleep 0.1; done");
+    second.kill();
+    second.start();
+    swarm.awaitReady();
+    swarm.awaitOutput("service why bound", "sudo mv");
+
+    sh(1, "skep " + create.formatted("--name free --replicas 2 --restart-condition none"));
+    assertThat(skep.containers(1, "free")).hasSize(2);
+    assertThat(swarm.typed("service why bound").ok()).doesNotContain("skep service logs");
+    repairNetworks(second, swarm.typed("doctor").stdout());
+
+    swarm.awaitOutput("service ls -f name=bound", "1/1");
+    assertThat(sh(2, "docker network ls --format {{.Name}}; docker volume ls -q").lines())
+        .contains("back", "kept")
+        .doesNotContain("own");
+  }
+
+  private void repairNetworks(Host host, String advice) {
+    var command = Pattern.compile("`(sudo systemctl stop [^`]+)`").matcher(advice);
+    assertThat(command.find()).as(advice).isTrue();
+    var root = host.root();
+    host.exec("sh", "-c", command.group(1));
+    Await.within(TIMEOUT, "the host shuts down", () -> !Files.exists(root));
+    host.start();
+    swarm.awaitReady();
   }
 
   /// Cuts the power in the command, and after its repetition. On a busy machine the first cut may

@@ -20,6 +20,7 @@ import skep.client.RouteInfo;
 import skep.model.ResourceUse.ResourceKind;
 import skep.model.ScheduleStatus.RunState;
 import skep.model.Service.UpdateStatus;
+import skep.model.StatusTexts;
 import skep.model.Task.TaskState;
 import skep.model.Webhook;
 import skep.model.Webhook.Notice;
@@ -288,6 +289,17 @@ final class ProblemsEverywhereTest {
             "expires in 3d",
             CERTIFICATE,
             "warning"),
+        error(
+            "a network is half-written",
+            s -> {
+              var text = StatusTexts.halfWrittenNetwork("/d");
+              s.task(TaskState.REJECTED, text)
+                  .networks
+                  .add(new NetworkProblem("m1-id", "m1", "a", text));
+            },
+            "half-written network",
+            "sudo mv /d/network/files/local-kv.db",
+            "failing"),
         new Fault(
             "two networks lack WireGuard",
             s ->

@@ -8,16 +8,17 @@ import skep.model.ComposeOrder;
 import skep.model.Node;
 import skep.model.NodeAbility;
 import skep.model.Service;
+import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
 import skep.spec.StartTimeout;
 
-/// Finds the tasks that their node cannot start, for lack of disk space or of its Engine. Such a
-/// task says nothing about its service. It is replaced at once on another node, whatever its
+/// Finds the tasks that their node cannot start, for lack of disk space or of a working Engine.
+/// Such a task says nothing about its service. It is replaced at once on another node, whatever its
 /// restart policy says. A task with data stays where its data is.
 final class Relocation {
-  /// A slot tries at most so many full nodes, because its history forgets earlier ones.
+  /// A slot tries at most so many such nodes, because its history forgets earlier ones.
   private static final int ATTEMPTS_MAX = 4;
 
   private Relocation() {}
@@ -50,14 +51,14 @@ final class Relocation {
     return task.state().compareTo(TaskState.STARTING) < 0 && isOnStalledNode(state, task);
   }
 
-  /// Whether `task` has ended for lack of disk space, and gets another node. If the scheduler has
+  /// Whether `task` has ended because of its node, and gets another node. If the scheduler has
   /// already sent the slot back to that node, no other fits.
   static boolean isTurnedAway(ClusterState state, Service service, Slot slot, Task task) {
-    return lacksSpace(task)
+    return isFaultOfNode(task)
         && task.slot() > 0
         && task.attempt() < ATTEMPTS_MAX
         && slot.tasks().stream()
-            .filter(other -> other.createdAt().isBefore(task.createdAt()) && lacksSpace(other))
+            .filter(other -> other.createdAt().isBefore(task.createdAt()) && isFaultOfNode(other))
             .filter(other -> other.specVersion().equals(task.specVersion()))
             .noneMatch(other -> other.nodeId().equals(task.nodeId()))
         && (canMove(state, service, task) || hasMoved(slot, task));
@@ -72,8 +73,10 @@ final class Relocation {
                     && !other.nodeId().equals(task.nodeId()));
   }
 
-  private static boolean lacksSpace(Task task) {
-    return task.state().isTerminal() && task.status().cause().kind() == CauseKind.NO_SPACE;
+  private static boolean isFaultOfNode(Task task) {
+    return task.state().isTerminal()
+        && (task.status().cause().kind() == CauseKind.NO_SPACE
+            || StatusTexts.damagedNetworkStore(task.status().err()).isPresent());
   }
 
   static boolean isRunOnce(Service service) {

@@ -49,7 +49,12 @@ public enum DoctorCheck {
       ProblemKind.HOST_COPIED),
   DISKS("disks", CheckScope.LISTED, ProblemKind.DISK_FULL),
   RESOURCES("resources", CheckScope.LISTED, ProblemKind.RESOURCE_SHORT),
-  NETWORKS("networks", CheckScope.LISTED, ProblemKind.NETWORK_FAILING, ProblemKind.DATA_PATH_LOST),
+  NETWORKS(
+      "networks",
+      CheckScope.LISTED,
+      ProblemKind.NETWORK_FAILING,
+      ProblemKind.NETWORK_HALF_WRITTEN,
+      ProblemKind.DATA_PATH_LOST),
   TUNNELS("tunnels", CheckScope.LISTED, ProblemKind.TUNNEL_MISSING),
   SERVICES(
       "services",

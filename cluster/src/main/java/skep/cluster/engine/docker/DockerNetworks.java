@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import skep.base.Failures;
 import skep.cluster.engine.Engine.Connection;
@@ -33,6 +34,7 @@ import skep.cluster.engine.TaskNetworks.NetworkAddress;
 import skep.core.overlay.plan.BridgeNetwork;
 import skep.core.overlay.plan.BridgeNetwork.BridgeSubnet;
 import skep.model.NodeDescription.AttachedContainer;
+import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.TaskSpec;
 import skep.model.TaskSpec.NetworkTarget;
@@ -41,6 +43,8 @@ import skep.model.TaskSpec.NetworkTarget;
 final class DockerNetworks {
   private static final String BRIDGE = "com.docker.network.bridge.name";
   private static final String MTU = "com.docker.network.driver.mtu";
+  private static final Pattern BRIDGE_CONFLICT =
+      Pattern.compile("conflicts with network (\\p{XDigit}{64})");
 
   /// Docker's default network, where containers can reach other networks and publish ports.
   private static final NetworkAddress DEFAULT =
@@ -131,7 +135,22 @@ final class DockerNetworks {
             "this node has a network '%s' of its own; remove or rename it"
                 .formatted(wanted.name()));
       }
+    } catch (DockerException refusal) {
+      if (namesHalfWrittenNetwork(refusal)) {
+        var dataRoot = Objects.requireNonNull(client.infoCmd().exec().getDockerRootDir());
+        throw EngineException.refused(StatusTexts.halfWrittenNetwork(dataRoot));
+      }
+      throw refusal;
     }
+  }
+
+  /// The Engine stores a bridge before its network. After a power cut between the two, the bridge's
+  /// name and subnet belong to a network that the API can neither list nor remove.
+  private boolean namesHalfWrittenNetwork(DockerException refusal) {
+    var other = BRIDGE_CONFLICT.matcher(Failures.message(refusal));
+    return other.find()
+        && client.listNetworksCmd().exec().stream()
+            .noneMatch(network -> network.getId().equals(other.group(1)));
   }
 
   void remove(BridgeNetwork network) {
