@@ -5,6 +5,8 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import skep.client.ManagerReport.PeerReport;
 import skep.model.Epoch;
 import skep.model.Fields;
@@ -25,6 +27,7 @@ import skep.model.Fields;
 /// @param writeAgeMs time since a majority last acknowledged a write; set on the leader only, and
 ///   not by earlier versions
 /// @param failingJobs why background jobs of its node fail; empty from earlier versions
+/// @param heard empty from earlier versions
 @Json
 public record ManagerReport(
     @Json.Property("ID") String id,
@@ -39,7 +42,8 @@ public record ManagerReport(
     @Json.Property("CertificateExpires") Instant certificateExpires,
     @Json.Property("Members") List<Member> members,
     @Json.Property("WriteAgeMs") Optional<Long> writeAgeMs,
-    @Json.Property("FailingJobs") List<String> failingJobs) {
+    @Json.Property("FailingJobs") List<String> failingJobs,
+    @Json.Property("Heard") HeardNodes heard) {
 
   @Json.Creator
   public ManagerReport {
@@ -49,6 +53,39 @@ public record ManagerReport(
     members = Fields.list(members);
     writeAgeMs = Fields.option(writeAgeMs);
     failingJobs = Fields.list(failingJobs);
+    heard = Fields.or(heard, HeardNodes.NONE);
+  }
+
+  /// Without heard nodes.
+  public ManagerReport(
+      String id,
+      String role,
+      String standing,
+      long term,
+      Optional<String> leader,
+      long commitIndex,
+      long lastIndex,
+      Instant now,
+      Instant certificateIssued,
+      Instant certificateExpires,
+      List<Member> members,
+      Optional<Long> writeAgeMs,
+      List<String> failingJobs) {
+    this(
+        id,
+        role,
+        standing,
+        term,
+        leader,
+        commitIndex,
+        lastIndex,
+        now,
+        certificateIssued,
+        certificateExpires,
+        members,
+        writeAgeMs,
+        failingJobs,
+        HeardNodes.NONE);
   }
 
   /// Without failing jobs.
@@ -88,6 +125,36 @@ public record ManagerReport(
   /// Whether a leader can make a change now.
   public boolean isLed() {
     return standing.equals("led");
+  }
+
+  /// Time since the last message of that manager; empty if it is silent, or has just started.
+  public Optional<Long> steadyContactMs(String raftId) {
+    if (heard.linkAgesMs().getOrDefault(raftId, 0L) < 2 * HeardNodes.GAP_MS) {
+      return Optional.empty();
+    }
+    return members.stream()
+        .filter(member -> member.id().equals(raftId))
+        .findFirst()
+        .flatMap(Member::lastContactMs)
+        .filter(age -> age < HeardNodes.GAP_MS);
+  }
+
+  /// @param linkAgesMs for how long it has heard each manager without a gap, by raft id
+  /// @param agentAgesMs time since each agent's last message or connection, by node id; only recent
+  ///   ones
+  @Json
+  public record HeardNodes(
+      @Json.Property("LinkAgesMs") SortedMap<String, Long> linkAgesMs,
+      @Json.Property("AgentAgesMs") SortedMap<String, Long> agentAgesMs) {
+    public static final HeardNodes NONE = new HeardNodes(new TreeMap<>(), new TreeMap<>());
+
+    /// Managers that reach each other are never silent for this long.
+    public static final long GAP_MS = 5_000;
+
+    public HeardNodes {
+      linkAgesMs = Fields.map(linkAgesMs);
+      agentAgesMs = Fields.map(agentAgesMs);
+    }
   }
 
   /// @param answers whether it takes part in the group, as far as this manager can see

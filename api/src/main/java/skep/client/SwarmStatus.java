@@ -239,7 +239,8 @@ public record SwarmStatus(
   /// @param id raft id; empty when only the address is known
   /// @param hostname empty when the state has no node for it
   /// @param addr `host:port` of its swarm port; empty when the state has no node for it
-  /// @param role leader, voter, learner (still catching up) or stopped (its log failed)
+  /// @param role leader, voter, learner (still catching up) or stopped (its log failed). A leader
+  ///   that only other managers reach has that role, but not the flag `leader`
   /// @param reachable whether it currently takes part in the group
   /// @param lastIndex end of its log, reported by the leader or the manager itself; absent when
   ///   unknown

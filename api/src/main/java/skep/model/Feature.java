@@ -137,6 +137,7 @@ public record Feature(String name, int level) {
   public static final Feature CLUSTERS = new Feature("the label " + ClusterInfo.LABEL, 47);
 
   // The changes of the next release all have level 48.
+  public static final Feature BROKEN_LINKS = new Feature("a node that another manager reaches", 48);
 
   /// The feature level of this version. The first format change after a release raises it by one.
   public static final int LEVEL = 48;

@@ -157,6 +157,12 @@ public record Node(
     return attachedContainers().stream().map(AttachedContainer::networkId).distinct().toList();
   }
 
+  /// Whether the node is Down only because its link to the leader is broken. Its host runs, and has
+  /// its data.
+  public boolean isCutOff() {
+    return status.reachedBy().isPresent();
+  }
+
   /// Containers in attachable networks that are not tasks; none on a node that is Down.
   public List<AttachedContainer> attachedContainers() {
     return status.state() == NodeState.DOWN
@@ -261,6 +267,8 @@ public record Node(
   ///   this time
   /// @param copies addresses of other hosts that have this node's certificate, and are refused
   ///   (skep's field). Earlier versions drop it, so it does not raise the log's level
+  /// @param reachedBy name of a manager that reaches this node, which is Down because the leader
+  ///   does not (skep's field). Earlier versions drop it too
   @Json
   @RecordBuilder
   public record NodeStatus(
@@ -268,7 +276,8 @@ public record Node(
       @Json.Property("Message") String message,
       @Json.Property("Addr") String addr,
       @Json.Property("AwaitedUntil") Optional<Instant> awaitedUntil,
-      @Json.Property("SkepCopies") List<String> copies)
+      @Json.Property("SkepCopies") List<String> copies,
+      @Json.Property("SkepReachedBy") Optional<String> reachedBy)
       implements NodeStatusBuilder.With {
 
     /// Longest announced restart. A host that dies during its restart is marked Down this much
@@ -282,6 +291,17 @@ public record Node(
       addr = Fields.text(addr);
       awaitedUntil = Fields.option(awaitedUntil);
       copies = Fields.list(copies);
+      reachedBy = state == NodeState.DOWN ? Fields.option(reachedBy) : Optional.empty();
+    }
+
+    /// The status of a node without a broken link.
+    public NodeStatus(
+        NodeState state,
+        String message,
+        String addr,
+        Optional<Instant> awaitedUntil,
+        List<String> copies) {
+      this(state, message, addr, awaitedUntil, copies, Optional.empty());
     }
 
     /// The status of a node without copies.

@@ -227,8 +227,8 @@ public record VolumeInfo(
 
   /// A volume on one node.
   ///
-  /// @param nodeState `ready`, `drained`, `paused`, `removed`, or the state of a node that is not
-  ///   ready
+  /// @param nodeState `ready`, `drained`, `paused`, `removed`, `cut off`, or the state of a node
+  ///   that is not ready
   /// @param exists whether the node had the volume at its last report; true without a report
   /// @param isPrunable whether `skep volume prune` may delete it
   /// @param tasks names of the tasks that use this copy or wait for it
@@ -249,6 +249,9 @@ public record VolumeInfo(
       @Json.Property("DivergedAt") Optional<Instant> divergedAt) {
     public static final String READY = "ready";
     public static final String REMOVED = "removed";
+
+    /// See [Node#isCutOff].
+    public static final String CUT_OFF = "cut off";
 
     @Json.Creator
     public CopyInfo {

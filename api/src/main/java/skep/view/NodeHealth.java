@@ -72,6 +72,17 @@ public record NodeHealth(Node node, String role, int running, int others) {
         .toList();
   }
 
+  /// What to do about a node that [Node#isCutOff], in place of all advice that gives up its host or
+  /// its data; empty for any other node.
+  public static Optional<String> linkAdvice(Node node) {
+    return node.status()
+        .reachedBy()
+        .map(
+            manager ->
+                "%s still reaches %s, so see `skep swarm status` for the broken link"
+                    .formatted(manager, node.name()));
+  }
+
   /// What helps a node whose Docker Engine is silent or stopped; empty for any other node.
   public static Optional<String> engineFix(Node node) {
     return switch (NodeAbility.of(node)) {

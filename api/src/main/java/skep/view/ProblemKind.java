@@ -75,6 +75,8 @@ public enum ProblemKind {
   LOGIN_REFUSED(Subject.SWARM),
   /// Another host has a node's certificate, as after the start of a disk snapshot.
   HOST_COPIED(Subject.SWARM),
+  /// Two nodes run, but do not reach each other. At least one is a manager.
+  LINK_BROKEN(Subject.SWARM),
   /// Reported by a later version, or recorded without a kind.
   UNKNOWN(Subject.SWARM);
 

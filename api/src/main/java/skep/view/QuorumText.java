@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import skep.client.SwarmStatus;
 
 /// Sentences about a manager group.
 ///
@@ -15,13 +16,38 @@ public final class QuorumText {
 
   /// `2/3 managers, can lose 0`, `1/3 managers, 2 needed`.
   public static String count(Quorum quorum) {
+    return count(quorum, quorum.tolerates());
+  }
+
+  /// @param tolerance less than that of `quorum` while a link is broken
+  public static String count(Quorum quorum, int tolerance) {
     var managers = "%d/%d managers".formatted(quorum.reachable(), quorum.voters());
     return quorum.isHeld()
-        ? managers + ", can lose " + quorum.tolerates()
+        ? managers + ", can lose " + tolerance
         : managers + ", " + quorum.needed() + " needed";
   }
 
+  /// What to do on a manager without a leader, if a recovery is no way out; otherwise empty.
+  public static Optional<String> withoutRecovery(
+      Quorum quorum, List<SwarmStatus.Manager> managers) {
+    var elsewhere =
+        managers.stream().filter(it -> it.role().equals("leader") && !it.leader()).findFirst();
+    if (elsewhere.isPresent()) {
+      return Optional.of(
+          "%1$s leads a majority, but this manager does not reach it: check the network between them, and run commands on %1$s meanwhile"
+              .formatted(elsewhere.get().name()));
+    }
+    return quorum.isHeld()
+        ? Optional.of("enough managers answer, but they elect no leader: run `skep doctor` on each")
+        : Optional.empty();
+  }
+
   /// What to do when the quorum is lost, safest option first.
+  public static String waysOut(Quorum quorum, List<SwarmStatus.Manager> managers) {
+    return withoutRecovery(quorum, managers).orElseGet(() -> waysOut(quorum));
+  }
+
+  /// The same, if no manager has a leader.
   public static String waysOut(Quorum quorum) {
     var some =
         switch (quorum.missing()) {
@@ -31,7 +57,7 @@ public final class QuorumText {
     return "bring "
         + some
         + " back (`skep swarm status` shows which are missing); if they are gone for good: `skep"
-        + " swarm recover`, or `skep swarm init --force-new-cluster` on a manager that still runs";
+        + " swarm recover` on a manager that still runs";
   }
 
   /// What to do when the leader gets no write acknowledged.

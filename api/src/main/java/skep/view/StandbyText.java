@@ -115,6 +115,13 @@ public final class StandbyText {
     return isLost(volume) && volume.cluster().isEmpty();
   }
 
+  /// Whether a home runs behind a broken link, and none is lost.
+  public static boolean isCutOff(VolumeInfo volume) {
+    return !isLost(volume)
+        && volume.copies(CopyRole.HOME).stream()
+            .anyMatch(home -> home.nodeState().equals(CopyInfo.CUT_OFF));
+  }
+
   /// Whether the data at the home is gone or out of reach.
   public static boolean isLost(VolumeInfo volume) {
     return volume.state() == VolumeState.MISSING

@@ -248,6 +248,9 @@ public final class VolumeText {
       lines.addAll(DivergedText.remedies(volume));
       return lines;
     }
+    if (StandbyText.isCutOff(volume)) {
+      return List.of("its home runs, so deal with the broken link: skep swarm status");
+    }
     for (var home : homes) {
       switch (home.nodeState()) {
         case CopyInfo.READY -> {

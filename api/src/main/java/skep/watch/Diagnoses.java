@@ -111,7 +111,12 @@ record Diagnoses(
     var remedy = "Start %s or restore its network. %s".formatted(node.name(), repair);
     var command = "skep node wait " + node.name();
     var engineFix = NodeHealth.engineFix(node);
-    if (engineFix.isPresent()) {
+    if (node.isCutOff()) {
+      remedy =
+          "It runs, and %s reaches it. Its link to the leader is broken."
+              .formatted(node.status().reachedBy().orElseThrow());
+      command = problem.fix();
+    } else if (engineFix.isPresent()) {
       remedy = "The host itself answers.";
       command = engineFix.get();
     } else if (new RebootTurn(node).isOnTime(now) && moving.isEmpty()) {

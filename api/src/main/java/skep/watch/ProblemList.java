@@ -236,7 +236,7 @@ public final class ProblemList {
     var engineFix = NodeHealth.engineFix(node);
     // Such a node returns with its data, whereas a copy would lose writes.
     boolean isRebooting = new RebootTurn(node).isOnTime(now);
-    boolean isExpectedBack = engineFix.isPresent() || isRebooting;
+    boolean isExpectedBack = engineFix.isPresent() || isRebooting || node.isCutOff();
     var promotable =
         reports.data().volumes().stream()
             .filter(
@@ -245,6 +245,7 @@ public final class ProblemList {
             .toList();
     var rest =
         (detail.isEmpty() ? "" : ": " + detail)
+            + node.status().reachedBy().map(it -> "; it runs, and " + it + " reaches it").orElse("")
             + (node.isRebooting() && !isRebooting ? "; its reboot is overdue" : "")
             + (waiting.isEmpty()
                 ? ""
@@ -290,13 +291,23 @@ public final class ProblemList {
         kind == ProblemKind.NODE_SILENT ? Tone.WARNING : Tone.BAD,
         word.toUpperCase(Locale.ROOT) + rest,
         node.name() + " is " + word + rest,
-        engineFix.orElse(fix),
+        node.isCutOff() ? linkFix(node) : engineFix.orElse(fix),
         waiting,
         kind,
         state == NodeState.DOWN && !isExpectedBack
             ? stepsWithout(node, waiting, caused)
             : List.of(),
         caused);
+  }
+
+  /// A link is named after its ends: `m1/m3`.
+  private String linkFix(Node node) {
+    return reports.reported().stream()
+        .filter(it -> ProblemKind.of(it.kind()) == ProblemKind.LINK_BROKEN && it.isError())
+        .filter(it -> List.of(it.name().split("/")).contains(node.name()))
+        .map(ReportedProblem::fix)
+        .findFirst()
+        .orElse("skep swarm status");
   }
 
   private static String names(List<Problem> problems, ProblemKind kind, String prefix) {

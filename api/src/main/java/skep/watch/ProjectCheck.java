@@ -323,7 +323,7 @@ public final class ProjectCheck {
     } else if (status.tolerance() == 0 && nodes.size() < MANAGERS_TO_LOSE_ONE) {
       sheet.add(
           StatusTopic.SWARM, NOTE, "the swarm needs three hosts to survive the loss of a manager");
-    } else if (status.tolerance() == 0) {
+    } else if (status.voters() < MANAGERS_TO_LOSE_ONE) {
       var text =
           "the swarm needs three managers to survive the loss of one, and has " + status.voters();
       boolean hasFormerManagers =

@@ -126,7 +126,7 @@ final class QuorumTest {
       assertThat(refused.stderr())
           .contains("1 of 3 managers answer, 2 are needed: docker-node0")
           .contains("Nothing was done.")
-          .contains("hint:  bring one more manager back");
+          .contains("hint:  `skep swarm status`");
     }
   }
 

@@ -73,6 +73,7 @@ final class ShellStoryTest extends WholeStory {
   @Override
   void recover() {
     begin("up").shows(LONG, PROMPT);
+    begin(found(screen.text(), "`skep (swarm status)` asks")).shows(LONG, PROMPT);
     begin(found(screen.text(), "gone for good: `skep (swarm recover)`"));
     answer("Type the name of the swarm \\(skep\\)", "skep");
     assertThat(end()).contains("skep bootstrap apply");

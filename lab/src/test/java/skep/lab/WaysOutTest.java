@@ -38,7 +38,7 @@ final class WaysOutTest {
             "Error response from daemon: The swarm does not have a leader. It's possible that too"
                 + " few managers are online. Make sure more than half of the managers are online.",
             "docker-node02 unreachable",
-            "skep swarm init --force-new-cluster");
+            "skep swarm status");
 
     var forced = skep.typed(1, "swarm init --force-new-cluster").ok();
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import skep.client.ManagerReport.HeardNodes;
 import skep.client.ManagerReport.PeerReport;
 import skep.client.ReportedProblem;
 import skep.cluster.manager.LeaderLoop.Preview;
@@ -34,6 +35,11 @@ public interface ManagerAccess {
 
   /// The group as this manager sees it.
   GroupView group();
+
+  /// The nodes that this manager hears.
+  default HeardNodes contacts() {
+    return HeardNodes.NONE;
+  }
 
   /// This manager's own certificate.
   CertificateValidity certificate();

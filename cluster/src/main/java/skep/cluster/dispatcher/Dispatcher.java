@@ -77,6 +77,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
 
   private final CanaryTally canaries = new CanaryTally();
 
+  private final NodeContacts contacts;
   private Liveness liveness;
   private HostWatch hosts = new HostWatch(this::heartbeat);
   private boolean hasSeenLeader;
@@ -96,11 +97,17 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     this.tables = new NodeTables(loop, store, this::touch);
     this.epoch = epoch;
     this.liveness = new Liveness(loop, store, this::heartbeat, true);
+    this.contacts = new NodeContacts(loop, store, leader, this::heartbeat);
     store.addListener(this);
+  }
+
+  public NodeContacts contacts() {
+    return contacts;
   }
 
   @Override
   public void opened(SessionLink link) {
+    contacts.heard(link.peerNodeId());
     if (!epoch.isFirst()) {
       link.send(new AgentMessage.ManagerEpoch(epoch));
     }
@@ -156,6 +163,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       link.close();
       return;
     }
+    contacts.heard(nodeId);
     session.recordContact(liveness.now());
     switch (fromAgent) {
       case AgentMessage.Hello _, AgentMessage.AgentEpoch _, AgentMessage.Skipped _ -> {}
@@ -273,6 +281,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   public void groupChanged(GroupView group) {
     if (group.isLeader() && !isLeading) {
       isLeading = true;
+      contacts.elected();
       tables.restart();
       liveness = new Liveness(loop, store, this::heartbeat, !hasSeenLeader);
       hosts = new HostWatch(this::heartbeat);
@@ -507,6 +516,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
           .goneCopies(store.state(), node, now)
           .forEach(address -> leader.hostCopySeen(node.id(), address, false));
       if (node.status().state() == NodeState.DOWN) {
+        contacts.record(node);
         continue;
       }
       var session = sessions.get(node.id());
@@ -561,6 +571,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     sessions.remove(node.id());
     tables.closed(node.id());
     leader.nodeSeen(node.id(), NodeState.DOWN, "heartbeat failure", "");
+    contacts.record(node);
   }
 
   private void sendOn(SessionLink link) {

@@ -202,6 +202,11 @@ public final class LeaderLoop implements Store.Listener {
     add(new LeaderInput.HostCopySeen(nodeId, address, isPresent));
   }
 
+  /// Records which other manager reaches a node that is Down, if any.
+  public void nodeReached(String nodeId, Optional<String> manager) {
+    add(new LeaderInput.NodeReached(nodeId, manager));
+  }
+
   public void nodeDescribed(String nodeId, NodeDescription description) {
     add(new NodeDescribed(nodeId, description));
   }
@@ -394,6 +399,7 @@ public final class LeaderLoop implements Store.Listener {
       case Reported report -> report.taken().run();
       case NodeSeen _,
           LeaderInput.HostCopySeen _,
+          LeaderInput.NodeReached _,
           ManagerSeen _,
           NodeDescribed _,
           LeaderInput.VolumesSeen _,
@@ -416,6 +422,7 @@ public final class LeaderLoop implements Store.Listener {
       case Asked asked -> "the request " + asked.request().getClass().getSimpleName();
       case Reported report -> "a report of node " + report.nodeId();
       case NodeSeen seen -> "the state of node " + seen.nodeId();
+      case LeaderInput.NodeReached reached -> "the link to node " + reached.nodeId();
       case LeaderInput.HostCopySeen seen -> "a copy of node " + seen.nodeId();
       case ManagerSeen seen -> "the state of manager " + seen.nodeId();
       case LeaderInput.VolumesSeen seen -> "the volumes of node " + seen.nodeId();
@@ -675,6 +682,8 @@ public final class LeaderLoop implements Store.Listener {
         implements LeaderInput {}
 
     record HostCopySeen(String nodeId, String address, boolean isPresent) implements LeaderInput {}
+
+    record NodeReached(String nodeId, Optional<String> manager) implements LeaderInput {}
 
     /// @param message why the manager with this raft id has no vote; empty when nothing prevents it
     record ManagerSeen(String nodeId, String raftId, String message) implements LeaderInput {}

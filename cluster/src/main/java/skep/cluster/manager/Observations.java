@@ -54,6 +54,11 @@ final class Observations {
           node(nodeId, state, message, address);
       case LeaderInput.HostCopySeen(var nodeId, var address, var isPresent) ->
           HostCopies.record(draft, nodeId, address, isPresent, now);
+      case LeaderInput.NodeReached(var nodeId, var manager) ->
+          draft
+              .state()
+              .node(nodeId)
+              .ifPresent(node -> draft.put(node.withStatus(node.status().withReachedBy(manager))));
       case NodeDescribed(var nodeId, var description) -> description(nodeId, description);
       case LeaderInput.VolumesSeen(var nodeId, var copies, var engineId) ->
           volumes(nodeId, copies, engineId);

@@ -19,6 +19,7 @@ import skep.model.Volume.Home;
 import skep.spec.DataMounts;
 import skep.spec.DataMounts.Scope;
 import skep.spec.DataMounts.VolumeUse;
+import skep.view.NodeHealth;
 
 /// One slot of a service in a [ServiceCluster]. Its health check alone tells whether it is well.
 ///
@@ -203,7 +204,8 @@ public record Member(ClusterState state, Service service, int slot, String name,
       return Optional.empty();
     }
     var text = "%s is on %s, which %s".formatted(name, node.name(), what);
-    return Optional.of(new Trouble(text, repair.formatted(node.name())));
+    return Optional.of(
+        new Trouble(text, NodeHealth.linkAdvice(node).orElse(repair.formatted(node.name()))));
   }
 
   private Trouble ownTrouble() {

@@ -32,6 +32,7 @@ import skep.model.Volume.Marker;
 import skep.model.VolumeMove;
 import skep.model.VolumeMove.MoveCause;
 import skep.model.VolumeMove.MovePhase;
+import skep.view.NodeHealth;
 
 /// Begins and cancels moves. Each request answers with the id of its move; one that is repeated
 /// while its move runs gets the same id.
@@ -79,6 +80,7 @@ final class MoveRequests {
           "volume %s has no data yet".formatted(name),
           "choose its node with `skep volume home %s NODE --empty`".formatted(name));
     }
+    refuseCutOff(name, home);
     if (!facts.isReady(home.nodeId())) {
       throw new ControlException(
           Kind.PRECONDITION,
@@ -199,9 +201,21 @@ final class MoveRequests {
             .enter(MovePhase.STOPPING, now));
   }
 
+  private void refuseCutOff(String name, Home home) {
+    var advice = state.node(home.nodeId()).flatMap(NodeHealth::linkAdvice);
+    if (advice.isPresent()) {
+      throw new ControlException(
+          Kind.PRECONDITION,
+          "volume %s is on %s, which runs and may be writing to it"
+              .formatted(name, home.nodeName()),
+          advice.get());
+    }
+  }
+
   /// A promotion loses writes, so it is only for data that cannot be had.
   private void requireLoss(
       String name, SortedMap<String, Home> homes, Home home, CopyLocation copy) {
+    refuseCutOff(name, home);
     if (facts.isLost(home.nodeId())) {
       return;
     }

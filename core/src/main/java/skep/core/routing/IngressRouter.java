@@ -296,8 +296,7 @@ public final class IngressRouter {
       List<Task> tasks,
       PortConfig port,
       Supplier<Optional<PortConfig>> earlier) {
-    return tasks.stream()
-        .filter(task -> isServing(state, task))
+    return serving(state, tasks).stream()
         .flatMap(
             task ->
                 backend(
@@ -324,10 +323,12 @@ public final class IngressRouter {
   /// Like a name, a port leads to unhealthy tasks while there is no healthy one: refusing the
   /// connection helps nobody, and a restore may have to come through it.
   private static List<PortRoute> routes(ClusterState state, Service service) {
-    var running =
-        trusted(state, service).stream().filter(task -> staysRunning(state, task)).toList();
-    var healthy = running.stream().filter(task -> task.unhealthy().isEmpty()).toList();
-    var tasks = healthy.isEmpty() ? running : healthy;
+    var trusted = trusted(state, service);
+    var healthy = serving(state, trusted);
+    var tasks =
+        healthy.isEmpty()
+            ? trusted.stream().filter(task -> staysRunning(state, task)).toList()
+            : healthy;
     return service.ports().stream()
         .filter(port -> !port.isHostMode() && port.publishedPort() != 0)
         .map(port -> route(state, service, port, tasks))
@@ -371,6 +372,26 @@ public final class IngressRouter {
   /// is not Down.
   public static boolean isServing(ClusterState state, Task task) {
     return staysRunning(state, task) && task.unhealthy().isEmpty();
+  }
+
+  /// Those of `tasks` that get new connections. Not every node reaches a task on a node that
+  /// [Node#isCutOff], so such a task counts only while no other serves.
+  public static List<Task> serving(ClusterState state, List<Task> tasks) {
+    var serving = tasks.stream().filter(task -> isServing(state, task)).toList();
+    return !serving.isEmpty()
+        ? serving
+        : tasks.stream()
+            .filter(
+                task ->
+                    isKept(state, task)
+                        && task.containerState() == TaskState.RUNNING
+                        && task.unhealthy().isEmpty())
+            .toList();
+  }
+
+  /// Whether `task` stays on a node that [Node#isCutOff], because no other node can take it.
+  public static boolean isKept(ClusterState state, Task task) {
+    return task.isLive() && task.nodeId().flatMap(state::node).filter(Node::isCutOff).isPresent();
   }
 
   private static boolean staysRunning(ClusterState state, Task task) {

@@ -13,6 +13,7 @@ import skep.model.TaskCause.CauseKind;
 import skep.model.Volume.Home;
 import skep.model.VolumeBackup;
 import skep.model.VolumeMove;
+import skep.view.NodeHealth;
 
 /// Why a task waits for its data, and the ways out.
 public final class VolumeTexts {
@@ -38,10 +39,13 @@ public final class VolumeTexts {
   /// The home is not ready, or takes no tasks.
   public static TaskReason unavailable(String volume, Node node) {
     if (node.status().state() == NodeState.DOWN) {
+      var advice =
+          NodeHealth.linkAdvice(node)
+              .orElse(
+                  "if it is gone for good, see `skep volume inspect --pretty %s`"
+                      .formatted(volume));
       return blocked(
-          volume,
-          "volume %s is on %s, which is down; if it is gone for good, see `skep volume inspect --pretty %s`"
-              .formatted(volume, node.name(), volume));
+          volume, "volume %s is on %s, which is down; %s".formatted(volume, node.name(), advice));
     }
     var availability = node.spec().availability();
     var ability = NodeAbility.of(node);
@@ -62,6 +66,9 @@ public final class VolumeTexts {
   /// is stored, so it has no ages. A member of a cluster gets its data from the others.
   public static TaskReason orPromotion(
       VolumeFacts volumes, String name, Home home, TaskReason reason) {
+    if (volumes.state().node(home.nodeId()).filter(Node::isCutOff).isPresent()) {
+      return reason;
+    }
     var facts = new CopyFacts(volumes);
     if (reason.cause().kind() == CauseKind.VOLUME_BLOCKED && volumes.clusterOf(name).isPresent()) {
       var cause = reason.text().split("; ", 2)[0];
@@ -141,7 +148,10 @@ public final class VolumeTexts {
 
   /// @param nodes see {@link VolumeFacts#awaitedNodes}
   static TaskReason awaited(String volume, List<Node> nodes) {
-    var down = nodes.stream().filter(node -> node.status().state() == NodeState.DOWN).toList();
+    var down =
+        nodes.stream()
+            .filter(node -> node.status().state() == NodeState.DOWN && !node.isCutOff())
+            .toList();
     return down.isEmpty()
         ? pending(
             "waiting for %s to report on volume %s"

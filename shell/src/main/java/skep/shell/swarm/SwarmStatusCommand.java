@@ -16,6 +16,7 @@ import skep.shell.kit.Command;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.OutputFlags;
 import skep.text.JsonText;
+import skep.view.ProblemKind;
 import skep.view.Quorum;
 import skep.view.QuorumState;
 import skep.view.QuorumText;
@@ -53,6 +54,11 @@ public final class SwarmStatusCommand {
     } else {
       context.console().out().print(SwarmStatusText.of(status));
       status.warnings().forEach(warning -> context.warn("warning: " + warning));
+      status.problems().stream()
+          .filter(it -> ProblemKind.of(it.kind()) == ProblemKind.LINK_BROKEN)
+          .map(it -> "hint:  " + it.fix())
+          .distinct()
+          .forEach(context::warn);
     }
     return exit(status.state());
   }
@@ -87,7 +93,7 @@ public final class SwarmStatusCommand {
       }
       return status.state()
           + "  "
-          + QuorumText.count(new Quorum(status.voters(), status.reachable()));
+          + QuorumText.count(new Quorum(status.voters(), status.reachable()), status.tolerance());
     }
 
     static String of(SwarmStatus status) {

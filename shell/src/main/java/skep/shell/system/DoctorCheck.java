@@ -31,6 +31,7 @@ public enum DoctorCheck {
       "managers",
       CheckScope.LISTED,
       ProblemKind.BACKGROUND_JOB,
+      ProblemKind.LINK_BROKEN,
       ProblemKind.CAPACITY_LOW,
       ProblemKind.MANAGER_UNUSABLE),
   QUORUM("quorum", CheckScope.LISTED, ProblemKind.LEADER_STALLED, ProblemKind.MANAGER_UNREACHABLE),

@@ -56,12 +56,14 @@ public final class SwarmFindings {
   public static List<Finding> quorum(SwarmStatus status) {
     var findings = new ArrayList<Finding>();
     var quorum = new Quorum(status.voters(), status.reachable());
-    var found = status.state() + "  " + QuorumText.count(quorum);
+    var found = status.state() + "  " + QuorumText.count(quorum, status.tolerance());
     findings.add(
         switch (status.state()) {
           case "HEALTHY" -> Finding.ok(DoctorCheck.QUORUM, found);
           case "DEGRADED" -> Finding.note(DoctorCheck.QUORUM, found, "skep swarm status");
-          case "NO QUORUM" -> Finding.fail(DoctorCheck.QUORUM, found, QuorumText.waysOut(quorum));
+          case "NO QUORUM" ->
+              Finding.fail(
+                  DoctorCheck.QUORUM, found, QuorumText.waysOut(quorum, status.managers()));
           case "STALLED" ->
               Finding.fail(
                   DoctorCheck.QUORUM,

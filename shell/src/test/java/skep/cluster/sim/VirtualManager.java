@@ -10,6 +10,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import skep.base.testing.Await;
+import skep.client.ManagerReport.HeardNodes;
 import skep.client.ReportedProblem;
 import skep.cluster.acme.AcmeWorker;
 import skep.cluster.api.ManagerAccess.NodeCalls;
@@ -87,6 +88,7 @@ final class VirtualManager extends SimManager implements Store.Listener {
     new UrlChecker(
             loop, store, leader, tasks, ids, dispatcher::ingressServed, dispatcher::sideCounts)
         .start();
+    dispatcher.contacts().start(api::reportOf);
     new BackupScheduler(loop, this, leader::isReady, ids).start();
     new LoginScheduler(loop, this, leader::isReady, ids).start();
   }
@@ -133,6 +135,11 @@ final class VirtualManager extends SimManager implements Store.Listener {
   @Override
   public Optional<StatsStore> stats() {
     return Optional.of(stats);
+  }
+
+  @Override
+  public HeardNodes contacts() {
+    return manager.dispatcher().contacts().report();
   }
 
   @Override

@@ -79,9 +79,11 @@ public final class Repairs {
               : "provide what it waits for, or let it ask for less";
       case FOREIGN_CONTAINER -> "`skep service why` shows both ways out";
       case NODE_DOWN ->
-          hasDivergedData(problem.id())
-              ? "its volumes continue elsewhere; if the host returns, its data is kept to compare"
-              : "if the host can be started, start it: then nothing is lost";
+          problem.steps().isEmpty()
+              ? problem.fix()
+              : hasDivergedData(problem.id())
+                  ? "its volumes continue elsewhere; if the host returns, its data is kept to compare"
+                  : "if the host can be started, start it: then nothing is lost";
       case ENGINE_SILENT -> "restart Docker on its host";
       case NODE_SILENT -> "wait until it reports or counts as down";
       case MANAGER_OUTDATED -> "";

@@ -25,7 +25,9 @@ import skep.view.VolumeText;
 /// The steps that give a volume usable data again, those that lose least first.
 record VolumeRepairs(DashRows rows, VolumeInfo volume) {
   List<RepairStep> steps() {
-    if (volume.type() != VolumeType.LOCAL || StandbyText.runningMove(volume).isPresent()) {
+    if (volume.type() != VolumeType.LOCAL
+        || StandbyText.runningMove(volume).isPresent()
+        || StandbyText.isCutOff(volume)) {
       return List.of();
     }
     if (volume.cluster().isPresent() && !volume.problem().isEmpty()) {

@@ -7,7 +7,9 @@ import skep.client.SwarmStatus;
 import skep.text.ShellWords;
 import skep.tui.cells.Style;
 import skep.tui.model.ProposedActions.ProposedAction;
+import skep.view.ProblemKind;
 import skep.view.Quorum;
+import skep.view.QuorumText;
 import skep.watch.SwarmView;
 
 /// Ways to recover from a lost quorum, safest first.
@@ -34,6 +36,21 @@ public final class RecoveryAdvice {
 
   private static List<Way> ways(SwarmStatus status, String cluster) {
     var quorum = new Quorum(status.voters(), status.reachable());
+    var instead = QuorumText.withoutRecovery(quorum, status.managers());
+    if (instead.isPresent()) {
+      var text =
+          status.problems().stream()
+              .filter(it -> ProblemKind.of(it.kind()) == ProblemKind.LINK_BROKEN)
+              .map(it -> it.text() + "; " + it.fix())
+              .findFirst()
+              .orElse(instead.get());
+      return List.of(
+          new Way(
+              1,
+              text,
+              "",
+              new ProposedAction("reach a leader", List.of(instead.get()), List.of(), "")));
+    }
     var missing =
         status.managers().stream()
             .filter(manager -> manager.voter() && !manager.reachable())

@@ -19,6 +19,7 @@ import skep.tui.model.Place;
 import skep.tui.model.RecoveryAdvice;
 import skep.tui.model.Texts;
 import skep.tui.model.View;
+import skep.view.Quorum;
 import skep.view.QuorumText;
 import skep.watch.SwarmView.DaemonConnection;
 
@@ -215,7 +216,10 @@ public final class DashView {
       var frozen =
           "Tasks on hosts that run are not stopped. Nothing is scheduled, scaled or failed over until %d of %d managers answer."
               .formatted(status.quorum(), status.voters());
-      y = paragraph(frame, area, y, frozen, Style.STRONG);
+      var instead =
+          QuorumText.withoutRecovery(
+              new Quorum(status.voters(), status.reachable()), status.managers());
+      y = paragraph(frame, area, y, instead.orElse(frozen), Style.STRONG);
       frame.put(2, y++, "Ways out, safest first:", Style.HEADING);
       for (var way : RecoveryAdvice.of(sight.swarm(), model.settings())) {
         y = way(frame, area, y, way);

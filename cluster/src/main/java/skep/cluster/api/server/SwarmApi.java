@@ -13,6 +13,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import skep.client.ApiException.ErrorBody;
 import skep.client.DaemonInfo.Peer;
+import skep.client.ManagerReport;
 import skep.client.ReportedProblem;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiRequest.Origin;
@@ -78,6 +79,7 @@ public final class SwarmApi {
   private final PeerCalls peers;
   private final Executor executor;
   private final RequestForwarder forwarder;
+  private final ManagerReports reports;
   private final LeaderRetry retry;
   private final StatusEndpoints status;
   private final InstantSource clock;
@@ -107,7 +109,7 @@ public final class SwarmApi {
       String version,
       LoginAccount account,
       Duration electionTimeout) {
-    var reports = new ManagerReports(peers, clock);
+    this.reports = new ManagerReports(peers, clock);
     this.node = node;
     this.peers = peers;
     this.executor = executor;
@@ -139,6 +141,17 @@ public final class SwarmApi {
   /// Like [ManagerAccess#reportedProblems].
   public CompletableFuture<List<ReportedProblem>> problems(ManagerAccess here) {
     return status.problems(here);
+  }
+
+  /// The report of the manager at `address`, if it responds promptly.
+  public CompletableFuture<Optional<ManagerReport>> reportOf(String address) {
+    return reports
+        .ask(address, RequestLimits.PROMPT)
+        .thenApply(
+            reply ->
+                reply instanceof ManagerReports.Reply.Reported it
+                    ? Optional.of(it.report())
+                    : Optional.empty());
   }
 
   /// Empty on a worker.
@@ -432,7 +445,7 @@ public final class SwarmApi {
                 quorum.voters(),
                 quorum.needed(),
                 QuorumText.missing(missing, id -> Managers.nameOf(here.state(), id))),
-        QuorumText.waysOut(quorum));
+        "`skep swarm status` asks the other managers, and says what to do");
   }
 
   private static boolean isWithoutLeader(ApiResponse response) {

@@ -240,7 +240,8 @@ public final class StatusEndpoints {
         certificate.expires(),
         sight.members().stream().map(member -> seen(sight, member)).toList(),
         sight.sinceWrite().map(Duration::toMillis),
-        node.failingJobs());
+        node.failingJobs(),
+        here.contacts());
   }
 
   private static ManagerReport.Member seen(GroupView sight, GroupView.Member member) {

@@ -40,6 +40,7 @@ final class StatusProblems {
       StatusTable table, List<Manager> managers, QuorumState quorum, Capacity capacity) {
     var list = new StatusProblems(table, managers);
     managers.forEach(manager -> list.manager(manager, quorum));
+    list.problems.addAll(table.links().problems(table.sight().leader().isPresent()));
     list.backgroundJobs();
     list.clocks();
     list.tunnels();
@@ -107,7 +108,8 @@ final class StatusProblems {
               ? "takes no part: its disk is full; it rejoins by itself once there is room"
               : "takes no part: its log failed or is damaged, see `skep info` there");
     }
-    if (manager.reachable()) {
+    var observer = table.sight().leader().orElse(table.sight().self());
+    if (manager.reachable() || table.links().separates(observer, manager.id())) {
       return Optional.empty();
     }
     if (table.reports().containsKey(manager.id())) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.client.ManagerReport;
 import skep.client.ReportedProblem;
@@ -55,15 +56,28 @@ record StatusTable(
   record Moment(Instant now, Instant asOf, boolean isConfirmed) {}
 
   StatusTable withProblems(SortedMap<String, String> found) {
-    return new StatusTable(state, sight, reports, remembered, found, moment);
+    var unexplained = new TreeMap<>(found);
+    unexplained.keySet().removeIf(id -> links().separates(sight.self(), id));
+    return new StatusTable(state, sight, reports, remembered, unexplained, moment);
+  }
+
+  BrokenLinks links() {
+    return BrokenLinks.of(state, reports.values().stream().map(Reply.Reported::report).toList());
   }
 
   SwarmStatus status() {
     var managers = sight.members().stream().map(this::row).toList();
     var quorum = quorum(managers);
     var quorumState = quorumState(quorum);
+    var voters =
+        managers.stream()
+            .filter(it -> it.voter() && it.reachable())
+            .map(SwarmStatus.Manager::id)
+            .toList();
+    int tolerance = Math.max(0, links().tolerance(voters, quorum.needed()));
     var shown =
-        quorumState == QuorumState.HEALTHY && !problems.isEmpty()
+        quorumState == QuorumState.HEALTHY
+                && (!problems.isEmpty() || tolerance < quorum.tolerates())
             ? QuorumState.DEGRADED
             : quorumState;
     var capacity = Capacity.of(state);
@@ -86,10 +100,11 @@ record StatusTable(
         quorum.voters(),
         quorum.reachable(),
         quorum.needed(),
-        quorum.tolerates(),
+        tolerance,
         sight.leader().isPresent() && quorum.isHeld() && quorumState != QuorumState.STALLED,
         Stream.concat(
-                found.stream().map(ReportedProblem::text), advice(quorum, quorumState).stream())
+                found.stream().map(ReportedProblem::text),
+                advice(quorum, quorumState, managers).stream())
             .toList(),
         managers,
         capacity
@@ -168,7 +183,7 @@ record StatusTable(
         id,
         hostname(id),
         status(id).map(ManagerStatus::addr).orElse(""),
-        role(member, leads, isStopped),
+        role(member, leads || leadsOthers(id), isStopped),
         member.voter(),
         answers && !isStopped,
         leads,
@@ -180,6 +195,12 @@ record StatusTable(
         skew(id).map(Duration::toMillis),
         Optional.ofNullable(problems.get(id))
             .map(why -> nameOf(id) + " cannot run commands: " + why));
+  }
+
+  private boolean leadsOthers(String id) {
+    return sight.leader().isEmpty()
+        && !id.equals(sight.self())
+        && links().leader().flatMap(sight::member).filter(it -> it.id().equals(id)).isPresent();
   }
 
   private static String role(GroupView.Member member, boolean leads, boolean isStopped) {
@@ -237,9 +258,10 @@ record StatusTable(
   }
 
   /// What is worth knowing, but is no problem of its own.
-  private List<String> advice(Quorum quorum, QuorumState quorumState) {
+  private List<String> advice(
+      Quorum quorum, QuorumState quorumState, List<SwarmStatus.Manager> managers) {
     var warnings = new ArrayList<String>();
-    if (sight.leader().isEmpty() && quorum.isHeld()) {
+    if (sight.leader().isEmpty() && quorum.isHeld() && links().leader().isEmpty()) {
       warnings.add(
           "no leader for %s: an election is under way"
               .formatted(QuorumText.age(sight.leaderless())));
@@ -251,7 +273,7 @@ record StatusTable(
           .ifPresent(warnings::add);
     }
     if (quorumState == QuorumState.NO_QUORUM) {
-      warnings.add(QuorumText.waysOut(quorum));
+      warnings.add(QuorumText.waysOut(quorum, managers));
     }
     if (quorum.voters() == 1) {
       warnings.add("one manager: if it is lost, the swarm is lost; three managers can lose one");

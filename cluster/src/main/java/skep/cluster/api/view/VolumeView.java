@@ -290,7 +290,7 @@ public final class VolumeView {
 
   private static String nodeState(Node node) {
     if (!VolumeFacts.isReady(node)) {
-      return node.status().state().wire();
+      return node.isCutOff() ? CopyInfo.CUT_OFF : node.status().state().wire();
     }
     return switch (node.spec().availability()) {
       case ACTIVE -> CopyInfo.READY;

@@ -27,6 +27,7 @@ import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeInfo.VolumeType;
+import skep.view.NodeHealth;
 import skep.view.VolumeText;
 
 /// `DELETE /skep/volumes/{name}`: deletes a volume's data on the nodes, then its record. With
@@ -143,8 +144,10 @@ record VolumeRemoval(ManagerAccess manager, Call call) {
           Kind.PRECONDITION,
           "volume %s cannot be deleted on %s, which is %s"
               .formatted(call.id(), node.name(), node.status().state().wire()),
-          "try again when it is back; if it is gone for good, first `skep node rm --force %s`"
-              .formatted(node.name()));
+          NodeHealth.linkAdvice(node)
+              .orElse(
+                  "try again when it is back; if it is gone for good, first `skep node rm --force %s`"
+                      .formatted(node.name())));
     }
     if (!VolumeFacts.canReport(node)) {
       throw new ControlException(

@@ -28,6 +28,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
+import skep.client.ManagerReport.HeardNodes;
 import skep.client.ReportedProblem;
 import skep.cluster.acme.AcmeWorker;
 import skep.cluster.api.EventLog;
@@ -247,6 +248,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
               new RandomIds(RANDOM),
               () -> LeaderReports.read(this, managerLoop.now()))
           .start();
+      dispatcher.contacts().start(api::reportOf);
       new BackupScheduler(managerLoop, this, leader::isReady, new RandomIds(RANDOM)).start();
       new LoginScheduler(managerLoop, this, leader::isReady, new RandomIds(RANDOM)).start();
       var tasks = new TaskClient(tls.identity().nodeId());
@@ -376,6 +378,11 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   @Override
   public CompletableFuture<List<ReportedProblem>> reportedProblems() {
     return api.problems(this);
+  }
+
+  @Override
+  public HeardNodes contacts() {
+    return dispatcher.contacts().report();
   }
 
   @Override

@@ -205,8 +205,8 @@ class QuorumLossTest {
         .contains("The swarm does not have a leader")
         .contains("1 of 2 managers answer, 2 are needed: beta unreachable (not seen since this")
         .contains("Nothing was done.")
-        .contains("bring one more manager back")
-        .contains("--force-new-cluster");
+        .contains("`skep swarm status`")
+        .doesNotContain("recover", "--force-new-cluster");
     assertThat(forwarded).isEmpty();
   }
 
@@ -315,7 +315,7 @@ class QuorumLossTest {
         .containsExactly(
             "beta unreachable (not seen since alpha started)",
             "bring one more manager back (`skep swarm status` shows which are missing); if they are"
-                + " gone for good: `skep swarm recover`, or `skep swarm init --force-new-cluster`"
+                + " gone for good: `skep swarm recover`"
                 + " on a manager that still runs",
             "2 managers tolerate no more losses than 1: add one or demote one");
   }

@@ -141,32 +141,37 @@ public final class OverlayRouter {
                     .map(removed::asService));
   }
 
-  /// The tasks of a service that have a container, on nodes that are not Down.
+  /// The tasks of a service that have a container, on nodes that are not Down or only cut off.
   private record Tasks(
       List<NamedTask> serving, List<NamedTask> starting, List<NamedTask> stopping) {
     static Tasks of(ClusterState state, Service service) {
       var tasks = new Tasks(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-      var canaries = IngressRouter.canaries(state, service);
+      // A canary counts as starting, so the service's name does not lead to it.
+      var trusted = new ArrayList<>(state.tasksOfService(service.id()).values());
+      trusted.removeAll(IngressRouter.canaries(state, service));
+      var serving =
+          new TreeSet<>(IngressRouter.serving(state, trusted).stream().map(Task::id).toList());
       for (var task : state.tasksOfService(service.id()).values()) {
         if (task.containerState() == TaskState.STARTING
             || task.containerState() == TaskState.RUNNING
             || task.isStartedByHand()) {
           task.nodeId()
               .flatMap(state::node)
-              .filter(node -> node.status().state() != NodeState.DOWN)
+              .filter(
+                  node ->
+                      node.status().state() != NodeState.DOWN || IngressRouter.isKept(state, task))
               .map(
                   node ->
                       new NamedTask(
                           task, hostname(TaskHostnames.applied(state, task), service, node)))
-              .ifPresent(tasks.listOf(state, task, canaries.contains(task))::add);
+              .ifPresent(tasks.listOf(task, serving.contains(task.id()))::add);
         }
       }
       return tasks;
     }
 
-    /// A canary counts as starting, so the service's name does not lead to it.
-    private List<NamedTask> listOf(ClusterState state, Task task, boolean isCanary) {
-      if (IngressRouter.isServing(state, task) && !isCanary) {
+    private List<NamedTask> listOf(Task task, boolean isServing) {
+      if (isServing) {
         return serving;
       }
       return task.desiredState().compareTo(TaskState.COMPLETE) > 0 ? stopping : starting;
