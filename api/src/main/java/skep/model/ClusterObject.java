@@ -178,6 +178,7 @@ final class KnownKinds {
           RootKey.KIND,
           Node.KIND,
           HostList.KIND,
+          KeptWrites.KIND,
           Network.KIND,
           StoredFile.Secret.KIND,
           StoredFile.Config.KIND,

@@ -77,6 +77,10 @@ public enum ProblemKind {
   HOST_COPIED(Subject.SWARM),
   /// Two nodes run, but do not reach each other. At least one is a manager.
   LINK_BROKEN(Subject.SWARM),
+  /// A recovered or restored copy of the swarm runs beside it.
+  TWO_SWARMS(Subject.SWARM),
+  /// A host from the old side of a recovery holds writes that the swarm lacks.
+  WRITES_LEFT_BEHIND(Subject.SWARM),
   /// Reported by a later version, or recorded without a kind.
   UNKNOWN(Subject.SWARM);
 

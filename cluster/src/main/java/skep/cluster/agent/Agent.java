@@ -58,6 +58,9 @@ public final class Agent {
   /// How long a removed node tries to remove its containers before it gives up.
   private static final Duration CLEAR_TIMEOUT = Duration.ofSeconds(30);
 
+  /// How long a node whose leader has yielded keeps its containers running without a new leader.
+  private static final Duration YIELD_TIMEOUT = Duration.ofSeconds(15);
+
   private final EventLoop loop;
   private final Engine engine;
   private final AgentConfig config;
@@ -168,6 +171,19 @@ public final class Agent {
         () -> {
           isManagerOutdated = true;
           describeAgain();
+        });
+  }
+
+  /// A manager says that it has removed this node.
+  ///
+  /// @param epoch of that manager; empty below feature level 48
+  /// @param leave runs on the loop, if this node obeys that manager
+  public void removedIn(Optional<Epoch> epoch, Runnable leave) {
+    loop.execute(
+        () -> {
+          if (epoch.map(session::follows).orElse(true)) {
+            leave.run();
+          }
         });
   }
 
@@ -500,6 +516,19 @@ public final class Agent {
         copies.listed(List.of());
         runner.halt();
       }
+    }
+
+    @Override
+    public void leaderYielded() {
+      long last = sessionNumber;
+      loop.schedule(
+          YIELD_TIMEOUT,
+          () -> {
+            if (sessionNumber == last && !isStopped && whenCleared.isEmpty()) {
+              copies.listed(List.of());
+              runner.halt();
+            }
+          });
     }
 
     @Override

@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -18,6 +20,7 @@ import skep.cluster.session.AgentMessage.FromAgent;
 import skep.cluster.session.SessionLink;
 import skep.cluster.session.SessionLink.SessionConnector;
 import skep.cluster.session.SessionLink.SessionHandler;
+import skep.core.dispatch.EpochRule;
 import skep.core.overlay.table.OverlayChange;
 import skep.model.CopyJob;
 import skep.model.Epoch;
@@ -54,6 +57,11 @@ public final class AgentSession {
 
   /// Newest epoch that this node has seen.
   private Epoch newest;
+
+  /// When a leader of that epoch was last known, and the addresses that were tried since.
+  private long ledNanos;
+
+  private final Set<String> tried = new TreeSet<>();
 
   private Optional<String> hint = Optional.empty();
   private Optional<String> silent = Optional.empty();
@@ -107,6 +115,9 @@ public final class AgentSession {
     void refused(AgentMessage.HostRefused refusal);
 
     void nodeRemoved();
+
+    /// The leader has given up its side of the swarm for a newer epoch.
+    void leaderYielded();
   }
 
   AgentSession(
@@ -128,6 +139,7 @@ public final class AgentSession {
   }
 
   void start() {
+    noteLeader();
     connect();
   }
 
@@ -151,10 +163,34 @@ public final class AgentSession {
         .ifPresent(l -> l.send(message));
   }
 
+  /// Whether this node obeys a manager of `epoch`. It moves to a newer epoch only when none of its
+  /// other managers knows a leader, so that a drill takes no node from a working swarm.
+  boolean follows(Epoch epoch) {
+    var leaderless = Duration.ofNanos(loop.nanoTime() - ledNanos);
+    if (tried.containsAll(managers)
+        && (managers.size() == 1 || EpochRule.yieldsToAny(newest, leaderless, epoch))) {
+      enter(epoch);
+    }
+    return epoch.equals(newest);
+  }
+
+  private void enter(Epoch epoch) {
+    if (epoch.isNewerThan(newest)) {
+      listener.epochSeen(epoch);
+      newest = epoch;
+    }
+  }
+
+  private void noteLeader() {
+    ledNanos = loop.nanoTime();
+    tried.clear();
+  }
+
   private void connect() {
     var address = hint.orElseGet(this::nextManager);
     hint = Optional.empty();
     silent = Optional.empty();
+    tried.add(address);
     var attempt = new Attempt(address);
     current = Optional.of(attempt);
     later(connectTimeout, () -> attempt.abandon("no answer from " + address));
@@ -266,23 +302,20 @@ public final class AgentSession {
       lastReceivedNanos = loop.nanoTime();
       if (message instanceof AgentMessage.ManagerEpoch(var announced)) {
         epoch = announced;
-      } else if (isOutdated()) {
+        if (isWelcome && announced.isNewerThan(newest)) {
+          enter(announced);
+          owner.leaderYielded();
+        }
+      } else if (!follows(epoch)) {
         abandon(address + " is of epoch " + epoch + " of the swarm, which is in " + newest);
       } else if (message instanceof AgentMessage.FromManager known) {
         handle(from, known);
+        if (isWelcome || hint.isPresent()) {
+          noteLeader();
+        }
       } else {
         abandon(address + " speaks as an agent");
       }
-    }
-
-    /// Whether the manager's epoch is outdated, or differs from this node's at the same number.
-    /// Stores a newer epoch.
-    private boolean isOutdated() {
-      if (epoch.isNewerThan(newest)) {
-        listener.epochSeen(epoch);
-        newest = epoch;
-      }
-      return !epoch.equals(newest);
     }
 
     private void handle(SessionLink from, AgentMessage.FromManager message) {

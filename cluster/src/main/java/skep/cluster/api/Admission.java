@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import skep.cluster.ca.SignedText;
 import skep.core.dispatch.HostRule.PeerHost;
 import skep.core.requests.ControlException;
 import skep.model.Epoch;
@@ -27,6 +28,9 @@ public interface Admission {
   ///
   /// @param nodeId empty: about no node
   Standing standing(String nodeId);
+
+  /// Takes a manager's [Greeting], also that of a removed one, and returns this manager's epoch.
+  Epoch greeted(SignedText greeting);
 
   /// Checks that a request with a node's certificate comes from that node's host.
   ///
@@ -67,8 +71,22 @@ public interface Admission {
 
   /// @param time the manager's clock
   /// @param removed whether the node in question was removed from the swarm
+  /// @param epoch the manager's, only for a removed node; absent from earlier versions
   @Json
-  record Standing(@Json.Property("Time") Instant time, @Json.Property("Removed") boolean removed) {}
+  record Standing(
+      @Json.Property("Time") Instant time,
+      @Json.Property("Removed") boolean removed,
+      @Json.Property("Epoch") Optional<Epoch> epoch) {
+    public Standing {
+      epoch = Fields.option(epoch);
+    }
+
+    public static Standing of(ManagerAccess manager, String nodeId, Instant now) {
+      return manager.state().isRemoved(nodeId)
+          ? new Standing(now, true, Optional.of(manager.epoch()))
+          : new Standing(now, false, Optional.empty());
+    }
+  }
 
   /// @param token a secret
   /// @param csrPem request for a key that never leaves its node

@@ -33,6 +33,11 @@ public interface ManagerAccess {
     return Epoch.FIRST;
   }
 
+  /// The addresses of the managers that run a second swarm with this swarm's identity.
+  default List<String> rivals() {
+    return List.of();
+  }
+
   /// The group as this manager sees it.
   GroupView group();
 

@@ -100,6 +100,11 @@ public final class SwarmTls {
     return context(new RotatingKey(() -> generations, true), peersOf(roles));
   }
 
+  /// For a client that shows no certificate, because the manager may refuse it.
+  public SSLContext withoutCertificate() {
+    return context(null, peersOf(Set.of(NodeRole.MANAGER)));
+  }
+
   /// For the port where hosts join. A client may omit its certificate, but an invalid one is
   /// refused. The server must check {@link PeerIdentity#of(SSLSession)} before it serves a member.
   public SSLContext welcoming(Set<NodeRole> peerRoles) {

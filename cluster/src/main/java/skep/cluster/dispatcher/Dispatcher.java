@@ -300,6 +300,14 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     hasSeenLeader |= group.leader().isPresent();
   }
 
+  /// Sends all nodes on to a newer epoch, so that the whole side stops with its leader.
+  public void yieldTo(Epoch newer, Optional<String> address) {
+    for (var session : List.copyOf(sessions.values())) {
+      session.link().send(new AgentMessage.ManagerEpoch(newer));
+      session.link().send(new AgentMessage.NotLeader(address, List.of()));
+    }
+  }
+
   /// The nodes' ingress reports; empty unless this manager leads. Callable from any thread.
   public CompletableFuture<IngressFacts> ingress() {
     var facts = new CompletableFuture<IngressFacts>();

@@ -123,6 +123,10 @@ final class MemberMessages implements AgentListener, Renewal.Listener, GroupStor
 
   @Override
   public void outdated(Epoch newer) {
+    later(() -> member.manager().ifPresent(own -> own.reports().epochs().told(newer)));
+  }
+
+  void yielded(Epoch newer) {
     later(() -> steps.epochSeen(newer));
   }
 }

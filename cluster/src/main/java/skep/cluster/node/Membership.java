@@ -354,7 +354,11 @@ final class Membership {
             tls,
             directory.certificates(),
             keys(),
-            Renewal.managers(tls, () -> parts.map(Parts::saved).orElse(saved), () -> lostRaftId),
+            Renewal.managers(
+                tls,
+                () -> parts.map(Parts::saved).orElse(saved),
+                () -> lostRaftId,
+                epochs()::newest),
             messages,
             cause -> steps.failed(steps.agentPause, cause));
     var agent =
@@ -423,6 +427,7 @@ final class Membership {
             trust::follow,
             peers -> thread.later(() -> updateSaved(known -> known.withRaftPeers(peers))),
             epochs(),
+            messages::yielded,
             cause -> steps.failed(steps.managerPause, cause)));
   }
 

@@ -222,15 +222,14 @@ final class NodeSteps {
       }
       case START_MANAGER -> startManager(now);
       case RETIRE_MANAGER -> {
+        now.manager().orElseThrow().reports().sayFarewell();
         member.retired(
             OutdatedException.text(now.manager().orElseThrow().epoch(), member.epochs().newest()));
         stopManager(now, now.saved());
       }
       case ASK_LEADER -> {
         var asked = newRole.get();
-        var issued = now.renewal().issue();
-        member.epochs().saw(issued.response().epoch());
-        granted = Optional.of(issued);
+        granted = Optional.of(now.renewal().issue());
         // Unless a manager has assigned another role meanwhile.
         newRole.compareAndSet(asked, Optional.empty());
       }

@@ -242,10 +242,6 @@ final class Recovery implements RecoveryControl {
 
   /// Managers that live find out by themselves, but need not wait for it.
   private void tell(Collection<String> addresses) {
-    var reports = manager(member.parts().orElseThrow()).reports();
-    addresses.forEach(
-        address -> {
-          var _ = reports.ask(address);
-        });
+    manager(member.parts().orElseThrow()).reports().announce(addresses);
   }
 }

@@ -27,6 +27,7 @@ import skep.cluster.node.state.SavedNode;
 import skep.cluster.seal.DataKeys;
 import skep.ingress.pem.CaException;
 import skep.ingress.pem.Pem;
+import skep.model.Epoch;
 import skep.model.Node.NodeRole;
 
 /// Gets the node its next certificate before the one it has expires. When no manager gives one it
@@ -108,7 +109,9 @@ final class Renewal implements AutoCloseable {
   ///
   /// @param saved what the node knows of the managers and of itself
   /// @param lostRaftId under which this node must not vote again; empty: none
-  static Signer managers(SwarmTls tls, Supplier<SavedNode> saved, Supplier<String> lostRaftId) {
+  /// @param epoch the one that this node follows
+  static Signer managers(
+      SwarmTls tls, Supplier<SavedNode> saved, Supplier<String> lostRaftId, Supplier<Epoch> epoch) {
     return csrPem -> {
       var failures = new ArrayList<String>();
       var ask = new RenewAsk(csrPem, saved.get().advertise(), lostRaftId.get());
@@ -117,7 +120,11 @@ final class Renewal implements AutoCloseable {
         var address =
             self.isManager() && listed.equals(self.advertise()) ? self.selfAddress() : listed;
         try (var client = new JoinClient(tls.mutual(Set.of(NodeRole.MANAGER)))) {
-          return client.renew(address, ask).get(RESPONSE_SECONDS, TimeUnit.SECONDS);
+          var response = client.renew(address, ask).get(RESPONSE_SECONDS, TimeUnit.SECONDS);
+          if (response.epoch().equals(epoch.get())) {
+            return response;
+          }
+          failures.add(address + ": it is of epoch " + response.epoch());
         } catch (ExecutionException e) {
           failures.add(address + ": " + Failures.message(e));
         } catch (TimeoutException _) {

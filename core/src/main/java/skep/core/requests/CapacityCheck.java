@@ -68,6 +68,8 @@ final class CapacityCheck {
       case ControlRequest.RollBack _,
           ControlRequest.Remove _,
           ControlRequest.RemoveNode _,
+          ControlRequest.NoteWrites _,
+          ControlRequest.ForgetWrites _,
           ControlRequest.UpdateCluster _,
           ControlRequest.StoreResult _,
           ControlRequest.ReportImages _,

@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import skep.core.history.OldSideWrites;
 import skep.core.requests.ControlException.Kind;
 import skep.core.routing.IngressRouter;
 import skep.core.store.Draft;
 import skep.model.Cluster;
 import skep.model.Feature;
+import skep.model.KeptWrites;
 import skep.model.Limits;
 import skep.model.MetricsAddress;
 import skep.model.Node;
@@ -192,6 +194,28 @@ final class ClusterRequests {
     draft.put(
         node.withStatus(node.status().withAwaitedUntil(Optional.of(latest))).withUpdatedAt(now));
     return node.id();
+  }
+
+  String noteWrites(KeptWrites held) {
+    handler.allManagersKnow(held.feature());
+    if (draft.state().all(KeptWrites.KIND).size() < OldSideWrites.HOSTS_MAX) {
+      OldSideWrites.lacked(draft.state(), held).ifPresent(draft::put);
+    }
+    return held.id();
+  }
+
+  String forgetWrites(String node) {
+    var kept =
+        draft.state().all(KeptWrites.KIND).values().stream()
+            .filter(each -> each.id().equals(node) || each.name().equals(node))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new ControlException(
+                            Kind.NOT_FOUND, "no writes are known to be left on " + node)
+                        .withHint("see `skep doctor`"));
+    draft.remove(KeptWrites.KIND, kept.id());
+    return kept.id();
   }
 
   String removeNode(String name, boolean force) {

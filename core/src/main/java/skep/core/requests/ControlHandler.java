@@ -130,6 +130,8 @@ public final class ControlHandler {
           clusterRequests().updateNode(name, version, spec);
       case ControlRequest.AwaitNode(var name, var timeout) ->
           clusterRequests().awaitNode(name, timeout);
+      case ControlRequest.NoteWrites(var held) -> clusterRequests().noteWrites(held);
+      case ControlRequest.ForgetWrites(var node) -> clusterRequests().forgetWrites(node);
       case ControlRequest.RemoveNode(var name, var force) ->
           clusterRequests().removeNode(name, force);
     };

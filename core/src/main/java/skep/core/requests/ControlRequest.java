@@ -17,6 +17,7 @@ import skep.model.ClusterSpec;
 import skep.model.ContainerOrder.ContainerAction;
 import skep.model.HistoryEntry;
 import skep.model.HostList;
+import skep.model.KeptWrites;
 import skep.model.Maintenance.MaintenanceSpec;
 import skep.model.Middleware;
 import skep.model.Network.NetworkSpec;
@@ -333,4 +334,10 @@ public sealed interface ControlRequest {
   record AwaitNode(String node, Duration timeout) implements ControlRequest {}
 
   record RemoveNode(String node, boolean force) implements ControlRequest {}
+
+  /// Stores those of a host's writes from an earlier epoch that this swarm lacks.
+  record NoteWrites(KeptWrites held) implements ControlRequest {}
+
+  /// @param node its name or id, also of a removed one
+  record ForgetWrites(String node) implements ControlRequest {}
 }

@@ -147,6 +147,11 @@ public record ClusterState(
     return all(RootKey.KIND).values().stream().findFirst();
   }
 
+  /// Whether the swarm has removed this node, and refuses its certificate.
+  public boolean isRemoved(String nodeId) {
+    return rootKey().filter(key -> key.removedNodes().containsKey(nodeId)).isPresent();
+  }
+
   public PSortedMap<String, Node> nodes() {
     return all(Node.KIND);
   }

@@ -60,6 +60,16 @@ public final class NodeCommands {
             .dryRunEach()
             .runs((context, arguments) -> changeRole(context, arguments, "worker")),
         NodeDf.command(),
+        Command.of(
+                "node forget",
+                "Stop reporting the writes that a recovery left on a host; deletes nothing")
+            .takes(Positionals.some("NODE [NODE...]"))
+            .examples("skep node forget n3")
+            .dryRunEach()
+            .runs(
+                (context, arguments) ->
+                    ForEachName.delete(
+                        context, arguments, name -> ApiPath.of("skep", "nodes", name, "writes"))),
         Command.of("node inspect", "Display detailed information on one or more nodes")
             .takes(Positionals.some("self|NODE [NODE...]"))
             .flags(OutputFlags.INSPECT_FORMAT, OutputFlags.PRETTY)

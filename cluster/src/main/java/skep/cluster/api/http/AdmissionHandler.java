@@ -11,17 +11,20 @@ import skep.cluster.api.Admission;
 import skep.cluster.api.Admission.JoinAsk;
 import skep.cluster.api.Admission.RenewAsk;
 import skep.cluster.api.ApiResponse;
+import skep.cluster.ca.SignedText;
 import skep.cluster.ca.UnauthenticatedLimit;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.model.ModelJson;
 
 /// Endpoints for joining nodes: `GET /ca/root`, `GET /ca/standing` and `POST /ca/join` without a
-/// certificate, `POST /ca/renew` (body: {@link RenewAsk}) for members.
+/// certificate, `POST /ca/renew` (body: {@link RenewAsk}) for members. `POST /ca/epoch` needs no
+/// certificate either, because its body is signed.
 final class AdmissionHandler extends ResponseHandler {
   static final String ROOT = "/ca/root";
   static final String JOIN = "/ca/join";
   static final String STANDING = "/ca/standing";
+  static final String EPOCH = "/ca/epoch";
   static final String RENEW = "/ca/renew";
 
   /// Header: address of the joining host, when a manager forwards its request to the leader.
@@ -50,6 +53,7 @@ final class AdmissionHandler extends ResponseHandler {
       case "GET " + ROOT -> ApiResponse.plain(200, admission.rootPem());
       case "GET " + STANDING -> standing(request);
       case "POST " + JOIN -> join(request);
+      case "POST " + EPOCH -> epoch(request);
       case "POST " + RENEW -> renew(request);
       default -> ApiResponse.error(404, "page not found");
     };
@@ -58,6 +62,13 @@ final class AdmissionHandler extends ResponseHandler {
   private ApiResponse standing(Request request) {
     var node = Request.extractQueryParameters(request).getValue("node");
     return ApiResponse.json(200, admission.standing(node == null ? "" : node));
+  }
+
+  private ApiResponse epoch(Request request) throws IOException {
+    try (var body = BodyLimit.UNAUTHENTICATED.read(request)) {
+      var greeting = parsed(SignedText.class, body.text(), "not a signed greeting");
+      return ApiResponse.json(200, admission.greeted(greeting));
+    }
   }
 
   /// Every invalid join request counts as a failed attempt of its address.

@@ -2,12 +2,19 @@ package skep.cluster.api.http;
 
 import java.net.URI;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import skep.client.ManagerReport.PeerReport;
+import skep.cluster.ca.PeerIdentity;
+import skep.cluster.ca.SignedText;
+import skep.core.dispatch.EpochRule.Sighting;
+import skep.ingress.pem.CaException;
 import skep.model.Epoch;
 import skep.model.ModelJson;
 
@@ -35,6 +42,27 @@ public final class GroupClient implements AutoCloseable {
     return client
         .sendAsync(request, BodyHandlers.ofString())
         .thenApply(response -> ModelJson.read(PeerReport.class, PeerResponses.body(response)));
+  }
+
+  /// Sends a signed [skep.cluster.api.Greeting], which needs no certificate in the handshake.
+  public CompletableFuture<Sighting> greet(String address, SignedText greeting) {
+    var request =
+        HttpRequest.newBuilder(URI.create("https://" + address + AdmissionHandler.EPOCH))
+            .timeout(RESPONSE_TIMEOUT)
+            .POST(BodyPublishers.ofString(ModelJson.write(greeting)));
+    return client
+        .sendAsync(request.build(), BodyHandlers.ofString())
+        .thenApply(response -> sighting(address, response));
+  }
+
+  private static Sighting sighting(String address, HttpResponse<String> response) {
+    try {
+      var peer = PeerIdentity.of(response.sslSession().orElseThrow());
+      var epoch = ModelJson.read(Epoch.class, PeerResponses.body(response));
+      return new Sighting(epoch, peer.nodeId(), address);
+    } catch (CaException e) {
+      throw new CompletionException(e);
+    }
   }
 
   @Override

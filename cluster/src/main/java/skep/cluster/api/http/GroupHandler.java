@@ -12,8 +12,8 @@ import skep.model.Node.NodeRole;
 
 /// `GET /group?number=N&id=ID`: a manager's state, for every holder of a manager's certificate. Not
 /// only for members: a manager of an earlier epoch must be able to find out that it is outdated.
-/// Number and id are the caller's epoch. A newer one stops this manager, so that of a demoted node
-/// is ignored.
+/// Number and id are the caller's epoch. A newer one may stop this manager, so that of a demoted
+/// node is ignored.
 final class GroupHandler extends ResponseHandler {
   static final String PATH = "/group";
   private static final int TIMEOUT_SECONDS = 2;

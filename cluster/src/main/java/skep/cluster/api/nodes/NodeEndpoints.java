@@ -37,6 +37,7 @@ public final class NodeEndpoints {
         Route.write("POST", "/nodes/{id}/update", NodeEndpoints::updateNode),
         Route.write("DELETE", "/nodes/{id}", NodeEndpoints::removeNode),
         Route.write("POST", "/skep/nodes/{id}/await", NodeEndpoints::awaitNode).freeForOwnNode(),
+        Route.write("DELETE", "/skep/nodes/{id}/writes", NodeEndpoints::forgetWrites),
         Route.leader("/skep/probes", (manager, _) -> ProbeStream.get(manager, clock)));
   }
 
@@ -89,6 +90,11 @@ public final class NodeEndpoints {
         call,
         new ControlRequest.AwaitNode(call.id(), Duration.ofSeconds(Integer.parseInt(seconds))),
         _ -> ApiResponse.empty(200));
+  }
+
+  private static CompletableFuture<ApiResponse> forgetWrites(ClusterWrites writes, Call call) {
+    return writes.submit(
+        call, new ControlRequest.ForgetWrites(call.id()), _ -> ApiResponse.empty(200));
   }
 
   private static CompletableFuture<ApiResponse> removeNode(ClusterWrites writes, Call call) {

@@ -201,7 +201,8 @@ public final class StatusEndpoints {
         reported,
         reports.remembered(),
         new TreeMap<>(),
-        new StatusTable.Moment(now, isConfirmed ? now : here.asOf(), isConfirmed));
+        new StatusTable.Moment(now, isConfirmed ? now : here.asOf(), isConfirmed),
+        here.rivals());
   }
 
   /// `host:port` of each other member of the group, by raft id.

@@ -41,6 +41,7 @@ final class StatusProblems {
     var list = new StatusProblems(table, managers);
     managers.forEach(manager -> list.manager(manager, quorum));
     list.problems.addAll(table.links().problems(table.sight().leader().isPresent()));
+    list.problems.addAll(EpochProblems.of(table.state(), table.rivals()));
     list.backgroundJobs();
     list.clocks();
     list.tunnels();

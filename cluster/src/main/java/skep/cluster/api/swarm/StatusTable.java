@@ -34,13 +34,15 @@ import skep.view.QuorumText;
 /// @param reports current reports by raft id, the answering manager's included
 /// @param remembered the last report of each manager that has ever sent one
 /// @param problems why managers cannot run commands, by raft id
+/// @param rivals addresses of the managers of a second swarm
 record StatusTable(
     ClusterState state,
     GroupView sight,
     SortedMap<String, Reply.Reported> reports,
     SortedMap<String, ManagerReport> remembered,
     SortedMap<String, String> problems,
-    Moment moment) {
+    Moment moment,
+    List<String> rivals) {
 
   /// How long the leader's last report is valid.
   private static final Duration LATE_LIMIT = Duration.ofSeconds(10);
@@ -58,7 +60,7 @@ record StatusTable(
   StatusTable withProblems(SortedMap<String, String> found) {
     var unexplained = new TreeMap<>(found);
     unexplained.keySet().removeIf(id -> links().separates(sight.self(), id));
-    return new StatusTable(state, sight, reports, remembered, unexplained, moment);
+    return new StatusTable(state, sight, reports, remembered, unexplained, moment, rivals);
   }
 
   BrokenLinks links() {

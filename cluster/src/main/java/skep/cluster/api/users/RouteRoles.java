@@ -175,6 +175,7 @@ public final class RouteRoles {
         DELETE /skep/middlewares/{id}
         POST /skep/nodes/{id}/await
         POST /skep/nodes/{id}/rejoin-ticket
+        DELETE /skep/nodes/{id}/writes
         GET /skep/outgoing
         GET /skep/probes
         POST /skep/readdress

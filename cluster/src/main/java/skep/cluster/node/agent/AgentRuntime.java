@@ -134,7 +134,10 @@ public final class AgentRuntime implements AutoCloseable {
     this.connector = new WebSocketConnector(tls.mutual(Set.of(NodeRole.MANAGER)), loop);
     this.dialer =
         new RefusedNode(
-            connector, tls, InstantSource.system(), () -> leave(listener::removedFromSwarm));
+            connector,
+            tls,
+            InstantSource.system(),
+            its -> agent().removedIn(its, () -> leave(listener::removedFromSwarm)));
     var identity = tls.identity();
     this.agent =
         new Agent(

@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import skep.base.Failures;
@@ -22,6 +23,7 @@ import skep.cluster.node.address.ClockDifference;
 import skep.cluster.session.SessionLink;
 import skep.cluster.session.SessionLink.SessionConnector;
 import skep.cluster.session.SessionLink.SessionHandler;
+import skep.model.Epoch;
 
 /// Dials managers, and finds out why when one does not want this node's certificate or shows one
 /// that this node does not believe: the node was removed, its certificate has expired, or a clock
@@ -37,13 +39,18 @@ final class RefusedNode implements SessionConnector {
   private final SessionConnector connector;
   private final SwarmTls tls;
   private final InstantSource clock;
-  private final Runnable onRemoved;
+  private final Consumer<Optional<Epoch>> onRemoved;
   private final AtomicLong askedNanos =
       new AtomicLong(System.nanoTime() - BETWEEN_QUESTIONS.toNanos());
   private volatile String reason = "";
 
-  /// @param onRemoved called at least once, on any thread
-  RefusedNode(SessionConnector connector, SwarmTls tls, InstantSource clock, Runnable onRemoved) {
+  /// @param onRemoved receives the epoch of the manager that says so, at least once and on any
+  ///   thread
+  RefusedNode(
+      SessionConnector connector,
+      SwarmTls tls,
+      InstantSource clock,
+      Consumer<Optional<Epoch>> onRemoved) {
     this.connector = connector;
     this.tls = tls;
     this.clock = clock;
@@ -88,10 +95,10 @@ final class RefusedNode implements SessionConnector {
 
   private void ask(String address) {
     var identity = tls.identity();
-    var believed = standing(SwarmTls.trusting(identity.roots(), clock), address);
+    var believed = standing(tls.withoutCertificate(), address);
     if (believed.filter(Standing::removed).isPresent()) {
       reason = "this node was removed from the swarm";
-      onRemoved.run();
+      onRemoved.accept(believed.get().epoch());
       return;
     }
     var difference =

@@ -1,62 +1,97 @@
 package skep.cluster.node.manager;
 
 import java.lang.System.Logger.Level;
-import java.time.Duration;
+import java.util.Collection;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import skep.base.Failures;
 import skep.client.ManagerReport.PeerReport;
+import skep.cluster.api.Greeting;
 import skep.cluster.api.ManagerAccess.GroupReporter;
 import skep.cluster.api.http.GroupClient;
+import skep.cluster.ca.SignedText;
 import skep.cluster.ca.SwarmTls;
-import skep.cluster.loop.EventLoop;
 import skep.cluster.raft.LogStorage.LogEnd;
 import skep.cluster.raft.RaftGroup;
+import skep.core.dispatch.EpochRule.Sighting;
+import skep.core.requests.ControlException;
 import skep.model.Epoch;
+import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 
-/// What this manager says of itself to the others, and asks them: while it has no leader it asks
-/// whether the swarm has gone on without it.
+/// What this manager says of itself to the others, and asks them. It also connects the [EpochWatch]
+/// to them.
 public final class GroupReports implements GroupReporter, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(GroupReports.class.getName());
-  private static final Duration ASK_EVERY = Duration.ofSeconds(2);
 
   private final ManagerRuntime manager;
   private final RaftGroup group;
   private final GroupClient client;
-  private final Consumer<Epoch> onOutdated;
+  private final SwarmTls tls;
+  private final GroupClient greeter;
+  private final EpochWatch epochs;
+  private volatile CompletableFuture<Void> farewell = CompletableFuture.completedFuture(null);
 
-  GroupReports(ManagerRuntime manager, RaftGroup group, SwarmTls tls, Consumer<Epoch> onOutdated) {
+  GroupReports(
+      ManagerRuntime manager,
+      RaftGroup group,
+      SwarmTls tls,
+      BiConsumer<Epoch, Optional<String>> onYield) {
     this.manager = manager;
     this.group = group;
+    this.tls = tls;
     this.client = new GroupClient(tls::forManagers);
-    this.onOutdated = onOutdated;
+    var withoutCertificate = tls.withoutCertificate();
+    this.greeter = new GroupClient(() -> withoutCertificate);
+    this.epochs = new EpochWatch(manager.managerLoop, manager, this::greet, onYield);
   }
 
-  /// Starts watching, on `loop`.
-  void watch(EventLoop loop) {
-    loop.schedule(
-        ASK_EVERY,
-        () -> {
-          if (manager.group().leader().isEmpty()) {
-            addresses()
-                .forEach(
-                    (id, address) -> {
-                      var _ = ask(address);
-                    });
-          }
-          watch(loop);
-        });
+  public EpochWatch epochs() {
+    return epochs;
+  }
+
+  /// A manager below feature level 48 refuses a greeting, and is asked for its report instead.
+  private CompletableFuture<Sighting> greet(String address, Greeting greeting) {
+    return greeter
+        .greet(address, SignedText.of(ModelJson.write(greeting), tls.identity()))
+        .exceptionallyCompose(
+            failure ->
+                Failures.unwrap(failure) instanceof ControlException && greeting.held().isEmpty()
+                    ? client.ask(address, Epoch.FIRST).thenApply(it -> sighting(it, address))
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  private Sighting sighting(PeerReport report, String address) {
+    var nodeId = manager.state().manager(report.id()).map(Node::id).orElse("");
+    return new Sighting(report.epoch(), nodeId, address);
+  }
+
+  /// Tells the former managers of a recovery or restore. One that has a leader is only greeted,
+  /// because below feature level 48 it would stop even for a drill.
+  public void announce(Collection<String> addresses) {
+    epochs.announce(addresses);
+    for (var address : addresses) {
+      var _ =
+          client
+              .ask(address, Epoch.FIRST)
+              .thenCompose(
+                  it -> it.hasQuorum() ? CompletableFuture.completedFuture(it) : ask(address));
+    }
+  }
+
+  /// Begins [EpochWatch#farewell], which outlasts [#close].
+  public void sayFarewell() {
+    farewell = epochs.farewell();
   }
 
   @Override
   public CompletableFuture<PeerReport> report(Epoch asker) {
-    learn(asker);
+    epochs.told(asker);
     return own();
   }
 
@@ -71,7 +106,7 @@ public final class GroupReports implements GroupReporter, AutoCloseable {
         .whenComplete(
             (report, failure) -> {
               if (failure == null) {
-                learn(report.epoch());
+                epochs.told(report.epoch());
               } else {
                 LOG.log(Level.DEBUG, () -> "asking " + address + ": " + Failures.message(failure));
               }
@@ -87,12 +122,6 @@ public final class GroupReports implements GroupReporter, AutoCloseable {
         .forEach((ManagerStatus status) -> addresses.put(status.raftId(), status.addr()));
     addresses.remove(manager.group().self());
     return addresses;
-  }
-
-  private void learn(Epoch reported) {
-    if (reported.isNewerThan(manager.epoch())) {
-      onOutdated.accept(reported);
-    }
   }
 
   private PeerReport own(LogEnd end) {
@@ -112,5 +141,6 @@ public final class GroupReports implements GroupReporter, AutoCloseable {
   @Override
   public void close() {
     client.close();
+    var _ = farewell.whenComplete((_, _) -> greeter.close());
   }
 }

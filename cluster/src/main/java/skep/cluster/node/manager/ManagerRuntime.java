@@ -151,6 +151,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   /// @param onTrust receives each change of the swarm's trust; returns the nodes it shut out
   /// @param onPeers receives the raft addresses of all managers, by raft id, when they change
   /// @param epochs newest epoch of the swarm this node has seen
+  /// @param onYield receives the newer epoch for which this manager must stop
   /// @param onFailure called when one of the manager's loops has ended; then call `close`
   public record Wiring(
       NodeSettings settings,
@@ -163,6 +164,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
       Function<RootKey, SortedSet<String>> onTrust,
       Consumer<SortedMap<String, String>> onPeers,
       EpochFile epochs,
+      Consumer<Epoch> onYield,
       Consumer<Throwable> onFailure) {}
 
   /// Starts everything, or nothing.
@@ -262,12 +264,20 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
               dispatcher::sideCounts)
           .start();
       new QuorumNotifier(managerLoop, store, webhook).start();
-      reports = new GroupReports(this, group, wiring.tls(), wiring.ended()::outdated);
+      reports =
+          new GroupReports(
+              this,
+              group,
+              wiring.tls(),
+              (newer, address) -> {
+                dispatcher.yieldTo(newer, address);
+                wiring.onYield().accept(newer);
+              });
       opened.add(reports);
       statsJobs = new ManagerStats(this, stats, wiring.api().peers(), InstantSource.system());
       server = listen(wiring, dispatcher);
       isListening = true;
-      reports.watch(managerLoop);
+      reports.epochs().start();
       statsJobs.start();
     } catch (IOException | RuntimeException e) {
       opened.reversed().forEach(ManagerRuntime::closeQuietly);
@@ -432,6 +442,11 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   @Override
   public Epoch epoch() {
     return epoch;
+  }
+
+  @Override
+  public List<String> rivals() {
+    return reports.epochs().rivals();
   }
 
   public GroupReports reports() {

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import skep.base.Hashes;
 import skep.cluster.api.Admission;
+import skep.cluster.api.Greeting;
 import skep.cluster.api.http.JoinClient;
 import skep.cluster.ca.Issuer;
 import skep.cluster.ca.JoinToken;
@@ -17,6 +18,7 @@ import skep.cluster.ca.NodeCertificate;
 import skep.cluster.ca.PeerIdentity;
 import skep.cluster.ca.RandomIds;
 import skep.cluster.ca.RootCa;
+import skep.cluster.ca.SignedText;
 import skep.cluster.ca.SwarmTls;
 import skep.cluster.node.address.Addresses;
 import skep.cluster.node.address.HostPort;
@@ -30,6 +32,8 @@ import skep.core.store.ClusterState;
 import skep.ingress.pem.CaException;
 import skep.model.Cluster;
 import skep.model.ClusterObject.Version;
+import skep.model.Epoch;
+import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.ManagerStatus;
@@ -61,9 +65,22 @@ public final class SwarmAdmission implements Admission {
 
   @Override
   public Standing standing(String nodeId) {
-    boolean isRemoved =
-        manager.state().rootKey().filter(key -> key.removedNodes().containsKey(nodeId)).isPresent();
-    return new Standing(InstantSource.system().instant(), isRemoved);
+    return Standing.of(manager, nodeId, InstantSource.system().instant());
+  }
+
+  @Override
+  public Epoch greeted(SignedText greeting) {
+    var author =
+        greeting
+            .author(tls.identity(), InstantSource.system().instant())
+            .filter(peer -> peer.role() == NodeRole.MANAGER)
+            .orElseThrow(
+                () ->
+                    new ControlException(Kind.UNAUTHENTICATED, "a manager's signature is needed"));
+    return manager
+        .reports()
+        .epochs()
+        .greeted(author.nodeId(), ModelJson.read(Greeting.class, greeting.text()));
   }
 
   /// The leader has recorded where a node's session comes from. Other managers may see the node at

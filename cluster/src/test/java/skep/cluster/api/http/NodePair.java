@@ -24,6 +24,7 @@ import skep.cluster.ca.NodeIdentity;
 import skep.cluster.ca.NodeKey;
 import skep.cluster.ca.PeerIdentity;
 import skep.cluster.ca.RootCa;
+import skep.cluster.ca.SignedText;
 import skep.cluster.ca.SwarmTls;
 import skep.cluster.session.AgentMessage;
 import skep.cluster.sim.SimScheduler;
@@ -117,7 +118,12 @@ final class NodePair implements AutoCloseable {
 
     @Override
     public Standing standing(String nodeId) {
-      return new Standing(Instant.EPOCH, nodeId.equals("removed"));
+      return new Standing(Instant.EPOCH, nodeId.equals("removed"), Optional.empty());
+    }
+
+    @Override
+    public Epoch greeted(SignedText greeting) {
+      return Epoch.FIRST;
     }
 
     @Override

@@ -180,6 +180,7 @@ class WorkerAccessTest {
           "POST /nodes/w1/update",
           "DELETE /nodes/w1",
           "POST /skep/nodes/n1/await",
+          "DELETE /skep/nodes/n1/writes",
           "POST /skep/tasks/t1/restart",
           "POST /skep/volumes/create",
           "POST /skep/volumes/data/update",

@@ -74,7 +74,8 @@ public final class ManagerFaults {
             new TreeMap<>(Map.of("stalled", new Reply.Reported(report, Duration.ZERO))),
             new TreeMap<>(),
             new TreeMap<>(),
-            new StatusTable.Moment(NOW, NOW, true));
+            new StatusTable.Moment(NOW, NOW, true),
+            List.of());
     var full = new Capacity(Optional.empty(), 1, 1L << 30, 0, 0, 0);
     return StatusProblems.of(table, managers, QuorumState.STALLED, full).stream()
         .map(ReportedProblem::toProblem)

@@ -1,0 +1,212 @@
+package skep.cluster.node.manager;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
+import skep.cluster.api.Greeting;
+import skep.cluster.api.ManagerAccess;
+import skep.cluster.loop.EventLoop;
+import skep.core.dispatch.EpochRule;
+import skep.core.dispatch.EpochRule.Sighting;
+import skep.core.history.OldSideWrites;
+import skep.core.requests.ControlException;
+import skep.core.requests.ControlRequest;
+import skep.model.Epoch;
+import skep.model.KeptWrites;
+import skep.model.Node;
+import skep.model.Node.ManagerStatus;
+
+/// Looks for managers of other epochs, and does what [EpochRule] decides. On the recovered side, it
+/// stores what the old side reports. Any thread may call it; the work happens on the loop.
+public final class EpochWatch {
+  private static final Duration ASK_EVERY = Duration.ofSeconds(2);
+  private static final Duration ANNOUNCE_EVERY = Duration.ofSeconds(5);
+
+  /// The address of a lost host goes to a stranger in the end.
+  private static final Duration ANNOUNCE_FOR = Duration.ofDays(7);
+
+  /// Another swarm counts as gone after this silence.
+  private static final Duration GONE_AFTER = Duration.ofSeconds(15);
+
+  private final EventLoop loop;
+  private final ManagerAccess manager;
+  private final Peers peers;
+  private final BiConsumer<Epoch, Optional<String>> onYield;
+
+  /// Managers of other swarms, by node id.
+  private final Map<String, Rival> rivals = new ConcurrentSkipListMap<>();
+
+  /// Reports of the old side that no leader has taken yet.
+  private final Set<KeptWrites> unstored = new LinkedHashSet<>();
+
+  private volatile Optional<Sighting> successor = Optional.empty();
+
+  private record Rival(String address, long heardNanos) {}
+
+  /// The way to other managers, including those that have removed this node.
+  public interface Peers {
+    CompletableFuture<Sighting> greet(String address, Greeting greeting);
+  }
+
+  /// @param onYield receives the newer epoch, with its manager's address if that is known
+  public EpochWatch(
+      EventLoop loop,
+      ManagerAccess manager,
+      Peers peers,
+      BiConsumer<Epoch, Optional<String>> onYield) {
+    this.loop = loop;
+    this.manager = manager;
+    this.peers = peers;
+    this.onYield = onYield;
+  }
+
+  public void start() {
+    loop.execute(this::check);
+  }
+
+  private void check() {
+    loop.schedule(ASK_EVERY, this::check);
+    var group = manager.group();
+    for (var other : others()) {
+      if (group.leader().isEmpty()
+          || group.missing().stream().anyMatch(voter -> voter.id().equals(other.raftId()))) {
+        var _ = greet(other.addr()).thenAcceptAsync(this::judge, loop);
+      }
+    }
+    rivals.values().removeIf(it -> loop.nanoTime() - it.heardNanos() > GONE_AFTER.toNanos());
+    unstored.forEach(this::store);
+  }
+
+  private void judge(Sighting met) {
+    switch (EpochRule.reaction(manager.epoch(), manager.group(), manager.state(), met)) {
+      case IGNORE -> {}
+      case YIELD -> {
+        successor = Optional.of(met);
+        onYield.accept(met.epoch(), Optional.of(met.address()));
+      }
+      case TELL_LEADER -> {
+        var _ = tellLeader(greeting(Optional.of(met), Optional.empty()));
+      }
+      case TWO_SWARMS -> noteRival(met.nodeId(), met.address(), met.epoch());
+    }
+  }
+
+  /// A Raft frame or a request for this manager's report has named `epoch`.
+  public void told(Epoch epoch) {
+    if (EpochRule.yieldsToAny(manager.epoch(), manager.group().leaderless(), epoch)) {
+      loop.execute(() -> onYield.accept(epoch, Optional.empty()));
+    }
+  }
+
+  /// Takes the greeting of a node with a manager's certificate, and returns the response. The
+  /// sender's own epoch stops nothing, because a drill greets for as long as it runs.
+  public Epoch greeted(String nodeId, Greeting greeting) {
+    loop.execute(() -> take(nodeId, greeting));
+    return manager.epoch();
+  }
+
+  private void take(String nodeId, Greeting greeting) {
+    noteRival(nodeId, greeting.address(), greeting.epoch());
+    boolean isOfGroup =
+        greeting.epoch().equals(manager.epoch())
+            && manager.state().node(nodeId).flatMap(manager.group()::member).isPresent();
+    if (isOfGroup) {
+      greeting.met().ifPresent(this::judge);
+    }
+    if ((isOfGroup || greeting.epoch().isOlderThan(manager.epoch()))
+        && unstored.size() < OldSideWrites.HOSTS_MAX) {
+      greeting.held().ifPresent(unstored::add);
+    }
+  }
+
+  private void store(KeptWrites held) {
+    var requestId = "writes-%s-%s-%d".formatted(held.id(), held.updatedAt(), held.changes().size());
+    var stored =
+        manager.group().isLeader()
+            ? manager.submit(requestId, new ControlRequest.NoteWrites(held))
+            : tellLeader(greeting(Optional.empty(), Optional.of(held)));
+    var _ = stored.thenRunAsync(() -> unstored.remove(held), loop);
+  }
+
+  /// After a recovery or restore: keeps greeting the former managers, so that a side that goes on
+  /// reports two swarms.
+  public void announce(Collection<String> addresses) {
+    addresses.forEach(address -> announce(address, ANNOUNCE_FOR));
+  }
+
+  private void announce(String address, Duration left) {
+    if (left.isPositive() && others().stream().noneMatch(it -> it.addr().equals(address))) {
+      var _ = greet(address).thenAccept(met -> noteRival(met.nodeId(), address, met.epoch()));
+      loop.schedule(ANNOUNCE_EVERY, () -> announce(address, left.minus(ANNOUNCE_EVERY)));
+    }
+  }
+
+  /// Before this manager retires: tells its group why, and the recovered swarm what this side
+  /// holds. The calls need neither the loop nor the manager to go on.
+  public CompletableFuture<Void> farewell() {
+    var last = greeting(successor, Optional.empty());
+    var held = OldSideWrites.held(manager.state(), manager.group(), loop.now());
+    return CompletableFuture.allOf(
+        others().stream()
+            .map(it -> peers.greet(it.addr(), last).thenCompose(met -> report(met, last, held)))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  /// One request after the other, because a manager limits connections without a certificate.
+  private CompletableFuture<Sighting> report(Sighting to, Greeting last, List<KeptWrites> held) {
+    var sent = CompletableFuture.completedFuture(to);
+    for (var host : held) {
+      if (to.epoch().isNewerThan(last.epoch()) && !host.id().equals(to.nodeId())) {
+        var next = new Greeting(last.epoch(), last.address(), Optional.empty(), Optional.of(host));
+        sent = sent.exceptionally(_ -> to).thenCompose(_ -> peers.greet(to.address(), next));
+      }
+    }
+    return sent;
+  }
+
+  /// The addresses of the managers that run this swarm in another epoch.
+  public List<String> rivals() {
+    return rivals.values().stream().map(Rival::address).distinct().toList();
+  }
+
+  private void noteRival(String nodeId, String address, Epoch epoch) {
+    if (EpochRule.isRival(manager.epoch(), epoch)) {
+      rivals.put(nodeId, new Rival(address, loop.nanoTime()));
+    }
+  }
+
+  private CompletableFuture<Sighting> greet(String address) {
+    return peers.greet(address, greeting(Optional.empty(), Optional.empty()));
+  }
+
+  private CompletableFuture<Sighting> tellLeader(Greeting greeting) {
+    return manager
+        .group()
+        .leader()
+        .flatMap(this::addressOf)
+        .map(address -> peers.greet(address, greeting))
+        .orElseGet(() -> CompletableFuture.failedFuture(ControlException.noLeader()));
+  }
+
+  private Greeting greeting(Optional<Sighting> met, Optional<KeptWrites> held) {
+    return new Greeting(manager.epoch(), addressOf(manager.group().self()).orElse(""), met, held);
+  }
+
+  private Optional<String> addressOf(String raftId) {
+    return manager.state().manager(raftId).flatMap(Node::managerStatus).map(ManagerStatus::addr);
+  }
+
+  private List<ManagerStatus> others() {
+    return manager.state().nodes().values().stream()
+        .flatMap(node -> node.managerStatus().stream())
+        .filter(status -> !status.raftId().equals(manager.group().self()))
+        .toList();
+  }
+}

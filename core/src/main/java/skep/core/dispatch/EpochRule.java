@@ -1,0 +1,77 @@
+package skep.core.dispatch;
+
+import io.avaje.jsonb.Json;
+import java.time.Duration;
+import skep.core.store.ClusterState;
+import skep.model.Epoch;
+import skep.view.GroupView;
+
+/// Decides what a side of the swarm does when it meets a manager of another epoch. Pure.
+///
+/// A side with a leader yields only to a voter that the leader misses, and that responds at its
+/// recorded address. Any other manager may be a drill from a backup, or a clone. A side without a
+/// leader yields to every newer epoch, but an election does not count as being without a leader.
+public final class EpochRule {
+  /// Longer than an election takes.
+  private static final Duration LEADERLESS_LIMIT = Duration.ofSeconds(5);
+
+  private EpochRule() {}
+
+  public enum Reaction {
+    IGNORE,
+    /// Stop managing for good.
+    YIELD,
+    /// Only the leader knows which voters are missing.
+    TELL_LEADER,
+    TWO_SWARMS
+  }
+
+  /// A manager that this side has met.
+  ///
+  /// @param nodeId from its certificate
+  /// @param address at which this side has reached it
+  @Json
+  public record Sighting(
+      @Json.Property("Epoch") Epoch epoch,
+      @Json.Property("NodeID") String nodeId,
+      @Json.Property("Addr") String address) {}
+
+  /// For a manager that has dialled the address of another member of its group.
+  public static Reaction reaction(Epoch own, GroupView group, ClusterState state, Sighting met) {
+    if (!isRival(own, met.epoch())) {
+      return Reaction.IGNORE;
+    }
+    if (!met.epoch().isNewerThan(own) || state.isRemoved(met.nodeId())) {
+      return Reaction.TWO_SWARMS;
+    }
+    var voter =
+        state
+            .node(met.nodeId())
+            .filter(
+                node ->
+                    node.managerStatus().filter(it -> it.addr().equals(met.address())).isPresent())
+            .flatMap(group::member)
+            .filter(GroupView.Member::voter);
+    if (voter.isEmpty()) {
+      return yieldsToAny(own, group.leaderless(), met.epoch())
+          ? Reaction.YIELD
+          : Reaction.TWO_SWARMS;
+    }
+    if (group.isLeader()) {
+      return group.answers(voter.get()) ? Reaction.TWO_SWARMS : Reaction.YIELD;
+    }
+    return group.leader().isPresent() ? Reaction.TELL_LEADER : Reaction.YIELD;
+  }
+
+  /// For an epoch from any other source, and for agents, which do not know the group.
+  ///
+  /// @param leaderless how long no leader of the epoch `own` has been known
+  public static boolean yieldsToAny(Epoch own, Duration leaderless, Epoch other) {
+    return other.isNewerThan(own) && leaderless.compareTo(LEADERLESS_LIMIT) >= 0;
+  }
+
+  /// Whether `other` is newer, or comes from another recovery with the same number.
+  public static boolean isRival(Epoch own, Epoch other) {
+    return !other.equals(own) && !other.isOlderThan(own);
+  }
+}

@@ -1,0 +1,103 @@
+package skep.core.history;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import skep.core.store.ClusterState;
+import skep.model.ClusterObject.Version;
+import skep.model.HistoryEntry;
+import skep.model.KeptWrites;
+import skep.model.Limits;
+import skep.model.Node;
+import skep.model.Node.NodeState;
+import skep.model.Volume;
+import skep.view.GroupView;
+
+/// Compares what the old side of a recovery holds with what the recovered swarm has. Pure.
+public final class OldSideWrites {
+  /// For the volumes and for the changes of a host, so that they fit into one small request.
+  public static final int LISTED_MAX = 25;
+
+  /// Limits what removed nodes can make the swarm store.
+  public static final int HOSTS_MAX = 200;
+
+  private static final int NAME_CHARS_MAX = 60;
+
+  private OldSideWrites() {}
+
+  /// What a manager of the old side reports. Only with a leader does it know which other hosts run.
+  public static List<KeptWrites> held(ClusterState state, GroupView group, Instant now) {
+    var self = state.manager(group.self());
+    var running = List.of(NodeState.READY, NodeState.DISCONNECTED);
+    return state.nodes().values().stream()
+        .filter(
+            node ->
+                self.equals(Optional.of(node))
+                    || (group.leader().isPresent() && running.contains(node.status().state())))
+        .map(node -> heldBy(state, node, self.equals(Optional.of(node)), now))
+        .toList();
+  }
+
+  private static KeptWrites heldBy(ClusterState state, Node node, boolean hasLog, Instant now) {
+    var changes = new TreeMap<String, String>();
+    HistorySeries.CHANGES.entries(state).descendingMap().values().stream()
+        .limit(hasLog ? LISTED_MAX : 0)
+        .forEach(entry -> changes.put(entry.id(), line(entry)));
+    var volumes =
+        state.all(Volume.KIND).values().stream()
+            .filter(volume -> volume.homeOn(node.id()).isPresent())
+            .map(Volume::name)
+            .limit(LISTED_MAX);
+    return new KeptWrites(node.id(), Version.NONE, now, node.name(), volumes.toList(), changes);
+  }
+
+  /// The part of `held` that the recovered swarm lacks, together with the changes that it knows to
+  /// be on that host. Empty if it lacks nothing.
+  public static Optional<KeptWrites> lacked(ClusterState state, KeptWrites held) {
+    var own = HistorySeries.CHANGES.entries(state);
+    var changes = new TreeMap<>(held.changes());
+    // A change from before this swarm's oldest entry cannot be compared.
+    changes.keySet().removeIf(id -> !own.isEmpty() && id.compareTo(own.firstKey()) < 0);
+    held.changes().keySet().stream()
+        .flatMap(id -> state.object(HistoryEntry.KIND, id).stream())
+        .forEach(entry -> changes.remove(entry.id(), line(entry)));
+    if (changes.isEmpty()) { // Only the host itself reports its log.
+      state.object(KeptWrites.KIND, held.id()).ifPresent(known -> changes.putAll(known.changes()));
+    }
+    var volumes = held.volumes().stream().filter(name -> !isTracked(state, held, name)).toList();
+    return volumes.isEmpty() && changes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new KeptWrites(
+                held.id(), Version.NONE, held.updatedAt(), held.name(), volumes, changes));
+  }
+
+  /// Whether the host's copy is the volume's home, or diverged data with a problem of its own. A
+  /// removed host may have joined again under its name.
+  private static boolean isTracked(ClusterState state, KeptWrites held, String name) {
+    var volume = state.object(Volume.KIND, name);
+    return state.nodes().values().stream()
+        .filter(
+            node ->
+                node.id().equals(held.id())
+                    || (node.name().equals(held.name())
+                        && node.createdAt().isAfter(held.updatedAt())))
+        .map(Node::id)
+        .anyMatch(
+            id ->
+                volume
+                    .filter(it -> it.homeOn(id).isPresent() || it.divergedOn(id).isPresent())
+                    .isPresent());
+  }
+
+  private static String line(HistoryEntry entry) {
+    return "%s %s %s at %s"
+        .formatted(
+            entry.action(),
+            entry.objectKind(),
+            Limits.shortened(entry.name(), NAME_CHARS_MAX),
+            entry.time().truncatedTo(ChronoUnit.SECONDS));
+  }
+}
