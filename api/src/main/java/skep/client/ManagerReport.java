@@ -160,12 +160,23 @@ public record ManagerReport(
   /// @param answers whether it takes part in the group, as far as this manager can see
   /// @param matchIndex end of its log as the leader knows it; absent on others
   /// @param lastContactMs time since its last message; absent: none since this manager started
+  /// @param isBehind whether the leader hears it, but its log lacks entries and does not advance;
+  ///   false on others, and from earlier versions
   @Json
   public record Member(
       @Json.Property("ID") String id,
       @Json.Property("Answers") boolean answers,
       @Json.Property("MatchIndex") Optional<Long> matchIndex,
-      @Json.Property("LastContactMs") Optional<Long> lastContactMs) {
+      @Json.Property("LastContactMs") Optional<Long> lastContactMs,
+      @Json.Property("Behind") boolean isBehind) {
+
+    /// A member that is not behind.
+    public Member(
+        String id, boolean answers, Optional<Long> matchIndex, Optional<Long> lastContactMs) {
+      this(id, answers, matchIndex, lastContactMs, false);
+    }
+
+    @Json.Creator
     public Member {
       matchIndex = Fields.option(matchIndex);
       lastContactMs = Fields.option(lastContactMs);

@@ -1,6 +1,7 @@
 package skep.view;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import skep.model.Node;
@@ -56,13 +57,27 @@ public record GroupView(
   /// @param sinceHeard time since its last message of any kind; empty: none since this member
   ///   started
   /// @param matchIndex end of its log as the leader knows it; empty on others
+  /// @param isBehind whether the leader hears it, but its log lacks entries and does not advance;
+  ///   false on others
   public record Member(
       String id,
       boolean voter,
       boolean isLinked,
       Optional<Duration> sinceRaft,
       Optional<Duration> sinceHeard,
-      Optional<Long> matchIndex) {
+      Optional<Long> matchIndex,
+      boolean isBehind) {
+
+    /// A member that is not behind.
+    public Member(
+        String id,
+        boolean voter,
+        boolean isLinked,
+        Optional<Duration> sinceRaft,
+        Optional<Duration> sinceHeard,
+        Optional<Long> matchIndex) {
+      this(id, voter, isLinked, sinceRaft, sinceHeard, matchIndex, false);
+    }
 
     private boolean hadContactWithin(Duration limit) {
       return isLinked && sinceRaft.filter(age -> age.compareTo(limit) < 0).isPresent();
@@ -88,10 +103,24 @@ public record GroupView(
     return role == RaftRole.LEADER;
   }
 
-  /// Whether `member` takes part, as far as this member can see. Followers with a live leader
-  /// exchange no raft messages, so only the transport's connection counts; the same holds just
-  /// after the leader is lost.
+  /// Whether `member` takes part, as far as this member can see. A voter that is behind can replace
+  /// no other, so it counts only if there is no majority without it. Such a group is stalled, but
+  /// has not lost its quorum: it can still elect another leader.
   public boolean answers(Member member) {
+    if (!member.isBehind() || !isInContact(member)) {
+      return isInContact(member);
+    }
+    var voters = members.stream().filter(Member::voter).toList();
+    return voters.stream()
+        .filter(this::isInContact)
+        .sorted(Comparator.comparing(Member::isBehind))
+        .limit(voters.size() / 2 + 1)
+        .anyMatch(member::equals);
+  }
+
+  /// Followers with a live leader exchange no raft messages, so only the transport's connection
+  /// counts; the same holds just after the leader is lost.
+  private boolean isInContact(Member member) {
     if (member.id().equals(self)) {
       return role != RaftRole.STOPPED;
     }

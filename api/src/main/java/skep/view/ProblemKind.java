@@ -36,6 +36,8 @@ public enum ProblemKind {
   /// A host is short of something else that the node needs, such as process ids.
   RESOURCE_SHORT(Subject.RESOURCE),
   MANAGER_UNREACHABLE(Subject.MANAGER),
+  /// The leader hears it, but its log lacks entries and does not advance.
+  MANAGER_BEHIND(Subject.MANAGER),
   MANAGER_CERTIFICATE(Subject.MANAGER),
   /// It takes part in the group, but cannot run commands. Only a checked status finds this.
   MANAGER_UNUSABLE(Subject.MANAGER),

@@ -61,7 +61,15 @@ public record GroupStatus(
   /// @param matchIndex last entry known to be in its log; 0 until it has answered in this term
   /// @param lag entries of the leader's log that it may lack
   /// @param sinceContact time since its last response, or since this leader was elected
-  public record Follower(long matchIndex, long lag, Duration sinceContact) {}
+  /// @param stuck how long it has been in contact and has lacked entries without taking any
+  public record Follower(long matchIndex, long lag, Duration sinceContact, Duration stuck) {
+    /// Twice the time for which a slow disk may delay a write.
+    private static final Duration STUCK_LIMIT = DiskPause.WRITE_MAX.multipliedBy(2);
+
+    boolean isBehind() {
+      return stuck.compareTo(STUCK_LIMIT) >= 0;
+    }
+  }
 
   /// Time since each other manager was last heard from, by raft id. A manager that has sent nothing
   /// since this one started is absent.

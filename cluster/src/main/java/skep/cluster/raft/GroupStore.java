@@ -255,13 +255,15 @@ public final class GroupStore implements Store, GroupMembers, RaftStateMachine, 
 
   private static GroupView.Member member(GroupStatus status, String id) {
     var contacts = status.contacts();
+    var follower = Optional.ofNullable(status.followers().get(id));
     return new GroupView.Member(
         id,
         status.voters().contains(id),
         status.reachable().contains(id),
         Optional.ofNullable(contacts.raft().get(id)),
         Optional.ofNullable(contacts.link().get(id)),
-        Optional.ofNullable(status.followers().get(id)).map(GroupStatus.Follower::matchIndex));
+        follower.map(GroupStatus.Follower::matchIndex),
+        follower.filter(GroupStatus.Follower::isBehind).isPresent());
   }
 
   private static CompletableFuture<ClusterState> failing(CompletableFuture<ClusterState> done) {

@@ -42,6 +42,10 @@ public final class RaftGroup {
   private static final long MAX_PROMOTION_LAG = 100;
 
   private static final Duration PROMOTION_LIMIT = Duration.ofSeconds(60);
+
+  /// A follower that is silent for this long is unreachable, not behind.
+  private static final Duration SILENCE = Duration.ofSeconds(2);
+
   private static final System.Logger LOG = System.getLogger(RaftGroup.class.getName());
 
   private final RaftGroupConfig config;
@@ -51,6 +55,7 @@ public final class RaftGroup {
   private final RaftCore core;
   private volatile GroupStatus status;
   private volatile long leaderLostNanos;
+  private long reportedMillis;
 
   private RaftGroup(RaftGroupConfig config, RaftPorts ports) {
     this.config = config;
@@ -401,8 +406,10 @@ public final class RaftGroup {
                   new GroupStatus.Follower(
                       match,
                       log.getLastLogOrSnapshotIndex() - match,
-                      clock.real(Math.max(0, now - at))));
+                      clock.real(Math.max(0, now - at)),
+                      stuck(ModelCodec.idOf(member), match, now)));
             });
+    reportedMillis = now;
     return new GroupStatus(
         config.self(),
         role(report),
@@ -417,6 +424,15 @@ public final class RaftGroup {
         followers,
         new TreeSet<>(),
         LastContact.NONE);
+  }
+
+  /// See [GroupStatus.Follower#stuck]. The clock stands still while this leader waits for its disk.
+  private Duration stuck(String id, long match, long nowMillis) {
+    var before = status.followers().get(id);
+    boolean isSilent = core.contactAges().getOrDefault(id, SILENCE).compareTo(SILENCE) >= 0;
+    return before == null || before.lag() == 0 || match > before.matchIndex() || isSilent
+        ? Duration.ZERO
+        : before.stuck().plus(clock.real(nowMillis - reportedMillis));
   }
 
   private static RaftRole role(RaftNodeReport report) {

@@ -108,7 +108,8 @@ public final class FakeManager implements ManagerAccess {
         member.isLinked(),
         sinceContact,
         sinceContact,
-        Optional.of(group.commitIndex()).filter(_ -> group.isLeader()));
+        Optional.of(group.commitIndex()).filter(_ -> group.isLeader()),
+        member.isBehind());
   }
 
   @Override

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import skep.base.testing.Seeds;
 import skep.cluster.sim.SimScheduler;
@@ -161,6 +163,84 @@ class RaftSimulationTest {
 
     assertThat(connected).isCompleted();
     assertThat(cutOff).isCompletedExceptionally();
+  }
+
+  /// The leader stays, and remembers what that follower has acknowledged. After a long time, only
+  /// its snapshot has the missing entries.
+  @ParameterizedTest
+  @CsvSource({"1, 2, 3", "2, 2, 100", "3, 3, 3", "4, 3, 100", "5, 5, 3", "6, 5, 100"})
+  void a_follower_whose_disk_went_back_catches_up(long seed, int managers, int lostWrites) {
+    var scheduler = new SimScheduler(seed);
+    var world = new RaftWorld(scheduler, managers);
+    world.network().slow(0, 1);
+    scheduler.runFor(Duration.ofSeconds(5));
+    var leader = world.leader().orElseThrow();
+    var before = leader.status();
+    var follower = follower(world);
+    var log = follower.disk.contents();
+    var acks = follower.disk.readAcks();
+    int writes = world.history().acknowledgedCount() + lostWrites;
+    assertThat(scheduler.runUntil(() -> world.history().acknowledgedCount() > writes, TORMENT))
+        .isTrue();
+    world.quiet();
+    scheduler.runFor(Duration.ofSeconds(1));
+
+    follower.crash();
+    follower.disk.contents(log);
+    follower.disk.acks(acks);
+    follower.start();
+    long events = scheduler.eventCount();
+    scheduler.afterEveryEvent(
+        () -> assertThat(scheduler.eventCount() - events).as("no resend loop").isLessThan(2_000));
+    assertThat(follower.status().lastLogIndex()).isLessThan(leader.status().commitIndex());
+
+    assertThat(scheduler.runUntil(world::isSettled, Duration.ofSeconds(3)))
+        .as("%s", world)
+        .isTrue();
+    assertThat(leader.status().term()).isEqualTo(before.term());
+    assertThat(leader.status().voters()).isEqualTo(before.voters());
+    assertThat(bugs).isEmpty();
+  }
+
+  /// The leader hears its requests for votes.
+  @Test
+  void a_follower_that_takes_no_entries_is_behind_until_another_manager_leads() {
+    var scheduler = new SimScheduler(1);
+    var world = new RaftWorld(scheduler, 3);
+    world.network().slow(0, 1);
+    scheduler.runFor(Duration.ofSeconds(15));
+    assertThat(behind(world)).isEmpty();
+    var leader = world.leader().orElseThrow();
+    var stuck = follower(world);
+
+    world.network().cut(leader.id, stuck.id);
+    scheduler.runFor(Duration.ofSeconds(15));
+    assertThat(behind(world)).containsExactly(stuck.id);
+
+    var third =
+        world.managers().stream().filter(it -> !List.of(leader, stuck).contains(it)).findAny();
+    var _ = leader.group().transferLeadership(third.orElseThrow().id);
+    scheduler.runFor(Duration.ofSeconds(15));
+    assertThat(world.leader()).isEqualTo(third);
+    assertThat(behind(world)).isEmpty();
+
+    stuck.crash();
+    scheduler.runFor(Duration.ofSeconds(15));
+    assertThat(behind(world)).as("a dead manager is only unreachable").isEmpty();
+  }
+
+  private static RaftWorld.Manager follower(RaftWorld world) {
+    return world.managers().stream()
+        .filter(it -> !it.status().isLeader())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static List<String> behind(RaftWorld world) {
+    return world.leader().orElseThrow().status().followers().entrySet().stream()
+        .filter(follower -> follower.getValue().isBehind())
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   @Test

@@ -35,7 +35,12 @@ public enum DoctorCheck {
       ProblemKind.CAPACITY_LOW,
       ProblemKind.TWO_SWARMS,
       ProblemKind.MANAGER_UNUSABLE),
-  QUORUM("quorum", CheckScope.LISTED, ProblemKind.LEADER_STALLED, ProblemKind.MANAGER_UNREACHABLE),
+  QUORUM(
+      "quorum",
+      CheckScope.LISTED,
+      ProblemKind.LEADER_STALLED,
+      ProblemKind.MANAGER_BEHIND,
+      ProblemKind.MANAGER_UNREACHABLE),
   CLOCKS("clocks", CheckScope.LISTED, ProblemKind.CLOCK_SKEW),
   CERTIFICATES("certificates", CheckScope.LISTED, ProblemKind.CERTIFICATE_FAILING),
   NODES(

@@ -251,7 +251,8 @@ public final class StatusEndpoints {
         member.id(),
         sight.answers(member),
         isSelf ? Optional.of(sight.lastIndex()) : member.matchIndex(),
-        isSelf ? Optional.of(0L) : member.sinceHeard().map(Duration::toMillis));
+        isSelf ? Optional.of(0L) : member.sinceHeard().map(Duration::toMillis),
+        member.isBehind());
   }
 
   private static String word(LeaderStatus standing) {

@@ -69,6 +69,9 @@ final class StatusProblems {
     var absence = absence(manager);
     if (left.filter(Duration::isNegative).isPresent()) {
       add(ProblemKind.MANAGER_CERTIFICATE, manager, true, "has an expired certificate", info);
+    } else if (isBehind(manager)) {
+      var cause = "is behind: it answers, but takes no entries of the leader's log";
+      add(ProblemKind.MANAGER_BEHIND, manager, manager.voter(), cause, anotherLeader());
     } else if (absence.isPresent()) {
       add(ProblemKind.MANAGER_UNREACHABLE, manager, manager.voter(), absence.get(), info);
     } else if (manager.leader() && quorum == QuorumState.STALLED) {
@@ -90,6 +93,19 @@ final class StatusProblems {
               .formatted(QuorumText.age(left.get()));
       add(ProblemKind.MANAGER_CERTIFICATE, manager, false, cause, info);
     }
+  }
+
+  private boolean isBehind(Manager manager) {
+    return table.asLeaderSees(manager.id()).filter(ManagerReport.Member::isBehind).isPresent();
+  }
+
+  /// A new leader examines each log again, over other connections.
+  private String anotherLeader() {
+    return managers.stream()
+        .filter(other -> other.voter() && other.reachable() && !other.leader() && !isBehind(other))
+        .map(other -> "skep swarm transfer-leader " + other.name())
+        .findFirst()
+        .orElseGet(() -> restart(table.nameOf(table.sight().leader().orElseThrow())));
   }
 
   private static String restart(String name) {

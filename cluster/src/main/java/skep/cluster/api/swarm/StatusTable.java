@@ -166,7 +166,7 @@ record StatusTable(
         .filter(ManagerReport::isLeader);
   }
 
-  private Optional<ManagerReport.Member> asLeaderSees(String id) {
+  Optional<ManagerReport.Member> asLeaderSees(String id) {
     return leadersReport()
         .flatMap(
             report ->

@@ -15,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.testing.Await;
 import skep.client.ManagerReport;
 import skep.client.RegistryRequests;
@@ -135,6 +137,35 @@ class QuorumLossTest {
     peers.put("10.0.0.1:2377 /skep/manager", says(report("n2", "leader", "led")));
     checkGets("10.0.0.1:2377", asWorker);
     assertProblem("alpha cannot run commands: the leader treats it as a worker");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true,  false, skep swarm transfer-leader beta",
+    "true,  true,  'on alpha: systemctl restart skep'",
+    "false, false, 'on alpha: systemctl restart skep'"
+  })
+  void a_voter_that_is_behind_is_no_reserve_and_no_reason_to_recover(
+      boolean isBetaUp, boolean isBetaBehind, String fix) {
+    var beta = isBetaBehind ? behind("n2") : SampleGroup.member("n2", true, isBetaUp);
+    var all = List.of(SampleGroup.member("n1", true, true), beta, behind("n9"));
+    manager.setGroup(SampleGroup.group("n1", RaftRole.LEADER, 7, Optional.of("n1"), 42, all));
+
+    var status = status();
+
+    assertThat(status.state()).isEqualTo("DEGRADED");
+    assertThat(status.tolerance()).isZero();
+    assertThat(manager.group().hasQuorum()).isTrue();
+    assertThat(status.warnings()).noneMatch(text -> text.contains("recover"));
+    assertThat(status.problems())
+        .filteredOn(problem -> problem.id().equals("n9"))
+        .map(problem -> problem.kind() + ": " + problem.fix())
+        .containsExactly("manager-behind: " + fix);
+  }
+
+  private static GroupView.Member behind(String id) {
+    var now = Optional.of(Duration.ZERO);
+    return new GroupView.Member(id, true, true, now, now, Optional.of(8L), true);
   }
 
   @Test
