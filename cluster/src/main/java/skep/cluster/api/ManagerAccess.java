@@ -25,7 +25,14 @@ public interface ManagerAccess {
   /// The state as last applied on this manager.
   ClusterState state();
 
-  /// When {@link #state} was last known to be up to date: at the last message from a leader.
+  /// The state to show and to back up. After a start, Raft applies most of the log only when a
+  /// leader confirms it; until then, this is the state of the whole log. That may include entries
+  /// that will never be committed, so nothing may act on it.
+  default ClusterState knownState() {
+    return state();
+  }
+
+  /// When {@link #knownState} was last known to be up to date.
   Instant asOf();
 
   /// The epoch of the swarm that this manager belongs to.

@@ -57,7 +57,7 @@ public final class Managers {
   }
 
   public static String hostname(ManagerAccess manager) {
-    return nameOf(manager.state(), manager.group().self());
+    return nameOf(manager.knownState(), manager.group().self());
   }
 
   /// A manager's name for people.

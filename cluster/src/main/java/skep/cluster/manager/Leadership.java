@@ -7,7 +7,7 @@ import skep.core.store.ClusterState;
 
 /// State of this manager's leadership: whether it leads and is up to date. A new leader first gets
 /// every change acknowledged before its election, by a read barrier that it requests until one
-/// succeeds. Only on the loop.
+/// succeeds. Only on the loop, except for {@link #isReady}.
 final class Leadership {
   private static final Duration BARRIER_RETRY = Duration.ofMillis(200);
 
@@ -19,7 +19,7 @@ final class Leadership {
   private int reign;
 
   private boolean isHeld;
-  private boolean isReady;
+  private volatile boolean isReady;
 
   /// @param onReady receives the state after each read barrier, once {@link #isReady} is true
   Leadership(EventLoop loop, Store store, Consumer<ClusterState> onReady) {

@@ -233,7 +233,7 @@ final class Recovery implements RecoveryControl {
     var row =
         NewEpoch.remaining(state, self.identity().nodeId())
             .withManagerStatus(Optional.of(SwarmAdmission.managerStatus(self.raftId(), advertise)));
-    var batch = NewEpoch.afterLostQuorum(state, row, InstantSource.system().instant());
+    var batch = NewEpoch.afterLostQuorum(state, row, manager(self).asOf(), clock.instant());
     if (manager(self).isReadOnly()) {
       log.repair();
     }

@@ -8,6 +8,7 @@ import io.microraft.exception.IndeterminateStateException;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
+import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.report.RaftNodeReportListener;
 import io.microraft.statemachine.StateMachine;
@@ -59,6 +60,7 @@ final class RaftCore implements Transport {
   private final DiskPause pause;
   private final RaftNodeImpl node;
   private final AtomicInteger queued = new AtomicInteger();
+  private volatile boolean hasCaughtUp;
 
   /// When a message of each other manager was last handled, by raft id; monotonic.
   private final ConcurrentMap<String, Long> lastContactNanos = new ConcurrentHashMap<>();
@@ -196,9 +198,29 @@ final class RaftCore implements Transport {
     }
     clock.slowDown(timeouts.slowdown(now));
     node.handle(message);
+    if (message.getTerm() == node.state().term()) {
+      if (message instanceof AppendEntriesRequest request) {
+        hasCaughtUp = hasCommitted(request);
+      } else if (message instanceof InstallSnapshotRequest) {
+        hasCaughtUp = false;
+      }
+    }
     if (node.state().leader() != null) {
       timeouts.leaderKnown();
     }
+  }
+
+  /// A new leader knows what is committed only once it has committed an entry of its own term.
+  private boolean hasCommitted(AppendEntriesRequest request) {
+    var log = node.state().log();
+    long index = node.state().commitIndex();
+    var entry = index == log.snapshotIndex() ? log.snapshotEntry() : log.getLogEntry(index);
+    return index >= request.getCommitIndex() && entry.getTerm() == request.getTerm();
+  }
+
+  /// See [RaftGroup#hasCaughtUp]. Any thread.
+  boolean hasCaughtUp() {
+    return hasCaughtUp;
   }
 
   @Override

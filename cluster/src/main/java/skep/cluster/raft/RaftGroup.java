@@ -144,6 +144,11 @@ public final class RaftGroup {
         new LastContact(core.contactAges(), ports.transport().contactAges(), leaderless));
   }
 
+  /// Whether this follower had applied all committed entries at the leader's last message.
+  public boolean hasCaughtUp() {
+    return core.hasCaughtUp();
+  }
+
   /// This manager's newest entry, acknowledged or not.
   public CompletableFuture<LogEnd> logEnd() {
     var state = ports.log().state();

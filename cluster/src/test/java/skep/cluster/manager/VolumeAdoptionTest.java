@@ -43,7 +43,8 @@ class VolumeAdoptionTest {
 
   private void recover() {
     var draft = new Draft(world.state());
-    NewEpoch.afterLostQuorum(world.state(), Lookup.node(world.state(), "n1"), world.now())
+    NewEpoch.afterLostQuorum(
+            world.state(), Lookup.node(world.state(), "n1"), world.now(), world.now())
         .actions()
         .forEach(draft::add);
     world.commit(draft);

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static skep.base.testing.Await.await;
 
 import java.nio.file.Files;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -15,6 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import skep.client.ApiClient;
 import skep.client.SwarmRequests.RestoreRequest;
+import skep.cluster.node.state.StateDirectory;
+import skep.core.history.Timeline;
 import skep.model.ModelJson;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
@@ -85,6 +89,48 @@ final class RejoinTest extends NodesTest {
       await("it votes", () -> view.get().status().orElseThrow().reachable() == 2);
       assertThat(info("m2").nodeId()).isEqualTo(m2);
     }
+  }
+
+  @Test
+  void a_manager_that_starts_alone_shows_and_backs_up_its_whole_log() throws Exception {
+    post("m1", "/configs/create", "{\"Name\":\"newest\",\"Data\":\"eA==\"}");
+    long revision = state("m1").revision();
+    EmbeddedNodes.closeAll(List.of(taken("m1"), taken("m2")));
+    var stopped = Instant.now();
+    // A vote or a copy of the file has this effect.
+    Files.setLastModifiedTime(
+        directory("m1").resolve("raft/raft.log"), FileTime.from(stopped.plusSeconds(60)));
+
+    start("m1");
+    var backup = daemon("m1").node().recoveryControl().backup().join();
+
+    assertThat(backup.revision()).isGreaterThanOrEqualTo(revision);
+    assertThat(backup.source()).isEqualTo("m1");
+    assertThat(backup.asOf()).isBefore(stopped);
+    assertThat(api("m1").get("/configs").body()).contains("newest");
+    assertThat(daemon("m1").node().recoveryControl().survey().join().managers())
+        .map(row -> row.name() + " " + row.addr())
+        .containsExactly("m1 " + address("m1"), "m2 " + address("m2"));
+    assertThat(state("m1").revision()).as("the state that acts").isLessThan(revision);
+  }
+
+  @Test
+  void the_first_leader_after_a_long_stop_records_the_lost_quorum() throws Exception {
+    EmbeddedNodes.closeAll(List.of(taken("m1"), taken("m2")));
+    var lostAt = Instant.now().minusSeconds(600).truncatedTo(ChronoUnit.SECONDS);
+    for (var name : List.of("m1", "m2")) {
+      new StateDirectory(directory(name)).confirmLog(lostAt);
+      start(name);
+    }
+
+    await(
+        "the history has it",
+        () ->
+            new Timeline(state("m1"))
+                .entries().stream()
+                    .anyMatch(
+                        entry ->
+                            entry.action().equals("quorum lost") && entry.time().equals(lostAt)));
   }
 
   @Test

@@ -194,6 +194,8 @@ class RaftSimulationTest {
         () -> assertThat(scheduler.eventCount() - events).as("no resend loop").isLessThan(2_000));
     assertThat(follower.status().lastLogIndex()).isLessThan(leader.status().commitIndex());
 
+    assertThat(scheduler.runUntil(follower.group()::hasCaughtUp, Duration.ofSeconds(3))).isTrue();
+    assertThat(follower.machine().applied()).isEqualTo(leader.machine().applied());
     assertThat(scheduler.runUntil(world::isSettled, Duration.ofSeconds(3)))
         .as("%s", world)
         .isTrue();

@@ -224,13 +224,13 @@ final class SimCluster {
   void recover(Host survivor) {
     var state = survivor.manager().orElseThrow().store().state();
     var self = NewEpoch.remaining(state, nodeId(survivor.name));
-    beginEpoch(survivor, state, NewEpoch.afterLostQuorum(state, self, world.now()));
+    beginEpoch(survivor, state, NewEpoch.afterLostQuorum(state, self, world.now(), world.now()));
   }
 
   /// The same with an earlier state, so that the swarm's revision goes back.
   void restore(Host survivor, ClusterState backup) {
     var self = NewEpoch.remaining(backup, nodeId(survivor.name));
-    beginEpoch(survivor, backup, NewEpoch.fromBackup(backup, self, world.now()));
+    beginEpoch(survivor, backup, NewEpoch.fromBackup(backup, self, world.now(), world.now()));
   }
 
   private void beginEpoch(Host survivor, ClusterState from, Batch first) {

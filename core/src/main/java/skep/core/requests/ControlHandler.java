@@ -15,6 +15,7 @@ import skep.core.deployments.Deployments;
 import skep.core.deployments.Deployments.DeploymentRequest;
 import skep.core.deployments.VisitorTerms;
 import skep.core.history.AccessRecorder;
+import skep.core.history.QuorumHistory;
 import skep.core.orchestrator.EarlierRuns;
 import skep.core.orchestrator.StopOrder;
 import skep.core.requests.ControlException.Kind;
@@ -102,6 +103,11 @@ public final class ControlHandler {
       case ControlRequest.PutUser(var user) -> users().put(user);
       case ControlRequest.RemoveUser(var name) -> new UserRules(draft, now).remove(name);
       case ControlRequest.RecordAccess(var entry) -> AccessRecorder.record(draft, entry);
+      case ControlRequest.RecordQuorumLoss(var since) -> {
+        allManagersKnow(Feature.HISTORY);
+        QuorumHistory.back(draft, since, now);
+        yield "";
+      }
       case ControlRequest.CreateVolume create -> volumes().create(create);
       case ControlRequest.UpdateVolume update -> volumes().update(update);
       case ControlRequest.SetVolumeHome home -> volumes().setHome(home);

@@ -1,6 +1,7 @@
 package skep.core.requests;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -115,6 +116,9 @@ public sealed interface ControlRequest {
 
   /// Adds what a user did or was refused to the history.
   record RecordAccess(HistoryEntry entry) implements ControlRequest {}
+
+  /// Records in the history that the managers have had no quorum until now.
+  record RecordQuorumLoss(Instant since) implements ControlRequest {}
 
   /// Replaces one task of a service with a new one.
   record RestartTask(String task) implements ControlRequest {}

@@ -2,6 +2,7 @@ package skep.core.requests;
 
 import java.time.Instant;
 import java.util.Optional;
+import skep.core.history.QuorumHistory;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
@@ -29,19 +30,28 @@ public final class NewEpoch {
   /// that does not report in the usual time is marked Down; until then, its tasks stay.
   ///
   /// @param self node of the remaining manager, after the change
-  public static Batch afterLostQuorum(ClusterState state, Node self, Instant now) {
-    return batch(state, self, new NodeStatus(NodeState.UNKNOWN, UNHEARD, ""), now);
+  /// @param asOf when `state` was last known to be up to date
+  public static Batch afterLostQuorum(ClusterState state, Node self, Instant asOf, Instant now) {
+    var draft = draft(state, self, new NodeStatus(NodeState.UNKNOWN, UNHEARD, ""), now);
+    var others =
+        state.nodes().values().stream()
+            .filter(node -> node.managerStatus().isPresent() && !node.id().equals(self.id()));
+    QuorumHistory.recovered(draft, self, others.map(Node::name).sorted().toList(), asOf, now);
+    return draft.batch();
   }
 
   /// After a restore on a new host: all nodes are Down until they report, so their tasks move to
   /// other nodes.
   ///
   /// @param self node of the new manager
-  public static Batch fromBackup(ClusterState state, Node self, Instant now) {
-    return batch(state, self, new NodeStatus(NodeState.DOWN, ELSEWHERE, ""), now);
+  /// @param asOf when `state` was last known to be up to date
+  public static Batch fromBackup(ClusterState state, Node self, Instant asOf, Instant now) {
+    var draft = draft(state, self, new NodeStatus(NodeState.DOWN, ELSEWHERE, ""), now);
+    QuorumHistory.restored(draft, asOf, now);
+    return draft.batch();
   }
 
-  private static Batch batch(ClusterState state, Node self, NodeStatus others, Instant now) {
+  private static Draft draft(ClusterState state, Node self, NodeStatus others, Instant now) {
     var draft = new Draft(state);
     for (var node : state.nodes().values()) {
       if (!node.id().equals(self.id())) {
@@ -50,7 +60,7 @@ public final class NewEpoch {
     }
     draft.put(self.withUpdatedAt(now));
     VolumeReports.distrust(draft, now);
-    return draft.batch();
+    return draft;
   }
 
   private static Node other(Node node, NodeStatus unseen) {

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import skep.core.SampleGroup;
+import skep.core.history.Timeline;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
@@ -19,6 +22,11 @@ import skep.model.Node.NodeStatus;
 
 class NewEpochTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
+  private static final Instant EARLIER = NOW.minusSeconds(600);
+
+  private static List<String> history(ClusterState state) {
+    return new Timeline(state).entries().stream().map(it -> it.time() + " " + it.action()).toList();
+  }
 
   private static Node manager(String id) {
     return StoredObjects.node(id, NodeRole.MANAGER)
@@ -62,7 +70,11 @@ class NewEpochTest {
     var before = swarm();
 
     var after =
-        applied(before, NewEpoch.afterLostQuorum(before, NewEpoch.remaining(before, "m1"), NOW));
+        applied(
+            before,
+            NewEpoch.afterLostQuorum(before, NewEpoch.remaining(before, "m1"), EARLIER, NOW));
+
+    assertThat(history(after)).containsExactly(EARLIER + " quorum lost", NOW + " recovered");
 
     assertThat(shown(after, "m1")).isEqualTo("manager ready m1:2377");
     assertThat(shown(after, "m2")).isEqualTo("worker unknown");
@@ -78,11 +90,24 @@ class NewEpochTest {
   void from_a_backup_all_nodes_but_the_new_one_are_down() {
     var before = swarm();
 
-    var after = applied(before, NewEpoch.fromBackup(before, manager("n9"), NOW));
+    var after = applied(before, NewEpoch.fromBackup(before, manager("n9"), EARLIER, NOW));
+
+    assertThat(history(after)).containsExactly(NOW + " restored");
 
     assertThat(shown(after, "n9")).isEqualTo("manager ready n9:2377");
     assertThat(shown(after, "m1")).isEqualTo("worker down");
     assertThat(shown(after, "w1")).isEqualTo("worker down");
+  }
+
+  @Test
+  void a_quorum_that_returns_needs_no_epoch_but_is_in_the_history() {
+    var draft = new Draft(swarm());
+
+    new ControlHandler(draft, NOW, () -> "id", SampleGroup.alone())
+        .handle(new ControlRequest.RecordQuorumLoss(EARLIER));
+
+    assertThat(history(draft.state()))
+        .containsExactly(EARLIER + " quorum lost", NOW + " quorum back");
   }
 
   @Test

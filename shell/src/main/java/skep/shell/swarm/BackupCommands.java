@@ -157,7 +157,7 @@ public final class BackupCommands {
     var age = Duration.between(backup.asOf(), backup.takenAt());
     if (!backup.isLinearizable() && age.compareTo(FRESH) > 0) {
       context.warn(
-          "WARNING: %s has no leader: its data was last known to be up to date %s ago, at %s."
+          "WARNING: %s has no leader or is behind: its data was last known to be up to date %s ago, at %s."
                   .formatted(backup.source(), HumanTime.of(age), backup.asOf())
               + " Later changes are not in this backup.");
     }

@@ -112,7 +112,7 @@ class BackupCommandsTest {
 
     run.exits(0)
         .complains(
-            "WARNING: m1 has no leader: its data was last known to be up to date 41 seconds ago,"
+            "WARNING: m1 has no leader or is behind: its data was last known to be up to date 41 seconds ago,"
                 + " at 2026-01-01T11:59:19Z. Later changes are not in this backup.\n");
   }
 

@@ -56,7 +56,7 @@ final class LocalReads implements ReadAccess {
     return api.manager()
         .map(
             manager -> {
-              var state = manager.state();
+              var state = manager.knownState();
               var objects = TreePMap.<String, TreePMap<String, ClusterObject>>empty();
               for (var kind : ObjectKind.all()) {
                 if (kind.isReadable() || kind.equals(Volume.KIND) || kind.equals(User.KIND)) {

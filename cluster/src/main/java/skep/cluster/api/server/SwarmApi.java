@@ -187,7 +187,9 @@ public final class SwarmApi {
             () -> {
               Call admitted;
               try {
-                admitted = UserGate.admit(route, call, here.state(), clock.instant());
+                // Entries that no leader has confirmed yet may close a route, but open none.
+                var _ = UserGate.admit(route, call, here.state(), clock.instant());
+                admitted = UserGate.admit(route, call, here.knownState(), clock.instant());
               } catch (ControlException refusal) {
                 if (refusal.kind() == Kind.UNAUTHENTICATED) {
                   throw refusal;
@@ -266,13 +268,15 @@ public final class SwarmApi {
                       ? guarded(() -> fromHere(answerer, call, info, here))
                       : done(response));
     }
-    var refusal = WorkerRules.refusal(route, call, here.state());
+    var refusal =
+        WorkerRules.refusal(route, call, here.state())
+            .or(() -> WorkerRules.refusal(route, call, here.knownState()));
     if (refusal.isPresent()) {
       return asLeaderDecides(here, call, refusal.get());
     }
     var response =
         fromHere(answerer, call, info, here).thenApply(it -> ManagerStream.of(it, node, here));
-    return ReadFilter.of(call, here.state())
+    return ReadFilter.of(call, here.knownState())
         .map(filter -> response.thenApplyAsync(whole -> filter.apply(route, whole), executor))
         .orElse(response);
   }
@@ -366,7 +370,7 @@ public final class SwarmApi {
   private CompletableFuture<ApiResponse> read(
       Route.ReadHandler handler, ManagerAccess here, Call call) {
     if (call.flag("local")) {
-      return done(answerFrom(handler, here, call, here.state(), false));
+      return done(answerFrom(handler, here, call, here.knownState(), false));
     }
     return switch (LeaderStatus.of(here.group())) {
       case LeaderStatus.Led(var leader) when leader.equals(here.group().self()) ->
@@ -375,7 +379,11 @@ public final class SwarmApi {
               .thenApplyAsync(
                   fresh ->
                       answerFrom(
-                          handler, here, call, fresh.orElseGet(here::state), fresh.isPresent()),
+                          handler,
+                          here,
+                          call,
+                          fresh.orElseGet(here::knownState),
+                          fresh.isPresent()),
                   executor);
       case LeaderStatus.Led(var leader) when !ForwardLimit.isSpent(call.request()) ->
           forwarder
@@ -383,11 +391,11 @@ public final class SwarmApi {
               .handleAsync(
                   (response, failure) ->
                       failure != null || isWithoutLeader(response)
-                          ? answerFrom(handler, here, call, here.state(), false)
+                          ? answerFrom(handler, here, call, here.knownState(), false)
                           : response,
                   executor);
       case LeaderStatus.Led _, LeaderStatus.Electing _, LeaderStatus.Lost _, LeaderStatus.Out _ ->
-          done(answerFrom(handler, here, call, here.state(), false));
+          done(answerFrom(handler, here, call, here.knownState(), false));
     };
   }
 
@@ -417,7 +425,8 @@ public final class SwarmApi {
     return new ControlException(
         Kind.NO_QUORUM,
         "%s does not know whether this exists: it reaches no leader, and what it has says: %s"
-            .formatted(Managers.nameOf(here.state(), here.group().self()), refusal.getMessage()),
+            .formatted(
+                Managers.nameOf(here.knownState(), here.group().self()), refusal.getMessage()),
         "ask again once `skep swarm status` shows a leader");
   }
 
@@ -444,7 +453,7 @@ public final class SwarmApi {
                 quorum.reachable(),
                 quorum.voters(),
                 quorum.needed(),
-                QuorumText.missing(missing, id -> Managers.nameOf(here.state(), id))),
+                QuorumText.missing(missing, id -> Managers.nameOf(here.knownState(), id))),
         "`skep swarm status` asks the other managers, and says what to do");
   }
 

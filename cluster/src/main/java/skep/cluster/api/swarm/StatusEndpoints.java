@@ -196,7 +196,7 @@ public final class StatusEndpoints {
       ManagerAccess here, SortedMap<String, Reply.Reported> reported, boolean isConfirmed) {
     var now = clock.instant();
     return new StatusTable(
-        here.state(),
+        here.knownState(),
         here.group(),
         reported,
         reports.remembered(),
@@ -211,7 +211,7 @@ public final class StatusEndpoints {
     var sight = here.group();
     for (var member : sight.members()) {
       if (!member.id().equals(sight.self())) {
-        status(here.state(), member.id()).ifPresent(s -> addresses.put(member.id(), s.addr()));
+        status(here.knownState(), member.id()).ifPresent(s -> addresses.put(member.id(), s.addr()));
       }
     }
     return addresses;

@@ -74,7 +74,7 @@ public record Restoring(
     var status = SwarmAdmission.managerStatus(raftId, advertise);
     var self = Founding.manager(nodeId, now, Availability.ACTIVE, advertise, status);
     var saved = SavedNode.alone(listen.toString(), advertise, raftId, List.of(raftId));
-    return switch (StoreFsm.apply(before, NewEpoch.fromBackup(before, self, now))) {
+    return switch (StoreFsm.apply(before, NewEpoch.fromBackup(before, self, backup.asOf(), now))) {
       case StoreFsm.Outcome.Applied(var after) ->
           new Restoring(identity, saved, epoch, after, managers);
       case StoreFsm.Outcome.Conflict conflict -> throw new IllegalStateException("" + conflict);

@@ -116,7 +116,7 @@ public final class GroupReports implements GroupReporter, AutoCloseable {
   /// `host:port` of the other managers' swarm ports, by raft id.
   public SortedMap<String, String> addresses() {
     var addresses = new TreeMap<String, String>();
-    manager.state().nodes().values().stream()
+    manager.knownState().nodes().values().stream()
         .map(Node::managerStatus)
         .flatMap(Optional::stream)
         .forEach((ManagerStatus status) -> addresses.put(status.raftId(), status.addr()));
@@ -128,7 +128,7 @@ public final class GroupReports implements GroupReporter, AutoCloseable {
     var view = manager.group();
     return new PeerReport(
         view.self(),
-        manager.state().manager(view.self()).map(Node::hostname).orElse(""),
+        manager.knownState().manager(view.self()).map(Node::hostname).orElse(""),
         manager.epoch(),
         view.role().name().toLowerCase(Locale.ROOT),
         view.term(),

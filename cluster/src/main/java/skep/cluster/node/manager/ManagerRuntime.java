@@ -28,6 +28,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
+import skep.base.Failures;
 import skep.client.ManagerReport.HeardNodes;
 import skep.client.ReportedProblem;
 import skep.cluster.acme.AcmeWorker;
@@ -59,6 +60,7 @@ import skep.cluster.node.address.Addresses;
 import skep.cluster.node.address.TlsManagerDialer;
 import skep.cluster.node.state.EpochFile;
 import skep.cluster.node.state.NodeSettings;
+import skep.cluster.node.state.ReplayedState;
 import skep.cluster.node.state.SavedNode;
 import skep.cluster.node.state.StateDirectory;
 import skep.cluster.probe.TaskClient;
@@ -184,7 +186,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
       api = wiring.api();
       var directory = new StateDirectory(wiring.settings().state());
       // Before the log is opened, which may write to it.
-      var written = directory.logWritten();
+      var confirmed = directory.logConfirmed();
       var self = wiring.saved().raftIdOf(wiring.tls().identity().nodeId());
       isReadOnly = wiring.logUse() == LogUse.READ_ONLY;
       var disk = directory.logStorage(wiring.keys());
@@ -193,6 +195,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
       if (wiring.logUse() == LogUse.RESUME) {
         log.requireHistory();
       }
+      directory.beginConfirmations(confirmed);
       epoch = epochOf(log, wiring.epochs());
       stats = new StatsStore(directory.stats(), InstantSource.system());
       recorded =
@@ -224,11 +227,24 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
               wiring.onTrust(),
               this::hangUp);
       store.addListener(connections);
+      var logged = isReadOnly ? ClusterState.EMPTY : replayed(log);
       group = isReadOnly ? RaftGroup.readOnly(config, ports) : RaftGroup.start(config, ports);
       // Before its log and its transport, or it takes their end for a failure.
       opened.add(() -> stop(group));
       store.startWith(group);
-      quorum = new QuorumWatch(managerLoop, this::group, this::nameOf, written);
+      quorum =
+          new QuorumWatch(
+              managerLoop,
+              new QuorumWatch.Ports(
+                  this::group,
+                  this::nameOf,
+                  () -> group.status().isLeader() ? leader.isReady() : group.hasCaughtUp(),
+                  time -> Thread.startVirtualThread(() -> directory.confirmLog(time)),
+                  loss -> {
+                    var _ = leader.submit("quorum-" + loss.since(), loss);
+                  }),
+              logged,
+              confirmed);
       quorum.start();
       new GroupMembership(managerLoop, store, leader, store, new TlsManagerDialer(wiring.tls()))
           .start();
@@ -329,6 +345,22 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   }
 
   @Override
+  public ClusterState knownState() {
+    return quorum.known(store.state());
+  }
+
+  /// An entry that cannot be read stops this manager only when Raft applies it.
+  private static ClusterState replayed(RaftLog log) {
+    var replayed = new ReplayedState();
+    try {
+      log.replay(replayed);
+    } catch (RuntimeException e) {
+      LOG.log(Level.WARNING, "only a part of the log can be read: {0}", Failures.message(e));
+    }
+    return replayed.state();
+  }
+
+  @Override
   public Instant asOf() {
     return quorum.asOf();
   }
@@ -344,7 +376,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   }
 
   private String nameOf(String raftId) {
-    return state()
+    return knownState()
         .manager(raftId)
         .map(Node::hostname)
         .filter(name -> !name.isEmpty())

@@ -4,32 +4,51 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import skep.cluster.loop.EventLoop;
+import skep.core.requests.ControlRequest.RecordQuorumLoss;
+import skep.core.store.ClusterState;
 import skep.view.GroupView;
 import skep.view.QuorumState;
 import skep.view.QuorumText;
 
-/// Polls the manager group: tracks the age of this manager's state, and reports in the log when the
-/// group's state changes. Runs on the manager's loop.
+/// Polls the manager group: tracks what this manager knows and how old that is, reports in the log
+/// when the group's state changes, and records a lost quorum in the history. Runs on the manager's
+/// loop.
 final class QuorumWatch {
   private static final System.Logger LOG = System.getLogger(QuorumWatch.class.getName());
   private static final Duration PERIOD = Duration.ofMillis(250);
 
+  /// An election, or a daemon that restarts, is over by then.
+  private static final Duration LOSS_MIN = Duration.ofSeconds(20);
+
   private final EventLoop loop;
-  private final Supplier<GroupView> sight;
-  private final UnaryOperator<String> nameOf;
+  private final Ports ports;
   private String known = "";
+  private long confirmedTerm;
+  private volatile ClusterState logged;
   private volatile Instant confirmed;
 
   /// @param nameOf name for people of a raft id
-  /// @param confirmed when this manager last heard from a leader, before it was started
-  QuorumWatch(
-      EventLoop loop, Supplier<GroupView> sight, UnaryOperator<String> nameOf, Instant confirmed) {
+  /// @param hasCaughtUp whether this manager has applied all committed entries
+  /// @param onConfirmed keeps [#asOf] for the next start
+  /// @param onLoss called on the first leader after a lost quorum
+  record Ports(
+      Supplier<GroupView> sight,
+      UnaryOperator<String> nameOf,
+      BooleanSupplier hasCaughtUp,
+      Consumer<Instant> onConfirmed,
+      Consumer<RecordQuorumLoss> onLoss) {}
+
+  /// @param logged the state of the whole log at the start
+  /// @param confirmed when that was last known to be the newest
+  QuorumWatch(EventLoop loop, Ports ports, ClusterState logged, Instant confirmed) {
     this.loop = loop;
-    this.sight = sight;
-    this.nameOf = nameOf;
+    this.ports = ports;
+    this.logged = logged;
     this.confirmed = confirmed;
   }
 
@@ -39,17 +58,46 @@ final class QuorumWatch {
 
   /// When this manager's state was last known to be the newest. Any thread.
   Instant asOf() {
-    var now = loop.now();
-    return sight.get().sinceConfirmed().map(now::minus).orElse(confirmed);
+    var seen = ports.sight().get();
+    // A leader's log has all committed entries, even before it has applied them.
+    return seen.isLeader() || ports.hasCaughtUp().getAsBoolean()
+        ? seen.sinceConfirmed().map(loop.now()::minus).orElse(confirmed)
+        : confirmed;
+  }
+
+  /// See [ManagerRuntime#knownState]. Any thread.
+  ClusterState known(ClusterState applied) {
+    var whole = logged;
+    return whole.revision() > applied.revision() && !ports.hasCaughtUp().getAsBoolean()
+        ? whole
+        : applied;
+  }
+
+  /// Only a manager with all committed entries is elected, and even an idle leader commits every
+  /// few seconds. So a gap in a new leader's own confirmations was one for the whole group.
+  private void confirm(GroupView seen, Instant time) {
+    boolean isElected =
+        seen.isLeader() && seen.term() != confirmedTerm && seen.quorum().voters() > 1;
+    if (isElected && time.isAfter(confirmed.plus(LOSS_MIN))) {
+      ports.onLoss().accept(new RecordQuorumLoss(confirmed));
+    }
+    if (time.getEpochSecond() != confirmed.getEpochSecond()) {
+      ports.onConfirmed().accept(time);
+    }
+    confirmed = time;
+    confirmedTerm = seen.term();
+    logged = ClusterState.EMPTY;
   }
 
   private void check() {
-    var seen = sight.get();
-    seen.sinceConfirmed().ifPresent(age -> confirmed = loop.now().minus(age));
+    var seen = ports.sight().get();
+    if (ports.hasCaughtUp().getAsBoolean()) {
+      seen.sinceConfirmed().ifPresent(age -> confirm(seen, loop.now().minus(age)));
+    }
     var shape = shape(seen);
     if (!shape.equals(known)) {
       known = shape;
-      LOG.log(level(seen), () -> QuorumText.line(seen, nameOf));
+      LOG.log(level(seen), () -> QuorumText.line(seen, ports.nameOf()));
     }
     loop.schedule(PERIOD, this::check);
   }

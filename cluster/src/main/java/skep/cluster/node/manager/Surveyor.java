@@ -34,7 +34,7 @@ public record Surveyor(
 
   public static Surveyor of(ManagerAccess manager, GroupReports reports) {
     return new Surveyor(
-        manager.group(), manager.state(), manager.epoch(), reports::own, reports::ask);
+        manager.group(), manager.knownState(), manager.epoch(), reports::own, reports::ask);
   }
 
   /// For `swarm recover`. Fails with a [ControlException] if there is nothing to recover, or not

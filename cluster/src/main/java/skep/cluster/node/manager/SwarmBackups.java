@@ -25,7 +25,7 @@ public final class SwarmBackups {
   public static CompletableFuture<Backup> of(ManagerRuntime manager, Instant now) {
     if (!manager.group().isLeader()) {
       return CompletableFuture.completedFuture(
-          backup(manager, manager.state(), now, manager.asOf(), false));
+          backup(manager, manager.knownState(), now, manager.asOf(), false));
     }
     return manager
         .readBarrier()
@@ -35,7 +35,7 @@ public final class SwarmBackups {
             (state, failure) ->
                 failure == null
                     ? backup(manager, state, now, now, true)
-                    : backup(manager, manager.state(), now, manager.asOf(), false));
+                    : backup(manager, manager.knownState(), now, manager.asOf(), false));
   }
 
   /// Fails on a node that is no longer a manager.

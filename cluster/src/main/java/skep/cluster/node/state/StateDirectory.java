@@ -15,8 +15,10 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import skep.base.AtomicFile;
 import skep.base.Directories;
 import skep.base.Inodes;
@@ -240,12 +242,33 @@ public record StateDirectory(Path path) {
     return path.resolve(KEYS);
   }
 
-  /// When this manager last wrote to its log; now, when there is no log yet.
-  public Instant logWritten() throws IOException {
-    var log = raft().resolve("raft.log");
-    return Files.exists(log)
-        ? Files.getLastModifiedTime(log).toInstant()
-        : InstantSource.system().instant();
+  /// When this manager's log was last known to be up to date; now, when there is no log yet. The
+  /// log's own time is only an upper bound, because a vote or a start also writes to it.
+  public Instant logConfirmed() {
+    return Stream.of(raft().resolve("raft.log"), confirmation())
+        .filter(Files::exists)
+        .map(file -> Instant.ofEpochMilli(file.toFile().lastModified()))
+        .min(Comparator.naturalOrder())
+        .orElseGet(InstantSource.system()::instant);
+  }
+
+  /// Creates the file for [#confirmLog]. On a full disk, the log's own time has to do.
+  public void beginConfirmations(Instant time) {
+    try {
+      Files.write(confirmation(), new byte[0], StandardOpenOption.CREATE_NEW);
+      confirmLog(time);
+    } catch (IOException _) {
+      // Usually, an earlier start has created it.
+    }
+  }
+
+  /// Not durable, and may fail: the log then only seems older than it is.
+  public void confirmLog(Instant time) {
+    var _ = confirmation().toFile().setLastModified(time.toEpochMilli());
+  }
+
+  private Path confirmation() {
+    return raft().resolve("confirmed");
   }
 
   /// Whether the disk has room for a manager to open its log, which it may rewrite, and to add to
