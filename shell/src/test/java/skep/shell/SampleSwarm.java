@@ -49,6 +49,7 @@ public final class SampleSwarm implements CommandRunner, NodeEntry {
               Map.entry("POST /services/web-id/update", "{}"),
               Map.entry("DELETE /services/web", ""),
               Map.entry("POST /swarm/init", "\"m1-id\""),
+              Map.entry("DELETE /skep/nodes/m1/writes", ""),
               Map.entry("POST /swarm/join", ""),
               Map.entry("POST /swarm/leave", ""),
               Map.entry("POST /swarm/update", ""),

@@ -61,6 +61,7 @@ class TranscriptsTest {
               Map.entry("node activate", "w1"),
               Map.entry("node demote", "m1"),
               Map.entry("node drain", "m1"),
+              Map.entry("node forget", "m1"),
               Map.entry("node label", "m1 zone=a disk-"),
               Map.entry("node pause", "m1"),
               Map.entry("node promote", "w1"),

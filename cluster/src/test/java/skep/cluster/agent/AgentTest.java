@@ -133,7 +133,7 @@ class AgentTest extends AgentFixture {
     world.runFor(SOON);
     managers.epoch = new Epoch(2, "x");
     managers.cut();
-    world.runFor(SOON);
+    await(() -> !epochs.isEmpty());
     assertThat(epochs).containsExactly(new Epoch(2, "x"));
     assertThat(managers.received).noneMatch(AgentMessage.AgentEpoch.class::isInstance);
 
@@ -157,6 +157,50 @@ class AgentTest extends AgentFixture {
     world.runFor(SOON);
     assertThat(sessions.getLast()).isInstanceOf(SessionState.Connected.class);
     assertThat(epochs).endsWith(new Epoch(3, "y"));
+  }
+
+  @Test
+  void a_drill_at_a_managers_address_takes_no_node_while_a_leader_is_known() {
+    runTask("t1");
+    var drill = new Epoch(2, "x");
+    managers.strangers.put("m3:1", drill);
+    managers.down.add("m1:1");
+    managers.cut();
+    world.runFor(LONG);
+    agent.removedIn(Optional.of(drill), this::removedFromSwarm);
+    world.runFor(SOON);
+
+    assertThat(managers.dialled).contains("m3:1");
+    assertThat(epochs).isEmpty();
+    assertThat(isRemoved).isFalse();
+
+    managers.listedWithoutLeader = Optional.of(FakeManagers.ADDRESSES);
+    await(() -> epochs.contains(drill));
+  }
+
+  @Test
+  void containers_stop_when_the_leader_yields_and_no_new_one_is_reached() {
+    runTask("t1");
+    managers.tell(new AgentMessage.ManagerEpoch(new Epoch(2, "x")));
+    managers.tell(new AgentMessage.NotLeader(Optional.empty(), List.of()));
+    world.runFor(LONG);
+    assertThat(phase("t1")).contains(Phase.EXITED);
+
+    killAgent();
+    newAgent(epochs.getLast()).start();
+    world.runFor(LONG);
+    assertThat(phase("t1")).contains(Phase.EXITED);
+  }
+
+  @Test
+  void containers_that_the_new_leader_wants_run_on_when_the_old_one_yields() {
+    runTask("t1");
+    managers.epoch = new Epoch(2, "x");
+    managers.tell(new AgentMessage.ManagerEpoch(managers.epoch));
+    managers.tell(new AgentMessage.NotLeader(Optional.of("m1:1"), List.of()));
+    world.runFor(LONG);
+
+    assertThat(phase("t1")).contains(Phase.RUNNING);
   }
 
   static List<Arguments> connectFailures() {
@@ -183,7 +227,7 @@ class AgentTest extends AgentFixture {
   @Test
   void of_two_epochs_begun_at_once_the_first_seen_counts() {
     managers.epoch = new Epoch(2, "x");
-    world.runFor(SOON);
+    await(() -> !epochs.isEmpty());
     managers.epoch = new Epoch(2, "y");
     managers.cut();
     world.runFor(LONG);

@@ -40,6 +40,10 @@ final class FakeManagers implements SessionConnector {
   Optional<List<String>> listedWithoutLeader = Optional.empty();
 
   Epoch epoch = Epoch.FIRST;
+
+  /// Managers of other epochs, by address.
+  final Map<String, Epoch> strangers = new LinkedHashMap<>();
+
   boolean takesReports = true;
   boolean isMute;
   int level;
@@ -63,8 +67,9 @@ final class FakeManagers implements SessionConnector {
           }
           var link = new Link(address, handler);
           handler.opened(link);
-          if (!epoch.isFirst()) {
-            link.deliver(new AgentMessage.ManagerEpoch(epoch));
+          var its = strangers.getOrDefault(address, epoch);
+          if (!its.isFirst()) {
+            link.deliver(new AgentMessage.ManagerEpoch(its));
           }
           opened.complete(link);
         });

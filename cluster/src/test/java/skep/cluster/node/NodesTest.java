@@ -69,6 +69,18 @@ abstract class NodesTest {
                 Optional.empty())));
   }
 
+  /// Starts closed daemons as after a reboot: their volumes are there, and their containers exited.
+  void boot(String... names) throws IOException {
+    for (var name : names) {
+      engines.put(name, engine(name).restarted());
+      start(name);
+    }
+  }
+
+  EmbeddedEngine engine(String name) {
+    return Optional.ofNullable(engines.get(name)).orElseThrow();
+  }
+
   /// The way to each node's Docker Engine.
   EngineDialer dialer() {
     return EngineDialer.NONE;

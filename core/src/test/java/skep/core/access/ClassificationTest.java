@@ -71,7 +71,7 @@ class ClassificationTest {
       """
       Cluster RootKey Node Certificate AcmeAccount AcmeBinding WebAuthority Middleware Webhook
       NodeVolumes SlotNodes SlotHostnames VolumeMove Standby RetiredCopy VolumeBackup RegistryLogin
-      ServiceRevision HistoryEntry User HostList RefusedLogins
+      ServiceRevision HistoryEntry User HostList RefusedLogins KeptWrites
       """;
 
   private static List<String> words(String text) {

@@ -1,0 +1,251 @@
+package skep.cluster.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static skep.base.testing.Await.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import skep.base.testing.Obeys;
+import skep.client.ReportedProblem;
+import skep.client.SwarmRequests.RestoreRequest;
+import skep.cluster.api.Greeting;
+import skep.cluster.api.NodeControl.NodeInfo.LocalState;
+import skep.cluster.api.http.GroupClient;
+import skep.cluster.ca.SignedText;
+import skep.cluster.ca.SwarmTls;
+import skep.cluster.node.address.Addresses;
+import skep.cluster.node.address.HostPort;
+import skep.cluster.node.manager.ManagerRuntime;
+import skep.core.dispatch.EpochRule.Sighting;
+import skep.model.Epoch;
+import skep.model.KeptWrites;
+import skep.model.ModelJson;
+import skep.model.Network;
+import skep.model.Node.NodeState;
+import skep.shell.Run;
+import skep.view.ProblemKind;
+
+/// The two sides of a recovery meet. They are kept apart by running one at a time.
+@Tag("lab")
+final class TwoSidesTest extends NodesTest {
+  @Obeys("writes-left-behind")
+  @Test
+  void removed_hosts_that_went_on_stop_and_their_writes_are_reported() throws Exception {
+    form("m2", "m3", "w1");
+    skep(
+        "m1",
+        "service create -d --name web --constraint node.hostname==w1 --mount src=data,dst=/data nginx");
+    await("the database runs", () -> running("m1") == 1);
+    var removed = certificateOf("m2");
+    var worker = certificateOf("w1");
+    recoverWithout("m2", "m3", "w1");
+    skep("m1", "node rm --force m2 m3 w1");
+    skep("m1", "volume home --empty --confirm data data m1");
+    goOnWithoutM1("m2", "m3", "w1");
+    await("the second database runs", () -> engine("w1").runningCount() == 1);
+
+    boot("m1");
+
+    for (var name : List.of("m2", "m3", "w1")) {
+      await(name + " has left", () -> info(name).state() == LocalState.INACTIVE);
+    }
+    assertThat(engine("w1").containers().join()).isEmpty();
+    assertThat(engine("w1").volumes().list().join()).containsKey("data");
+    try (var files = Files.walk(directory("m2"))) {
+      assertThat(files).anyMatch(file -> file.toString().matches(".*/aside-.*/raft.log"));
+    }
+    await("all three are reported", () -> writes().size() == 3);
+    assertThatItLearnsOnlyTheEpoch(removed, worker);
+    turnOff("m1");
+    boot("m1");
+    await(
+        "the report outlasts a restart",
+        () -> manager("m1").group().hasQuorum() && writes().size() == 3);
+    assertThat(skep("m1", "swarm status"))
+        .contains(
+            "w1 may hold writes that this swarm lacks, in volume data",
+            "the old log of m2 holds changes that this swarm lacks");
+    assertThat(Run.live(api("m1"), "doctor").out())
+        .contains("create network late", "skep volume backup --copy w1 data data-w1.tar")
+        .doesNotContain("create service web");
+
+    join("w1", tokens().worker());
+    await("the copy is within reach", () -> skep("m1", "volume ls").contains("w1 (leftover)"));
+    writes().forEach(problem -> skep("m1", command(problem, "node forget")));
+    assertThat(writes()).isEmpty();
+    Run.live(api("m1"), "node forget w1").exits(3);
+  }
+
+  private void assertThatItLearnsOnlyTheEpoch(SwarmTls removed, SwarmTls worker)
+      throws IOException {
+    var later = new Epoch(9, "later");
+    var epoch = manager("m1").epoch();
+    var met = Optional.of(new Sighting(later, info("m1").nodeId(), address("m1")));
+    var anonymous = removed.withoutCertificate();
+    try (var client = new GroupClient(() -> anonymous)) {
+      for (var claimed : List.of(later, epoch)) {
+        var text = ModelJson.write(new Greeting(claimed, address("m2"), met, Optional.empty()));
+        var signed = SignedText.of(text, removed.identity());
+        assertThat(client.greet(address("m1"), signed).join().epoch()).isEqualTo(epoch);
+        for (var invalid :
+            List.of(
+                SignedText.of(text, worker.identity()),
+                new SignedText(text + " ", signed.chainPem(), signed.signature()),
+                new SignedText(text, "", ""))) {
+          assertThatThrownBy(client.greet(address("m1"), invalid)::join)
+              .hasMessageContaining("a manager's signature is needed");
+        }
+      }
+      assertThatThrownBy(client.ask(address("m1"), later)::join)
+          .hasMessageContaining("certificate");
+    }
+    // Routes, sessions and transfers are all behind the handshake of the swarm port.
+    var own = HostPort.parse(address("m1"), 0);
+    for (int port : List.of(own.port(), Addresses.raftPort(own.port()))) {
+      try (var socket = removed.forManagers().getSocketFactory().createSocket(own.host(), port)) {
+        assertThatThrownBy(() -> socket.getInputStream().read()).isInstanceOf(IOException.class);
+      }
+    }
+    skep("m1", "network create still-led");
+  }
+
+  @Test
+  void four_of_five_managers_that_went_on_all_retire() throws Exception {
+    String[] others = {"m2", "m3", "m4", "m5"};
+    form(others);
+    recoverWithout(others);
+    goOnWithoutM1(others);
+
+    boot("m1");
+
+    for (var name : others) {
+      await(name + " is outdated", () -> info(name).error().startsWith("this manager is outdated"));
+      await(name + " follows m1", () -> isIn("m1", info(name).nodeId(), NodeState.READY));
+    }
+    await("their logs are reported", () -> writes().size() == 4);
+  }
+
+  @Test
+  void managers_that_were_really_off_hold_no_writes() throws Exception {
+    form("m2", "m3");
+    skep("m1", "network create early");
+    recoverWithout("m2", "m3");
+    skep("m1", "node rm --force m2 m3");
+
+    boot("m2", "m3");
+
+    for (var name : List.of("m2", "m3")) {
+      await(name + " has left", () -> info(name).state() == LocalState.INACTIVE);
+    }
+    assertThat(state("m1").all(KeptWrites.KIND)).isEmpty();
+  }
+
+  @Obeys("two-swarms")
+  @Test
+  void a_drill_is_reported_and_stops_nothing_even_without_a_quorum() throws Exception {
+    form("m2");
+    var backup = daemon("m1").node().recoveryControl().backup().join();
+    turnOff("m1", "m2");
+    start("n1");
+    var request = new RestoreRequest(address("n1"), address("n1"), backup);
+    daemon("n1").node().recoveryControl().restore(request).join();
+
+    boot("m1");
+    await("it has long had no leader", () -> manager("m1").group().leaderless().toSeconds() > 11);
+    boot("m2");
+    await("it has a quorum", () -> manager("m1").group().hasQuorum());
+    manager("n1").reports().ask(address("m1")).join();
+
+    skep("m1", "network create still-led");
+    var problem = problems("m1", ProblemKind.TWO_SWARMS).getFirst();
+    assertThat(problem.text()).contains(address("n1"));
+    skep("n1", command(problem, "swarm leave") + " --yes");
+    await("the problem ends", () -> problems("m1", ProblemKind.TWO_SWARMS).isEmpty());
+  }
+
+  @Test
+  void two_recoveries_report_each_other() throws Exception {
+    form("m2");
+    recoverWithout("m2");
+    turnOff("m1");
+    boot("m2");
+    daemon("m2").node().recoveryControl().recover(true, "").join();
+
+    boot("m1");
+
+    for (var name : List.of("m1", "m2")) {
+      await(name + " reports it", () -> problems(name, ProblemKind.TWO_SWARMS).size() == 1);
+    }
+  }
+
+  private void form(String... others) throws Exception {
+    start("m1");
+    daemon("m1").node().init(init("m1", false)).join();
+    for (var name : others) {
+      start(name);
+      join(name, name.startsWith("m") ? tokens().manager() : tokens().worker());
+    }
+  }
+
+  private void recoverWithout(String... others) throws Exception {
+    turnOff(others);
+    await("the majority is lost", () -> manager("m1").group().leader().isEmpty());
+    daemon("m1").node().recoveryControl().recover(false, "").join();
+  }
+
+  private void goOnWithoutM1(String... others) throws Exception {
+    turnOff("m1");
+    boot(others);
+    await("they have a leader", () -> manager("m2").group().hasQuorum());
+    skep("m2", "network create late");
+    for (var name : others) {
+      await(
+          name + " has the change",
+          () ->
+              !name.startsWith("m")
+                  || state(name).all(Network.KIND).values().stream()
+                      .anyMatch(it -> it.name().equals("late")));
+    }
+  }
+
+  private void turnOff(String... names) throws Exception {
+    EmbeddedNodes.closeAll(Stream.of(names).map(this::taken).toList());
+  }
+
+  private ManagerRuntime manager(String name) {
+    return (ManagerRuntime) daemon(name).node().manager().orElseThrow();
+  }
+
+  private SwarmTls certificateOf(String name) {
+    var identity = daemon(name).node().tls().orElseThrow().identity();
+    return new SwarmTls(identity, _ -> false, InstantSource.system());
+  }
+
+  private List<ReportedProblem> writes() {
+    return problems("m1", ProblemKind.WRITES_LEFT_BEHIND);
+  }
+
+  private List<ReportedProblem> problems(String name, ProblemKind kind) {
+    return manager(name).reportedProblems().join().stream()
+        .filter(problem -> problem.kind().equals(kind.word()))
+        .toList();
+  }
+
+  private static String command(ReportedProblem problem, String start) {
+    var commands = Pattern.compile("`skep (" + start + "[^`]*)`").matcher(problem.fix());
+    return commands.results().findFirst().orElseThrow().group(1);
+  }
+
+  private String skep(String name, String line) {
+    var run = Run.live(api(name), line).exits(0);
+    return run.out() + run.err();
+  }
+}
