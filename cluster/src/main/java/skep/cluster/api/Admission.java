@@ -30,7 +30,7 @@ public interface Admission {
   Standing standing(String nodeId);
 
   /// Takes a manager's [Greeting], also that of a removed one, and returns this manager's epoch.
-  Epoch greeted(SignedText greeting);
+  CompletableFuture<Epoch> greeted(SignedText greeting);
 
   /// Checks that a request with a node's certificate comes from that node's host.
   ///

@@ -125,8 +125,4 @@ final class MemberMessages implements AgentListener, Renewal.Listener, GroupStor
   public void outdated(Epoch newer) {
     later(() -> member.manager().ifPresent(own -> own.reports().epochs().told(newer)));
   }
-
-  void yielded(Epoch newer) {
-    later(() -> steps.epochSeen(newer));
-  }
 }

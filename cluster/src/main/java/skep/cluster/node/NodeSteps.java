@@ -222,7 +222,7 @@ final class NodeSteps {
       }
       case START_MANAGER -> startManager(now);
       case RETIRE_MANAGER -> {
-        now.manager().orElseThrow().reports().sayFarewell();
+        now.manager().orElseThrow().reports().sayFarewell(thread::later);
         member.retired(
             OutdatedException.text(now.manager().orElseThrow().epoch(), member.epochs().newest()));
         stopManager(now, now.saved());

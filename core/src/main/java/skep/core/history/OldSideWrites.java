@@ -30,14 +30,16 @@ public final class OldSideWrites {
   /// What a manager of the old side reports. Only with a leader does it know which other hosts run.
   public static List<KeptWrites> held(ClusterState state, GroupView group, Instant now) {
     var self = state.manager(group.self());
-    var running = List.of(NodeState.READY, NodeState.DISCONNECTED);
     return state.nodes().values().stream()
-        .filter(
-            node ->
-                self.equals(Optional.of(node))
-                    || (group.leader().isPresent() && running.contains(node.status().state())))
+        .filter(node -> self.equals(Optional.of(node)) || isOnThisSide(node, group))
         .map(node -> heldBy(state, node, self.equals(Optional.of(node)), now))
         .toList();
+  }
+
+  private static boolean isOnThisSide(Node node, GroupView group) {
+    return group.leader().isPresent()
+        && List.of(NodeState.READY, NodeState.DISCONNECTED).contains(node.status().state())
+        && group.member(node).map(group::answers).orElse(true);
   }
 
   private static KeptWrites heldBy(ClusterState state, Node node, boolean hasLog, Instant now) {

@@ -67,7 +67,8 @@ final class AdmissionHandler extends ResponseHandler {
   private ApiResponse epoch(Request request) throws IOException {
     try (var body = BodyLimit.UNAUTHENTICATED.read(request)) {
       var greeting = parsed(SignedText.class, body.text(), "not a signed greeting");
-      return ApiResponse.json(200, admission.greeted(greeting));
+      var epoch = admission.greeted(greeting);
+      return await(epoch.thenApply(own -> ApiResponse.json(200, own)), TIMEOUT_SECONDS);
     }
   }
 

@@ -1,6 +1,7 @@
 package skep.cluster.api.swarm;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 import skep.client.ReportedProblem;
@@ -16,7 +17,7 @@ final class EpochProblems {
   /// @param rivals addresses of the managers of a second swarm
   static List<ReportedProblem> of(ClusterState state, List<String> rivals) {
     return Stream.concat(
-            rivals.stream().map(EpochProblems::twoSwarms),
+            rivals.stream().map(EpochProblems::word).map(EpochProblems::twoSwarms),
             state.all(KeptWrites.KIND).values().stream()
                 .flatMap(kept -> OldSideWrites.lacked(state, kept).stream())
                 .map(kept -> writes(kept, state.node(kept.id()).isEmpty())))
@@ -33,18 +34,19 @@ final class EpochProblems {
   }
 
   private static ReportedProblem writes(KeptWrites kept, boolean isRemoved) {
-    var host = kept.name();
+    var host = word(kept.name());
+    var volumes = kept.volumes().stream().map(EpochProblems::word).toList();
     var facts = new ArrayList<String>();
     var steps = new ArrayList<String>();
-    if (!kept.volumes().isEmpty()) {
+    if (!volumes.isEmpty()) {
       facts.add(
           "%s may hold writes that this swarm lacks, in volume %s"
-              .formatted(host, String.join(", ", kept.volumes())));
+              .formatted(host, listed(volumes)));
       if (isRemoved) {
         steps.add(
             "on %s, run the command that `skep swarm join-token worker` prints".formatted(host));
       }
-      for (var volume : kept.volumes()) {
+      for (var volume : volumes) {
         steps.add(
             "save the data with `skep volume backup --copy %1$s %2$s %2$s-%1$s.tar`"
                 .formatted(host, volume));
@@ -52,20 +54,27 @@ final class EpochProblems {
     }
     if (!kept.changes().isEmpty()) {
       facts.add("the old log of %s holds changes that this swarm lacks".formatted(host));
-      steps.add(
-          "repeat the changes that you need (%s%s)"
-              .formatted(
-                  kept.changes().size() < OldSideWrites.LISTED_MAX
-                      ? ""
-                      : "only the last are listed: ",
-                  String.join(", ", kept.changes().values())));
+      var changes = listed(kept.changes().values()).replaceAll("[`\\p{C}]", "_");
+      steps.add("repeat the changes that you need (%s)".formatted(changes));
     }
-    steps.add("then run `skep node forget %s`".formatted(host));
+    steps.add(
+        "then run `skep node forget %s`"
+            .formatted(host.equals(kept.name()) ? host : word(kept.id())));
     return problem(
         ProblemKind.WRITES_LEFT_BEHIND,
         "writes on " + host,
         "after the recovery, " + String.join(", and ", facts),
         String.join("; ", steps));
+  }
+
+  /// A removed node may have chosen the text, and the operator copies it into a shell.
+  private static String word(String text) {
+    return text.replaceAll("^-|[^\\w.:/\\[\\]-]", "_");
+  }
+
+  private static String listed(Collection<String> items) {
+    return String.join(", ", items)
+        + (items.size() < OldSideWrites.LISTED_MAX ? "" : " and possibly more");
   }
 
   private static ReportedProblem problem(ProblemKind kind, String name, String text, String fix) {

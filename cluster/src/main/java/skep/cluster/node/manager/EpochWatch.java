@@ -2,14 +2,15 @@ package skep.cluster.node.manager;
 
 import java.time.Duration;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import skep.base.Hashes;
 import skep.cluster.api.Greeting;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.loop.EventLoop;
@@ -24,7 +25,7 @@ import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 
 /// Looks for managers of other epochs, and does what [EpochRule] decides. On the recovered side, it
-/// stores what the old side reports. Any thread may call it; the work happens on the loop.
+/// stores what the old side reports. Thread-safe.
 public final class EpochWatch {
   private static final Duration ASK_EVERY = Duration.ofSeconds(2);
   private static final Duration ANNOUNCE_EVERY = Duration.ofSeconds(5);
@@ -42,9 +43,6 @@ public final class EpochWatch {
 
   /// Managers of other swarms, by node id.
   private final Map<String, Rival> rivals = new ConcurrentSkipListMap<>();
-
-  /// Reports of the old side that no leader has taken yet.
-  private final Set<KeptWrites> unstored = new LinkedHashSet<>();
 
   private volatile Optional<Sighting> successor = Optional.empty();
 
@@ -81,7 +79,6 @@ public final class EpochWatch {
       }
     }
     rivals.values().removeIf(it -> loop.nanoTime() - it.heardNanos() > GONE_AFTER.toNanos());
-    unstored.forEach(this::store);
   }
 
   private void judge(Sighting met) {
@@ -107,68 +104,82 @@ public final class EpochWatch {
 
   /// Takes the greeting of a node with a manager's certificate, and returns the response. The
   /// sender's own epoch stops nothing, because a drill greets for as long as it runs.
-  public Epoch greeted(String nodeId, Greeting greeting) {
-    loop.execute(() -> take(nodeId, greeting));
-    return manager.epoch();
-  }
-
-  private void take(String nodeId, Greeting greeting) {
+  public CompletableFuture<Epoch> greeted(String nodeId, Greeting greeting) {
+    var own = manager.epoch();
     noteRival(nodeId, greeting.address(), greeting.epoch());
     boolean isOfGroup =
-        greeting.epoch().equals(manager.epoch())
+        greeting.epoch().equals(own)
             && manager.state().node(nodeId).flatMap(manager.group()::member).isPresent();
     if (isOfGroup) {
-      greeting.met().ifPresent(this::judge);
+      greeting.met().ifPresent(met -> loop.execute(() -> judge(met)));
     }
-    if ((isOfGroup || greeting.epoch().isOlderThan(manager.epoch()))
-        && unstored.size() < OldSideWrites.HOSTS_MAX) {
-      greeting.held().ifPresent(unstored::add);
+    if (greeting.held().isEmpty() || !(isOfGroup || greeting.epoch().isOlderThan(own))) {
+      return CompletableFuture.completedFuture(own);
     }
-  }
-
-  private void store(KeptWrites held) {
-    var requestId = "writes-%s-%s-%d".formatted(held.id(), held.updatedAt(), held.changes().size());
+    var held = greeting.held().get();
     var stored =
-        manager.group().isLeader()
-            ? manager.submit(requestId, new ControlRequest.NoteWrites(held))
-            : tellLeader(greeting(Optional.empty(), Optional.of(held)));
-    var _ = stored.thenRunAsync(() -> unstored.remove(held), loop);
+        isOfGroup || manager.group().isLeader()
+            ? manager.submit(
+                "writes-" + Hashes.sha256Hex(held.toString()), new ControlRequest.NoteWrites(held))
+            : tellLeader(greeting(Optional.empty(), greeting.held()));
+    return stored.thenApply(_ -> own);
   }
 
   /// After a recovery or restore: keeps greeting the former managers, so that a side that goes on
   /// reports two swarms.
   public void announce(Collection<String> addresses) {
-    addresses.forEach(address -> announce(address, ANNOUNCE_FOR));
-  }
-
-  private void announce(String address, Duration left) {
-    if (left.isPositive() && others().stream().noneMatch(it -> it.addr().equals(address))) {
-      var _ = greet(address).thenAccept(met -> noteRival(met.nodeId(), address, met.epoch()));
-      loop.schedule(ANNOUNCE_EVERY, () -> announce(address, left.minus(ANNOUNCE_EVERY)));
+    var end = loop.now().plus(ANNOUNCE_FOR);
+    for (var address : addresses) {
+      repeat(
+          loop::schedule,
+          () ->
+              loop.now().isAfter(end)
+                  || others().stream().anyMatch(it -> it.addr().equals(address)),
+          () -> greet(address).thenAccept(met -> noteRival(met.nodeId(), address, met.epoch())));
     }
   }
 
   /// Before this manager retires: tells its group why, and the recovered swarm what this side
-  /// holds. The calls need neither the loop nor the manager to go on.
-  public CompletableFuture<Void> farewell() {
+  /// holds. Completes when that is stored, or after a week of trying.
+  ///
+  /// @param timer must outlast this manager and its loop
+  public CompletableFuture<Void> farewell(BiConsumer<Duration, Runnable> timer) {
     var last = greeting(successor, Optional.empty());
     var held = OldSideWrites.held(manager.state(), manager.group(), loop.now());
-    return CompletableFuture.allOf(
-        others().stream()
-            .map(it -> peers.greet(it.addr(), last).thenCompose(met -> report(met, last, held)))
-            .toArray(CompletableFuture<?>[]::new));
+    var done = new CompletableFuture<Void>();
+    timer.accept(ANNOUNCE_FOR, () -> done.complete(null));
+    for (var other : others()) {
+      repeat(
+          timer,
+          done::isDone,
+          () -> report(other.addr(), last, held).thenRun(() -> done.complete(null)));
+    }
+    return done;
   }
 
   /// One request after the other, because a manager limits connections without a certificate.
-  private CompletableFuture<Sighting> report(Sighting to, Greeting last, List<KeptWrites> held) {
-    var sent = CompletableFuture.completedFuture(to);
+  private CompletableFuture<Sighting> report(String address, Greeting last, List<KeptWrites> held) {
+    var sent = peers.greet(address, last);
     for (var host : held) {
-      if (to.epoch().isNewerThan(last.epoch()) && !host.id().equals(to.nodeId())) {
-        var next = new Greeting(last.epoch(), last.address(), Optional.empty(), Optional.of(host));
-        sent = sent.exceptionally(_ -> to).thenCompose(_ -> peers.greet(to.address(), next));
-      }
+      var next = new Greeting(last.epoch(), last.address(), Optional.empty(), Optional.of(host));
+      sent =
+          sent.thenCompose(
+              met ->
+                  met.epoch().isNewerThan(last.epoch())
+                      ? peers.greet(address, next)
+                      : CompletableFuture.failedFuture(ControlException.noLeader()));
     }
     return sent;
+  }
+
+  private static void repeat(
+      BiConsumer<Duration, Runnable> timer,
+      BooleanSupplier isOver,
+      Supplier<CompletableFuture<?>> call) {
+    if (!isOver.getAsBoolean()) {
+      var _ = call.get();
+      timer.accept(ANNOUNCE_EVERY, () -> repeat(timer, isOver, call));
+    }
   }
 
   /// The addresses of the managers that run this swarm in another epoch.

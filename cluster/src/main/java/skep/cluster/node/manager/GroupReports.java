@@ -1,6 +1,7 @@
 package skep.cluster.node.manager;
 
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Optional;
@@ -85,8 +86,8 @@ public final class GroupReports implements GroupReporter, AutoCloseable {
   }
 
   /// Begins [EpochWatch#farewell], which outlasts [#close].
-  public void sayFarewell() {
-    farewell = epochs.farewell();
+  public void sayFarewell(BiConsumer<Duration, Runnable> timer) {
+    farewell = epochs.farewell(timer);
   }
 
   @Override

@@ -69,7 +69,7 @@ public final class SwarmAdmission implements Admission {
   }
 
   @Override
-  public Epoch greeted(SignedText greeting) {
+  public CompletableFuture<Epoch> greeted(SignedText greeting) {
     var author =
         greeting
             .author(tls.identity(), InstantSource.system().instant())

@@ -122,8 +122,8 @@ final class NodePair implements AutoCloseable {
     }
 
     @Override
-    public Epoch greeted(SignedText greeting) {
-      return Epoch.FIRST;
+    public CompletableFuture<Epoch> greeted(SignedText greeting) {
+      return CompletableFuture.completedFuture(Epoch.FIRST);
     }
 
     @Override
