@@ -16,6 +16,8 @@ import skep.model.Volume.Marker;
 /// @param sourceId node that a round reads
 /// @param maxPause of a [CopyAction#FROZEN_ROUND]
 /// @param images of a [CopyAction#PULL]
+/// @param checksRounds whether a [CopyAction#DROP] is refused for a copy with other rounds than
+///   `knownRounds`
 @Json
 public record CopyJob(
     @Json.Property("ID") String id,
@@ -24,7 +26,9 @@ public record CopyJob(
     @Json.Property("Volumes") SortedMap<String, Marker> volumes,
     @Json.Property("SourceID") String sourceId,
     @Json.Property("MaxPause") Duration maxPause,
-    @Json.Property("Images") List<JobImage> images) {
+    @Json.Property("Images") List<JobImage> images,
+    @Json.Property("KnownRounds") List<VolumeRound> knownRounds,
+    @Json.Property("ChecksRounds") boolean checksRounds) {
   @Json.Creator
   public CopyJob {
     id = Fields.need(id, "ID");
@@ -34,6 +38,19 @@ public record CopyJob(
     sourceId = Fields.text(sourceId);
     maxPause = Fields.or(maxPause, StandbyPolicy.DEFAULT_MAX_PAUSE);
     images = Fields.list(images);
+    knownRounds = Fields.list(knownRounds);
+  }
+
+  /// A job without known rounds.
+  public CopyJob(
+      String id,
+      CopyAction action,
+      CopyLocation copy,
+      SortedMap<String, Marker> volumes,
+      String sourceId,
+      Duration maxPause,
+      List<JobImage> images) {
+    this(id, action, copy, volumes, sourceId, maxPause, images, List.of(), false);
   }
 
   /// A job without images.

@@ -139,6 +139,7 @@ public record Feature(String name, int level) {
   // The changes of the next release all have level 48.
   public static final Feature BROKEN_LINKS = new Feature("a node that another manager reaches", 48);
   public static final Feature KEPT_WRITES = new Feature("writes that a recovery left behind", 48);
+  public static final Feature VOLUME_ROUNDS = new Feature("the rounds of a volume's copies", 48);
 
   /// The feature level of this version. The first format change after a release raises it by one.
   public static final int LEVEL = 48;

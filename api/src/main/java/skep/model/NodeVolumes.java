@@ -2,6 +2,7 @@ package skep.model;
 
 import io.avaje.jsonb.Json;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import skep.model.ClusterObject.Access;
@@ -19,6 +20,7 @@ import skep.model.Volume.Storage;
 /// @param engineId changes when the Engine gets another data root, or loses its data; absent if
 ///   unknown. Earlier versions drop it and the next field, so they do not raise the log's level
 /// @param deleted when this Engine reported the volume of a home as gone, by name
+/// @param rounds of the whole copies in the node's copy store. Earlier versions drop them too
 @Json
 public record NodeVolumes(
     @Json.Property("ID") String id,
@@ -27,7 +29,8 @@ public record NodeVolumes(
     @Json.Property("Copies") SortedMap<String, VolumeCopy> copies,
     @Json.Property("Outdated") boolean isOutdated,
     @Json.Property("EngineID") Optional<String> engineId,
-    @Json.Property("Deleted") SortedMap<String, Instant> deleted)
+    @Json.Property("Deleted") SortedMap<String, Instant> deleted,
+    @Json.Property("Rounds") List<VolumeRound> rounds)
     implements ClusterObject {
   public static final ObjectKind<NodeVolumes> KIND =
       new ObjectKind<>("NodeVolumes", "NODE_VOLUMES", NodeVolumes.class, Access.HIDDEN);
@@ -40,6 +43,19 @@ public record NodeVolumes(
     copies = Fields.map(copies);
     engineId = Fields.option(engineId);
     deleted = Fields.map(deleted);
+    rounds = Fields.list(rounds);
+  }
+
+  /// Of a node with an empty copy store.
+  public NodeVolumes(
+      String id,
+      Version version,
+      Instant updatedAt,
+      SortedMap<String, VolumeCopy> copies,
+      boolean isOutdated,
+      Optional<String> engineId,
+      SortedMap<String, Instant> deleted) {
+    this(id, version, updatedAt, copies, isOutdated, engineId, deleted, List.of());
   }
 
   /// Of an Engine without an id.
@@ -69,27 +85,41 @@ public record NodeVolumes(
 
   @Override
   public NodeVolumes withVersion(Version version) {
-    return new NodeVolumes(id, version, updatedAt, copies, isOutdated, engineId, deleted);
+    return new NodeVolumes(id, version, updatedAt, copies, isOutdated, engineId, deleted, rounds);
   }
 
   /// A volume in one node's Engine.
   ///
   /// @param reachesHost whether its options bind a directory or mount a disk of the host. Earlier
   ///   versions drop it, and the node reports it again, so it does not raise the log's level
+  /// @param rounds the record beside the marker; empty if an earlier version wrote the marker
+  /// @param isBehind whether the node has found that its claim names a newer copy
   @Json
   public record VolumeCopy(
       @Json.Property("Storage") Storage storage,
       @Json.Property("Marker") Optional<Marker> marker,
-      @Json.Property("ReachesHost") boolean reachesHost) {
+      @Json.Property("ReachesHost") boolean reachesHost,
+      @Json.Property("Rounds") List<VolumeRound> rounds,
+      @Json.Property("Behind") boolean isBehind) {
     @Json.Creator
     public VolumeCopy {
       storage = Fields.or(storage, Storage.LOCAL);
       marker = Fields.option(marker);
+      rounds = Fields.list(rounds);
+    }
+
+    /// A volume without a record of rounds.
+    public VolumeCopy(Storage storage, Optional<Marker> marker, boolean reachesHost) {
+      this(storage, marker, reachesHost, List.of(), false);
     }
 
     /// A volume without such options.
     public VolumeCopy(Storage storage, Optional<Marker> marker) {
       this(storage, marker, false);
+    }
+
+    public VolumeCopy asBehind() {
+      return new VolumeCopy(storage, marker, reachesHost, rounds, true);
     }
   }
 }

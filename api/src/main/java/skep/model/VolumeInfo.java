@@ -19,6 +19,7 @@ import java.util.SortedMap;
 /// @param pausedAt since when its standby copy and scheduled backups are paused, because the volume
 ///   was replaced
 /// @param cluster name of the cluster of which one member has its data in it, see [ClusterInfo]
+/// @param newerCopy present if the home went back in time
 @Json
 public record VolumeInfo(
     @Json.Property("Name") String name,
@@ -35,7 +36,8 @@ public record VolumeInfo(
     @Json.Property("Replaced") List<RetiredCopy> replaced,
     @Json.Property("Backup") Optional<BackupInfo> backup,
     @Json.Property("PausedAt") Optional<Instant> pausedAt,
-    @Json.Property("Cluster") Optional<String> cluster) {
+    @Json.Property("Cluster") Optional<String> cluster,
+    @Json.Property("NewerCopy") Optional<NewerCopy> newerCopy) {
   @Json.Creator
   public VolumeInfo {
     cluster = Fields.option(cluster);
@@ -50,6 +52,43 @@ public record VolumeInfo(
     move = Fields.option(move);
     replaced = Fields.list(replaced);
     backup = Fields.option(backup);
+    newerCopy = Fields.option(newerCopy);
+  }
+
+  /// A volume that has not gone back in time.
+  public VolumeInfo(
+      String name,
+      String driver,
+      SortedMap<String, String> options,
+      SortedMap<String, String> labels,
+      VolumeType type,
+      VolumeState state,
+      String problem,
+      List<String> services,
+      List<CopyInfo> copies,
+      Optional<StandbyInfo> standby,
+      Optional<VolumeMove> move,
+      List<RetiredCopy> replaced,
+      Optional<BackupInfo> backup,
+      Optional<Instant> pausedAt,
+      Optional<String> cluster) {
+    this(
+        name,
+        driver,
+        options,
+        labels,
+        type,
+        state,
+        problem,
+        services,
+        copies,
+        standby,
+        move,
+        replaced,
+        backup,
+        pausedAt,
+        cluster,
+        Optional.empty());
   }
 
   /// A volume that belongs to no cluster.
@@ -173,7 +212,25 @@ public record VolumeInfo(
         replaced,
         backup,
         pausedAt,
-        cluster);
+        cluster,
+        newerCopy);
+  }
+
+  /// A copy that has writes which the home lacks, because the home's disk went back in time.
+  ///
+  /// @param home name of the home's node
+  /// @param homeAsOf the last round that the home's disk records; absent if it records none
+  /// @param isPromotable false for a project in place and for a member of a cluster
+  @Json
+  public record NewerCopy(
+      @Json.Property("Location") CopyLocation location,
+      @Json.Property("AsOf") Instant asOf,
+      @Json.Property("Home") String home,
+      @Json.Property("HomeAsOf") Optional<Instant> homeAsOf,
+      @Json.Property("Promotable") boolean isPromotable) {
+    public NewerCopy {
+      homeAsOf = Fields.option(homeAsOf);
+    }
   }
 
   /// How a volume affects the placement of tasks.

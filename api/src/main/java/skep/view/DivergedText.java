@@ -1,12 +1,15 @@
 package skep.view;
 
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
+import skep.model.VolumeInfo.NewerCopy;
 
-/// Describes the data on a home that was given up while it was away, and how to settle it.
+/// Describes the data on a home that was given up while it was away or that went back in time, and
+/// how to settle it.
 ///
 /// @deprecated This type is internal to skep.
 @Deprecated(since = "0.6.0")
@@ -69,6 +72,31 @@ public final class DivergedText {
       lines.add("delete it: " + prune(volume));
     }
     return lines;
+  }
+
+  /// Both times of a volume that went back. Tasks store this text, so it has no ages.
+  public static String wentBack(String volume, NewerCopy copy) {
+    var own =
+        copy.homeAsOf()
+            .map(at -> "was last copied at " + at.truncatedTo(ChronoUnit.SECONDS))
+            .orElse("is from before the first recorded copy");
+    return "volume %s went back in time: its data on %s %s, but the standby copy on %s is from %s"
+        .formatted(
+            volume,
+            copy.home(),
+            own,
+            copy.location().nodeName(),
+            copy.asOf().truncatedTo(ChronoUnit.SECONDS));
+  }
+
+  /// The ways to settle a volume that went back.
+  public static String choice(String volume, NewerCopy copy) {
+    var stay =
+        "go on with the data on %2$s: `skep volume home %1$s %2$s`".formatted(volume, copy.home());
+    return copy.isPromotable()
+        ? "take the copy: `skep volume promote %s`, or %s. Either keeps the other data aside"
+            .formatted(volume, stay)
+        : "keep the copy aside, and " + stay;
   }
 
   private static String backup(VolumeInfo volume, Diverged copy) {

@@ -63,6 +63,8 @@ public enum ProblemKind {
   /// The standby copy fails or is late, or a copy is left over.
   VOLUME_COPY(Subject.VOLUME),
   VOLUME_DIVERGED(Subject.VOLUME),
+  /// The home's disk went back in time, and a standby copy is newer.
+  VOLUME_WENT_BACK(Subject.VOLUME),
   BACKUP_FAILING(Subject.BACKUP),
   VERIFICATION_FAILED(Subject.BACKUP),
   RETENTION_STOPPED(Subject.BACKUP),

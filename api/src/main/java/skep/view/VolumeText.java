@@ -173,6 +173,11 @@ public final class VolumeText {
 
   /// Why the volume's standby copy and scheduled backups are paused.
   public static Optional<String> pause(VolumeInfo volume) {
+    if (volume.newerCopy().isPresent() && volume.problem().isEmpty()) {
+      return Optional.of(
+          DivergedText.wentBack(volume.name(), volume.newerCopy().get())
+              + "; that copy and scheduled backups are paused");
+    }
     return volume
         .pausedAt()
         .map(
@@ -237,6 +242,9 @@ public final class VolumeText {
     var command = "skep volume home " + volume.name() + " ";
     var homes = volume.copies(CopyRole.HOME);
     var service = homes.size() > 1 ? " --service SERVICE" : "";
+    if (volume.newerCopy().isPresent() && !StandbyText.isLost(volume)) {
+      return List.of(DivergedText.choice(volume.name(), volume.newerCopy().get()));
+    }
     if (volume.problem().isEmpty()) {
       if (leftovers(volume).isPresent()) {
         lines.add(

@@ -13,12 +13,14 @@ import skep.model.Node;
 import skep.model.RebootTurn;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.VolumeState;
+import skep.view.DivergedText;
 import skep.view.NodeHealth;
 import skep.view.Problem;
 import skep.view.ProblemKind;
 import skep.view.ServiceHealth;
 import skep.view.StandbyText;
 import skep.view.Tone;
+import skep.view.VolumeText;
 
 /// Finds the incidents for [Diagnosis#of]. A problem belongs to the first cause that explains it.
 record Diagnoses(
@@ -143,16 +145,35 @@ record Diagnoses(
     return Optional.of(new Diagnosis(cause, remedy, command, consequences, Optional.of(problem)));
   }
 
-  /// The home of a volume answers and lacks the data, which a copy can replace.
+  /// The home of a volume answers and lacks the data or the latest writes, which a copy can
+  /// replace.
   private Optional<Diagnosis> missingData(VolumeInfo volume) {
     var users = volume.services();
-    if (volume.state() != VolumeState.MISSING || users.stream().noneMatch(this::isOwn)) {
+    boolean wentBack = volume.state() == VolumeState.WAITING && volume.newerCopy().isPresent();
+    if ((volume.state() != VolumeState.MISSING && !wentBack)
+        || users.stream().noneMatch(this::isOwn)) {
       return Optional.empty();
     }
     var caused = new ArrayList<>(problems);
     caused.removeIf(it -> !isOwn(it) || !(users.contains(it.name()) || failsWithout(it, users)));
-    caused.add(consequence(ProblemKind.VOLUME_UNAVAILABLE, volume.name(), volume.problem(), users));
+    if (!wentBack) {
+      caused.add(
+          consequence(ProblemKind.VOLUME_UNAVAILABLE, volume.name(), volume.problem(), users));
+    }
     caused.addAll(waiters(users));
+    if (wentBack) {
+      var remedy =
+          "You can %s.".formatted(DivergedText.choice(volume.name(), volume.newerCopy().get()));
+      problems.stream()
+          .filter(it -> it.kind() == ProblemKind.VOLUME_WENT_BACK && it.id().equals(volume.name()))
+          .forEach(caused::add);
+      var command =
+          volume.newerCopy().get().isPromotable()
+              ? StandbyText.promoteCommand(volume)
+              : VolumeText.resumeCommand(volume);
+      return Optional.of(
+          new Diagnosis(volume.problem(), remedy, command, caused, Optional.empty()));
+    }
     return VolumeCure.first(List.of(volume), project, nodes, now)
         .map(
             cure ->

@@ -31,6 +31,7 @@ import skep.model.TaskCause;
 import skep.model.VolumeBackup;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
+import skep.model.VolumeInfo.NewerCopy;
 import skep.model.VolumeInfo.VolumeType;
 import skep.view.BackupText;
 import skep.view.CauseText;
@@ -659,7 +660,9 @@ public final class ProblemList {
       var late =
           StandbyText.trouble(volume, now)
               .filter(_ -> StandbyText.isFirstOfGroup(volume) && !isHomeAbsent);
-      if (obstacle.isPresent() && StandbyText.isPromotable(volume) && !isHomeAbsent) {
+      if (volume.newerCopy().isPresent() && !isHomeAbsent) {
+        wentBack(volume, volume.newerCopy().get());
+      } else if (obstacle.isPresent() && StandbyText.isPromotable(volume) && !isHomeAbsent) {
         problems.add(
             volume(
                 ProblemKind.VOLUME_UNAVAILABLE,
@@ -721,6 +724,24 @@ public final class ProblemList {
               List.of(warning.service()),
               List.of(StepKind.EXPLAIN.of(warning.service()))));
     }
+  }
+
+  private void wentBack(VolumeInfo volume, NewerCopy copy) {
+    var name = volume.name();
+    var text = VolumeText.pause(volume).orElse(DivergedText.wentBack(name, copy));
+    var fix = DivergedText.choice(name, copy);
+    var steps = List.of(StepKind.RECOVER_VOLUME.of(name));
+    problems.add(
+        new Problem(
+            ProblemKind.VOLUME_WENT_BACK,
+            name,
+            name,
+            Tone.BAD,
+            text,
+            text,
+            fix,
+            volume.services(),
+            steps));
   }
 
   private void diverged(VolumeInfo volume) {

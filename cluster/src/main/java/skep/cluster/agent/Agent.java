@@ -136,7 +136,7 @@ public final class Agent {
             listener);
     this.ingress = new IngressSubscriber(loop, ports.ingress(), session::send);
     this.overlay = new OverlaySubscriber(loop, ports.overlay(), session::send);
-    this.volumes = new VolumeTracker(loop, engine.volumes(), session::send);
+    this.volumes = new VolumeTracker(loop, engine.volumes(), ports.copies(), session::send);
     this.runner =
         new TaskRunner(
             loop,
@@ -198,6 +198,7 @@ public final class Agent {
 
   /// Lists the engine's volumes now; completes when any change was sent to the leader.
   public CompletableFuture<?> reportVolumes() {
+    loop.execute(volumes::readCopyStore);
     return CompletableFuture.completedFuture(volumes).thenComposeAsync(VolumeTracker::scan, loop);
   }
 

@@ -119,6 +119,9 @@ final class CopyRunner {
 
   private void ended(CopyJob job, CopyOutcome outcome) {
     running.remove(job.id());
+    if (job.action() == CopyAction.INSTALL || job.action() == CopyAction.DROP) {
+      volumes.readCopyStore();
+    }
     if (listed.containsKey(job.id())) {
       if (outcome.error().isEmpty() || !retries(job)) {
         outcomes.put(job.id(), outcome);

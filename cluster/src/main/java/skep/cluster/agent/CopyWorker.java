@@ -1,14 +1,21 @@
 package skep.cluster.agent;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import skep.model.CopyJob;
 import skep.model.CopyJob.CopyOutcome;
+import skep.model.VolumeRound;
 
 /// Makes one attempt at a job about copies of volumes.
 @FunctionalInterface
 public interface CopyWorker {
   /// Returns at once.
   CopyAttempt start(CopyJob job);
+
+  /// The rounds of the whole copies that other nodes have sent to this one.
+  default CompletableFuture<List<VolumeRound>> rounds() {
+    return CompletableFuture.completedFuture(List.of());
+  }
 
   /// @param outcome completes normally, on any thread, when the attempt does nothing any more
   /// @param cancel asks it to end early

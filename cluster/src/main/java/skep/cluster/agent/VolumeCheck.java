@@ -1,8 +1,12 @@
 package skep.cluster.agent;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import skep.core.store.TaskReason;
+import skep.core.volumes.RoundRules;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.TaskCause.CauseKind;
 import skep.model.Volume;
@@ -18,6 +22,21 @@ record VolumeCheck(VolumeClaim claim, Optional<VolumeCopy> copy) {
 
   static VolumeCheck of(VolumeClaim claim, Map<String, VolumeCopy> copies) {
     return new VolumeCheck(claim, Optional.ofNullable(copies.get(claim.name())));
+  }
+
+  /// The volumes, with a note on each that is behind a copy in its claim.
+  static SortedMap<String, VolumeCopy> compared(
+      List<VolumeClaim> claims, SortedMap<String, VolumeCopy> copies) {
+    var compared = new TreeMap<>(copies);
+    for (var claim : claims) {
+      compared.computeIfPresent(
+          claim.name(),
+          (_, own) ->
+              claim.rounds().stream().anyMatch(it -> RoundRules.isNewer(it, own))
+                  ? own.asBehind()
+                  : own);
+    }
+    return compared;
   }
 
   /// Whether an administrator has moved, restored or chosen the data, which raises its generation.
@@ -51,6 +70,12 @@ record VolumeCheck(VolumeClaim claim, Optional<VolumeCopy> copy) {
   Optional<TaskReason> problem() {
     if (copy.isEmpty()) {
       return claim.state() == HomeState.NEW ? Optional.empty() : problem("is missing on this node");
+    }
+    if (isMarked()
+        && claim.waitsIfBehind()
+        && copy.get().isBehind()
+        && !copy.get().rounds().isEmpty()) {
+      return problem("on this node went back in time");
     }
     if (claim.state() != HomeState.MARKED || isMarked()) {
       return Optional.empty();

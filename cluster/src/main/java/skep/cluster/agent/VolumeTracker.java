@@ -24,6 +24,7 @@ import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
 import skep.model.VolumeClaim;
+import skep.model.VolumeRound;
 
 /// Marks the volumes whose home this node is, reports all volumes to the leader, and checks them
 /// for tasks. One scan of the engine runs at a time, so reports are in order. Owned by the loop.
@@ -37,6 +38,7 @@ final class VolumeTracker {
 
   private final EventLoop loop;
   private final EngineVolumes engine;
+  private final CopyWorker copier;
   private final Consumer<AgentMessage.FromAgent> sender;
   private SortedMap<String, VolumeClaim> claims = new TreeMap<>();
 
@@ -51,15 +53,23 @@ final class VolumeTracker {
   private Optional<String> engineId = Optional.empty();
   private Optional<EventLoop.Timer> timer = Optional.empty();
   private Optional<AutoCloseable> watch = Optional.empty();
+  private Optional<List<VolumeRound>> rounds = Optional.empty();
+  private long storeReads;
+  private boolean isStoreUnread;
   private long reportsSent;
   private boolean isReporting;
   private boolean isScanning;
   private boolean isFailing;
   private boolean isStopped;
 
-  VolumeTracker(EventLoop loop, EngineVolumes engine, Consumer<AgentMessage.FromAgent> sender) {
+  VolumeTracker(
+      EventLoop loop,
+      EngineVolumes engine,
+      CopyWorker copier,
+      Consumer<AgentMessage.FromAgent> sender) {
     this.loop = loop;
     this.engine = engine;
+    this.copier = copier;
     this.sender = sender;
   }
 
@@ -77,7 +87,28 @@ final class VolumeTracker {
   void connected(int managerLevel) {
     isReporting = managerLevel >= Feature.VOLUMES.level();
     reported = Optional.empty();
+    readCopyStore();
     scanSoon();
+  }
+
+  /// Reports the rounds of this node's copies. Scans do not wait for this, because it may have to
+  /// start the copier. After a failure, the next scan tries again.
+  void readCopyStore() {
+    long read = ++storeReads;
+    isStoreUnread = false;
+    var _ =
+        copier
+            .rounds()
+            .whenCompleteAsync(
+                (found, error) -> {
+                  isStoreUnread |= error != null;
+                  if (error == null && read == storeReads && !rounds.equals(Optional.of(found))) {
+                    rounds = Optional.of(found);
+                    reported = Optional.empty();
+                    scanSoon();
+                  }
+                },
+                loop);
   }
 
   /// Replaces all claims. One that was seen with its marker stays MARKED even if the leader has not
@@ -86,8 +117,10 @@ final class VolumeTracker {
     var before = claims;
     claims = new TreeMap<>();
     for (var claim : all) {
-      var marked = asMarked(claim);
-      claims.put(claim.name(), marked.equals(before.get(claim.name())) ? marked : claim);
+      var old = before.get(claim.name());
+      boolean wasMarked =
+          old != null && old.state() == HomeState.MARKED && old.marker().equals(claim.marker());
+      claims.put(claim.name(), wasMarked ? asMarked(claim) : claim);
     }
     before.values().stream()
         .filter(claim -> claim.state() != HomeState.NEW)
@@ -104,7 +137,8 @@ final class VolumeTracker {
   }
 
   private static VolumeClaim asMarked(VolumeClaim claim) {
-    return new VolumeClaim(claim.name(), claim.marker(), HomeState.MARKED);
+    return new VolumeClaim(
+        claim.name(), claim.marker(), HomeState.MARKED, claim.rounds(), claim.waitsIfBehind());
   }
 
   /// Why a task must not use its volumes. The leader gives a deployer only names that no node has
@@ -182,10 +216,13 @@ final class VolumeTracker {
     timer.ifPresent(EventLoop.Timer::cancel);
     var callers = List.copyOf(waiting);
     waiting.clear();
+    // A later claim may name a round that was recorded after the engine made its list.
+    var known = List.copyOf(claims.values());
     var _ =
         engine
             .list()
             .thenComposeAsync(this::marked, loop)
+            .thenApply(copies -> VolumeCheck.compared(known, copies))
             .thenComposeAsync(this::identified, loop)
             .whenCompleteAsync(
                 (copies, error) -> {
@@ -263,6 +300,9 @@ final class VolumeTracker {
       List<CompletableFuture<SortedMap<String, VolumeCopy>>> callers) {
     timer = Optional.of(loop.schedule(SCAN_PERIOD, this::scanSoon));
     isFailing = false;
+    if (isStoreUnread) {
+      readCopyStore();
+    }
     for (var check : checks(copies)) {
       if (check.isMarked()) {
         claims.put(check.claim().name(), asMarked(check.claim()));
@@ -270,7 +310,9 @@ final class VolumeTracker {
     }
     if (isReporting && !reported.equals(Optional.of(copies))) {
       reported = Optional.of(copies);
-      sender.accept(new AgentMessage.Volumes(++reportsSent, copies, engineId));
+      sender.accept(
+          new AgentMessage.Volumes(
+              ++reportsSent, copies, engineId, rounds.orElse(List.of()), rounds.isPresent()));
     }
     callers.forEach(caller -> caller.complete(copies));
   }

@@ -43,6 +43,7 @@ import skep.model.NodeAbility;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.EngineOutage;
 import skep.model.NodeDescription.TlsInfo;
+import skep.model.NodeVolumes;
 import skep.model.RetiredCopy;
 import skep.model.RootKey;
 import skep.model.Service;
@@ -186,7 +187,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       case AgentMessage.IngressServed version -> tables.served(nodeId, version);
       case AgentMessage.Volumes report -> {
         if (session.accept(report)) {
-          leader.volumesSeen(nodeId, report.copies(), report.engineId());
+          leader.volumesSeen(nodeId, report.copies(), report.engineId(), report.rounds());
         }
       }
       case AgentMessage.CopyEnded(var outcome) -> leader.copySeen(nodeId, outcome);
@@ -233,7 +234,8 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       return;
     }
     tables.applied(before, after, batch);
-    if (batch.isAbout(Volume.KIND)) {
+    if (batch.isAbout(Volume.KIND) || batch.isAbout(NodeVolumes.KIND)) {
+      areJobsChanged |= !after.all(RetiredCopy.KIND).isEmpty();
       sessions.forEach((id, session) -> session.sendClaims(NodeOrders.claims(after, id)));
     }
     areJobsChanged |=
@@ -570,8 +572,11 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     session
         .volumes()
         .filter(
-            list -> VolumeReports.isNews(store.state(), node.id(), list.copies(), list.engineId()))
-        .ifPresent(list -> leader.volumesSeen(node.id(), list.copies(), list.engineId()));
+            list ->
+                VolumeReports.isNews(
+                    store.state(), node.id(), list.copies(), list.engineId(), list.rounds()))
+        .ifPresent(
+            list -> leader.volumesSeen(node.id(), list.copies(), list.engineId(), list.rounds()));
   }
 
   private void down(Node node) {

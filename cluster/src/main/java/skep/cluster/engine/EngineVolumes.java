@@ -7,8 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import skep.client.ImageVolumes;
 import skep.client.VolumeUsage;
+import skep.core.volumes.RoundRules;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.Marker;
+import skep.model.VolumeRound;
 
 /// The named volumes of an engine, not only skep's. A missing volume is created with the first
 /// container that mounts it. Calls behave like those of {@link Engine}.
@@ -36,7 +38,14 @@ public interface EngineVolumes {
 
   /// Stores `marker` durably beside the volume's data, while its containers keep running. The
   /// marker ends with the volume: one that is created again under the same name has none.
-  CompletableFuture<Void> mark(String name, Marker marker);
+  ///
+  /// @param rounds the record that is stored with the marker; see [RoundRules]
+  CompletableFuture<Void> mark(String name, Marker marker, List<VolumeRound> rounds);
+
+  /// The same with a new record.
+  default CompletableFuture<Void> mark(String name, Marker marker) {
+    return mark(name, marker, RoundRules.begun(name, marker, List.of()));
+  }
 
   /// Deletes a volume, and the stopped containers of this swarm that mount it. Refused while any
   /// other container mounts it. Takes as long as the files need.

@@ -14,6 +14,7 @@ import skep.cluster.engine.Engine.EngineException;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
+import skep.model.VolumeRound;
 
 /// Volumes without files, for engines that only pretend to run containers. Thread-safe if its host
 /// runs one call at a time.
@@ -67,10 +68,12 @@ public final class MemoryVolumes implements EngineVolumes {
   }
 
   @Override
-  public CompletableFuture<Void> mark(String name, Marker marker) {
+  public CompletableFuture<Void> mark(String name, Marker marker, List<VolumeRound> rounds) {
     return host.call(
         () -> {
-          copies.put(name, new VolumeCopy(existing(name).storage(), Optional.of(marker)));
+          copies.put(
+              name,
+              new VolumeCopy(existing(name).storage(), Optional.of(marker), false, rounds, false));
           return null;
         });
   }

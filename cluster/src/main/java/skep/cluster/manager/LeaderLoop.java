@@ -51,6 +51,7 @@ import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Service;
+import skep.model.VolumeRound;
 import skep.spec.DataMounts;
 import skep.view.GroupView;
 
@@ -213,8 +214,11 @@ public final class LeaderLoop implements Store.Listener {
 
   /// Processes the list of a node's volumes.
   public void volumesSeen(
-      String nodeId, SortedMap<String, VolumeCopy> copies, Optional<String> engineId) {
-    var seen = new LeaderInput.VolumesSeen(nodeId, copies, engineId);
+      String nodeId,
+      SortedMap<String, VolumeCopy> copies,
+      Optional<String> engineId,
+      Optional<List<VolumeRound>> rounds) {
+    var seen = new LeaderInput.VolumesSeen(nodeId, copies, engineId, rounds);
     loop.execute(() -> volumeLists.put(nodeId, seen));
     add(seen);
   }
@@ -689,7 +693,10 @@ public final class LeaderLoop implements Store.Listener {
     record ManagerSeen(String nodeId, String raftId, String message) implements LeaderInput {}
 
     record VolumesSeen(
-        String nodeId, SortedMap<String, VolumeCopy> copies, Optional<String> engineId)
+        String nodeId,
+        SortedMap<String, VolumeCopy> copies,
+        Optional<String> engineId,
+        Optional<List<VolumeRound>> rounds)
         implements LeaderInput {}
 
     record CopySeen(String nodeId, CopyOutcome outcome) implements LeaderInput {}

@@ -31,6 +31,7 @@ import skep.model.Task;
 import skep.model.Task.ContainerStatus;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.VolumeRound;
 
 /// Turns agents' reports and changes of node states into changes of the store. Ignores reports that
 /// change nothing, or that the sender may not make.
@@ -60,8 +61,8 @@ final class Observations {
               .node(nodeId)
               .ifPresent(node -> draft.put(node.withStatus(node.status().withReachedBy(manager))));
       case NodeDescribed(var nodeId, var description) -> description(nodeId, description);
-      case LeaderInput.VolumesSeen(var nodeId, var copies, var engineId) ->
-          volumes(nodeId, copies, engineId);
+      case LeaderInput.VolumesSeen(var nodeId, var copies, var engineId, var rounds) ->
+          volumes(nodeId, copies, engineId, rounds);
       case LeaderInput.CopySeen(var nodeId, var outcome) ->
           CopyJobs.record(draft, nodeId, outcome, now);
       case ManagerSeen(var nodeId, var raftId, var message) -> manager(nodeId, raftId, message);
@@ -233,9 +234,13 @@ final class Observations {
                                     .withUpdatedAt(now))));
   }
 
-  void volumes(String nodeId, SortedMap<String, VolumeCopy> copies, Optional<String> engineId) {
-    if (VolumeReports.isNews(draft.state(), nodeId, copies, engineId)) {
-      draft.put(VolumeReports.stored(draft.state(), nodeId, copies, engineId, now));
+  void volumes(
+      String nodeId,
+      SortedMap<String, VolumeCopy> copies,
+      Optional<String> engineId,
+      Optional<List<VolumeRound>> rounds) {
+    if (VolumeReports.isNews(draft.state(), nodeId, copies, engineId, rounds)) {
+      draft.put(VolumeReports.stored(draft.state(), nodeId, copies, engineId, rounds, now));
     }
   }
 

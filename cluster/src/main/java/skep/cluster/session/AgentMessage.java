@@ -30,6 +30,7 @@ import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.Task.TaskStatus;
 import skep.model.VolumeClaim;
+import skep.model.VolumeRound;
 
 /// A message of a session between a node's agent and the leader's dispatcher. Messages of one
 /// session arrive in order; a broken connection loses those in transit.
@@ -172,16 +173,25 @@ public sealed interface AgentMessage {
   ///
   /// @param number rises within a session; a list that arrives again later is ignored
   /// @param engineId see `NodeVolumes.engineId`; absent from earlier versions
+  /// @param stored see [#rounds]
   @Json
   record Volumes(
       @Json.Property("Number") long number,
       @Json.Property("Copies") SortedMap<String, VolumeCopy> copies,
-      @Json.Property("EngineID") Optional<String> engineId)
+      @Json.Property("EngineID") Optional<String> engineId,
+      @Json.Property("Rounds") List<VolumeRound> stored,
+      @Json.Property("StoreRead") boolean isStoreRead)
       implements FromAgent {
     @Json.Creator
     public Volumes {
       copies = Fields.map(copies);
       engineId = Fields.option(engineId);
+      stored = Fields.list(stored);
+    }
+
+    /// The rounds of the node's whole copies; absent until it has read its copy store.
+    public Optional<List<VolumeRound>> rounds() {
+      return isStoreRead ? Optional.of(stored) : Optional.empty();
     }
   }
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import skep.cluster.engine.EngineContract;
 import skep.cluster.engine.TaskContainer.Phase;
 import skep.cluster.session.AgentMessage;
+import skep.core.volumes.RoundRules;
 import skep.model.ContainerSpec;
 import skep.model.Epoch;
 import skep.model.Feature;
@@ -70,7 +71,8 @@ class AgentVolumesTest extends AgentFixture {
           Optional.of(text)
               .filter(_ -> !text.equals("unmarked"))
               .map(_ -> new Marker(text.substring(0, 1), Long.parseLong(text.substring(1))));
-      disk.put("data-1", new VolumeCopy(Storage.LOCAL, marker));
+      var rounds = marker.map(it -> RoundRules.begun("data-1", it, List.of())).orElse(List.of());
+      disk.put("data-1", new VolumeCopy(Storage.LOCAL, marker, false, rounds, false));
     }
     return disk;
   }

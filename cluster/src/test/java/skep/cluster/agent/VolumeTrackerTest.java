@@ -3,6 +3,7 @@ package skep.cluster.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,10 +18,13 @@ import skep.cluster.engine.TaskMounts;
 import skep.cluster.engine.embedded.EmbeddedEngine;
 import skep.cluster.sim.SimScheduler;
 import skep.core.store.TaskReason;
+import skep.core.volumes.RoundRules;
+import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
 import skep.model.VolumeClaim;
+import skep.model.VolumeRound;
 
 /// The node has a volume `data` that was made by hand.
 class VolumeTrackerTest {
@@ -38,7 +42,8 @@ class VolumeTrackerTest {
           "unclaimed",
           _ -> CompletableFuture.completedFuture(List.of("data")));
 
-  private final VolumeTracker tracker = new VolumeTracker(world.process("n1"), volumes, _ -> {});
+  private final VolumeTracker tracker =
+      new VolumeTracker(world.process("n1"), volumes, NoServices.COPIES, _ -> {});
 
   private Optional<String> problem(Map<String, String> claimants, long generation) {
     tracker.claimed(List.of(new VolumeClaim("data", new Marker("v", generation), HomeState.NEW)));
@@ -54,5 +59,22 @@ class VolumeTrackerTest {
         .hasValueSatisfying(text -> assertThat(text).contains("--label-rm skep.claimed-by data"));
     assertThat(problem(Map.of(), 1)).as("an administrator's").isEmpty();
     assertThat(problem(Map.of("data", "ci"), 2)).as("restored by an administrator").isEmpty();
+  }
+
+  @Test
+  void a_volume_behind_its_claim_holds_tasks_unless_in_place_or_without_a_record() {
+    var marker = new Marker("v", 1);
+    var copy = List.of(new VolumeRound("c", "data", marker, 1, Instant.EPOCH));
+    var begun = RoundRules.begun("data", marker, List.of());
+    for (var record : List.of(begun, copy, List.<VolumeRound>of())) {
+      for (boolean waits : List.of(true, false)) {
+        var claim = new VolumeClaim("data", marker, HomeState.MARKED, copy, waits);
+        var own = new VolumeCopy(Storage.LOCAL, Optional.of(marker), false, record, false);
+        var found = VolumeCheck.compared(List.of(claim), new TreeMap<>(Map.of("data", own)));
+        assertThat(found.firstEntry().getValue().isBehind()).isEqualTo(!record.equals(copy));
+        assertThat(VolumeCheck.of(claim, found).problem().isPresent())
+            .isEqualTo(waits && record.equals(begun));
+      }
+    }
   }
 }

@@ -31,6 +31,7 @@ import skep.model.Task.TaskStatus;
 import skep.model.TaskSpec;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
+import skep.model.VolumeRound;
 import skep.text.Value;
 
 /// What every engine owes the agent. Run on each engine by a test class that implements it.
@@ -119,11 +120,14 @@ public interface EngineContract {
     assertThat(get(volumes.list())).containsEntry(name, unmarked);
 
     get(volumes.mark(name, new Marker("v", 1)));
-    get(volumes.mark(name, new Marker("v", 2)));
+    var rounds = List.of(new VolumeRound("c", name, new Marker("v", 2), 7, Instant.EPOCH));
+    get(volumes.mark(name, new Marker("v", 2), rounds));
     assertThat(get(engine().inspect(first)).phase()).isEqualTo(Phase.RUNNING);
     get(engine().remove(first));
     assertThat(get(volumes.list()))
-        .containsEntry(name, new VolumeCopy(Storage.LOCAL, Optional.of(new Marker("v", 2))));
+        .containsEntry(
+            name,
+            new VolumeCopy(Storage.LOCAL, Optional.of(new Marker("v", 2)), false, rounds, false));
 
     get(volumes.remove(name));
     var second =

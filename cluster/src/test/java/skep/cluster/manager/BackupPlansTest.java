@@ -30,6 +30,7 @@ import skep.model.ClusterObject;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
+import skep.model.CopyLocation;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node.ManagerStatus;
@@ -705,5 +706,19 @@ class BackupPlansTest {
   private static BackupRetention state(String snapshot, long bytes) {
     var volumes = new TreeMap<>(Map.of(VolumeBackup.OF_SWARM, new BackedUpVolume("", bytes)));
     return new BackupRetention(snapshot, bytes, volumes, "", List.of());
+  }
+
+  @Test
+  void backups_pause_while_a_volume_of_the_task_has_a_newer_copy() {
+    schedule("data");
+    new CopyingNodes(swarm).goBack("n2", new CopyLocation("c", "n1", "n1"), "wal");
+
+    passUntil(next("data"));
+    assertThat(stored("data").run()).isEmpty();
+    assertThatThrownBy(() -> ask("data", new BackupChange.StartRun(new TreeMap<>())))
+        .hasMessageContaining("went back in time");
+    swarm.home("wal", "n2", false);
+    tick();
+    assertThat(stored("data").run()).isPresent();
   }
 }

@@ -191,7 +191,8 @@ class ComposeEngineTest {
     world.pass(Duration.ofSeconds(1));
     swarm.disk(home).clear();
     var draft = new Draft(world.state());
-    new Observations(draft, world.now()).volumes(home, swarm.disk(home), Optional.of("first"));
+    new Observations(draft, world.now())
+        .volumes(home, swarm.disk(home), Optional.of("first"), Optional.empty());
     world.commit(draft);
     world.settle();
 

@@ -2,14 +2,19 @@ package skep.cluster.manager;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import skep.core.store.Draft;
 import skep.core.volumes.CopyFacts;
 import skep.core.volumes.CopyJobs;
+import skep.core.volumes.RoundRules;
 import skep.core.volumes.VolumeFacts;
 import skep.model.CopyJob;
 import skep.model.CopyJob.CopyAction;
 import skep.model.CopyJob.CopyOutcome;
 import skep.model.CopyJob.ReplacedData;
+import skep.model.CopyLocation;
+import skep.model.NodeVolumes.VolumeCopy;
+import skep.model.VolumeRound;
 
 /// The copy jobs of a {@link DataWorld}, which end only when a test says so.
 record CopyingNodes(DataWorld swarm) {
@@ -55,7 +60,8 @@ record CopyingNodes(DataWorld swarm) {
     List<ReplacedData> replaced = List.of();
     if (job.action() == CopyAction.INSTALL && error.isEmpty()) {
       replaced = install(job);
-      new Observations(draft, now).volumes(nodeId, swarm.disk(nodeId), Optional.empty());
+      new Observations(draft, now)
+          .volumes(nodeId, swarm.disk(nodeId), Optional.empty(), Optional.empty());
     }
     CopyJobs.record(
         draft, nodeId, new CopyOutcome(job.id(), error, Optional.of(now), replaced), now);
@@ -77,5 +83,41 @@ record CopyingNodes(DataWorld swarm) {
     do {
       succeed();
     } while (jobs().stream().anyMatch(job -> job.action() != CopyAction.FROZEN_ROUND));
+  }
+
+  /// The node of `copy` reports a round that the home lacks.
+  void witness(String home, CopyLocation copy, String... names) {
+    swarm.stores.put(
+        copy.nodeId(),
+        Stream.of(names)
+            .map(
+                name ->
+                    new VolumeRound(
+                        copy.id(),
+                        name,
+                        swarm.facts().marker(home, name).orElseThrow(),
+                        9,
+                        swarm.world.now()))
+            .toList());
+    swarm.run();
+  }
+
+  /// The same, and the home confirms it.
+  void goBack(String home, CopyLocation copy, String... names) {
+    witness(home, copy, names);
+    for (var name : names) {
+      swarm
+          .disk(home)
+          .computeIfPresent(
+              name,
+              (_, own) ->
+                  new VolumeCopy(
+                      own.storage(),
+                      own.marker(),
+                      false,
+                      RoundRules.begun(name, own.marker().orElseThrow(), List.of()),
+                      true));
+    }
+    swarm.run();
   }
 }

@@ -40,6 +40,7 @@ import skep.model.Volume.Home;
 import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
+import skep.model.VolumeRound;
 import skep.view.GroupView.RaftRole;
 
 /// A {@link World} of three nodes with disks, whose users send real requests. Its agents create and
@@ -52,6 +53,9 @@ final class DataWorld {
 
   /// By node id. An Engine without one is of an earlier version.
   final SortedMap<String, String> engineIds = new TreeMap<>();
+
+  /// The rounds in each copy store, by node id.
+  final SortedMap<String, List<VolumeRound>> stores = new TreeMap<>();
 
   private int ids;
 
@@ -200,7 +204,11 @@ final class DataWorld {
                       : copy);
         }
         new Observations(draft, world.now())
-            .volumes(node.id(), disk, Optional.ofNullable(engineIds.get(node.id())));
+            .volumes(
+                node.id(),
+                disk,
+                Optional.ofNullable(engineIds.get(node.id())),
+                Optional.ofNullable(stores.get(node.id())));
       }
     }
     world.commit(draft);

@@ -118,7 +118,10 @@ class LargeProjectTest {
     before
         .nodes()
         .keySet()
-        .forEach(node -> observations.volumes(node, volumesOn(before, node), Optional.empty()));
+        .forEach(
+            node ->
+                observations.volumes(
+                    node, volumesOn(before, node), Optional.empty(), Optional.empty()));
     var _ = Pass.dryRun(draft, Dirty.of(before, draft.state(), draft.batch()), NOW, this::nextId);
     RevisionKeeper.record(before, draft, NOW, _ -> false);
     return applied(before, draft);

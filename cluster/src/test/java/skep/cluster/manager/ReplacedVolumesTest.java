@@ -238,4 +238,19 @@ class ReplacedVolumesTest {
 
     assertThat(anHourLater().run()).isPresent();
   }
+
+  @Test
+  void a_volume_that_went_back_runs_and_its_copy_is_paused() {
+    var labels = new TreeMap<>(Map.of(StandbyPolicy.INTERVAL_LABEL, "10s"));
+    swarm.ask(new ControlRequest.UpdateVolume("data", labels, List.of()));
+    nodes.goBack("n2", nodes.jobs().getFirst().copy(), "data");
+    play("crash");
+    swarm.run();
+
+    assertThat(swarm.places("app_db")).isEqualTo("n2");
+    assertThat(nodes.jobs()).isEmpty();
+    swarm.home("data", "n2", false);
+    assertThat(nodes.facts().replaced("data")).hasSize(1);
+    assertThat(nodes.jobs()).hasSize(1);
+  }
 }

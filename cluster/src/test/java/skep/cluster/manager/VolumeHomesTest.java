@@ -410,7 +410,8 @@ class VolumeHomesTest {
     var draft = new Draft(world.state());
     var home = swarm.places("db");
     swarm.disk(home).remove("data");
-    new Observations(draft, world.now()).volumes(home, swarm.disk(home), Optional.empty());
+    new Observations(draft, world.now())
+        .volumes(home, swarm.disk(home), Optional.empty(), Optional.empty());
     var dirty = Dirty.of(world.state(), draft.state(), draft.batch());
     assertThat(dirty.volumes()).containsExactly("data");
     assertThat(dirty.services()).containsExactly(swarm.service("db").id());

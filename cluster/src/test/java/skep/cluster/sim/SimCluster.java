@@ -332,6 +332,12 @@ final class SimCluster {
     /// The whole copies on its disk, by id.
     final Map<String, Map<String, Long>> copyStore = new TreeMap<>();
 
+    /// The manifests of the copies that rounds have made, by id.
+    final Map<String, SimCopier.Manifest> manifests = new TreeMap<>();
+
+    /// Tells its agent that a copy has arrived.
+    Runnable onCopy = () -> {};
+
     boolean isCopyStoreFull;
 
     /// Whether each step of its copy jobs takes the same time, and never fails by chance.
@@ -466,6 +472,10 @@ final class SimCluster {
               world.random("agent " + name),
               listener);
       agent.start();
+      onCopy =
+          () -> {
+            var _ = agent.reportVolumes();
+          };
       if (isOutdated) {
         agent.managerOutdated();
       }

@@ -11,11 +11,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import skep.cluster.agent.CopyWorker;
+import skep.core.volumes.RoundRules;
 import skep.model.CopyJob;
 import skep.model.CopyJob.CopyAction;
 import skep.model.CopyJob.CopyOutcome;
+import skep.model.CopyJob.ReplacedData;
 import skep.model.NodeVolumes.VolumeCopy;
+import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
+import skep.model.VolumeRound;
 
 /// The copier of one daemon. Each job has two steps, between which its host may die. Unlike the
 /// real one it does not refuse while containers run, so that the leader's and the agent's own
@@ -23,6 +27,24 @@ import skep.model.Volume.Storage;
 record SimCopier(SimCluster cluster, SimCluster.Host host, SimLoop loop, Random random)
     implements CopyWorker {
   static final Duration STEADY_STEP = Duration.ofMillis(400);
+  private static final String ASIDE = "aside-";
+
+  /// @param records of the source, by volume
+  /// @param isFinal whether a move's last round has made the copy
+  record Manifest(SortedMap<String, List<VolumeRound>> records, boolean isFinal) {}
+
+  @Override
+  public CompletableFuture<List<VolumeRound>> rounds() {
+    return CompletableFuture.completedFuture(
+        host.manifests.keySet().stream().flatMap(id -> rounds(host, id).stream()).toList());
+  }
+
+  private static List<VolumeRound> rounds(SimCluster.Host on, String id) {
+    return Optional.ofNullable(on.copyStore.containsKey(id) ? on.manifests.get(id) : null).stream()
+        .flatMap(it -> it.records().values().stream())
+        .flatMap(record -> RoundRules.last(record, id).stream())
+        .toList();
+  }
 
   @Override
   public CopyAttempt start(CopyJob job) {
@@ -37,14 +59,16 @@ record SimCopier(SimCluster cluster, SimCluster.Host host, SimLoop loop, Random 
           }
           var instant = loop.now();
           var read = begin(job);
+          var manifest = record(job);
           later(
               () -> {
                 var late = isCancelled.get() ? Optional.of("cancelled") : refusal(job);
                 if (late.isEmpty()) {
-                  finish(job, read);
+                  finish(job, read, manifest);
                 }
                 outcome.complete(
-                    new CopyOutcome(job.id(), late.orElse(""), Optional.of(instant), List.of()));
+                    new CopyOutcome(
+                        job.id(), late.orElse(""), Optional.of(instant), replaced(job)));
               });
         });
     return new CopyAttempt(outcome, () -> isCancelled.set(true));
@@ -78,9 +102,46 @@ record SimCopier(SimCluster cluster, SimCluster.Host host, SimLoop loop, Random 
     if (job.action().isRound() && !hasMarkers(job)) {
       return Optional.of("not the current data");
     }
-    return target.isRunning() && cluster.network().areConnected(host.name, target.name)
-        ? Optional.empty()
-        : Optional.of("connection lost");
+    if (!target.isRunning() || !cluster.network().areConnected(host.name, target.name)) {
+      return Optional.of("connection lost");
+    }
+    var stored = rounds(target, job.copy().id());
+    return job.action().isRound()
+        ? job.volumes().keySet().stream()
+            .flatMap(name -> RoundRules.refusal(stored, name, volume(name)).stream())
+            .findFirst()
+        : RoundRules.dropRefusal(job, stored);
+  }
+
+  private VolumeCopy volume(String name) {
+    return Objects.requireNonNull(host.engine.disk.get(name));
+  }
+
+  private void mark(String name, Marker marker, List<VolumeRound> record) {
+    host.engine.disk.put(
+        name, new VolumeCopy(Storage.LOCAL, Optional.of(marker), false, record, false));
+  }
+
+  /// The home records a round in the first step, and the copy commits it in the second.
+  private Manifest record(CopyJob job) {
+    var records = new TreeMap<String, List<VolumeRound>>();
+    if (job.action().isRound() && job.action() != CopyAction.LIVE_ROUND) {
+      job.volumes()
+          .forEach(
+              (name, marker) -> {
+                var next = RoundRules.counted(name, volume(name), job.copy().id(), loop.now());
+                mark(name, marker, next);
+                records.put(name, next);
+              });
+    }
+    return new Manifest(records, job.action() == CopyAction.FINAL_ROUND);
+  }
+
+  private List<ReplacedData> replaced(CopyJob job) {
+    return host.copyStore.entrySet().stream()
+        .filter(copy -> job.action() == CopyAction.INSTALL && copy.getKey().startsWith(ASIDE))
+        .map(copy -> new ReplacedData(copy.getKey(), List.copyOf(copy.getValue().keySet())))
+        .toList();
   }
 
   private boolean hasMarkers(CopyJob job) {
@@ -94,6 +155,13 @@ record SimCopier(SimCluster cluster, SimCluster.Host host, SimLoop loop, Random 
 
   /// @return what a round has read
   private SortedMap<String, Long> begin(CopyJob job) {
+    var old = new TreeMap<>(host.content);
+    old.keySet().retainAll(job.volumes().keySet());
+    if (job.action() == CopyAction.INSTALL
+        && host.copyStore.containsKey(job.copy().id())
+        && !old.isEmpty()) {
+      host.copyStore.put(ASIDE + job.id(), old);
+    }
     var read = new TreeMap<String, Long>();
     for (var name : job.volumes().keySet()) {
       read.put(name, host.content.getOrDefault(name, 0L));
@@ -105,11 +173,15 @@ record SimCopier(SimCluster cluster, SimCluster.Host host, SimLoop loop, Random 
     return read;
   }
 
-  private void finish(CopyJob job, SortedMap<String, Long> read) {
+  private void finish(CopyJob job, SortedMap<String, Long> read, Manifest manifest) {
     var id = job.copy().id();
     switch (job.action()) {
       case LIVE_ROUND, PULL -> {}
-      case FROZEN_ROUND, FINAL_ROUND -> target(job).copyStore.put(id, read);
+      case FROZEN_ROUND, FINAL_ROUND -> {
+        target(job).copyStore.put(id, read);
+        target(job).manifests.put(id, manifest);
+        target(job).onCopy.run();
+      }
       case DROP -> host.copyStore.remove(id);
       case INSTALL ->
           Objects.<Map<String, Long>>requireNonNullElse(host.copyStore.remove(id), Map.of())
@@ -117,7 +189,11 @@ record SimCopier(SimCluster cluster, SimCluster.Host host, SimLoop loop, Random 
                   (name, value) -> {
                     var marker = Objects.requireNonNull(job.volumes().get(name));
                     host.content.put(name, value);
-                    host.engine.disk.put(name, new VolumeCopy(Storage.LOCAL, Optional.of(marker)));
+                    var moved =
+                        Optional.ofNullable(host.manifests.get(id))
+                            .filter(Manifest::isFinal)
+                            .map(it -> it.records().get(name));
+                    mark(name, marker, RoundRules.begun(name, marker, moved.orElse(List.of())));
                   });
     }
   }

@@ -93,6 +93,10 @@ final class DirtyVolumes {
       return;
     }
     concernsAll |= !old.get().engineId().equals(list.engineId());
+    var rounds = old.get().rounds();
+    Stream.concat(rounds.stream(), list.rounds().stream())
+        .filter(round -> rounds.contains(round) != list.rounds().contains(round))
+        .forEach(round -> volumes.add(round.volume()));
     var earlier = old.get().copies();
     Stream.concat(earlier.keySet().stream(), list.copies().keySet().stream())
         .filter(name -> !Objects.equals(earlier.get(name), list.copies().get(name)))

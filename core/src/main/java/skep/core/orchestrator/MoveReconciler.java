@@ -200,7 +200,13 @@ public final class MoveReconciler implements Reconciler {
     private Optional<Instant> divergedAt(String name, Home left) {
       boolean isDiverged =
           move.cause() != MoveCause.MOVE
-              && (!facts.isReady(left.nodeId()) || facts.isIntact(name, left))
+              && (!facts.isReady(left.nodeId())
+                  || facts.isIntact(name, left)
+                  || facts
+                      .volumes()
+                      .marker(left.nodeId(), name)
+                      .map(Marker::id)
+                      .equals(Optional.of(left.marker().id())))
               && facts.state().managersWithout(Feature.DIVERGED_DATA).isEmpty();
       return isDiverged ? Optional.of(now) : Optional.empty();
     }
@@ -213,7 +219,9 @@ public final class MoveReconciler implements Reconciler {
       var raised = home.withMarker(new Marker(home.marker().id(), installed.generation() + 1));
       return volume
           .plusHome(
-              facts.hasData(volume.name(), home) ? raised.withState(HomeState.EXISTING) : raised)
+              facts.hasCurrentData(volume.name(), home)
+                  ? raised.withState(HomeState.EXISTING)
+                  : raised)
           .plusSetAside(new SetAside(move.target().nodeId(), move.target().nodeName(), now));
     }
 

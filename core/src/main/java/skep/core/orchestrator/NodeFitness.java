@@ -50,15 +50,28 @@ final class NodeFitness {
         || NodeReboots.evicts(state, task, node);
   }
 
-  /// Why `task` has to follow a service that it is tied to, or has to start on another node. It is
-  /// then replaced whatever its restart policy says.
+  /// Why `task` has to follow a service that it is tied to, has to start on another node, or runs
+  /// on data that went back in time. It is then replaced whatever its restart policy says.
   static Optional<String> followedReason(ClusterState state, Task task) {
     return NetworkOwners.hasLostOwner(state, task)
         ? Optional.of("the task whose network it uses has ended")
         : new CopyFacts(state)
             .holdOfTied(task)
             .map(move -> VolumeTexts.moving(move).text())
-            .or(() -> Relocation.fromStalledNode(state, task));
+            .or(() -> Relocation.fromStalledNode(state, task))
+            .or(() -> onOlderData(new VolumeFacts(state), task));
+  }
+
+  private static Optional<String> onOlderData(VolumeFacts facts, Task task) {
+    return facts.needs(task).stream()
+        .filter(
+            user ->
+                facts
+                    .homeOf(user)
+                    .flatMap(home -> facts.newer().holding(user.volume(), home))
+                    .isPresent())
+        .findFirst()
+        .map(user -> "volume %s went back in time".formatted(user.volume()));
   }
 
   /// A task without a stored home was assigned by an earlier version, or as one of several

@@ -27,6 +27,7 @@ import skep.model.VolumeBackup.BackupRun;
 import skep.spec.BackupOptions;
 import skep.spec.DataMounts;
 import skep.spec.ProjectBackup;
+import skep.view.DivergedText;
 
 /// Carries out users' requests about backups.
 public final class BackupRequests {
@@ -291,6 +292,13 @@ public final class BackupRequests {
   /// A restore takes the newest snapshot, which has to keep the earlier data during the pause.
   private void requireUnpaused(String volume) {
     for (var home : facts.homes(volume)) {
+      var newer = facts.newer().newest(volume, home);
+      if (newer.isPresent()) {
+        throw new ControlException(
+            Kind.PRECONDITION,
+            "volume %s went back in time, so its backups are paused".formatted(volume),
+            DivergedText.choice(volume, newer.get()));
+      }
       if (home.pausedAt().isPresent()) {
         throw new ControlException(
             Kind.PRECONDITION,

@@ -158,8 +158,9 @@ final class MoveRequests {
     var home = home(name, request.from());
     var standby = facts.standby(name, home);
     var copy =
-        standby
-            .flatMap(Standby::copy)
+        facts.volumes().newer().of(name, home).stream()
+            .findFirst()
+            .or(() -> standby.flatMap(Standby::copy))
             .filter(whole -> whole.volumes().contains(name))
             .orElseThrow(
                 () ->
@@ -167,7 +168,7 @@ final class MoveRequests {
                         Kind.PRECONDITION,
                         "volume %s has no standby copy".formatted(name),
                         "see `skep volume inspect --pretty %s`".formatted(name)));
-    var homes = new TreeMap<>(facts.homes(standby.orElseThrow().volumes()));
+    var homes = new TreeMap<>(facts.homes(standby.map(Standby::volumes).orElseGet(TreeMap::new)));
     homes.keySet().retainAll(copy.volumes());
     for (var each : copy.volumes()) {
       VolumeGuards.checkNotMoving(state, each);
@@ -360,6 +361,7 @@ final class MoveRequests {
     if (!facts.isReady(move.target().nodeId())) {
       throw refusal(move.target().nodeName() + " does not answer; try again when it is back");
     }
+    facts.homes(move.volumes()).forEach(volumes::keepNewerCopies);
     draft.put(move);
     return move.id();
   }

@@ -25,6 +25,7 @@ import skep.model.Node.NodeState;
 import skep.model.RetiredCopy;
 import skep.model.Service;
 import skep.model.Standby;
+import skep.model.Standby.StandbyCopy;
 import skep.model.StandbyPolicy;
 import skep.model.Task.TaskState;
 import skep.model.Volume;
@@ -34,6 +35,7 @@ import skep.model.Volume.Marker;
 import skep.model.Volume.SetAside;
 import skep.model.Volume.Storage;
 import skep.model.Volume.VolumeSpec;
+import skep.model.VolumeMove;
 import skep.text.ClosestWord;
 
 /// Carries out users' requests about volumes. None of them touches data.
@@ -209,8 +211,13 @@ final class VolumeRequests {
             .toList();
     VolumeGuards.checkRunning(state, VolumeGuards.with(state, after), running);
     if (request.mayBeEmpty()) {
-      replaced.forEach(old -> setStandbyAside(name, old));
+      // The next round would replace the standby copy with the empty volume.
+      replaced.stream()
+          .flatMap(old -> new CopyFacts(facts).standby(name, old).flatMap(Standby::copy).stream())
+          .forEach(copy -> setAside(copy, Optional.empty()));
     }
+    replaced.forEach(old -> keepNewerCopies(name, old));
+    before.homeOn(node.id()).ifPresent(old -> chooseGroup(name, old));
     // The marker keeps its id, so the next backup could not tell.
     if (!isRefilled && (before.homeOn(node.id()).isEmpty() || home.state() == HomeState.NEW)) {
       BackupRequests.holdRetention(draft, name, "has got other data");
@@ -227,26 +234,56 @@ final class VolumeRequests {
     }
   }
 
-  /// The next round would replace the standby copy with the empty volume, so it is kept like data
-  /// that a restore has replaced.
-  private void setStandbyAside(String name, Home home) {
-    var standby = new CopyFacts(facts).standby(name, home);
-    var copy = standby.flatMap(Standby::copy);
-    if (copy.isEmpty()) {
-      return;
+  /// Keeps the copies that are newer than this home as diverged data. The home counts as gone back
+  /// until it has another generation, so a promotion or restore that fails starts no task.
+  void keepNewerCopies(String name, Home home) {
+    facts.newer().of(name, home).forEach(copy -> setAside(copy, Optional.of(now)));
+  }
+
+  /// Volumes that were copied together and went back together are chosen together.
+  private void chooseGroup(String name, Home home) {
+    var others = new TreeSet<String>();
+    facts.newer().of(name, home).forEach(copy -> others.addAll(copy.volumes()));
+    others.remove(name);
+    for (var other : others) {
+      for (var old : facts.homes(other)) {
+        if (old.nodeId().equals(home.nodeId()) && facts.newer().wentBack(other, old)) {
+          VolumeGuards.checkNotMoving(state, other);
+          keepNewerCopies(other, old);
+          var marker = new Marker(old.marker().id(), facts.nextGeneration(other));
+          put(find(other).plusHome(old.withMarker(marker).withState(HomeState.EXISTING)));
+        }
+      }
     }
-    var at = copy.get().location();
+  }
+
+  /// Keeps a copy like data that a restore has replaced. Later rounds go to a new copy.
+  private void setAside(StandbyCopy copy, Optional<Instant> divergedAt) {
+    var at = copy.location();
     draft.put(
         new RetiredCopy(
-            at.id(), Version.NONE, now, at.nodeId(), at.nodeName(), copy.get().volumes(), false));
-    draft.put(
-        standby
-            .get()
-            .withCopy(Optional.empty())
-            .withTarget(standby.get().target().filter(target -> !target.equals(at)))
-            .withRoundId("")
-            .withCreatedAt(now)
-            .withUpdatedAt(now));
+            at.id(),
+            Version.NONE,
+            now,
+            at.nodeId(),
+            at.nodeName(),
+            copy.volumes(),
+            false,
+            divergedAt));
+    for (var standby : draft.state().all(Standby.KIND).values()) {
+      var rest =
+          standby
+              .withCopy(standby.copy().filter(it -> !it.location().id().equals(at.id())))
+              .withTarget(standby.target().filter(it -> !it.id().equals(at.id())));
+      if (!rest.equals(standby)) {
+        draft.put(rest.withRoundId("").withCreatedAt(now).withUpdatedAt(now));
+      }
+    }
+    for (var move : draft.state().all(VolumeMove.KIND).values()) {
+      if (move.ownsCopy() && move.target().id().equals(at.id())) {
+        draft.put(move.withOwnsCopy(false));
+      }
+    }
   }
 
   static void requireLocal(String name, Storage storage) {

@@ -125,7 +125,10 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
       boolean isHeld = backup.retention().filter(BackupRetention::isHeld).isPresent();
       var run = run(backup.id(), isHeld ? plan.withKeep(new TreeMap<>()) : plan, true);
       boolean isPaused =
-          run.source().volumes().stream().map(facts::homes).anyMatch(CopyFacts::isPaused);
+          run.source().volumes().stream().map(facts::homes).anyMatch(CopyFacts::isPaused)
+              || run.source().volumes().stream()
+                  .flatMap(facts.newer()::roundsOf)
+                  .anyMatch(facts.newer()::seemsNewer);
       return isPaused || running.stream().anyMatch(other -> conflict(run, other))
           ? backup
           : backup.withRun(Optional.of(run)).withNextRun(backup.schedule().map(this::next));

@@ -131,9 +131,14 @@ public record CopyFacts(VolumeFacts volumes) {
         && volumes.marker(home.nodeId(), name).equals(Optional.of(home.marker()));
   }
 
+  /// The same, and no copy is newer.
+  public boolean hasCurrentData(String name, Home home) {
+    return hasData(name, home) && !volumes.newer().wentBack(name, home);
+  }
+
   /// The same, or the home has a volume that it is about to mark.
   public boolean isIntact(String name, Home home) {
-    return hasData(name, home)
+    return hasCurrentData(name, home)
         || (home.state() == HomeState.EXISTING && volumes.copy(home.nodeId(), name).isPresent());
   }
 
@@ -144,7 +149,7 @@ public record CopyFacts(VolumeFacts volumes) {
             each ->
                 isReady(each.getValue().nodeId())
                     && !each.getValue().isInDoubt()
-                    && hasData(each.getKey(), each.getValue()));
+                    && hasCurrentData(each.getKey(), each.getValue()));
   }
 
   /// Whether one of these homes was replaced, so that its copies must keep the earlier data.

@@ -41,7 +41,7 @@ public final class CopyJobs {
         CopyImages.job(state, standby).ifPresent(jobs::add);
       }
     }
-    state.all(RetiredCopy.KIND).values().forEach(copy -> job(copy).ifPresent(jobs::add));
+    state.all(RetiredCopy.KIND).values().forEach(copy -> job(state, copy).ifPresent(jobs::add));
     jobs.removeIf(
         job -> !nodeId.equals(job.action().isRound() ? job.sourceId() : job.copy().nodeId()));
     return jobs;
@@ -84,8 +84,11 @@ public final class CopyJobs {
                     standby.policy().maxPause()));
   }
 
-  private static Optional<CopyJob> job(RetiredCopy copy) {
-    return copy.isObsolete()
+  /// Every deletion of a copy passes here, so none hits a copy that may be newer than its home.
+  private static Optional<CopyJob> job(ClusterState state, RetiredCopy copy) {
+    var newer = new VolumeFacts(state).newer();
+    var known = newer.roundsIn(copy.location());
+    return copy.isObsolete() && known.stream().noneMatch(newer::seemsNewer)
         ? Optional.of(
             new CopyJob(
                 "drop-" + copy.id(),
@@ -93,7 +96,10 @@ public final class CopyJobs {
                 copy.location(),
                 new TreeMap<>(),
                 "",
-                StandbyPolicy.DEFAULT_MAX_PAUSE))
+                StandbyPolicy.DEFAULT_MAX_PAUSE,
+                List.of(),
+                known,
+                VolumeReports.storesRounds(state)))
         : Optional.empty();
   }
 

@@ -176,7 +176,9 @@ public final class HomeUpdates {
 
   /// Whether the home's node is known to have the newest data.
   private boolean isCurrent(Home home) {
-    return !home.isInDoubt() && generation(home.nodeId(), home) == home.marker().generation();
+    return !home.isInDoubt()
+        && !facts.newer().wentBack(name, home)
+        && generation(home.nodeId(), home) == home.marker().generation();
   }
 
   /// A clone falls behind from now on, and must not pass for the home later.

@@ -74,6 +74,10 @@ public record MoveRules(CopyFacts facts, NodeFit fit) {
         return Optional.of(
             "volume %s no longer has its home on %s".formatted(name, move.sourceName()));
       }
+      var newer = facts.volumes().newer().newest(name, home);
+      if (newer.isPresent()) {
+        return Optional.of(VolumeTexts.wentBack(name, newer.get()).text());
+      }
       if (home.pausedAt().isPresent()) {
         return Optional.of(
             "volume %1$s was replaced, and a move would overwrite its copies; first keep the new data: `skep volume home %1$s %2$s`"

@@ -12,6 +12,7 @@ import skep.model.ContainerSpec.Mount;
 import skep.model.ProjectMount;
 import skep.model.Task;
 import skep.model.Volume;
+import skep.model.Volume.Home;
 import skep.model.Volume.VolumeSpec;
 import skep.model.VolumeClaim;
 import skep.spec.DataMounts;
@@ -23,12 +24,17 @@ public final class NodeOrders {
 
   /// The volumes whose home is this node.
   public static List<VolumeClaim> claims(ClusterState state, String nodeId) {
+    var newer = new VolumeFacts(state).newer();
     return state.all(Volume.KIND).values().stream()
         .flatMap(
-            volume ->
-                volume.homeOn(nodeId).stream()
-                    .map(home -> new VolumeClaim(volume.name(), home.marker(), home.state())))
+            volume -> volume.homeOn(nodeId).stream().map(home -> claim(newer, volume.name(), home)))
         .toList();
+  }
+
+  private static VolumeClaim claim(NewerCopies newer, String name, Home home) {
+    var rounds = newer.roundsOf(name).toList();
+    boolean waits = !rounds.isEmpty() && newer.hasChoice(name);
+    return new VolumeClaim(name, home.marker(), home.state(), rounds, waits);
   }
 
   /// The task with the settings of `skep volume create` in its mounts, so that any Engine creates

@@ -26,6 +26,7 @@ import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
 import skep.model.Volume.SetAside;
 import skep.model.Volume.Storage;
+import skep.model.VolumeRound;
 import skep.spec.DataMounts;
 import skep.spec.DataMounts.Scope;
 import skep.spec.DataMounts.VolumeUse;
@@ -90,6 +91,10 @@ public final class VolumeFacts {
 
   public ClusterState state() {
     return state;
+  }
+
+  public NewerCopies newer() {
+    return new NewerCopies(this);
   }
 
   /// Whether homes may be written to the log: all managers can read them.
@@ -342,9 +347,11 @@ public final class VolumeFacts {
   /// A generation above all that are known for this name.
   public long nextGeneration(String name) {
     return 1
-        + Stream.concat(
+        + Stream.of(
                 homes(name).stream().map(Home::marker),
-                copies(name).values().stream().flatMap(copy -> copy.marker().stream()))
+                copies(name).values().stream().flatMap(copy -> copy.marker().stream()),
+                newer().roundsOf(name).map(VolumeRound::marker))
+            .flatMap(markers -> markers)
             .mapToLong(Marker::generation)
             .max()
             .orElse(0);
@@ -467,7 +474,7 @@ public final class VolumeFacts {
     return switch (home.state()) {
       case NEW -> true;
       case EXISTING -> copy(home.nodeId(), name).isPresent();
-      case MARKED -> marker(home.nodeId(), name).equals(Optional.of(home.marker()));
+      case MARKED -> new CopyFacts(this).hasCurrentData(name, home);
     };
   }
 

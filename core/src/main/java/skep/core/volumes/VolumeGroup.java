@@ -121,6 +121,10 @@ public record VolumeGroup(
 
   /// Why no task may start at this home now, with the ways out.
   public static Optional<TaskReason> obstacle(VolumeFacts facts, String name, Home home) {
+    var newer = facts.newer().holding(name, home);
+    if (newer.isPresent() && new CopyFacts(facts).isReady(home.nodeId())) {
+      return Optional.of(VolumeTexts.wentBack(name, newer.get()));
+    }
     return reason(facts, name, home).map(why -> VolumeTexts.orPromotion(facts, name, home, why));
   }
 

@@ -1,6 +1,7 @@
 package skep.core.volumes;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -13,6 +14,7 @@ import skep.model.NodeVolumes;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Task.TaskState;
 import skep.model.Volume;
+import skep.model.VolumeRound;
 import skep.spec.DataMounts;
 
 /// When the nodes' lists of volumes are written to the log.
@@ -25,14 +27,16 @@ public final class VolumeReports {
       ClusterState state,
       String nodeId,
       SortedMap<String, VolumeCopy> copies,
-      Optional<String> engineId) {
+      Optional<String> engineId,
+      Optional<List<VolumeRound>> rounds) {
     return state.node(nodeId).isPresent()
         && state
             .object(NodeVolumes.KIND, nodeId)
             .map(
                 stored ->
                     stored.isOutdated()
-                        || !stored.copies().equals(bounded(state, copies))
+                        || !stored.copies().equals(stillBehind(state, nodeId, copies))
+                        || !stored.rounds().equals(rounds(state, nodeId, rounds))
                         || !stored.engineId().equals(storable(state, engineId)))
             .orElseGet(
                 () -> (!copies.isEmpty() || areNeeded(state)) && new VolumeFacts(state).canStore());
@@ -44,10 +48,44 @@ public final class VolumeReports {
       String nodeId,
       SortedMap<String, VolumeCopy> copies,
       Optional<String> engineId,
+      Optional<List<VolumeRound>> rounds,
       Instant now) {
     var id = storable(state, engineId);
     var deleted = DeletedVolumes.noted(new VolumeFacts(state), nodeId, copies.keySet(), id, now);
-    return new NodeVolumes(nodeId, Version.NONE, now, bounded(state, copies), false, id, deleted);
+    var own = stillBehind(state, nodeId, copies);
+    return new NodeVolumes(
+        nodeId, Version.NONE, now, own, false, id, deleted, rounds(state, nodeId, rounds));
+  }
+
+  static boolean storesRounds(ClusterState state) {
+    return state.managersWithout(Feature.VOLUME_ROUNDS).isEmpty();
+  }
+
+  /// The known rounds stay until the node has read its copy store.
+  private static List<VolumeRound> rounds(
+      ClusterState state, String nodeId, Optional<List<VolumeRound>> reported) {
+    return storesRounds(state)
+        ? reported.orElse(new VolumeFacts(state).newer().roundsOn(nodeId)).stream()
+            .limit(Limits.ENTRIES_MAX)
+            .toList()
+        : List.of();
+  }
+
+  /// A daemon that restarts may report before it has its claims, which must not end a wait.
+  private static SortedMap<String, VolumeCopy> stillBehind(
+      ClusterState state, String nodeId, SortedMap<String, VolumeCopy> copies) {
+    var facts = new VolumeFacts(state);
+    var stored = bounded(state, copies);
+    stored.replaceAll(
+        (name, copy) ->
+            facts.copy(nodeId, name).filter(copy.asBehind()::equals).isPresent()
+                    && facts
+                        .newer()
+                        .roundsOf(name)
+                        .anyMatch(round -> RoundRules.isNewer(round, copy))
+                ? copy.asBehind()
+                : copy);
+    return stored;
   }
 
   private static Optional<String> storable(ClusterState state, Optional<String> engineId) {
@@ -63,6 +101,8 @@ public final class VolumeReports {
     var stored = new TreeMap<>(copies);
     if (!state.managersWithout(Feature.HOST_VOLUMES).isEmpty()) {
       stored.replaceAll((_, copy) -> new VolumeCopy(copy.storage(), copy.marker()));
+    } else if (!storesRounds(state)) {
+      stored.replaceAll((_, it) -> new VolumeCopy(it.storage(), it.marker(), it.reachesHost()));
     }
     if (stored.size() > Limits.ENTRIES_MAX) {
       var facts = new VolumeFacts(state);
@@ -91,7 +131,10 @@ public final class VolumeReports {
     for (var nodeId : state.nodes().keySet()) {
       var copies =
           state.object(NodeVolumes.KIND, nodeId).map(NodeVolumes::copies).orElseGet(TreeMap::new);
-      draft.put(new NodeVolumes(nodeId, Version.NONE, now, copies, true));
+      var rounds = facts.newer().roundsOn(nodeId);
+      draft.put(
+          new NodeVolumes(
+              nodeId, Version.NONE, now, copies, true, Optional.empty(), new TreeMap<>(), rounds));
       facts.heldOn(nodeId).stream()
           .filter(task -> task.state() != TaskState.RUNNING)
           .forEach(task -> draft.put(task.withDesiredState(TaskState.SHUTDOWN).withUpdatedAt(now)));

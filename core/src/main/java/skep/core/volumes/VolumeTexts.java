@@ -12,7 +12,9 @@ import skep.model.Standby;
 import skep.model.TaskCause.CauseKind;
 import skep.model.Volume.Home;
 import skep.model.VolumeBackup;
+import skep.model.VolumeInfo.NewerCopy;
 import skep.model.VolumeMove;
+import skep.view.DivergedText;
 import skep.view.NodeHealth;
 
 /// Why a task waits for its data, and the ways out.
@@ -130,6 +132,12 @@ public final class VolumeTexts {
         volume,
         "volume %1$s on %2$s was replaced by an empty, older or other one; to use it as it is: `skep volume home %1$s %2$s`"
             .formatted(volume, node.name()));
+  }
+
+  /// A copy is newer than the home.
+  public static TaskReason wentBack(String volume, NewerCopy copy) {
+    return blocked(
+        volume, DivergedText.wentBack(volume, copy) + "; " + DivergedText.choice(volume, copy));
   }
 
   static TaskReason severalCopies(String volume, List<String> nodes) {

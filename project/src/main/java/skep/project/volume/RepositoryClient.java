@@ -18,6 +18,7 @@ import skep.common.ProjectContext;
 import skep.common.UserError;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeMove;
 import skep.model.VolumeMove.MoveCause;
@@ -114,12 +115,15 @@ public record RepositoryClient(ProjectContext context, SortedMap<String, String>
               || copy.divergedAt().filter(at -> !at.isBefore(move.createdAt())).isPresent();
       if (isOldHome && copy.exists()) {
         context.warn(
-            ("The data on %1$s may have writes that the %3$s lacked, and is kept. When %1$s is"
-                    + " back, `skep volume backup --copy %1$s %2$s FILE` saves it.")
+            ("The data on %1$s may have writes that the %3$s lacked, and is kept. %4$s`skep volume"
+                    + " backup --copy %1$s %2$s FILE` saves it.")
                 .formatted(
                     copy.node(),
                     volume.name(),
-                    move.cause() == MoveCause.RESTORE ? "backup" : "standby copy"));
+                    move.cause() == MoveCause.RESTORE ? "backup" : "standby copy",
+                    copy.nodeState().equals(CopyInfo.READY)
+                        ? ""
+                        : "When " + copy.node() + " is back, "));
       }
     }
   }

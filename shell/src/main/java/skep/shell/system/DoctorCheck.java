@@ -86,6 +86,7 @@ public enum DoctorCheck {
       ProblemKind.VOLUME_UNAVAILABLE,
       ProblemKind.VOLUME_COPY,
       ProblemKind.VOLUME_DIVERGED,
+      ProblemKind.VOLUME_WENT_BACK,
       ProblemKind.DATA_LEFT_BEHIND),
   BACKUPS(
       "backups",

@@ -24,6 +24,7 @@ import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
+import skep.view.DivergedText;
 import skep.view.StandbyText;
 import skep.view.VolumeText;
 
@@ -123,6 +124,14 @@ final class MoveCommands {
   }
 
   private static void warnOfLoss(CommandContext context, VolumeInfo volume, VolumeMove plan) {
+    if (volume.newerCopy().isPresent() && !StandbyText.isLost(volume)) {
+      context.warn(DivergedText.wentBack(volume.name(), volume.newerCopy().get()));
+      context.warn(
+          "Volume %s continues from that copy. The data on %s is kept until you run `skep volume prune --diverged %s`."
+              .formatted(
+                  plan.name(), plan.sourceName(), String.join(" ", plan.volumes().keySet())));
+      return;
+    }
     var now = context.pacer().now();
     var asOf =
         volume

@@ -32,6 +32,7 @@ import skep.shell.kit.Confirmation;
 import skep.shell.kit.OutputFlags;
 import skep.text.JsonText;
 import skep.view.BackupText;
+import skep.view.DivergedText;
 import skep.view.SafeText;
 import skep.view.StandbyText;
 import skep.view.VolumeText;
@@ -303,7 +304,12 @@ public final class VolumeCommands {
     }
     context.api().post(homePath(name), choice);
     context.line("%s has its home on %s".formatted(name, node.name()));
-    var others = client.get(name).copies(CopyRole.SET_ASIDE);
+    var chosen = client.get(name);
+    if (volume.newerCopy().isPresent()) {
+      context.warn("The newer copy is kept aside. You can:");
+      DivergedText.remedies(chosen).forEach(remedy -> context.warn("    " + remedy));
+    }
+    var others = chosen.copies(CopyRole.SET_ASIDE);
     others.stream()
         .filter(each -> each.divergedAt().isPresent())
         .forEach(

@@ -11,9 +11,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -317,6 +319,58 @@ final class ObeyedAdviceTest {
       Files.deleteIfExists(saved);
     }
     assertThat(rows()).hasContent("first");
+  }
+
+  /// Puts node2 back to the row "first", after node1 has got a copy of the row "second".
+  private void restoreSnapshot() throws IOException {
+    database("node2", 1);
+    var volumes = swarm.engine(2).volumes();
+    copyToStandby();
+    var snapshot = Objects.requireNonNull(volumes.list().join().get("shop_data"));
+    var file = Files.writeString(rows(), "second");
+    var asOf = "volume inspect -f {{.Standby.AsOf}} shop_data";
+    var first = ok(asOf).out();
+    swarm.pass(Duration.ofHours(1));
+    swarm.await("another round", () -> !ok(asOf).out().equals(first));
+    swarm.shutDownHost(2);
+    Files.writeString(file, "first");
+    volumes.mark("shop_data", snapshot.marker().orElseThrow(), snapshot.rounds()).join();
+    swarm.startDaemon(2);
+    shop.await(ProblemKind.VOLUME_WENT_BACK);
+    swarm.pass(Duration.ofSeconds(30));
+    assertThat(swarm.engine(2).running()).isEmpty();
+  }
+
+  private void assertServedAndKept(String served, String kept) throws IOException {
+    swarm.await(
+        "a new copy", () -> ok("volume inspect --pretty shop_data").out().contains(" old;"));
+    swarm.await("the task runs", () -> ok("service ls").out().contains("1/1"));
+    assertThat(rows()).hasContent(served);
+    var command =
+        Pattern.compile("volume backup --copy \\S+ shop_data ")
+            .matcher(ok("volume inspect --pretty shop_data").out());
+    assertThat(command.find()).isTrue();
+    var saved = directory.resolve("kept.tar");
+    ok(command.group() + saved);
+    assertThat(saved).content().contains(kept);
+    ok("volume prune --yes --diverged shop_data");
+    swarm.await("it is deleted", () -> !ok("volume ls").out().contains("diverged"));
+  }
+
+  @Obeys("volume-went-back")
+  @Test
+  void a_restored_host_takes_the_newer_copy() throws IOException {
+    restoreSnapshot();
+    shop.choose(ProblemKind.VOLUME_WENT_BACK, "status", "volume promote");
+    assertServedAndKept("second", "first");
+  }
+
+  @Obeys("volume-went-back")
+  @Test
+  void a_restored_host_goes_on_with_its_own_data() throws IOException {
+    restoreSnapshot();
+    shop.choose(ProblemKind.VOLUME_WENT_BACK, "doctor", "volume home");
+    assertServedAndKept("first", "second");
   }
 
   @Obeys("volume-unavailable")

@@ -14,6 +14,7 @@ import skep.model.RetiredCopy;
 import skep.model.StandbyInfo;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
+import skep.model.VolumeInfo.NewerCopy;
 import skep.model.VolumeInfo.VolumeType;
 import skep.tui.lists.RepairStep.Start;
 import skep.view.BackupText;
@@ -29,6 +30,9 @@ record VolumeRepairs(DashRows rows, VolumeInfo volume) {
         || StandbyText.runningMove(volume).isPresent()
         || StandbyText.isCutOff(volume)) {
       return List.of();
+    }
+    if (volume.newerCopy().isPresent() && !isLost(volume)) {
+      return choice(volume.newerCopy().get());
     }
     if (volume.cluster().isPresent() && !volume.problem().isEmpty()) {
       return isLost(volume) ? List.of(refill()) : List.of();
@@ -54,6 +58,17 @@ record VolumeRepairs(DashRows rows, VolumeInfo volume) {
       steps.add(settleDiverged());
     }
     return steps;
+  }
+
+  private List<RepairStep> choice(NewerCopy copy) {
+    var take =
+        new RepairStep(
+            "take the newer copy of %s on %s".formatted(volume.name(), copy.location().nodeName()),
+            "Keeps the home's data aside. The copy is from " + when(copy.asOf()),
+            "volume promote " + quoted(volume.name()),
+            Start.ASKS);
+    var stay = volume.copies().stream().filter(it -> it.node().equals(copy.home())).map(this::home);
+    return (copy.isPromotable() ? Stream.concat(Stream.of(take), stay) : stay).toList();
   }
 
   private static boolean canPromote(VolumeInfo volume) {

@@ -29,14 +29,15 @@ record CopyView(CopyFacts facts, UnaryOperator<String> nodeState) {
             home ->
                 facts
                     .standby(volume.name(), home)
-                    .map(standby -> info(volume.name(), standby))
+                    .map(standby -> info(volume.name(), home, standby))
                     .or(() -> unmet(volume, home))
                     .stream())
         .findFirst();
   }
 
-  private StandbyInfo info(String name, Standby standby) {
-    var copy = standby.copy().filter(whole -> whole.volumes().contains(name));
+  private StandbyInfo info(String name, Home home, Standby standby) {
+    var newer = facts.volumes().newer().of(name, home).stream().findFirst();
+    var copy = newer.or(standby::copy).filter(whole -> whole.volumes().contains(name));
     var location = copy.map(StandbyCopy::location).or(standby::target);
     return new StandbyInfo(
         standby.policy().interval(),

@@ -149,7 +149,10 @@ public final class VolumeView {
         copyFacts.replaced(name),
         backups.of(name),
         volume.homes().stream().flatMap(home -> home.pausedAt().stream()).findFirst(),
-        facts.clusterOf(name).map(ServiceCluster::name));
+        facts.clusterOf(name).map(ServiceCluster::name),
+        volume.homes().stream()
+            .flatMap(home -> facts.newer().newest(name, home).stream())
+            .findFirst());
   }
 
   private Map<String, List<Task>> tasksByVolume(String serviceId) {
@@ -207,7 +210,8 @@ public final class VolumeView {
         || facts.storage(name) != Storage.LOCAL) {
       return Optional.empty();
     }
-    var ifReady = home.isInDoubt() ? VolumeState.WAITING : VolumeState.MISSING;
+    boolean isUndecided = home.isInDoubt() || facts.newer().wentBack(name, home);
+    var ifReady = isUndecided ? VolumeState.WAITING : VolumeState.MISSING;
     return VolumeGroup.obstacle(facts, name, home)
         .filter(reason -> reason.cause().kind() == CauseKind.VOLUME_BLOCKED)
         .map(

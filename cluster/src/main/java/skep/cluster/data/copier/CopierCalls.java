@@ -100,6 +100,8 @@ final class CopierCalls {
       FREEZING,
       /// The number is the pause in milliseconds. The daemon responds if the pass counts.
       PASSED,
+      /// The number is the copy's instant in milliseconds. The daemon responds with its records.
+      COMMITTING,
       /// The text says how the pause was exceeded.
       GIVEN_UP,
       /// The text is the result.

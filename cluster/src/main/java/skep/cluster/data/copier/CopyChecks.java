@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import skep.base.Failures;
 import skep.client.TransferRequest;
 import skep.cluster.engine.EngineVolumes;
+import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.Marker;
 
 /// What every {@link VolumeCopier} checks before it acts.
@@ -26,27 +27,27 @@ final class CopyChecks {
     return markers;
   }
 
-  /// The same, if the engine has the data that the round expects.
-  static Map<String, Optional<Marker>> sourceMarkers(CopyRound round, EngineVolumes volumes)
+  /// The volumes of the engine, if it has the data that the round expects.
+  static Map<String, VolumeCopy> sources(CopyRound round, EngineVolumes volumes)
       throws IOException {
     WholeCopy.requireWritableName(round.name());
     if (round.volumes().isEmpty()) {
       throw new IOException("a copy needs at least one volume");
     }
-    var markers = markers(volumes);
+    var sources = await(volumes.list());
     for (var name : round.volumes()) {
-      var found = markers.get(WholeCopy.requireName(name));
+      var found = sources.get(WholeCopy.requireName(name));
       if (found == null) {
         throw new IOException("volume " + name + " is missing on its node");
       }
       var expected = round.expected().get(name);
-      if (expected != null && !found.equals(Optional.of(expected))) {
+      if (expected != null && !found.marker().equals(Optional.of(expected))) {
         throw new IOException(
             "volume %1$s on its node is not the current data; see `skep volume inspect %1$s`"
                 .formatted(name));
       }
     }
-    return markers;
+    return sources;
   }
 
   static TransferRequest transfer(CopyRound round) {

@@ -47,7 +47,8 @@ public final class MemoryCopier implements VolumeCopier {
 
   @Override
   public CopyRound.Result round(CopyRound round, LongConsumer progress) throws IOException {
-    var markers = CopyChecks.sourceMarkers(round, volumes);
+    var _ = CopyChecks.sources(round, volumes);
+    var markers = CopyChecks.markers(volumes);
     if (round.mode() == CopyRound.Mode.LIVE) {
       return new CopyRound.Result(Optional.empty(), 0, 0);
     }

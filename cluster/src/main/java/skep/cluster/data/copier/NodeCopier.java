@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -39,8 +40,11 @@ import skep.cluster.engine.EngineData.RunningUser;
 import skep.cluster.engine.EngineData.VolumePlace;
 import skep.cluster.engine.EngineVolumes;
 import skep.cluster.transfer.Transfers;
+import skep.core.volumes.RoundRules;
 import skep.model.ModelJson;
+import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.Marker;
+import skep.model.VolumeRound;
 
 /// The daemon's half of the copier. It asks the Engine and connects to other nodes; the copier
 /// process touches the files.
@@ -114,7 +118,7 @@ public final class NodeCopier implements VolumeCopier {
 
   @Override
   public CopyRound.Result round(CopyRound round, LongConsumer progress) throws IOException {
-    var markers = CopyChecks.sourceMarkers(round, volumes);
+    var sources = CopyChecks.sources(round, volumes);
     var places = places(round.volumes());
     boolean isRemote = round.target().filter(target -> !target.equals(nodeId)).isPresent();
     for (var place : places) {
@@ -143,7 +147,7 @@ public final class NodeCopier implements VolumeCopier {
           new SendCall(
               round.name(),
               nodeId,
-              described(places, markers),
+              described(places, sources, isRemote && round.mode() == CopyRound.Mode.STOPPED),
               round.mode(),
               round.maxPause(),
               !writers.isEmpty(),
@@ -174,15 +178,33 @@ public final class NodeCopier implements VolumeCopier {
         }
         case PASSED -> {
           endFreeze(frozen, start, places);
-          var _ = CopyChecks.sourceMarkers(round, volumes);
+          var _ = CopyChecks.sources(round, volumes);
           copier.writeText("");
         }
+        case COMMITTING ->
+            RoundMessages.write(copier, record(round, Instant.ofEpochMilli(event.number())));
         case GIVEN_UP -> throw new PauseExceededException(event.text());
         case DONE -> {
           return ModelJson.read(CopyRound.Result.class, event.text());
         }
       }
     }
+  }
+
+  /// Records a round beside the markers, and returns the records of all its volumes. A volume on a
+  /// full disk must still be copied and moved, so its copy then keeps the previous number.
+  private synchronized List<VolumeRound> record(CopyRound round, Instant at) throws IOException {
+    var records = new ArrayList<VolumeRound>();
+    for (var source : CopyChecks.sources(round, volumes).entrySet()) {
+      var home = source.getValue();
+      if (round.volumes().contains(source.getKey()) && home.marker().isPresent()) {
+        var next = RoundRules.counted(source.getKey(), home, round.name(), at);
+        var written = volumes.mark(source.getKey(), home.marker().get(), next);
+        // A cancelled round waits too, or its write could undo that of the next round.
+        records.addAll(written.handle((_, error) -> error == null ? next : home.rounds()).join());
+      }
+    }
+    return records;
   }
 
   private List<String> cgroups(List<RunningUser> containers) throws IOException {
@@ -213,13 +235,15 @@ public final class NodeCopier implements VolumeCopier {
   }
 
   private static List<LocalVolume> described(
-      List<VolumePlace> places, Map<String, Optional<Marker>> markers) {
+      List<VolumePlace> places, Map<String, VolumeCopy> sources, boolean isFinal) {
     return places.stream()
         .map(
             place -> {
-              var marker = markers.getOrDefault(place.name(), Optional.empty());
+              var source = Optional.ofNullable(sources.get(place.name()));
+              var marker = source.flatMap(VolumeCopy::marker);
+              var rounds = source.map(VolumeCopy::rounds).orElse(List.of());
               return new LocalVolume(
-                  new CopiedVolume(place.name(), marker, place.labels(), 0),
+                  new CopiedVolume(place.name(), marker, place.labels(), 0, rounds, isFinal),
                   place.data().toString(),
                   place.own().toString(),
                   place.isBound());
@@ -250,6 +274,8 @@ public final class NodeCopier implements VolumeCopier {
       copier.in().transferTo(sender.out());
     } catch (IOException e) {
       throw new IOException("node %s: %s".formatted(grant.targetName(), Failures.message(e)), e);
+    } finally {
+      report.run();
     }
   }
 
@@ -307,8 +333,12 @@ public final class NodeCopier implements VolumeCopier {
         if (!Boolean.parseBoolean(copier.readText())) {
           replaceFiles(copier, copy.get(), before);
         }
-        for (var marker : markers.entrySet()) {
-          CopyChecks.await(volumes.mark(marker.getKey(), marker.getValue()));
+        for (var volume : copy.get().volumes()) {
+          var marker = Objects.requireNonNull(markers.get(volume.name()));
+          var rounds =
+              RoundRules.begun(
+                  volume.name(), marker, volume.isFinal() ? volume.rounds() : List.of());
+          CopyChecks.await(volumes.mark(volume.name(), marker, rounds));
         }
         copier.writeText("");
         copier.readText();
@@ -328,7 +358,7 @@ public final class NodeCopier implements VolumeCopier {
       CopyChecks.await(volumes.create(volume.name(), volume.labels()));
     }
     var places = places(copy.volumeNames());
-    RoundMessages.write(copier, described(places, before));
+    RoundMessages.write(copier, described(places, CopyChecks.await(volumes.list()), false));
     copier.readText();
     tellEngine(() -> copy.volumeNames().forEach(data::unmark));
     // A task may have started just before its marker went.

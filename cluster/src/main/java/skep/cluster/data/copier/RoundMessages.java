@@ -9,6 +9,7 @@ import skep.client.TransferStream;
 import skep.cluster.data.copier.WholeCopy.CopiedVolume;
 import skep.model.Fields;
 import skep.model.ModelJson;
+import skep.model.VolumeRound;
 
 /// What the two ends of a round say. Nodes of different releases exchange these.
 ///
@@ -36,11 +37,14 @@ final class RoundMessages {
     }
   }
 
+  /// @param rounds with an instant: the source's records, which include this round
   @Json
   record RoundStep(
       @Json.Property("Pass") Optional<VolumePass> pass,
-      @Json.Property("Instant") Optional<Instant> instant) {
+      @Json.Property("Instant") Optional<Instant> instant,
+      @Json.Property("Rounds") List<VolumeRound> rounds) {
     RoundStep {
+      rounds = Fields.list(rounds);
       pass = Fields.option(pass);
       instant = Fields.option(instant);
     }

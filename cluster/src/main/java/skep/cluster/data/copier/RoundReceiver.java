@@ -25,6 +25,9 @@ import skep.cluster.data.copier.RoundMessages.RoundOffer;
 import skep.cluster.data.copier.RoundMessages.RoundStep;
 import skep.cluster.data.copier.RoundMessages.VolumePass;
 import skep.cluster.data.copier.WholeCopy.CopiedVolume;
+import skep.core.volumes.RoundRules;
+import skep.model.NodeVolumes.VolumeCopy;
+import skep.model.Volume.Storage;
 
 /// The target's end of one round. It trusts nothing that the sender says.
 final class RoundReceiver {
@@ -57,6 +60,7 @@ final class RoundReceiver {
     }
     var _ = Rsync.program();
     try (var _ = store.lockForRound(call.name())) {
+      requireNotOlder(volumes);
       try {
         long bytes = volumes.stream().mapToLong(CopiedVolume::bytes).sum();
         receive(store.draft(call.name(), bytes, offer.entries(), guard), volumes);
@@ -66,6 +70,17 @@ final class RoundReceiver {
           store.removeAll(store.unused(call.name()));
         }
         throw e;
+      }
+    }
+  }
+
+  private void requireNotOlder(List<CopiedVolume> offered) throws IOException {
+    var own = store.whole(call.name()).map(WholeCopy::rounds).orElse(List.of());
+    for (var volume : offered) {
+      var home = new VolumeCopy(Storage.LOCAL, volume.marker(), false, volume.rounds(), false);
+      var refusal = RoundRules.refusal(own, volume.name(), home);
+      if (refusal.isPresent()) {
+        throw new IOException(refusal.get());
       }
     }
   }
@@ -87,7 +102,9 @@ final class RoundReceiver {
     }
     receiveRecords(CopyStore.tree(draft).resolve(CopyStore.RECORDS));
     seal(draft);
-    RoundMessages.write(sender, commit(draft, volumes, step.instant().get()));
+    var rounds = step.rounds();
+    var numbered = volumes.stream().map(it -> it.withRounds(rounds)).toList();
+    RoundMessages.write(sender, commit(draft, numbered, step.instant().get()));
   }
 
   /// Takes the stamps off the disk: after a power cut, files may have times but not content.

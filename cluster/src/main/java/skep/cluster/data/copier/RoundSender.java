@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.Lock;
+import skep.base.AtomicFile;
 import skep.client.TransferStream;
 import skep.cluster.data.copier.ChildProcess.Guard;
 import skep.cluster.data.copier.CopierCalls.LocalVolume;
@@ -27,6 +28,7 @@ import skep.cluster.data.copier.RoundMessages.VolumePass;
 import skep.cluster.data.copier.VolumeCopier.PauseExceededException;
 import skep.cluster.data.copier.WholeCopy.CopiedVolume;
 import skep.model.ModelJson;
+import skep.model.VolumeRound;
 import skep.text.GoDuration;
 
 /// The source's end of one round.
@@ -83,17 +85,27 @@ final class RoundSender {
     offer();
     if (call.mode() == CopyRound.Mode.LIVE) {
       var _ = livePass();
-      RoundMessages.write(receiver, new RoundStep(Optional.empty(), Optional.empty()));
+      RoundMessages.write(receiver, new RoundStep(Optional.empty(), Optional.empty(), List.of()));
       receiver.readText();
       return new CopyRound.Result(Optional.empty(), sentBytes, 0);
     }
     var last = call.hasWriters() ? consistentPass() : lastPass();
-    RoundMessages.write(receiver, new RoundStep(Optional.empty(), Optional.of(last.instant())));
+    var rounds = call.connection().isEmpty() ? List.<VolumeRound>of() : recorded(last.instant());
+    RoundMessages.write(
+        receiver, new RoundStep(Optional.empty(), Optional.of(last.instant()), rounds));
     for (var volume : call.volumes()) {
       sendRecord(volume.record());
     }
     var copy = RoundMessages.read(receiver, WholeCopy.class);
     return new CopyRound.Result(Optional.of(copy), sentBytes, last.pause().toMillis());
+  }
+
+  /// The home records a round durably before the copy commits it, so that no power cut leaves the
+  /// copy ahead. The sync is for markers in companion volumes, which the Engine does not sync.
+  private List<VolumeRound> recorded(Instant instant) throws IOException {
+    var rounds = ask(SendEvent.Kind.COMMITTING, instant.toEpochMilli());
+    AtomicFile.sync(Path.of(call.volumes().getFirst().own(), ".."));
+    return ModelJson.readList(VolumeRound.class, rounds);
   }
 
   /// A freeze that has copied only listed changes counts once the whole tree confirms the list.
@@ -294,7 +306,7 @@ final class RoundSender {
     try (var rsync = Rsync.client(tree, list.map(_ -> names), isSparse, guard)) {
       var pass =
           new VolumePass(volume.name(), Rsync.capabilities(rsync), isSparse, list.isPresent());
-      RoundMessages.write(receiver, new RoundStep(Optional.of(pass), Optional.empty()));
+      RoundMessages.write(receiver, new RoundStep(Optional.of(pass), Optional.empty(), List.of()));
       stamps.write(receiver.out());
       if (list.isPresent()) {
         list.get().write(receiver.out());

@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.regex.Pattern;
+import skep.core.volumes.RoundRules;
 import skep.model.Fields;
 import skep.model.Volume.Marker;
+import skep.model.VolumeRound;
 
 /// The manifest of a complete copy in a node's store.
 ///
@@ -46,6 +48,11 @@ public record WholeCopy(
     return volumes.stream().map(CopiedVolume::name).toList();
   }
 
+  /// The last round of each marked volume. It has the number 0 if its home has recorded none.
+  public List<VolumeRound> rounds() {
+    return volumes.stream().flatMap(volume -> volume.lastRound(name).stream()).toList();
+  }
+
   static String requireName(String name) throws IOException {
     if (!NAME.matcher(name).matches()) {
       throw new IOException("invalid name of a copy or volume: use letters, digits, _, . and -");
@@ -63,20 +70,42 @@ public record WholeCopy(
   /// @param marker that the volume had at its source
   /// @param labels of the Docker volume
   /// @param bytes on disk
+  /// @param rounds the source's record; see [RoundRules]
+  /// @param isFinal whether this is the last round of a move, which takes the record along
   @Json
   public record CopiedVolume(
       @Json.Property("Name") String name,
       @Json.Property("Marker") Optional<Marker> marker,
       @Json.Property("Labels") SortedMap<String, String> labels,
-      @Json.Property("Bytes") long bytes) {
+      @Json.Property("Bytes") long bytes,
+      @Json.Property("Rounds") List<VolumeRound> rounds,
+      @Json.Property("Final") boolean isFinal) {
+    @Json.Creator
     public CopiedVolume {
+      rounds = Fields.list(rounds);
       name = Fields.need(name, "Name");
       marker = Fields.option(marker);
       labels = Fields.map(labels);
     }
 
+    CopiedVolume(
+        String name, Optional<Marker> marker, SortedMap<String, String> labels, long bytes) {
+      this(name, marker, labels, bytes, List.of(), false);
+    }
+
     CopiedVolume withBytes(long bytes) {
-      return new CopiedVolume(name, marker, labels, bytes);
+      return new CopiedVolume(name, marker, labels, bytes, rounds, isFinal);
+    }
+
+    /// @param records of all volumes of a round
+    CopiedVolume withRounds(List<VolumeRound> records) {
+      var own = records.stream().filter(round -> round.volume().equals(name)).toList();
+      return new CopiedVolume(name, marker, labels, bytes, own, isFinal);
+    }
+
+    private Optional<VolumeRound> lastRound(String copy) {
+      return RoundRules.last(rounds, copy)
+          .or(() -> marker.map(it -> new VolumeRound(copy, name, it, 0, Instant.EPOCH)));
     }
   }
 }

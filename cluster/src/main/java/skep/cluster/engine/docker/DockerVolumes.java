@@ -29,12 +29,14 @@ import skep.client.ImageVolumes;
 import skep.client.VolumeUsage;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.EngineVolumes;
+import skep.cluster.engine.docker.MarkerFiles.Content;
 import skep.model.ContainerSpec;
 import skep.model.Fields;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
+import skep.model.VolumeRound;
 
 /// The volumes of a Docker Engine.
 final class DockerVolumes implements EngineVolumes, AutoCloseable {
@@ -104,13 +106,15 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
           var markers = all.stream().filter(MarkerVolumes::isCompanion).toList();
           var copies = new TreeMap<String, VolumeCopy>();
           for (var volume : named(all)) {
-            var marker =
-                Stream.concat(files.read(volume).stream(), MarkerVolumes.read(volume, markers))
-                    .max(Comparator.comparingLong(Marker::generation));
+            var found = marker(volume, markers);
             copies.put(
                 volume.name(),
                 new VolumeCopy(
-                    isShared ? Storage.SHARED : volume.storage(), marker, volume.reachesHost()));
+                    isShared ? Storage.SHARED : volume.storage(),
+                    found.map(Content::marker),
+                    volume.reachesHost(),
+                    found.map(Content::rounds).orElse(List.of()),
+                    false));
           }
           return copies;
         });
@@ -163,17 +167,33 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<Void> mark(String name, Marker marker) {
+  public CompletableFuture<Void> mark(String name, Marker marker, List<VolumeRound> rounds) {
     return async(
         () -> {
-          var volume = existing(name);
-          if (files.canWrite(volume)) {
-            files.write(volume, marker);
-          } else {
-            companions.write(volume, marker);
-          }
+          write(existing(name), marker, rounds);
           return null;
         });
+  }
+
+  /// A round that ends while the volume gets a higher generation must not write the old one back.
+  private synchronized void write(DockerVolume volume, Marker marker, List<VolumeRound> rounds) {
+    var previous = marker(volume, all());
+    var old = previous.map(Content::marker).orElse(marker);
+    if (old.id().equals(marker.id()) && old.generation() > marker.generation()) {
+      throw EngineException.refused("volume " + volume.name() + " has a newer marker");
+    }
+    if (files.canWrite(volume)) {
+      files.write(volume, marker, rounds);
+    } else {
+      companions.write(volume, marker, rounds, previous);
+    }
+  }
+
+  private Optional<Content> marker(DockerVolume volume, List<DockerVolume> others) {
+    return Stream.concat(files.read(volume).stream(), MarkerVolumes.read(volume, others))
+        .max(
+            Comparator.comparingLong((Content it) -> it.marker().generation())
+                .thenComparingLong(Content::lastRound));
   }
 
   /// Blocks.

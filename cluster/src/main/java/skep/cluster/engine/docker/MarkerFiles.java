@@ -7,6 +7,7 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -20,6 +21,7 @@ import skep.core.volumes.InPlaceVolumes;
 import skep.model.Fields;
 import skep.model.ModelJson;
 import skep.model.Volume.Marker;
+import skep.model.VolumeRound;
 
 /// Markers as files: `DATA_ROOT/volumes/NAME/skep.json`, beside the directory `_data` that
 /// containers see. Docker deletes the file with the volume.
@@ -37,10 +39,16 @@ final class MarkerFiles {
   @Json
   record Content(
       @Json.Property("Marker") Marker marker,
-      @Json.Property("BoundInode") Optional<Long> boundInode) {
+      @Json.Property("BoundInode") Optional<Long> boundInode,
+      @Json.Property("Rounds") List<VolumeRound> rounds) {
     Content {
       marker = Fields.need(marker, "Marker");
       boundInode = Fields.option(boundInode);
+      rounds = Fields.list(rounds);
+    }
+
+    long lastRound() {
+      return rounds.isEmpty() ? 0 : rounds.getLast().number();
     }
   }
 
@@ -73,13 +81,13 @@ final class MarkerFiles {
     return !volume.isPlugin() && Files.isWritable(file(volume).resolveSibling("."));
   }
 
-  void write(DockerVolume volume, Marker marker) {
+  void write(DockerVolume volume, Marker marker, List<VolumeRound> rounds) {
     // In place, deleting a directory is how manuals start again, so an empty one is no fault.
     var inode =
         InPlaceVolumes.isOne(volume.name())
             ? Optional.<Long>empty()
             : bound(volume).map(Directory::inode);
-    var content = new Content(marker, inode);
+    var content = new Content(marker, inode, rounds);
     try {
       AtomicFile.at(file(volume)).write(ModelJson.write(content) + "\n");
     } catch (IOException e) {
@@ -102,7 +110,7 @@ final class MarkerFiles {
   }
 
   /// An unreadable file counts as none, which stops only the tasks of this volume.
-  Optional<Marker> read(DockerVolume volume) {
+  Optional<Content> read(DockerVolume volume) {
     if (volume.isPlugin() || !Files.exists(file(volume))) {
       return Optional.empty();
     }
@@ -110,7 +118,7 @@ final class MarkerFiles {
       var content = ModelJson.read(Content.class, Files.readAllBytes(file(volume)));
       return content.boundInode().filter(inode -> isReplaced(volume, inode)).isPresent()
           ? Optional.empty()
-          : Optional.of(content.marker());
+          : Optional.of(content);
     } catch (IOException | IllegalArgumentException e) {
       LOG.log(Level.WARNING, "cannot read " + file(volume) + ": " + Failures.message(e));
       return Optional.empty();

@@ -1,22 +1,28 @@
 package skep.cluster.engine.docker;
 
 import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.command.InspectVolumeResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import skep.cluster.engine.docker.MarkerFiles.Content;
+import skep.model.Fields;
 import skep.model.ModelJson;
 import skep.model.Volume.Marker;
+import skep.model.VolumeRound;
 
 /// Markers where {@link MarkerFiles} are impossible: the labels of an empty companion volume. They
 /// also identify the marked volume, so that they do not apply to a later one with its name.
 final class MarkerVolumes {
   private static final String VOLUME = "skep.marker.volume";
   static final String MARKER = "skep.marker";
+  private static final String ROUNDS = "skep.marker.rounds";
   private static final String CREATED_BY = "skep.marker.created-by";
   private static final String CREATED_AT = "skep.marker.created-at";
 
@@ -43,8 +49,8 @@ final class MarkerVolumes {
         .anyMatch(volume -> isCompanion(volume) && !names.contains(volume.labels().get(VOLUME)));
   }
 
-  /// More than one after a crash in {@link #write}.
-  static Stream<Marker> read(DockerVolume volume, List<DockerVolume> companions) {
+  /// There may be several; see {@link #write}.
+  static Stream<Content> read(DockerVolume volume, List<DockerVolume> companions) {
     return companions.stream()
         .map(DockerVolume::labels)
         .filter(labels -> volume.name().equals(labels.get(VOLUME)))
@@ -52,13 +58,24 @@ final class MarkerVolumes {
         .filter(
             labels ->
                 !labels.containsKey(CREATED_AT) || createdAt(volume).equals(labels.get(CREATED_AT)))
-        .map(labels -> ModelJson.read(Marker.class, labels.getOrDefault(MARKER, "")));
+        .map(MarkerVolumes::content);
   }
 
-  void write(DockerVolume volume, Marker marker) {
+  private static Content content(Map<String, String> labels) {
+    return new Content(
+        ModelJson.read(Marker.class, labels.getOrDefault(MARKER, "")),
+        Optional.empty(),
+        ModelJson.readList(VolumeRound.class, labels.getOrDefault(ROUNDS, "[]")));
+  }
+
+  /// The Engine does not sync a new volume's directory. So a round keeps the previous companion,
+  /// and a power cut leaves at least that one.
+  void write(
+      DockerVolume volume, Marker marker, List<VolumeRound> rounds, Optional<Content> previous) {
     var labels = new TreeMap<String, String>();
     labels.put(VOLUME, volume.name());
     labels.put(MARKER, ModelJson.write(marker));
+    labels.put(ROUNDS, ModelJson.write(rounds));
     labels.put(CREATED_BY, createdBy(volume));
     if (createdBy(volume).isEmpty()
         && !volume.isPlugin()
@@ -74,7 +91,10 @@ final class MarkerVolumes {
         .withDriverOpts(OPTIONS)
         .withLabels(labels)
         .exec();
-    earlier.forEach(this::delete);
+    var kept = previous.filter(it -> it.marker().equals(marker));
+    earlier.stream()
+        .filter(it -> !kept.equals(Optional.of(content(it.getLabels()))))
+        .forEach(this::delete);
   }
 
   /// Deletes the marker of a volume.
@@ -82,19 +102,19 @@ final class MarkerVolumes {
     companions(name).forEach(this::delete);
   }
 
-  private List<String> companions(String name) {
+  private List<InspectVolumeResponse> companions(String name) {
     var found =
         client
             .listVolumesCmd()
             .withFilter("label", List.of(VOLUME + "=" + name))
             .exec()
             .getVolumes();
-    return found == null ? List.of() : found.stream().map(volume -> volume.getName()).toList();
+    return Fields.list(found);
   }
 
-  private void delete(String companion) {
+  private void delete(InspectVolumeResponse companion) {
     try {
-      client.removeVolumeCmd(companion).exec();
+      client.removeVolumeCmd(companion.getName()).exec();
     } catch (NotFoundException alreadyDeleted) {
       return;
     }

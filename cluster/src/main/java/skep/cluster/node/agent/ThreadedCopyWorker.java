@@ -1,6 +1,7 @@
 package skep.cluster.node.agent;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
@@ -12,12 +13,14 @@ import skep.cluster.data.copier.CopyRound;
 import skep.cluster.data.copier.VolumeCopier;
 import skep.cluster.data.copier.WholeCopy;
 import skep.core.images.RegistryLogins;
+import skep.core.volumes.RoundRules;
 import skep.model.ContainerOption;
 import skep.model.ContainerSpec;
 import skep.model.CopyJob;
 import skep.model.CopyJob.CopyOutcome;
 import skep.model.CopyJob.ReplacedData;
 import skep.model.TaskSpec;
+import skep.model.VolumeRound;
 import skep.text.ImageName;
 import skep.text.Value;
 
@@ -48,6 +51,26 @@ record ThreadedCopyWorker(VolumeCopier copier, MountCalls images) implements Cop
     return new CopyAttempt(outcome, thread::interrupt);
   }
 
+  @Override
+  public CompletableFuture<List<VolumeRound>> rounds() {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return storedRounds();
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        },
+        Thread::startVirtualThread);
+  }
+
+  private List<VolumeRound> storedRounds() throws IOException {
+    return copier.copies().stream()
+        .flatMap(copy -> copy.rounds().stream())
+        .filter(round -> round.number() > 0)
+        .toList();
+  }
+
   private CopyOutcome run(CopyJob job) throws IOException {
     return switch (job.action()) {
       case LIVE_ROUND -> round(job, CopyRound.Mode.LIVE);
@@ -56,6 +79,10 @@ record ThreadedCopyWorker(VolumeCopier copier, MountCalls images) implements Cop
       case INSTALL -> install(job);
       case PULL -> pull(job);
       case DROP -> {
+        var refusal = RoundRules.dropRefusal(job, storedRounds());
+        if (refusal.isPresent()) {
+          yield CopyOutcome.failed(job, refusal.get());
+        }
         copier.delete(job.copy().id());
         yield new CopyOutcome(job.id(), "", Optional.empty(), List.of());
       }

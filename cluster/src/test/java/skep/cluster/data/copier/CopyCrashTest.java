@@ -20,6 +20,7 @@ import skep.base.Inodes;
 import skep.cluster.data.copier.CopyRound.Mode;
 import skep.cluster.data.copier.TestCopier.UnsyncedDisk;
 import skep.cluster.data.copier.WholeCopy.CopiedVolume;
+import skep.model.Volume.Marker;
 
 /// The target stops at each of its durable steps in turn, or its disk fills.
 class CopyCrashTest extends CopierFixture {
@@ -72,6 +73,7 @@ class CopyCrashTest extends CopierFixture {
   void a_round_leaves_the_old_or_the_new_copy_and_can_be_repeated() throws IOException {
     var data = source.volume("db");
     write(data, "row", "first");
+    source.mark("db", new Marker("id", 1));
     copy("db");
     int steps = 0;
     for (boolean hasCrashed = true; hasCrashed; steps++) {
@@ -81,6 +83,8 @@ class CopyCrashTest extends CopierFixture {
       hasCrashed = crashAfter(steps, () -> copy("db"));
 
       assertThat(describe(stored("c", "db"))).isEqualTo(hasCrashed ? before : describe(data));
+      assertThat(target.copier().copies().getFirst().rounds().getFirst().number())
+          .isBetween(1L, source.rounds.getOrDefault("db", List.of()).getLast().number());
     }
     assertThat(steps).isGreaterThan(4);
   }

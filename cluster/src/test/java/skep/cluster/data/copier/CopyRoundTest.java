@@ -253,7 +253,8 @@ class CopyRoundTest extends CopierFixture {
                         .open(new TransferRequest("n2", VolumeCopier.TRANSFER, params))) {
                   RoundMessages.write(stream, new RoundOffer(List.of(volume), 0, 0));
                   stream.readText();
-                  RoundMessages.write(stream, new RoundStep(Optional.of(pass), Optional.empty()));
+                  RoundMessages.write(
+                      stream, new RoundStep(Optional.of(pass), Optional.empty(), List.of()));
                   FileStamps.NONE.write(stream.out());
                   stream.readText();
                 }

@@ -18,6 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import skep.client.DaemonDialer;
 import skep.client.ImageVolumes;
@@ -32,6 +33,7 @@ import skep.cluster.transfer.Transfers;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
+import skep.model.VolumeRound;
 
 /// A node with the real copier and its real programs, over a directory and without root. The Engine
 /// is simulated, a container's cgroup is a plain directory, and the copier runs in this process.
@@ -52,6 +54,12 @@ public final class TestCopier implements AutoCloseable {
 
   final List<EngineData.RunningUser> running = new CopyOnWriteArrayList<>();
   volatile int firstUserId;
+
+  /// The record beside each marker.
+  final Map<String, List<VolumeRound>> rounds = new ConcurrentHashMap<>();
+
+  /// Gets each write of a marker, and may fail before or after it.
+  volatile Consumer<Runnable> marking = Runnable::run;
 
   /// Runs after the live passes, right before a freeze.
   volatile Runnable beforeFreeze = () -> {};
@@ -235,7 +243,16 @@ public final class TestCopier implements AutoCloseable {
       var copies = new TreeMap<String, VolumeCopy>();
       places
           .keySet()
-          .forEach(name -> copies.put(name, new VolumeCopy(Storage.LOCAL, marker(name))));
+          .forEach(
+              name ->
+                  copies.put(
+                      name,
+                      new VolumeCopy(
+                          Storage.LOCAL,
+                          marker(name),
+                          false,
+                          rounds.getOrDefault(name, List.of()),
+                          false)));
       return CompletableFuture.completedFuture(copies);
     }
 
@@ -250,8 +267,16 @@ public final class TestCopier implements AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Void> mark(String name, Marker marker) {
-      markers.put(name, marker);
+    public CompletableFuture<Void> mark(String name, Marker marker, List<VolumeRound> record) {
+      try {
+        marking.accept(
+            () -> {
+              markers.put(name, marker);
+              rounds.put(name, record);
+            });
+      } catch (UncheckedIOException e) {
+        return CompletableFuture.failedFuture(e);
+      }
       return CompletableFuture.allOf();
     }
 

@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,11 +38,13 @@ import skep.client.VolumeUsage;
 import skep.cluster.engine.EngineVolumes;
 import skep.cluster.engine.TaskNetworks;
 import skep.core.volumes.InPlaceVolumes;
+import skep.core.volumes.RoundRules;
 import skep.model.ContainerSpec;
 import skep.model.ModelJson;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
+import skep.model.VolumeRound;
 import skep.text.JsonText;
 
 /// Volumes of a real Engine with a custom data root, which the daemon sees or does not see.
@@ -112,6 +115,15 @@ class DockerVolumesTest {
     host.docker("volume create " + name);
     get(volumes.mark(name, new Marker("v", 1)));
     get(volumes.mark(name, MARKER));
+    var rounds = List.<VolumeRound>of();
+    for (int i = 0; i < 3; i++) {
+      var own = Objects.requireNonNull(get(volumes.list()).get(name));
+      rounds = RoundRules.counted(name, own, "c", Instant.EPOCH);
+      get(volumes.mark(name, MARKER, rounds));
+    }
+    assertThat(rounds.getLast().number()).isEqualTo(3);
+    assertThat(failure(volumes.mark(name, new Marker("v", 1))))
+        .hasMessageContaining("newer marker");
     Thread.sleep(1100); // creation times are whole seconds
     write1024Bytes(name);
     host.docker("volume prune -f");
@@ -195,7 +207,14 @@ class DockerVolumesTest {
       host.docker("volume create -d " + plugin.name() + " plugged");
       get(volumes.mark("plugged", MARKER));
       assertThat(get(volumes.list()))
-          .containsEntry("plugged", new VolumeCopy(Storage.LOCAL, Optional.of(MARKER)));
+          .containsEntry(
+              "plugged",
+              new VolumeCopy(
+                  Storage.LOCAL,
+                  Optional.of(MARKER),
+                  false,
+                  RoundRules.begun("plugged", MARKER, List.of()),
+                  false));
 
       host.docker("volume rm plugged");
       host.docker("volume create -d " + plugin.name() + " plugged");

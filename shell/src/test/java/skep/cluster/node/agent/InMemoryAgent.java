@@ -3,6 +3,7 @@ package skep.cluster.node.agent;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +29,8 @@ import skep.cluster.transfer.Transfers;
 import skep.core.store.ClusterState;
 import skep.core.store.StoreCodec;
 import skep.model.Backup;
+import skep.model.CopyJob;
+import skep.model.VolumeRound;
 
 /// The real agent and [NodeServices] of a node, on a simulated loop and without TLS.
 public final class InMemoryAgent implements AutoCloseable {
@@ -69,10 +72,20 @@ public final class InMemoryAgent implements AutoCloseable {
             clock,
             this::agent);
     CopyWorker copies =
-        job -> {
-          var attempt = services.copies().start(job);
-          clock.holdUntil(attempt.outcome());
-          return attempt;
+        new CopyWorker() {
+          @Override
+          public CopyAttempt start(CopyJob job) {
+            var attempt = services.copies().start(job);
+            clock.holdUntil(attempt.outcome());
+            return attempt;
+          }
+
+          @Override
+          public CompletableFuture<List<VolumeRound>> rounds() {
+            var rounds = services.copies().rounds();
+            clock.holdUntil(rounds);
+            return rounds;
+          }
         };
     var ports =
         new Agent.Ports(

@@ -1,0 +1,157 @@
+package skep.cluster.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import skep.core.requests.ControlRequest;
+import skep.core.volumes.RoundRules;
+import skep.model.CopyLocation;
+import skep.model.Feature;
+import skep.model.Node.NodeRole;
+import skep.model.Node.NodeState;
+import skep.model.NodeVolumes.VolumeCopy;
+import skep.model.RetiredCopy;
+import skep.model.StandbyPolicy;
+
+/// What the leader does about a copy on n1 that is newer than its home n2.
+class NewerCopiesTest {
+  private static final ControlRequest PROMOTE =
+      new ControlRequest.PromoteVolume("wal", Optional.empty());
+  private static final CopyLocation UNKNOWN = new CopyLocation("not-in-the-log", "n3", "n3");
+
+  private final DataWorld swarm = new DataWorld();
+  private final CopyingNodes nodes = new CopyingNodes(swarm);
+  private final CopyLocation copy;
+
+  NewerCopiesTest() {
+    var db = DataWorld.spec("db", 1, "data", "wal");
+    swarm.deploy(DataWorld.on("n2", db));
+    swarm.deploy(db);
+    standby("5m");
+    copy = nodes.jobs().getFirst().copy();
+    nodes.succeed();
+  }
+
+  private void standby(String interval) {
+    var labels = new TreeMap<>(Map.of(StandbyPolicy.INTERVAL_LABEL, interval));
+    swarm.ask(new ControlRequest.UpdateVolume("data", labels, List.of()));
+  }
+
+  private void assertWaits() {
+    swarm.world.pass(Duration.ofMinutes(11));
+    swarm.run();
+    assertThat(swarm.places("db"))
+        .contains("went back in time", "`skep volume promote data`", "`skep volume home data n2`");
+    assertThat(nodes.jobs()).isEmpty();
+  }
+
+  @Test
+  void a_report_that_overtakes_the_homes_stops_nothing() {
+    var task = swarm.live("db");
+    nodes.witness("n2", copy, "data", "wal");
+    assertThat(swarm.live("db")).isEqualTo(task);
+  }
+
+  @Test
+  void the_task_stops_and_nothing_touches_the_copy() {
+    nodes.goBack("n2", copy, "data", "wal");
+    assertWaits();
+    var move = new ControlRequest.MoveVolume("wal", Optional.of("n1"), Optional.empty(), List.of());
+    assertThatThrownBy(() -> swarm.ask(move)).hasMessageContaining("went back in time");
+    standby("off");
+    assertWaits();
+    swarm.set("n1", NodeState.DOWN);
+    assertWaits();
+  }
+
+  @Test
+  void the_first_report_of_a_restarted_daemon_does_not_end_the_wait() {
+    nodes.goBack("n2", copy, "data", "wal");
+    swarm.stores.clear();
+    swarm
+        .disk("n2")
+        .replaceAll(
+            (_, it) -> new VolumeCopy(it.storage(), it.marker(), false, it.rounds(), false));
+    assertWaits();
+  }
+
+  @Test
+  void a_standby_that_was_replaced_while_it_was_silent_is_not_dropped() {
+    swarm.set("n1", NodeState.DOWN);
+    swarm.world.pass(Duration.ofMinutes(11));
+    swarm.run();
+    nodes.succeed();
+    assertThat(swarm.places("db")).isEqualTo("n2");
+    swarm.set("n1", NodeState.READY);
+    var drop = nodes.jobs().getFirst();
+
+    nodes.witness("n2", copy, "data", "wal");
+    assertThat(RoundRules.dropRefusal(drop, swarm.stores.firstEntry().getValue())).isPresent();
+    assertThat(nodes.jobs()).isEmpty();
+    nodes.goBack("n2", copy, "data", "wal");
+    assertWaits();
+    swarm.ask(PROMOTE);
+    nodes.finishAll();
+    assertThat(swarm.places("db")).isEqualTo("n1");
+  }
+
+  @Test
+  void a_copy_that_the_log_does_not_name_is_promoted_and_outlasts_a_failure() {
+    nodes.goBack("n2", UNKNOWN, "data", "wal");
+    swarm.ask(PROMOTE);
+    nodes.end(nodes.jobs().getFirst(), "no space left");
+    assertWaits();
+
+    swarm.ask(PROMOTE);
+    nodes.finishAll();
+    assertThat(swarm.places("db")).isEqualTo("n3");
+    assertThat(swarm.facts().volume("data").orElseThrow().divergedOn("n2")).isPresent();
+  }
+
+  @Test
+  void the_home_is_chosen_for_its_group_and_again_after_a_second_restore() {
+    nodes.goBack("n2", copy, "data", "wal");
+    var snapshot = new TreeMap<>(swarm.disk("n2"));
+    swarm.home("data", "n2", false);
+    assertThat(swarm.places("db")).isEqualTo("n2");
+    var second = nodes.jobs().getFirst().copy();
+    nodes.finishAll();
+
+    nodes.witness("n2", second, "data", "wal");
+    swarm.disk("n2").putAll(snapshot);
+    assertWaits();
+    swarm.home("wal", "n2", false);
+    nodes.finishAll();
+
+    assertThat(swarm.places("db")).isEqualTo("n2");
+    assertThat(nodes.facts().replaced("data"))
+        .extracting(RetiredCopy::location)
+        .containsExactly(copy, second);
+  }
+
+  @Test
+  void a_marker_without_a_record_pauses_the_copy_but_holds_no_task() {
+    swarm.disk("n2").replaceAll((_, own) -> own.asBehind());
+    nodes.witness("n2", copy, "data", "wal");
+    swarm.world.pass(Duration.ofMinutes(11));
+    swarm.redeploy("db");
+    assertThat(swarm.places("db")).isEqualTo("n2");
+    assertThat(nodes.jobs()).isEmpty();
+  }
+
+  @Test
+  void with_an_older_manager_no_rounds_are_stored_and_copies_are_still_dropped() {
+    swarm.change("n3", node -> node.withSpec(node.spec().withRole(NodeRole.MANAGER)));
+    swarm.level(Feature.VOLUME_ROUNDS.level() - 1, "n3");
+    nodes.goBack("n2", copy, "data", "wal");
+    standby("off");
+    assertThat(swarm.facts().copy("n2", "data").orElseThrow().rounds()).isEmpty();
+    assertThat(nodes.jobs().getFirst().checksRounds()).isFalse();
+  }
+}

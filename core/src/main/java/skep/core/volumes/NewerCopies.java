@@ -1,0 +1,110 @@
+package skep.core.volumes;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import skep.model.CopyLocation;
+import skep.model.NodeVolumes;
+import skep.model.NodeVolumes.VolumeCopy;
+import skep.model.Standby.StandbyCopy;
+import skep.model.Volume.Home;
+import skep.model.Volume.HomeState;
+import skep.model.VolumeInfo.NewerCopy;
+import skep.model.VolumeRound;
+
+/// Finds the copies that are newer than their home, because its disk went back in time. They follow
+/// from the nodes' reports alone, since the rest of the log may have gone back with that disk.
+///
+/// After any round, the copy's report may arrive before the home's. So a copy that *seems* newer is
+/// only protected. It *is* newer once the home has compared its disk with the round in its claim.
+public record NewerCopies(VolumeFacts facts) {
+  /// The rounds of all copies on a node, as last reported.
+  List<VolumeRound> roundsOn(String nodeId) {
+    return facts
+        .state()
+        .object(NodeVolumes.KIND, nodeId)
+        .map(NodeVolumes::rounds)
+        .orElse(List.of());
+  }
+
+  /// The rounds of the volume's copies on all nodes.
+  Stream<VolumeRound> roundsOf(String name) {
+    return facts.state().nodes().keySet().stream()
+        .flatMap(id -> roundsOn(id).stream())
+        .filter(round -> round.volume().equals(name));
+  }
+
+  List<VolumeRound> roundsIn(CopyLocation copy) {
+    return roundsOn(copy.nodeId()).stream().filter(it -> it.copyId().equals(copy.id())).toList();
+  }
+
+  boolean seemsNewer(VolumeRound round) {
+    return facts.homes(round.volume()).stream()
+        .flatMap(home -> facts.copy(home.nodeId(), round.volume()).stream())
+        .anyMatch(data -> RoundRules.isNewer(round, data));
+  }
+
+  /// The copies that are newer than this home, newest first.
+  public List<StandbyCopy> of(String name, Home home) {
+    var data = facts.copy(home.nodeId(), name).filter(VolumeCopy::isBehind);
+    if (data.isEmpty() || home.state() != HomeState.MARKED) {
+      return List.of();
+    }
+    return roundsOf(name)
+        .filter(round -> RoundRules.isNewer(round, data.get()))
+        .distinct()
+        .sorted(
+            Comparator.comparingLong((VolumeRound round) -> round.marker().generation())
+                .thenComparingLong(VolumeRound::number)
+                .reversed())
+        .map(this::copyWith)
+        .toList();
+  }
+
+  /// A host that has joined again reports its copies under two node ids.
+  private StandbyCopy copyWith(VolumeRound round) {
+    var node =
+        facts.state().nodes().values().stream()
+            .filter(each -> roundsOn(each.id()).contains(round))
+            .max(Comparator.comparing(VolumeFacts::isReady));
+    var at = CopyLocation.on(node.orElseThrow(), round.copyId());
+    return new StandbyCopy(at, roundsIn(at).stream().map(VolumeRound::volume).toList(), round.at());
+  }
+
+  public boolean wentBack(String name, Home home) {
+    return !of(name, home).isEmpty();
+  }
+
+  /// Whether a copy could become the volume's data, so that its tasks wait for that choice. A
+  /// project in place cannot leave its node, and a member of a cluster catches up from the others.
+  boolean hasChoice(String name) {
+    return facts.clusterOf(name).isEmpty()
+        && facts.usersIncludingStopped(name).stream()
+            .noneMatch(user -> user.rules().acceptsReplacedVolumes());
+  }
+
+  /// The newest copy, for messages.
+  public Optional<NewerCopy> newest(String name, Home home) {
+    var homeAsOf =
+        record(name, home).reversed().stream()
+            .filter(it -> it.number() > 0)
+            .findFirst()
+            .map(VolumeRound::at);
+    return of(name, home).stream()
+        .findFirst()
+        .map(
+            copy ->
+                new NewerCopy(
+                    copy.location(), copy.asOf(), home.nodeName(), homeAsOf, hasChoice(name)));
+  }
+
+  /// The copy because of which no task may run at this home. A marker of 0.8.0 holds no task.
+  public Optional<NewerCopy> holding(String name, Home home) {
+    return newest(name, home).filter(it -> it.isPromotable() && !record(name, home).isEmpty());
+  }
+
+  private List<VolumeRound> record(String name, Home home) {
+    return facts.copy(home.nodeId(), name).map(VolumeCopy::rounds).orElse(List.of());
+  }
+}

@@ -1,0 +1,82 @@
+package skep.core.volumes;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import skep.model.CopyJob;
+import skep.model.NodeVolumes.VolumeCopy;
+import skep.model.Volume.Marker;
+import skep.model.VolumeRound;
+
+/// Decides whether a copy is newer than its home, without clocks and without the log.
+///
+/// A home's *record* begins with a round 0, followed by the last round into each copy, oldest
+/// first. A copy is compared only with its own entry, so rounds into other copies never let an old
+/// home catch up. A move takes the record along. Any other new generation begins a new record, and
+/// so supersedes all earlier copies. A marker of 0.8.0 has an empty record.
+public final class RoundRules {
+  /// A move leaves a longer record behind, because each move adds an entry.
+  private static final int RECORD_MAX = 64;
+
+  private RoundRules() {}
+
+  /// The record of a new marker.
+  ///
+  /// @param moved the record that has come with the data; may be empty
+  public static List<VolumeRound> begun(String volume, Marker marker, List<VolumeRound> moved) {
+    return moved.isEmpty() || moved.size() > RECORD_MAX
+        ? List.of(new VolumeRound("", volume, marker, 0, Instant.EPOCH))
+        : moved;
+  }
+
+  /// The record of a marked volume after another round into `copyId`.
+  public static List<VolumeRound> counted(
+      String volume, VolumeCopy home, String copyId, Instant at) {
+    var marker = home.marker().orElseThrow();
+    var rounds =
+        new ArrayList<>(home.rounds().isEmpty() ? begun(volume, marker, List.of()) : home.rounds());
+    long number = rounds.getLast().number() + 1;
+    rounds.removeIf(round -> round.copyId().equals(copyId));
+    rounds.add(new VolumeRound(copyId, volume, marker, number, at));
+    return rounds;
+  }
+
+  /// The entry of a record for one copy.
+  public static Optional<VolumeRound> last(List<VolumeRound> record, String copyId) {
+    return record.stream().filter(round -> round.copyId().equals(copyId)).findFirst();
+  }
+
+  /// Whether the copy with this round has data that `home` lacks.
+  public static boolean isNewer(VolumeRound copy, VolumeCopy home) {
+    var marker = home.marker().filter(own -> own.id().equals(copy.marker().id()));
+    if (marker.isEmpty()) {
+      return false;
+    }
+    var first = home.rounds().isEmpty() ? marker.get() : home.rounds().getFirst().marker();
+    long sent = last(home.rounds(), copy.copyId()).map(VolumeRound::number).orElse(0L);
+    long generation = copy.marker().generation();
+    return generation > marker.get().generation()
+        || (generation >= first.generation() && copy.number() > sent);
+  }
+
+  /// Why the node of a copy refuses a round.
+  ///
+  /// @param copy the rounds of the whole copy's volumes
+  public static Optional<String> refusal(List<VolumeRound> copy, String volume, VolumeCopy home) {
+    return copy.stream()
+        .filter(round -> round.volume().equals(volume) && isNewer(round, home))
+        .findFirst()
+        .map(_ -> "the copy of volume %s is newer than its home, and is kept".formatted(volume));
+  }
+
+  /// Why a node refuses to delete a copy: the leader has decided without knowing its last round.
+  ///
+  /// @param stored the rounds of all copies on the node
+  public static Optional<String> dropRefusal(CopyJob job, List<VolumeRound> stored) {
+    var own = stored.stream().filter(round -> round.copyId().equals(job.copy().id())).toList();
+    return job.checksRounds() && !job.knownRounds().containsAll(own)
+        ? Optional.of("the copy is kept until the leader knows its last round")
+        : Optional.empty();
+  }
+}
