@@ -10,6 +10,8 @@ import skep.model.ClusterInfo;
 import skep.model.Fields;
 import skep.model.SharedHost;
 import skep.model.SuspectRelease;
+import skep.view.Problem;
+import skep.view.ProblemKind;
 import skep.view.QuorumState;
 import skep.view.QuorumText;
 
@@ -217,6 +219,14 @@ public record SwarmStatus(
   /// Those of [#health]; empty without it.
   public List<ReportedProblem> problems() {
     return health.map(ReportedHealth::problems).orElse(List.of());
+  }
+
+  /// The problems of the kind [ProblemKind#LINK_BROKEN].
+  public List<Problem> brokenLinks() {
+    return problems().stream()
+        .map(ReportedProblem::toProblem)
+        .filter(it -> it.kind() == ProblemKind.LINK_BROKEN)
+        .toList();
   }
 
   /// How full the managers' memory is.

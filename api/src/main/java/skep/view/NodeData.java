@@ -48,6 +48,9 @@ public record NodeData(String nodeId, String node, List<VolumeInfo> volumes, Lis
             volume ->
                 "until the host joins again or `skep volume home %s NODE` chooses another home"
                     .formatted(volume.name()));
+    if (volumes.stream().anyMatch(it -> home(it).isPresent() && StandbyText.isCutOff(it))) {
+      lines.addFirst(node + " still runs behind a broken link; see `skep swarm status`");
+    }
     for (var volume : volumes) {
       volume
           .copyOn(nodeId)

@@ -83,6 +83,12 @@ public record NodeHealth(Node node, String role, int running, int others) {
                     .formatted(manager, node.name()));
   }
 
+  /// Whether `problem` is a broken link of `node`. A link is named after its ends: `m1/m3`.
+  public static boolean isLinkOf(Problem problem, Node node) {
+    return problem.kind() == ProblemKind.LINK_BROKEN
+        && List.of(problem.name().split("/")).contains(node.name());
+  }
+
   /// What helps a node whose Docker Engine is silent or stopped; empty for any other node.
   public static Optional<String> engineFix(Node node) {
     return switch (NodeAbility.of(node)) {

@@ -301,12 +301,10 @@ public final class ProblemList {
         caused);
   }
 
-  /// A link is named after its ends: `m1/m3`.
   private String linkFix(Node node) {
-    return reports.reported().stream()
-        .filter(it -> ProblemKind.of(it.kind()) == ProblemKind.LINK_BROKEN && it.isError())
-        .filter(it -> List.of(it.name().split("/")).contains(node.name()))
-        .map(ReportedProblem::fix)
+    return problems.stream()
+        .filter(it -> it.isError() && NodeHealth.isLinkOf(it, node))
+        .map(Problem::fix)
         .findFirst()
         .orElse("skep swarm status");
   }

@@ -17,6 +17,7 @@ import skep.model.SuspectRelease;
 import skep.model.Task.TaskState;
 import skep.model.VolumeInfo;
 import skep.model.VolumeMove;
+import skep.view.NodeHealth;
 import skep.view.Problem;
 import skep.view.ProblemKind;
 import skep.view.ProblemStep.StepKind;
@@ -217,7 +218,8 @@ record ReleaseBlame(
   private boolean isMissed(Node node) {
     return node.status().state() != NodeState.READY
         || new RebootTurn(node).isOnTime(now)
-        || problems.stream().anyMatch(problem -> reportsAbsence(problem, node))
+        || problems.stream()
+            .anyMatch(it -> reportsAbsence(it, node) || NodeHealth.isLinkOf(it, node))
         || reports.routes().stream()
             .map(RouteInfo::nodes)
             .flatMap(List::stream)

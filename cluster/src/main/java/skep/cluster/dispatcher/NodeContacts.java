@@ -81,8 +81,8 @@ public final class NodeContacts {
   }
 
   private SortedMap<String, Long> ages(Map<String, Long> times) {
-    var ages = new TreeMap<>(times);
-    ages.replaceAll((_, at) -> now() - at);
+    var ages = new TreeMap<String, Long>();
+    times.forEach((id, at) -> ages.put(id, now() - at));
     return ages;
   }
 

@@ -2,6 +2,8 @@ package skep.cluster.dispatcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import skep.core.overlay.table.OverlayRouter;
 import skep.core.reconcile.World;
@@ -45,6 +47,20 @@ class OverlayFeedTest {
     world.remove(Network.KIND, "app");
     assertCurrent();
     assertThat(feed.table().networks()).hasSize(1);
+  }
+
+  @Test
+  void a_task_that_waits_for_its_node_has_its_name_while_a_manager_reaches_that() {
+    world.nodes("n1").network("app", "10.0.1.0/24", false).service(World.in("app", "db", 1)).run();
+    world.nodeState("n1", NodeState.DOWN);
+    for (var witness : List.of(Optional.of("m2"), Optional.<String>empty())) {
+      var node = world.state().node("n1").orElseThrow();
+      world.put(node.withStatus(node.status().withReachedBy(witness)));
+      world.settle();
+      assertCurrent();
+      assertThat(feed.table().network("app").orElseThrow().services().getFirst().backends())
+          .hasSize(witness.isPresent() ? 1 : 0);
+    }
   }
 
   @Test

@@ -158,6 +158,18 @@ final class WaysOutTest extends NodesTest {
   }
 
   @Test
+  void a_recovery_checks_its_address_and_a_sole_manager_can_be_forced() throws Exception {
+    lose("m2");
+
+    assertThatThrownBy(() -> api("m1").post("/skep/recover?advertise-addr=no-such-nic", "", "a"))
+        .hasMessageContaining("address");
+    api("m1").post("/skep/recover?advertise-addr=" + address("m1"), "", "b");
+    api("m1").post("/swarm/init", ModelJson.write(init("m1", true)), "c");
+
+    assertThat(daemon("m1").node().manager().orElseThrow().epoch().number()).isEqualTo(3);
+  }
+
+  @Test
   void a_swarm_is_restored_on_a_new_host_but_not_over_a_live_one() throws Exception {
     var backup =
         daemon("m1").node().recoveryControl().backup().get(LIMIT_SECONDS, TimeUnit.SECONDS);

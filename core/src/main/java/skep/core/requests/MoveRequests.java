@@ -32,7 +32,6 @@ import skep.model.Volume.Marker;
 import skep.model.VolumeMove;
 import skep.model.VolumeMove.MoveCause;
 import skep.model.VolumeMove.MovePhase;
-import skep.view.NodeHealth;
 
 /// Begins and cancels moves. Each request answers with the id of its move; one that is repeated
 /// while its move runs gets the same id.
@@ -80,7 +79,7 @@ final class MoveRequests {
           "volume %s has no data yet".formatted(name),
           "choose its node with `skep volume home %s NODE --empty`".formatted(name));
     }
-    refuseCutOff(name, home);
+    VolumeGuards.checkNotCutOff(state, name, List.of(home));
     if (!facts.isReady(home.nodeId())) {
       throw new ControlException(
           Kind.PRECONDITION,
@@ -202,21 +201,10 @@ final class MoveRequests {
             .enter(MovePhase.STOPPING, now));
   }
 
-  private void refuseCutOff(String name, Home home) {
-    var advice = state.node(home.nodeId()).flatMap(NodeHealth::linkAdvice);
-    if (advice.isPresent()) {
-      throw new ControlException(
-          Kind.PRECONDITION,
-          "volume %s is on %s, which runs and may be writing to it"
-              .formatted(name, home.nodeName()),
-          advice.get());
-    }
-  }
-
   /// A promotion loses writes, so it is only for data that cannot be had.
   private void requireLoss(
       String name, SortedMap<String, Home> homes, Home home, CopyLocation copy) {
-    refuseCutOff(name, home);
+    VolumeGuards.checkNotCutOff(state, name, List.of(home));
     if (facts.isLost(home.nodeId())) {
       return;
     }
@@ -251,6 +239,7 @@ final class MoveRequests {
       VolumeRequests.requireLocal(name, facts.volumes().storage(name));
       VolumeGuards.checkNotMoving(state, name);
       var homes = facts.volumes().homes(name);
+      VolumeGuards.checkNotCutOff(state, name, homes);
       markers.put(
           name,
           homes.isEmpty()

@@ -27,10 +27,12 @@ import skep.model.Standby;
 import skep.model.StandbyPolicy;
 import skep.model.Task;
 import skep.model.Volume;
+import skep.model.Volume.Home;
 import skep.model.Volume.Storage;
 import skep.model.Volume.VolumeSpec;
 import skep.spec.DataMounts;
 import skep.spec.ProjectBackup;
+import skep.view.NodeHealth;
 
 /// Refuses changes of services and nodes that would separate a task from its data.
 final class VolumeGuards {
@@ -144,6 +146,20 @@ final class VolumeGuards {
                         }));
   }
 
+  /// Another home would lose writes, and start a second writer.
+  static void checkNotCutOff(ClusterState state, String name, List<Home> homes) {
+    for (var home : homes) {
+      var advice = state.node(home.nodeId()).flatMap(NodeHealth::linkAdvice);
+      if (advice.isPresent()) {
+        throw new ControlException(
+            Kind.PRECONDITION,
+            "volume %s is on %s, which runs and may be writing to it"
+                .formatted(name, home.nodeName()),
+            advice.get() + "; to give the host up, turn it off and wait 30 s");
+      }
+    }
+  }
+
   static void checkNotMoving(ClusterState state, String name) {
     var move = new CopyFacts(state).runningMove(name);
     if (move.isPresent()) {
@@ -203,8 +219,10 @@ final class VolumeGuards {
           Kind.PRECONDITION,
           "node %s has the data of volume%s %s"
               .formatted(node.name(), names.size() > 1 ? "s" : "", String.join(", ", names)),
-          "move the data with `skep volume mv %1$s NODE`, choose another home with `skep volume home %1$s NODE`, or remove the node with --force: tasks then wait until its host joins again"
-              .formatted(names.getFirst()));
+          NodeHealth.linkAdvice(node)
+              .orElse(
+                  "move the data with `skep volume mv %1$s NODE`, choose another home with `skep volume home %1$s NODE`, or remove the node with --force: tasks then wait until its host joins again"
+                      .formatted(names.getFirst())));
     }
     var facts = new CopyFacts(state);
     for (var standby : facts.standbys()) {

@@ -171,6 +171,7 @@ final class VolumeRequests {
     var node = Lookup.connectedNode(state, request.node());
     requireLocal(name, facts.storage(name));
     VolumeGuards.checkNotMoving(state, name);
+    VolumeGuards.checkNotCutOff(state, name, facts.homes(name));
     requireCopy(name, node, request.mayBeEmpty());
     var cluster = facts.clusterOf(name);
     cluster.ifPresent(it -> requireNoOtherMember(it, name, node));

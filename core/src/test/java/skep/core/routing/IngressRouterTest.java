@@ -101,6 +101,18 @@ class IngressRouterTest {
   }
 
   @Test
+  void a_task_behind_a_broken_link_serves_only_while_no_other_does() {
+    var down = new NodeStatus(NodeState.DOWN, "", "10.0.0.9");
+    var first = world.state().node("n1").orElseThrow();
+    world.put(first.withStatus(down.withReachedBy(Optional.of("m2"))));
+    assertThat(tasks()).containsExactly("t2");
+    world.put(world.state().node("n2").orElseThrow().withStatus(down));
+    assertThat(tasks()).containsExactly("t1");
+    world.put(world.state().node("n1").orElseThrow().withStatus(down));
+    assertThat(tasks()).isEmpty();
+  }
+
+  @Test
   void a_port_leads_to_all_tasks_that_run() {
     address("n2", "10.0.0.2");
 

@@ -86,12 +86,14 @@ record RebootCommand(CommandContext context, Arguments arguments, Bootstrap boot
                     "note: the node %s is left out; to include it: skep bootstrap add USER@HOST"
                         .formatted(node.name())));
     return RebootPlan.of(
-        hosts.stream().map(this::candidate).toList(),
-        nodes,
-        api.swarm().cluster().spec().encryption().autoLockManagers(),
-        new RebootCosts(RehearseCommand.copy(api), api.swarm().tasks(), RouteNames.of(api, nodes))
-            ::of,
-        balancerWait);
+            hosts.stream().map(this::candidate).toList(),
+            nodes,
+            api.swarm().cluster().spec().encryption().autoLockManagers(),
+            new RebootCosts(
+                    RehearseCommand.copy(api), api.swarm().tasks(), RouteNames.of(api, nodes))
+                ::of,
+            balancerWait)
+        .checkLinks(api.swarm().status().brokenLinks(), nodes);
   }
 
   private String nodeId(HostReport host) {

@@ -15,6 +15,8 @@ import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeState;
 import skep.model.Node.Reachability;
 import skep.model.RebootTurn;
+import skep.view.NodeHealth;
+import skep.view.Problem;
 
 /// Decides which hosts `bootstrap reboot` takes, in which order, and when it refuses. Pure.
 ///
@@ -69,6 +71,22 @@ record RebootPlan(List<Turn> turns, List<String> notes) {
     }
     turns.sort(Comparator.comparingInt(turn -> rank(nodeOf.apply(turn.host()).orElseThrow())));
     return new RebootPlan(turns, notes);
+  }
+
+  /// Refuses to reboot a manager that the ends of a broken link may need for their majority.
+  RebootPlan checkLinks(List<Problem> links, List<Node> nodes) {
+    for (var link : links) {
+      for (var node : nodes) {
+        if (node.isManagerOrToBe()
+            && !NodeHealth.isLinkOf(link, node)
+            && turns.stream()
+                .anyMatch(it -> it.reboots() && it.host().nodeId().equals(node.id()))) {
+          throw refusal(
+              "cannot reboot %s while %s".formatted(node.name(), link.text()), link.fix());
+        }
+      }
+    }
+    return this;
   }
 
   /// A host is also due if an earlier run was interrupted just before its reboot.
@@ -154,7 +172,8 @@ record RebootPlan(List<Turn> turns, List<String> notes) {
       if (!hasBegun && isMissingManager(node)) {
         throw refusal(
             "the manager %s is away, so a reboot could cost the quorum".formatted(node.name()),
-            "bring it back or replace it first; see skep swarm status");
+            NodeHealth.linkAdvice(node)
+                .orElse("bring it back or replace it first; see skep swarm status"));
       }
       // An earlier leader would start tasks elsewhere without their bind mounts.
       if (node.isManagerOrToBe() && node.description().level() < Feature.REBOOTS.level()) {

@@ -190,7 +190,7 @@ public final class SwarmCommands {
   private static String founded(CommandContext context, Arguments arguments, String request) {
     Supplier<String> init = () -> context.api().post(ApiPath.of("swarm", "init"), request);
     try {
-      return arguments.isOn("--force-new-cluster")
+      return arguments.isOn("--force-new-cluster") && !arguments.isOn("--dry-run")
           ? RecoveryCommands.forced(context, init)
           : init.get();
     } catch (ApiException e) {

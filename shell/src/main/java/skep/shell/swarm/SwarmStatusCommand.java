@@ -16,7 +16,6 @@ import skep.shell.kit.Command;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.OutputFlags;
 import skep.text.JsonText;
-import skep.view.ProblemKind;
 import skep.view.Quorum;
 import skep.view.QuorumState;
 import skep.view.QuorumText;
@@ -54,11 +53,7 @@ public final class SwarmStatusCommand {
     } else {
       context.console().out().print(SwarmStatusText.of(status));
       status.warnings().forEach(warning -> context.warn("warning: " + warning));
-      status.problems().stream()
-          .filter(it -> ProblemKind.of(it.kind()) == ProblemKind.LINK_BROKEN)
-          .map(it -> "hint:  " + it.fix())
-          .distinct()
-          .forEach(context::warn);
+      status.brokenLinks().forEach(link -> context.warn("hint:  " + link.fix()));
     }
     return exit(status.state());
   }

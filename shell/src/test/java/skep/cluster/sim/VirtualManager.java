@@ -50,14 +50,15 @@ final class VirtualManager extends SimManager implements Store.Listener {
           Thread.ofPlatform().daemon().name("skep-preview").factory());
 
   private final SwarmApi api;
-  private final NodeCalls nodeCalls;
+  private final VirtualNetwork network;
   private final StatsStore stats;
   private volatile ClusterState state;
 
-  VirtualManager(SimCluster.Manager manager, SwarmApi api, NodeCalls nodeCalls, StatsStore stats) {
+  VirtualManager(
+      SimCluster.Manager manager, SwarmApi api, VirtualNetwork network, StatsStore stats) {
     super(manager);
     this.api = api;
-    this.nodeCalls = nodeCalls;
+    this.network = network;
     this.stats = stats;
     this.state = manager.store().state();
   }
@@ -138,13 +139,18 @@ final class VirtualManager extends SimManager implements Store.Listener {
   }
 
   @Override
+  public CompletableFuture<Void> transferLeadership(String raftId) {
+    return CompletableFuture.runAsync(() -> network.transferLeadership(raftId), manager.loop());
+  }
+
+  @Override
   public HeardNodes contacts() {
     return manager.dispatcher().contacts().report();
   }
 
   @Override
   public NodeCalls nodeCalls() {
-    return nodeCalls;
+    return network;
   }
 
   /// The containers of all nodes listen at 127.0.0.1.

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiRequest.Origin;
 import skep.cluster.api.ApiResponse;
@@ -22,8 +23,10 @@ import skep.model.Node.NodeRole;
 final class VirtualNetwork implements NodeCalls {
   private final VirtualClock clock;
   private final List<VirtualNode> nodes;
+  private final Supplier<SimCluster> cluster;
 
-  VirtualNetwork(VirtualClock clock, List<VirtualNode> nodes) {
+  VirtualNetwork(VirtualClock clock, List<VirtualNode> nodes, Supplier<SimCluster> cluster) {
+    this.cluster = cluster;
     this.clock = clock;
     this.nodes = nodes;
   }
@@ -32,6 +35,16 @@ final class VirtualNetwork implements NodeCalls {
     return nodes.stream()
         .filter(node -> node.id().equals(nodeId) && node.agent().isPresent())
         .findFirst();
+  }
+
+  private boolean reaches(String nodeId, String address) {
+    return cluster.get().hosts().keySet().stream()
+        .filter(host -> SimCluster.nodeId(host).equals(nodeId))
+        .allMatch(host -> cluster.get().network().areConnected(host, address));
+  }
+
+  void transferLeadership(String host) {
+    cluster.get().group().transferTo(host);
   }
 
   /// The leader's call to a node.
@@ -72,6 +85,7 @@ final class VirtualNetwork implements NodeCalls {
               request.body(),
               origin);
       return running(SimCluster.nodeId(address))
+          .filter(_ -> reaches(nodeId, address))
           .map(manager -> manager.api().handle(forwarded))
           .orElseGet(() -> failed(Kind.NO_MANAGER, address + ": connection refused"));
     };

@@ -74,7 +74,7 @@ public final class VirtualSwarm extends ScriptedSwarm {
             .mapToObj(VirtualSwarm::address)
             .toList();
     commandNode = isScripted ? addresses.size() : 1;
-    var network = new VirtualNetwork(clock, nodes);
+    var network = new VirtualNetwork(clock, nodes, this::cluster);
     var timing = new Timing(clock, world::schedule);
     var ports = new ConcurrentHashMap<String, Integer>();
     for (var address : addresses) {
@@ -230,6 +230,24 @@ public final class VirtualSwarm extends ScriptedSwarm {
   /// The number of dry runs that the leaders of all virtual swarms have been asked for.
   public static long previews() {
     return VirtualManager.PREVIEWS.getTaskCount();
+  }
+
+  private SimCluster cluster() {
+    return cluster;
+  }
+
+  /// Drops sessions, the group's messages and requests to managers between these nodes.
+  public void breakLink(int one, int other) {
+    test.runAfter(
+        Duration.ZERO,
+        () -> {
+          cluster.network().cut(address(one), address(other));
+          cluster.network().cut(address(other), address(one));
+        });
+  }
+
+  public void repairLinks() {
+    test.runAfter(Duration.ZERO, () -> cluster.network().healAll());
   }
 
   public void transferLeadership(int node) {

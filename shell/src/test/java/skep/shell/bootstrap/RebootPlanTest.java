@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.bootstrap.host.RebootNeed;
+import skep.client.ReportedProblem;
 import skep.common.UserError;
 import skep.model.Feature;
 import skep.model.ModelJson;
@@ -46,6 +47,8 @@ class RebootPlanTest {
       m1 m2:begun+silent m3           | the reboot of m2 cannot be continued: no route
       m1 m2:begun+unnamed m3          | the reboot of m2 is not finished
       # refusals
+      m1 m2:cut m3:cut                | cannot reboot m1 while a link is broken
+      m1:unnamed m2:cut m3:cut w1     | w1, m2, m3
       m1 m2 m3:away+unnamed           | the manager m3 is away
       m1 m2:learner+unnamed w1        | the manager m2 is away
       m1 m2:old m3                    | the manager m2 has an earlier version
@@ -74,14 +77,17 @@ class RebootPlanTest {
       }
     }
 
+    var link =
+        new ReportedProblem("link-broken", "m2/m3", "m2/m3", false, "", "a link is broken", "");
     try {
       var plan =
           RebootPlan.of(
-              hosts,
-              nodes,
-              swarm.contains("autolock"),
-              node -> swarm.contains(node.id() + ":db") ? List.of("db is down") : List.of(),
-              Optional.empty());
+                  hosts,
+                  nodes,
+                  swarm.contains("autolock"),
+                  node -> swarm.contains(node.id() + ":db") ? List.of("db is down") : List.of(),
+                  Optional.empty())
+              .checkLinks(swarm.contains("cut") ? List.of(link.toProblem()) : List.of(), nodes);
       var turns = plan.turns().stream().map(RebootPlanTest::text);
       assertThat(
               Stream.concat(

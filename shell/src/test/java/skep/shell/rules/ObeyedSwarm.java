@@ -50,7 +50,12 @@ final class ObeyedSwarm implements AutoCloseable {
 
   /// Programs in `directory` come first on the operator's PATH.
   ObeyedSwarm(Path directory, int workers) throws IOException {
-    swarm = new VirtualSwarm(Collections.nCopies(workers, "worker").toArray(String[]::new));
+    this(
+        directory, new VirtualSwarm(Collections.nCopies(workers, "worker").toArray(String[]::new)));
+  }
+
+  ObeyedSwarm(Path directory, VirtualSwarm swarm) throws IOException {
+    this.swarm = swarm;
     project = ComposeDirectory.create(directory, "shop");
     environment =
         Map.of(

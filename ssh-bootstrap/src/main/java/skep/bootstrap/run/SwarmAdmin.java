@@ -65,7 +65,9 @@ public interface SwarmAdmin {
 
     /// @param away how many nodes may be missing
     public boolean isWholeBut(int away) {
+      // A broken link between managers lowers the tolerance.
       return isWritable
+          && tolerance >= reachable - (voters / 2 + 1)
           && managers - voters <= away
           && voters - reachable <= away
           && nodes - ready <= away;

@@ -7,7 +7,6 @@ import skep.client.SwarmStatus;
 import skep.text.ShellWords;
 import skep.tui.cells.Style;
 import skep.tui.model.ProposedActions.ProposedAction;
-import skep.view.ProblemKind;
 import skep.view.Quorum;
 import skep.view.QuorumText;
 import skep.watch.SwarmView;
@@ -39,8 +38,7 @@ public final class RecoveryAdvice {
     var instead = QuorumText.withoutRecovery(quorum, status.managers());
     if (instead.isPresent()) {
       var text =
-          status.problems().stream()
-              .filter(it -> ProblemKind.of(it.kind()) == ProblemKind.LINK_BROKEN)
+          status.brokenLinks().stream()
               .map(it -> it.text() + "; " + it.fix())
               .findFirst()
               .orElse(instead.get());

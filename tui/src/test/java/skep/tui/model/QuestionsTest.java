@@ -10,6 +10,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.client.SwarmStatus;
+import skep.model.ModelJson;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
 import skep.tui.cells.FrameText;
@@ -152,6 +154,18 @@ final class QuestionsTest {
         .containsExactly(new DashCall.Run("swarm recover --from m1 --confirm prod"));
     assertThat(pressed(typed(asked, "prod"), "Enter").popup()).isEqualTo(Popup.CommandWindow.OPEN);
     assertThat(pressed(lost, "2", "y").popup()).isEqualTo(Popup.CommandWindow.OPEN);
+  }
+
+  @Test
+  void no_recovery_is_offered_while_other_managers_have_a_leader() {
+    var size = new Size(80, 24);
+    var lost = ModelJson.write(SampleSwarm.withoutQuorum(size).swarm().status().orElseThrow());
+    var json = lost.replaceFirst("(\"Hostname\":\"m2\".*?)voter", "$1leader");
+    var model = SampleSwarm.dashboard(size, ModelJson.read(SwarmStatus.class, json));
+
+    assertThat(screen(model))
+        .contains("m2 leads a majority")
+        .doesNotContain("recover", "Nothing is scheduled");
   }
 
   @Test

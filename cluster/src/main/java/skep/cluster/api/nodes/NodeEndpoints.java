@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import skep.client.ReportedProblem;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ClusterReads;
@@ -17,9 +18,12 @@ import skep.core.requests.ControlRequest;
 import skep.core.requests.Lookup;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
+import skep.model.Node.NodeRole;
 import skep.model.Node.NodeSpec;
 import skep.model.Node.Reachability;
 import skep.view.GroupView;
+import skep.view.NodeHealth;
+import skep.view.ProblemKind;
 
 /// Docker's `/nodes`.
 public final class NodeEndpoints {
@@ -73,10 +77,32 @@ public final class NodeEndpoints {
 
   private static CompletableFuture<ApiResponse> updateNode(ClusterWrites writes, Call call) {
     long version = call.version("node");
-    var before = Lookup.node(writes.manager().state(), call.id()).spec();
-    var spec = call.body(NodeSpec.class, Optional.of(before));
+    var manager = writes.manager();
+    var node = Lookup.node(manager.state(), call.id());
+    var spec = call.body(NodeSpec.class, Optional.of(node.spec()));
     var request = new ControlRequest.UpdateNode(call.id(), version, spec);
-    return writes.submit(call, request, _ -> ApiResponse.empty(200));
+    // Only the followers know whether they reach each other.
+    var group = manager.group();
+    boolean mayCostQuorum =
+        spec.role() == NodeRole.WORKER
+            && group.member(node).filter(it -> it.voter() && group.answers(it)).isPresent()
+            && group.quorum().minus(true).tolerates() == 0;
+    var checked =
+        mayCostQuorum
+            ? manager.reportedProblems().thenAccept(problems -> checkLinks(problems, node))
+            : CompletableFuture.completedFuture(null);
+    return checked.thenCompose(_ -> writes.submit(call, request, _ -> ApiResponse.empty(200)));
+  }
+
+  private static void checkLinks(List<ReportedProblem> problems, Node demoted) {
+    for (var it : problems.stream().map(ReportedProblem::toProblem).toList()) {
+      if (it.kind() == ProblemKind.LINK_BROKEN && !NodeHealth.isLinkOf(it, demoted)) {
+        throw new ControlException(
+            Kind.PRECONDITION,
+            "cannot demote %s while %s".formatted(demoted.name(), it.text()),
+            it.fix());
+      }
+    }
   }
 
   /// Announces a restart of a node's daemon.

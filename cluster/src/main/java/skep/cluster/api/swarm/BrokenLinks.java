@@ -105,14 +105,10 @@ record BrokenLinks(
     var both = String.join(" and ", names);
     var text =
         "the link between %s is broken: both run, but they do not reach each other".formatted(both);
+    var managers = link.ends().stream().flatMap(end -> end.managerStatus().stream()).toList();
     var ports =
-        link.ends().stream()
-            .flatMap(end -> end.managerStatus().stream())
-            .flatMap(
-                it ->
-                    link.ends().stream().allMatch(end -> end.managerStatus().isPresent())
-                        ? Stream.of(it.addr(), it.raftAddr())
-                        : Stream.of(it.addr()))
+        managers.stream()
+            .map(it -> it.addr() + (managers.size() > 1 ? ", " + it.raftAddr() : ""))
             .toList();
     var fix =
         "check the network and the firewalls between %s, for TCP to %s"

@@ -40,7 +40,7 @@ final class StatusProblems {
       StatusTable table, List<Manager> managers, QuorumState quorum, Capacity capacity) {
     var list = new StatusProblems(table, managers);
     managers.forEach(manager -> list.manager(manager, quorum));
-    list.problems.addAll(table.links().problems(table.sight().leader().isPresent()));
+    list.problems.addAll(table.links().problems(table.isLed()));
     list.problems.addAll(EpochProblems.of(table.state(), table.rivals()));
     list.backgroundJobs();
     list.clocks();
@@ -125,7 +125,7 @@ final class StatusProblems {
               ? "takes no part: its disk is full; it rejoins by itself once there is room"
               : "takes no part: its log failed or is damaged, see `skep info` there");
     }
-    var observer = table.sight().leader().orElse(table.sight().self());
+    var observer = table.isLed() ? table.sight().leader().orElseThrow() : table.sight().self();
     if (manager.reachable() || table.links().separates(observer, manager.id())) {
       return Optional.empty();
     }

@@ -23,6 +23,7 @@ import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Webhook;
 import skep.view.GroupView;
+import skep.view.LeaderStatus;
 import skep.view.Quorum;
 import skep.view.QuorumState;
 import skep.view.QuorumText;
@@ -177,7 +178,7 @@ record StatusTable(
     var id = member.id();
     Optional<ManagerReport> own = Optional.ofNullable(reports.get(id)).map(Reply.Reported::report);
     boolean isStopped = own.filter(report -> report.role().equals("stopped")).isPresent();
-    boolean leads = sight.leader().filter(id::equals).isPresent();
+    boolean leads = sight.leader().filter(id::equals).isPresent() && !leadsOthers(id);
     boolean answers =
         asLeaderSees(id).map(ManagerReport.Member::answers).orElse(sight.answers(member));
     var index = index(id);
@@ -199,8 +200,13 @@ record StatusTable(
             .map(why -> nameOf(id) + " cannot run commands: " + why));
   }
 
+  /// Whether the answering manager reaches a leader.
+  boolean isLed() {
+    return LeaderStatus.of(sight) instanceof LeaderStatus.Led;
+  }
+
   private boolean leadsOthers(String id) {
-    return sight.leader().isEmpty()
+    return !isLed()
         && !id.equals(sight.self())
         && links().leader().flatMap(sight::member).filter(it -> it.id().equals(id)).isPresent();
   }
@@ -269,7 +275,10 @@ record StatusTable(
               .formatted(QuorumText.age(sight.leaderless())));
     }
     var leader = sight.leader().map(this::nameOf);
-    if (quorumState == QuorumState.DEGRADED && leadersReport().isEmpty() && quorum.isHeld()) {
+    if (quorumState == QuorumState.DEGRADED
+        && leadersReport().isEmpty()
+        && quorum.isHeld()
+        && isLed()) {
       leader
           .map(name -> name + " leads and does not say whether it can write: is it very busy?")
           .ifPresent(warnings::add);

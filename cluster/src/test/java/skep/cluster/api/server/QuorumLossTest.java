@@ -351,6 +351,27 @@ class QuorumLossTest {
             "2 managers tolerate no more losses than 1: add one or demote one");
   }
 
+  /// The report is that of an earlier version, which does not say whom it hears.
+  @Test
+  void no_recovery_is_advised_while_another_manager_reports_a_leader() {
+    peers.put("10.0.0.1:2377 /skep/manager", says(report("n2", "leader", "led")));
+
+    assertThat(status().state()).isEqualTo("NO QUORUM");
+    assertThat(String.join("\n", status().warnings()))
+        .contains("beta leads a majority")
+        .doesNotContain("recover", "election");
+  }
+
+  @Test
+  void no_manager_is_called_back_while_enough_answer() {
+    var both = List.of(SampleGroup.member("n1", true, true), SampleGroup.member("n2", true, true));
+    manager.setGroup(SampleGroup.group("n1", RaftRole.FOLLOWER, 7, Optional.empty(), 42, both));
+
+    assertThat(String.join("\n", status().warnings()))
+        .contains("elect no leader")
+        .doesNotContain("recover", "bring");
+  }
+
   @Test
   void a_follower_shows_what_its_leader_knows_and_every_managers_own_word() {
     manager.setGroup(SampleSwarm.ledBy("n2"));
