@@ -180,6 +180,16 @@ final class SimEngine implements Engine {
     watchers.clear();
   }
 
+  /// Takes a snapshot of the containers, and returns what puts them back after a power cut.
+  Runnable saveContainers() {
+    var saved = new TreeMap<>(containers);
+    saved.replaceAll((_, it) -> it.phase() == Phase.RUNNING ? ended(it, 137).interrupted() : it);
+    return () -> {
+      containers.clear();
+      containers.putAll(saved);
+    };
+  }
+
   /// The power fails: what ran, ran.
   void hostDied() {
     powerCuts++;

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiResponse;
+import skep.cluster.api.RequestLimits;
 
 /// The daemons to which a [SimConnection] can send its requests.
 interface Entrances {
@@ -12,6 +13,10 @@ interface Entrances {
 
   /// Changes whenever the state of the swarm does.
   long revision();
+
+  default Duration writeLimit() {
+    return RequestLimits.FORWARD;
+  }
 
   /// Whether a write has to wait for another command's.
   default boolean isWriting() {

@@ -58,6 +58,9 @@ final class OperatorInvariants {
     FALSE_GREEN,
     SHOULD_KNOW,
     DISAGREEMENT,
+    NEEDLESS_RECOVERY,
+    NEEDLESS_PROMOTION,
+    FALSE_TOLERANCE,
     HEALED
   }
 

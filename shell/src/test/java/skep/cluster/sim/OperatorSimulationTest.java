@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -17,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An operator obeys every command that skep advises, while faults hit a simulated swarm; see
-/// [OperatorRun] and [OperatorInvariants].
+/// [OperatorRun] and [OperatorInvariants]. In a [ComebackRun], hosts come back or were never gone.
 ///
 /// `-Dskep.list=N,N` replays seeds, `-Dskep.verbose=true` adds the commands' output to their
 /// scripts, and `-Dskep.situations=true` lists what each seed reaches. `more_seeds` runs
@@ -42,6 +44,27 @@ class OperatorSimulationTest {
           "volume promote",
           "volume restore");
 
+  /// In seeds 2 and 15, a follower with the database goes back behind its standby copy. In seed 10,
+  /// the leader does not reach such a host. Seeds 2 and 41 end with a needless recovery, with and
+  /// without the removal of the other hosts.
+  private static final List<Long> COMEBACK_SEEDS = List.of(2L, 10L, 15L, 41L);
+
+  private static final List<String> COMEBACK_REACHED =
+      List.of(
+          "BROKEN_LINK of home",
+          "BROKEN_LINK to leader",
+          "DISK_GOES_BACK of follower",
+          "DISK_GOES_BACK of home",
+          "bootstrap apply",
+          "node rm",
+          "silent standby",
+          "swarm init",
+          "swarm recover",
+          "swarm transfer-leader",
+          "volume backup",
+          "volume home",
+          "volume promote");
+
   /// A run may have one excuse, and one more for so many seeds. More would hide a fault.
   private static final int SEEDS_PER_EXCUSE = 10;
 
@@ -54,16 +77,24 @@ class OperatorSimulationTest {
 
   @Test
   void obeying_never_makes_things_worse() {
+    runFixed(SEEDS, REACHED, this::run);
+  }
+
+  @Test
+  void a_host_that_comes_back_costs_no_data() {
+    runFixed(COMEBACK_SEEDS, COMEBACK_REACHED, this::runComeback);
+  }
+
+  private void runFixed(List<Long> fixed, List<String> reached, Consumer<Long> run) {
     var listed = System.getProperty("skep.list", "");
     if (!listed.isEmpty()) {
-      Stream.of(listed.split(",")).map(Long::parseLong).forEach(this::run);
+      Stream.of(listed.split(",")).map(Long::parseLong).forEach(run);
       assertNoFailures();
       return;
     }
-    SEEDS.forEach(this::run);
-
+    fixed.forEach(run);
     assertNoFailures();
-    assertThat(seen).containsAll(REACHED);
+    assertThat(seen).containsAll(reached);
   }
 
   @Test
@@ -74,6 +105,7 @@ class OperatorSimulationTest {
     long first = Long.getLong("skep.first", 1);
     long count = Long.getLong("skep.seeds", 500);
     LongStream.range(first, first + count).forEach(this::run);
+    LongStream.range(first, first + count).forEach(this::runComeback);
     System.out.printf("%d seeds ran, %d failed; they reached %s%n", count, failures.size(), seen);
 
     assertNoFailures();
@@ -86,24 +118,37 @@ class OperatorSimulationTest {
 
   private void run(long seed) {
     var run = new OperatorRun(seed, directory.resolve("seed-" + seed));
+    seeds++;
+    play(seed, run::run, run::script, run.seen, run.invariants);
+  }
+
+  private void runComeback(long seed) {
+    var run = new ComebackRun(seed, directory.resolve("comeback-" + seed));
+    play(seed, run::run, run::script, run.seen, run.invariants);
+  }
+
+  private void play(
+      long seed,
+      Runnable run,
+      Supplier<String> script,
+      Set<String> reached,
+      OperatorInvariants invariants) {
     // Virtual threads take turns faster among themselves than with a platform thread.
     var failure =
-        CompletableFuture.runAsync(run::run, Thread::startVirtualThread)
+        CompletableFuture.runAsync(run, Thread::startVirtualThread)
             .handle((_, thrown) -> Optional.ofNullable(thrown))
             .join();
     failure.ifPresent(thrown -> failures.add(report(seed, thrown)));
     if (failure.isPresent() || Boolean.getBoolean("skep.verbose")) {
       System.out.printf(
           "seed %d %s%n%s",
-          seed, failure.map(it -> report(seed, it)).orElse("passes"), run.script());
+          seed, failure.map(it -> report(seed, it)).orElse("passes"), script.get());
     }
-    seen.addAll(run.seen);
-    seeds++;
-    excuses.addAll(run.invariants.excuses);
-    run.invariants.excuses.forEach(
-        excuse -> System.out.println("seed " + seed + " excuses " + excuse));
+    seen.addAll(reached);
+    excuses.addAll(invariants.excuses);
+    invariants.excuses.forEach(excuse -> System.out.println("seed " + seed + " excuses " + excuse));
     if (Boolean.getBoolean("skep.situations")) {
-      System.out.println("seed " + seed + " reaches " + run.seen);
+      System.out.println("seed " + seed + " reaches " + reached);
     }
   }
 

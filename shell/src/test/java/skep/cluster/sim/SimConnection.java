@@ -285,7 +285,7 @@ final class SimConnection implements Api, Pacer {
     daemons.writeFor(RequestLimits.FORWARD);
     var daemon = target.get();
     var response = thread.exclusively(() -> daemon.handle(request));
-    thread.await(() -> response.isDone() || !daemon.isAlive(), RequestLimits.FORWARD);
+    thread.await(() -> response.isDone() || !daemon.isAlive(), daemons.writeLimit());
     daemons.writeFor(Duration.ZERO);
     return response.getNow(
         ApiResponse.refused(

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Every write that a database has acknowledged, and the losses that commands have announced. The
 /// content of a volume is the number of its last write, so a copy has that write and its ancestors.
@@ -58,6 +59,13 @@ final class WriteLedger {
       abandoned.stream().filter(it -> !get(it).at().isBefore(loss.since())).forEach(excused::add);
     }
     return writes.stream().filter(write -> !excused.contains(write.number())).toList();
+  }
+
+  /// The writes that none of these contents has.
+  List<Write> missingFrom(Stream<Long> contents) {
+    var found = new TreeSet<Long>();
+    contents.forEach(content -> found.addAll(lineage(content)));
+    return writes.stream().filter(write -> !found.contains(write.number())).toList();
   }
 
   private Set<Long> lineage(long content) {

@@ -12,6 +12,7 @@ import java.util.function.BiConsumer;
 import skep.base.Failures;
 import skep.client.ManagerReport.PeerReport;
 import skep.cluster.api.Greeting;
+import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.ManagerAccess.GroupReporter;
 import skep.cluster.api.http.GroupClient;
 import skep.cluster.ca.SignedText;
@@ -97,7 +98,7 @@ public final class GroupReports implements GroupReporter, AutoCloseable {
   }
 
   CompletableFuture<PeerReport> own() {
-    return group.logEnd().thenApply(this::own);
+    return group.logEnd().thenApply(end -> reportOf(manager, end));
   }
 
   /// The word of the manager at `address`.
@@ -125,7 +126,7 @@ public final class GroupReports implements GroupReporter, AutoCloseable {
     return addresses;
   }
 
-  private PeerReport own(LogEnd end) {
+  public static PeerReport reportOf(ManagerAccess manager, LogEnd end) {
     var view = manager.group();
     return new PeerReport(
         view.self(),
