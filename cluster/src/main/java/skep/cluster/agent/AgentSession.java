@@ -250,6 +250,7 @@ public final class AgentSession {
     private long lastJobs;
     private long lastReceivedNanos;
     private Epoch epoch = Epoch.FIRST;
+    private final Epoch dialledIn = newest;
     private boolean isManagerBeating;
 
     Attempt(String address) {
@@ -392,15 +393,14 @@ public final class AgentSession {
               .distinct()
               .toList();
       var reason = address + " does not lead";
-      boolean isNews = leader.filter(named -> !named.equals(address)).isPresent() && !isHinted;
-      if (isNews) {
-        hint = leader;
+      // A leader names itself to an agent that has only now entered its epoch.
+      hint = leader.filter(named -> !named.equals(address) || !dialledIn.equals(newest));
+      if (hint.isPresent() && !isHinted) {
         isHinted = true;
         giveUp(reason);
         later(Duration.ZERO, AgentSession.this::connect);
       } else {
         isHinted = false;
-        hint = leader.filter(named -> !named.equals(address));
         abandon(reason);
       }
     }

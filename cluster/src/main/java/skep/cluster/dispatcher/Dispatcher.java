@@ -2,8 +2,10 @@ package skep.cluster.dispatcher;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -76,6 +78,9 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   /// By node id.
   private final TreeMap<String, NodeSession> sessions = new TreeMap<>();
 
+  /// Links whose agent has named this epoch, until its hello.
+  private final Set<SessionLink> inEpoch = new LinkedHashSet<>();
+
   private final CanaryTally canaries = new CanaryTally();
 
   private final NodeContacts contacts;
@@ -141,15 +146,23 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     }
     var nodeId = link.peerNodeId();
     if (fromAgent instanceof AgentMessage.AgentEpoch(var seen)) {
-      if (!seen.equals(epoch) && !epoch.isNewerThan(seen)) {
+      if (seen.equals(epoch)) {
+        inEpoch.add(link);
+      } else if (!epoch.isNewerThan(seen)) {
         LOG.log(Level.WARNING, () -> nodeId + " has seen epoch " + seen + ", this is " + epoch);
         link.close();
       }
       return;
     }
     if (fromAgent instanceof AgentMessage.Hello(var description)) {
+      // An agent of an earlier epoch may stay with its own side, so it is not ready here yet. Older
+      // agents always follow.
+      boolean follows =
+          inEpoch.remove(link)
+              || epoch.isFirst()
+              || description.level() < Feature.KEPT_WRITES.level();
       // Before a new leader has caught up, it must not tell a node that the node is unknown.
-      if (leader.isReady()) {
+      if (follows && leader.isReady()) {
         welcome(link, description);
       } else {
         sendOn(link);
@@ -218,6 +231,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
 
   @Override
   public void closed(SessionLink link) {
+    inEpoch.remove(link);
     var nodeId = link.peerNodeId();
     var session = sessions.get(nodeId);
     if (session != null && session.link().equals(link)) {

@@ -208,7 +208,17 @@ final class NodeSteps {
     switch (step) {
       case REST -> {}
       case WAIT -> granted = Optional.empty();
-      case LEAVE -> member.forgetSwarm();
+      case LEAVE -> {
+        var epoch = member.epochs().newest();
+        var aside = member.forgetSwarm();
+        LOG.log(
+            Level.WARNING,
+            () ->
+                "this node has left the swarm%s; its named volumes stay in Docker%s"
+                    .formatted(
+                        epoch.isFirst() ? "" : ", which was recovered in epoch " + epoch.number(),
+                        aside.isEmpty() ? "" : ", and its log is kept in " + aside));
+      }
       case STOP_FAILED_AGENT -> {
         now.closeAgent();
         agentPause.begin();

@@ -17,6 +17,7 @@ import skep.cluster.sim.SimScheduler;
 import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
 import skep.model.Epoch;
+import skep.model.Feature;
 import skep.model.Node.NodeRole;
 
 /// A dispatcher of the swarm's second epoch.
@@ -64,6 +65,14 @@ class DispatcherEpochTest {
     assertThat(receivedAfter(new AgentEpoch(SECOND), hello())).anyMatch(Welcome.class::isInstance);
     assertThat(receivedAfter(new AgentEpoch(new Epoch(1, "")), hello()))
         .anyMatch(Welcome.class::isInstance);
+  }
+
+  @Test
+  void an_agent_that_may_stay_with_its_side_is_welcome_once_it_names_this_epoch() {
+    var hello = new Hello(hello().description().withLevel(Feature.LEVEL));
+
+    assertThat(receivedAfter(hello)).isEmpty();
+    assertThat(receivedAfter(new AgentEpoch(SECOND), hello)).anyMatch(Welcome.class::isInstance);
   }
 
   @Test

@@ -82,7 +82,7 @@ public final class EpochWatch {
   }
 
   private void judge(Sighting met) {
-    switch (EpochRule.reaction(manager.epoch(), manager.group(), manager.state(), met)) {
+    switch (EpochRule.reaction(manager.epoch(), manager.group(), manager.knownState(), met)) {
       case IGNORE -> {}
       case YIELD -> {
         successor = Optional.of(met);
@@ -109,7 +109,7 @@ public final class EpochWatch {
     noteRival(nodeId, greeting.address(), greeting.epoch());
     boolean isOfGroup =
         greeting.epoch().equals(own)
-            && manager.state().node(nodeId).flatMap(manager.group()::member).isPresent();
+            && manager.knownState().node(nodeId).flatMap(manager.group()::member).isPresent();
     if (isOfGroup) {
       greeting.met().ifPresent(met -> loop.execute(() -> judge(met)));
     }
@@ -145,7 +145,7 @@ public final class EpochWatch {
   /// @param timer must outlast this manager and its loop
   public CompletableFuture<Void> farewell(BiConsumer<Duration, Runnable> timer) {
     var last = greeting(successor, Optional.empty());
-    var held = OldSideWrites.held(manager.state(), manager.group(), loop.now());
+    var held = OldSideWrites.held(manager.knownState(), manager.group(), loop.now());
     var done = new CompletableFuture<Void>();
     timer.accept(ANNOUNCE_FOR, () -> done.complete(null));
     for (var other : others()) {
@@ -211,11 +211,15 @@ public final class EpochWatch {
   }
 
   private Optional<String> addressOf(String raftId) {
-    return manager.state().manager(raftId).flatMap(Node::managerStatus).map(ManagerStatus::addr);
+    return manager
+        .knownState()
+        .manager(raftId)
+        .flatMap(Node::managerStatus)
+        .map(ManagerStatus::addr);
   }
 
   private List<ManagerStatus> others() {
-    return manager.state().nodes().values().stream()
+    return manager.knownState().nodes().values().stream()
         .flatMap(node -> node.managerStatus().stream())
         .filter(status -> !status.raftId().equals(manager.group().self()))
         .toList();

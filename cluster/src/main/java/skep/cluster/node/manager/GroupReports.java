@@ -69,7 +69,7 @@ public final class GroupReports implements GroupReporter, AutoCloseable {
   }
 
   private Sighting sighting(PeerReport report, String address) {
-    var nodeId = manager.state().manager(report.id()).map(Node::id).orElse("");
+    var nodeId = manager.knownState().manager(report.id()).map(Node::id).orElse("");
     return new Sighting(report.epoch(), nodeId, address);
   }
 
