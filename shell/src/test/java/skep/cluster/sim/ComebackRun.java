@@ -168,7 +168,7 @@ final class ComebackRun implements Operator.Terminal {
             save(host.manifests));
     if (world.seed() % 4 == 0) {
       var targets = swarm.nodes().stream().filter(it -> !it.equals(home())).toList();
-      succeed("volume move %s --to %s".formatted(WriteLedger.VOLUME, oneOf(targets)));
+      succeed("volume mv %s %s".formatted(WriteLedger.VOLUME, oneOf(targets)));
     }
     pause(Duration.ofSeconds(10).plus(upTo(90)));
     begin(Fault.DISK_GOES_BACK, node);
