@@ -58,6 +58,7 @@ final class DryRunAndFormatTest {
       node activate | node2
       node drain, node inspect, node pause, node promote | node4
       node demote | node3
+      node forget | node4 | 3 | no writes are known
       node label | node4 zone=a
       node rm | --force node5
       node update | --availability drain node4
