@@ -291,7 +291,7 @@ public record Node(
       addr = Fields.text(addr);
       awaitedUntil = Fields.option(awaitedUntil);
       copies = Fields.list(copies);
-      reachedBy = state == NodeState.DOWN ? Fields.option(reachedBy) : Optional.empty();
+      reachedBy = Fields.option(reachedBy);
     }
 
     /// The status of a node without a broken link.

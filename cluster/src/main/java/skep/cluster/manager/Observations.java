@@ -59,6 +59,7 @@ final class Observations {
           draft
               .state()
               .node(nodeId)
+              .filter(node -> node.status().state() == NodeState.DOWN)
               .ifPresent(node -> draft.put(node.withStatus(node.status().withReachedBy(manager))));
       case NodeDescribed(var nodeId, var description) -> description(nodeId, description);
       case LeaderInput.VolumesSeen(var nodeId, var copies, var engineId, var rounds) ->
