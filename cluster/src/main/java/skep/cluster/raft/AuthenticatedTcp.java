@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
@@ -27,6 +28,7 @@ import org.jgroups.blocks.cs.Connection;
 import org.jgroups.blocks.cs.TcpConnection;
 import org.jgroups.protocols.PerDestinationBundler;
 import org.jgroups.protocols.TCP;
+import org.jgroups.stack.IpAddress;
 import org.jgroups.util.ByteArrayDataOutputStream;
 import org.jgroups.util.MessageBatch;
 import org.jgroups.util.Util;
@@ -60,20 +62,22 @@ final class AuthenticatedTcp extends TCP {
 
   private final RaftSecurity security;
   private final ManagerSockets sockets;
+  private final ConnectionFailures failures = new ConnectionFailures();
 
   /// By the connection's input stream, which is all that JGroups passes on when it receives.
   private final Map<DataInput, Peer> peers = Collections.synchronizedMap(new WeakHashMap<>());
 
   private final Set<String> warnings = ConcurrentHashMap.newKeySet();
 
-  private record Peer(String nodeId, Instant certifiedAt, HostRule.PeerHost host) {
+  private record Peer(
+      String nodeId, Instant certifiedAt, HostRule.PeerHost host, AtomicBoolean hasSpoken) {
     static Peer of(SSLSocket socket) throws IOException {
       var session = socket.getSession();
       try {
         var nodeId = PeerIdentity.of(session).nodeId();
         var leaf = (X509Certificate) session.getPeerCertificates()[0];
         var host = PeerAddress.of(socket.getRemoteSocketAddress(), socket.getLocalSocketAddress());
-        return new Peer(nodeId, NodeCertificate.issuedAt(leaf), host);
+        return new Peer(nodeId, NodeCertificate.issuedAt(leaf), host, new AtomicBoolean());
       } catch (CaException e) {
         throw new IOException(e.getMessage(), e);
       }
@@ -92,7 +96,7 @@ final class AuthenticatedTcp extends TCP {
 
   AuthenticatedTcp(RaftSecurity security) {
     this.security = security;
-    this.sockets = new ManagerSockets(security.tls(), this::admit);
+    this.sockets = new ManagerSockets(security.tls(), this::admit, failures);
     tls(sockets);
   }
 
@@ -181,10 +185,19 @@ final class AuthenticatedTcp extends TCP {
     if (srv == null || !srv.running() || address.equals(srv.localAddress())) {
       return;
     }
-    var connection = srv.getConnection(address);
+    var target = (IpAddress) address;
+    Connection connection;
+    try {
+      connection = srv.getConnection(address);
+    } catch (IOException e) {
+      failures.dialFailed(target, e);
+      throw e;
+    }
     boolean isUsable = false;
     try {
       var peer = admitted(inputOf(connection));
+      // In TLS 1.3, the client's handshake ends before the server has accepted its certificate.
+      failures.connected(target, peer.hasSpoken().get());
       // The connection stays: the node may be a manager that has taken over a lost one's address.
       if (TARGET.isBound() && security.access().belongsToAnother(TARGET.get(), peer.nodeId())) {
         warnOnce(peer, "is at the address of another manager, and gets none of its messages");
@@ -219,6 +232,7 @@ final class AuthenticatedTcp extends TCP {
 
   /// A message names its sender twice: for JGroups, and in the Raft message that it carries.
   private boolean isFrom(Peer peer, Message message) {
+    peer.hasSpoken().set(true);
     return isFrom(peer, message.getSrc())
         && (!message.hasArray()
             || EpochFrame.senderOf(JGroupsMessages.bytesOf(message))

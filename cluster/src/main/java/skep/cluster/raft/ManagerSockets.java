@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import org.jgroups.util.DefaultSocketFactory;
@@ -33,6 +34,7 @@ final class ManagerSockets extends TLS {
 
   private final SSLContext context;
   private final Admission admission;
+  private final ConnectionFailures failures;
   private final Set<SSLSocket> open = ConcurrentHashMap.newKeySet();
 
   /// Decides about an accepted connection after its handshake, within the handshake's time limit.
@@ -41,7 +43,8 @@ final class ManagerSockets extends TLS {
     void check(SSLSocket accepted) throws IOException;
   }
 
-  ManagerSockets(SSLContext context, Admission admission) {
+  ManagerSockets(SSLContext context, Admission admission, ConnectionFailures failures) {
+    this.failures = failures;
     this.context = context;
     this.admission = admission;
     enabled(true);
@@ -97,7 +100,12 @@ final class ManagerSockets extends TLS {
     socket.setNeedClientAuth(true);
     socket.setEnabledProtocols(PROTOCOLS);
     socket.setEnabledCipherSuites(SwarmTls.cipherSuites());
-    socket.startHandshake();
+    try {
+      socket.startHandshake();
+    } catch (SSLException e) {
+      failures.handshakeFailed(accepted.getInetAddress(), e);
+      throw e;
+    }
     admission.check(socket);
     remember(socket);
     return socket;

@@ -11,7 +11,10 @@ import static skep.cluster.raft.RaftAccessTest.worker;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -27,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.jgroups.BytesMessage;
@@ -232,6 +236,45 @@ class RaftPortTest {
     assertThat(a.transport.reachable()).containsExactly("ra");
   }
 
+  @Test
+  void the_log_names_each_cause_of_a_failed_connection_once() throws IOException {
+    var log = Logger.getLogger(ConnectionFailures.class.getName());
+    log.setLevel(Level.WARNING);
+    log.setFilter(record -> !warnings.add(record.getMessage()));
+    opened.add(() -> log.setFilter(null));
+    var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    opened.add(silent);
+    var foreign = start(new TestCa("other").identity("c", before), "rc", Epoch.FIRST, Map.of());
+    var unused = new Socket();
+    opened.add(unused);
+    unused.bind(TestManager.loopback(0));
+    var closed = TestManager.loopback(unused.getLocalPort());
+    var a =
+        start(
+            ca.identity("a", before),
+            "ra",
+            Epoch.FIRST,
+            Map.of(
+                "rb",
+                closed,
+                "rc",
+                foreign.transport.address(),
+                "rd",
+                TestManager.loopback(silent.getLocalPort())));
+    start(ca.identity("removed", before), "re", Epoch.FIRST, Map.of("ra", a.transport.address()));
+
+    for (var cause :
+        List.of(
+            closed.getPort() + ": .*refused",
+            silent.getLocalPort() + ": .*timed out",
+            foreign.transport.address().getPort() + ": TLS: ",
+            "refused 127.0.0.1: TLS: ")) {
+      await(cause, () -> warnings.stream().anyMatch(Pattern.compile(cause).asPredicate()));
+    }
+
+    assertThat(warnings).doesNotHaveDuplicates();
+  }
+
   private static void exchange(Port first, Port second, int term) {
     await(
         "messages arrive in both directions",
@@ -260,7 +303,7 @@ class RaftPortTest {
   private Port start(
       NodeIdentity identity, String raftId, Epoch epoch, Map<String, InetSocketAddress> peers)
       throws IOException {
-    var tls = new SwarmTls(identity, _ -> false, InstantSource.system());
+    var tls = new SwarmTls(identity, "removed"::equals, InstantSource.system());
     var access =
         new RaftAccess(
             () -> raftId.equals("ra") ? state : ClusterState.EMPTY, () -> Optional.of(group));
