@@ -35,6 +35,12 @@ public final class SampleGroup {
     return new GroupView.Member(id, isVoter, answers, sinceContact, sinceContact, Optional.empty());
   }
 
+  /// A voter that is heard, but whose log does not advance.
+  public static GroupView.Member behind(String id) {
+    var now = Optional.of(Duration.ZERO);
+    return new GroupView.Member(id, true, true, now, now, Optional.of(1L), true);
+  }
+
   /// The manager r1, which leads a group of one.
   public static GroupView alone() {
     return group("r1", RaftRole.LEADER, 1, Optional.of("r1"), 1, List.of(member("r1", true, true)));

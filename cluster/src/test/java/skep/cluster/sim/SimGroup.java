@@ -41,6 +41,7 @@ final class SimGroup implements SimCluster.Group {
 
   private Epoch epoch = Epoch.FIRST;
   private long term;
+  private @Nullable String behind;
   private @Nullable String leader;
   private long leaderLostAt = -1;
   private boolean areResponsesSafe;
@@ -140,6 +141,11 @@ final class SimGroup implements SimCluster.Group {
     }
   }
 
+  /// Until the next election, the leader sees this follower as behind.
+  void holdBack(String host) {
+    behind = host;
+  }
+
   void transferTo(String host) {
     depose();
     elect(host);
@@ -160,6 +166,7 @@ final class SimGroup implements SimCluster.Group {
 
   private void elect(String host) {
     term++;
+    behind = null;
     leader = host;
     leaderLostAt = -1;
     for (var member : alive.values()) {
@@ -336,7 +343,11 @@ final class SimGroup implements SimCluster.Group {
           knownLeader,
           applied,
           voters.stream()
-              .map(id -> SampleGroup.member(id, true, network.areConnected(host, id)))
+              .map(
+                  id ->
+                      isLeading && id.equals(behind)
+                          ? SampleGroup.behind(id)
+                          : SampleGroup.member(id, true, network.areConnected(host, id)))
               .toList());
     }
 

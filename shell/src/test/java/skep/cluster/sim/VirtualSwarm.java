@@ -250,6 +250,12 @@ public final class VirtualSwarm extends ScriptedSwarm {
     test.runAfter(Duration.ZERO, () -> cluster.network().healAll());
   }
 
+  /// Until the next election, the leader sees this manager as behind.
+  public void holdBackLog(int node) {
+    test.runAfter(Duration.ZERO, () -> cluster.group().holdBack(address(node)));
+    pass(Duration.ofSeconds(2));
+  }
+
   public void transferLeadership(int node) {
     test.runAfter(Duration.ZERO, () -> cluster.group().transferTo(address(node)));
     pass(Duration.ofSeconds(2));

@@ -147,8 +147,8 @@ class QuorumLossTest {
   })
   void a_voter_that_is_behind_is_no_reserve_and_no_reason_to_recover(
       boolean isBetaUp, boolean isBetaBehind, String fix) {
-    var beta = isBetaBehind ? behind("n2") : SampleGroup.member("n2", true, isBetaUp);
-    var all = List.of(SampleGroup.member("n1", true, true), beta, behind("n9"));
+    var beta = isBetaBehind ? SampleGroup.behind("n2") : SampleGroup.member("n2", true, isBetaUp);
+    var all = List.of(SampleGroup.member("n1", true, true), beta, SampleGroup.behind("n9"));
     manager.setGroup(SampleGroup.group("n1", RaftRole.LEADER, 7, Optional.of("n1"), 42, all));
 
     var status = status();
@@ -161,11 +161,6 @@ class QuorumLossTest {
         .filteredOn(problem -> problem.id().equals("n9"))
         .map(problem -> problem.kind() + ": " + problem.fix())
         .containsExactly("manager-behind: " + fix);
-  }
-
-  private static GroupView.Member behind(String id) {
-    var now = Optional.of(Duration.ZERO);
-    return new GroupView.Member(id, true, true, now, now, Optional.of(8L), true);
   }
 
   @Test
