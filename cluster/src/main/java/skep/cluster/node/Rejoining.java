@@ -92,13 +92,15 @@ record Rejoining(StateDirectory directory, Membership member, InstantSource cloc
     try {
       member.epochs().saw(ticket.epoch());
       var saved = SavedNode.load(directory.path()).withManagers(ticket.managers());
-      if (before.hasLog() && (before.isOutdated() || ticket.epoch().isNewerThan(before.epoch()))) {
+      if (before.hasLog() && (before.isOutdated() || !ticket.epoch().equals(before.epoch()))) {
         // The log may hold writes that the swarm has lost.
         var aside = directory.setLogAside(clock.instant());
-        LOG.log(Level.WARNING, () -> "the log of the earlier epoch is kept in " + aside);
+        LOG.log(Level.WARNING, () -> "the log of the previous epoch is kept in " + aside);
         saved = saved.asWorker();
       }
       saved.save(directory.path());
+      // Only now, so that the log of another recovery never runs under this epoch.
+      member.epochs().replace(ticket.epoch());
       identity.save(directory.certificates(), member.keys());
     } finally {
       member.restart();

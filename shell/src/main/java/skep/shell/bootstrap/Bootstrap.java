@@ -62,6 +62,11 @@ final class Bootstrap implements AutoCloseable {
   private Duration took = Duration.ZERO;
   private boolean hasAgreed;
 
+  /// Whether the command refuses a swarm that recoveries have split.
+  private boolean needsOneSide = true;
+
+  private Optional<SwarmMembership> keptSide = Optional.empty();
+
   /// Whether the inventory is final: the swarm was asked, or the command has chosen its hosts.
   private boolean isMerged;
 
@@ -91,7 +96,9 @@ final class Bootstrap implements AutoCloseable {
   static Bootstrap ofNamed(CommandContext context, Arguments arguments) {
     var source =
         HostsOptions.source(arguments) == HostSource.SAVED ? HostSource.SAVED : HostSource.EXACT;
-    return of(context, arguments, HostsOptions.inventory(context, arguments), source);
+    var bootstrap = of(context, arguments, HostsOptions.inventory(context, arguments), source);
+    bootstrap.needsOneSide = false;
+    return bootstrap;
   }
 
   /// @param inventory has no hosts if only the swarm knows them
@@ -198,7 +205,10 @@ final class Bootstrap implements AutoCloseable {
   }
 
   private void keep(List<HostReport> reports) {
-    sights = HostNames.named(this, LeftBehind.marked(reports));
+    if (needsOneSide && keptSide.isEmpty()) {
+      keptSide = SideChoice.kept(HostNames.named(this, reports), arguments.text("--keep"));
+    }
+    sights = HostNames.named(this, LeftBehind.marked(reports, keptSide));
     requirePinnedSwarm();
   }
 
@@ -262,6 +272,7 @@ final class Bootstrap implements AutoCloseable {
   private void merge() throws HostException {
     var merged = isMerged ? Optional.<Inventory>empty() : swarmHosts.merged(inventory, sights);
     if (merged.isPresent()) {
+      SideChoice.requireNodes(sights, swarmHosts::hasNode);
       var changing = new HashSet<>(names(merged.get()));
       if (source == HostSource.FILE) {
         changing.retainAll(names(inventory));

@@ -75,7 +75,11 @@ public final class BootstrapCommands {
                 withPool(
                     HostsOptions.FORMAT,
                     HostsOptions.VERBOSE,
-                    flag("--dry-run", "", "Print the plan and stop")))
+                    flag("--dry-run", "", "Print the plan and stop"),
+                    Option.value(
+                        "--keep",
+                        "host",
+                        "If recoveries have split the swarm, keep the side of this manager")))
             .examples(
                 "skep bootstrap apply root@m1 root@m2 root@m3",
                 "skep bootstrap apply -f hosts.yaml --yes")

@@ -59,6 +59,13 @@ final class SwarmHosts {
     return Optional.ofNullable(known.get(name));
   }
 
+  /// Whether a host of the merged inventory has this node in the swarm.
+  boolean hasNode(String id) {
+    return known.values().stream()
+        .flatMap(host -> host.node().stream())
+        .anyMatch(node -> node.id().equals(id));
+  }
+
   /// The inventory as the swarm has it now, with a note for each difference.
   ///
   /// @return empty if no swarm can be asked

@@ -23,6 +23,7 @@ import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.SwarmReads;
+import skep.client.SwarmStatus;
 import skep.client.UnreachableException;
 import skep.cluster.api.MemberState;
 import skep.common.VersionConflicts;
@@ -88,7 +89,14 @@ final class SwarmOverSsh implements SwarmAdmin {
             new PoolSettings(
                 cluster.get("DefaultAddrPool").texts(), (int) cluster.get("SubnetSize").number()),
             member
-                .map(it -> new MemberStanding(it.epoch().number(), it.hasLog(), Optional.empty()))
+                .map(
+                    it ->
+                        new MemberStanding(
+                            it.epoch().number(),
+                            it.epoch().id(),
+                            it.hasLog(),
+                            self.controlAvailable() && self.isActive() && hasQuorum(host),
+                            Optional.empty()))
                 .orElse(MemberStanding.UNKNOWN));
     if (member.filter(MemberState::isOutdated).isPresent()) {
       return membership.leftBehind(MemberStanding.Lapse.EARLIER_EPOCH);
@@ -96,6 +104,15 @@ final class SwarmOverSsh implements SwarmAdmin {
     return member.filter(MemberState::hasExpired).isPresent()
         ? membership.leftBehind(MemberStanding.Lapse.EXPIRED)
         : membership;
+  }
+
+  /// A manager that does not tell may have one.
+  private static boolean hasQuorum(RemoteHost manager) {
+    try {
+      return ask(manager, SwarmReads::status).writable();
+    } catch (HostException _) {
+      return true;
+    }
   }
 
   /// Empty if the daemon is locked, is still joining, or is of a version before 0.8.0.
@@ -199,7 +216,14 @@ final class SwarmOverSsh implements SwarmAdmin {
         nodes.size(),
         nodes.size() - unready.size(),
         status.leader().filter(id -> !id.isEmpty() && id.equals(status.self())).isPresent(),
-        unready);
+        unready,
+        nodes.stream().filter(node -> votes(node, status)).map(Node::id).toList());
+  }
+
+  private static boolean votes(Node node, SwarmStatus status) {
+    var raftId = node.managerStatus().map(it -> it.raftId().isEmpty() ? node.id() : it.raftId());
+    return status.managers().stream()
+        .anyMatch(it -> it.voter() && it.reachable() && raftId.equals(Optional.of(it.id())));
   }
 
   /// All nodes; on a worker that may not see them, its own.

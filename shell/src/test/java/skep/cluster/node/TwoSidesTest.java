@@ -24,6 +24,7 @@ import skep.cluster.ca.SwarmTls;
 import skep.cluster.node.address.Addresses;
 import skep.cluster.node.address.HostPort;
 import skep.cluster.node.manager.ManagerRuntime;
+import skep.common.UserError;
 import skep.core.dispatch.EpochRule.Sighting;
 import skep.model.Epoch;
 import skep.model.KeptWrites;
@@ -31,6 +32,7 @@ import skep.model.ModelJson;
 import skep.model.Network;
 import skep.model.Node.NodeState;
 import skep.shell.Run;
+import skep.shell.bootstrap.LocalHosts;
 import skep.view.ProblemKind;
 
 /// The two sides of a recovery meet. They are kept apart by running one at a time.
@@ -172,7 +174,7 @@ final class TwoSidesTest extends NodesTest {
   }
 
   @Test
-  void two_recoveries_report_each_other() throws Exception {
+  void two_recoveries_report_each_other_until_one_is_kept() throws Exception {
     form("m2");
     recoverWithout("m2");
     turnOff("m1");
@@ -184,6 +186,29 @@ final class TwoSidesTest extends NodesTest {
     for (var name : List.of("m1", "m2")) {
       await(name + " reports it", () -> problems(name, ProblemKind.TWO_SWARMS).size() == 1);
     }
+
+    skep(
+        "m2",
+        "service create -d --name web --constraint node.hostname==m2 --mount src=data,dst=/data nginx");
+    await("the other side has data", () -> running("m2") == 1);
+    var hosts = new LocalHosts(List.of("m1", "m2"), this::socket);
+    assertThatThrownBy(() -> hosts.apply(""))
+        .hasMessageContaining("m1 against m2")
+        .isInstanceOfSatisfying(
+            UserError.class,
+            error -> assertThat(error.hint()).contains("`skep bootstrap apply --keep m1`"));
+
+    hosts.apply("m1");
+
+    await("its task stops", () -> engine("m2").runningCount() == 0);
+    assertThat(engine("m2").volumes().list().join()).containsKey("data");
+    try (var files = Files.walk(directory("m2"))) {
+      assertThat(files).anyMatch(file -> file.toString().matches(".*/aside-.*/raft.log"));
+    }
+    assertThat(hosts.voting("m1")).containsExactly(info("m1").nodeId());
+    skep("m1", "node promote m2");
+    await("it votes", () -> hosts.voting("m1").contains(info("m2").nodeId()));
+    await("there is one swarm", () -> problems("m1", ProblemKind.TWO_SWARMS).isEmpty());
   }
 
   private void form(String... others) throws Exception {

@@ -11,7 +11,9 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
+import java.net.SocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -160,12 +162,13 @@ class SwarmOverSshTest {
     }
   }
 
-  private record ApiOnlyHost(InetSocketAddress api) implements RemoteHost {
+  record ApiOnlyHost(SocketAddress api) implements RemoteHost {
     @Override
     public Stream dial(String path) {
       try {
-        var socket = new Socket(api.getAddress(), api.getPort());
-        return new LoopbackStream(socket.getInputStream(), socket.getOutputStream());
+        var socket = SocketChannel.open(api);
+        return new LoopbackStream(
+            Channels.newInputStream(socket), Channels.newOutputStream(socket));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

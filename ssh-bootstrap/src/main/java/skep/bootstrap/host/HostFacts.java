@@ -188,7 +188,9 @@ public record HostFacts(
 
     /// The same member, which no longer counts as a manager.
     public SwarmMembership leftBehind(MemberStanding.Lapse lapse) {
-      var lapsed = new MemberStanding(standing.epoch(), standing.hasLog(), Optional.of(lapse));
+      var lapsed =
+          new MemberStanding(
+              standing.epoch(), standing.epochId(), standing.hasLog(), false, Optional.of(lapse));
       return new SwarmMembership(
           state, node, swarm, false, version, error, labels, address, pool, lapsed);
     }
@@ -197,14 +199,19 @@ public record HostFacts(
   /// Whether a member has kept up with its swarm.
   ///
   /// @param epoch number of the newest epoch that it has seen; 0 if its version does not tell
+  /// @param epochId distinguishes two recoveries with that number
   /// @param hasLog whether it is a manager, or was one when it last took part
+  /// @param hasQuorum whether it is a manager whose group takes changes
   /// @param lapse why it has to rejoin; empty if it does not
-  public record MemberStanding(long epoch, boolean hasLog, Optional<Lapse> lapse) {
-    public static final MemberStanding UNKNOWN = new MemberStanding(0, false, Optional.empty());
+  public record MemberStanding(
+      long epoch, String epochId, boolean hasLog, boolean hasQuorum, Optional<Lapse> lapse) {
+    public static final MemberStanding UNKNOWN =
+        new MemberStanding(0, "", false, false, Optional.empty());
 
     /// Why a swarm has left a member behind.
     public enum Lapse {
       EARLIER_EPOCH("the swarm was recovered or restored without it"),
+      NOT_KEPT("it is on the side of the swarm that is not kept"),
       EXPIRED("its certificate has expired");
 
       private final String text;

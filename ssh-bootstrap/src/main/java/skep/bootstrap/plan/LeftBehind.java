@@ -16,17 +16,71 @@ public final class LeftBehind {
 
   /// The reports, in which each member of an earlier epoch is marked. Such a member cannot know it
   /// by itself unless it reaches a manager of the new epoch.
-  public static List<HostReport> marked(List<HostReport> hosts) {
+  ///
+  /// @param kept a manager of the side that the operator keeps; all other sides are marked too
+  public static List<HostReport> marked(List<HostReport> hosts, Optional<SwarmMembership> kept) {
     return hosts.stream()
         .map(
             host ->
                 host.member()
-                    .filter(member -> isOfEarlierEpoch(member, hosts))
-                    .map(member -> member.leftBehind(Lapse.EARLIER_EPOCH))
+                    .flatMap(member -> lapse(member, hosts, kept).map(member::leftBehind))
                     .map(
                         member -> host.withFacts(host.facts().map(it -> it.withMembership(member))))
                     .orElse(host))
         .toList();
+  }
+
+  private static Optional<Lapse> lapse(
+      SwarmMembership member, List<HostReport> hosts, Optional<SwarmMembership> kept) {
+    return kept.filter(manager -> isOnOtherSide(member, manager))
+        .map(_ -> Lapse.NOT_KEPT)
+        .or(
+            () ->
+                isOfEarlierEpoch(member, hosts)
+                    ? Optional.of(Lapse.EARLIER_EPOCH)
+                    : Optional.empty());
+  }
+
+  private static boolean isOnOtherSide(SwarmMembership member, SwarmMembership other) {
+    return member.swarm().equals(other.swarm())
+        && member.standing().epoch() > 0
+        && other.standing().epoch() > 0
+        && !member.standing().epochId().equals(other.standing().epochId());
+  }
+
+  /// The sides of a swarm between which only the operator can choose; empty if there is no choice.
+  /// A side is an epoch that has the highest number, or whose managers still take changes.
+  public static List<List<HostReport>> sides(List<HostReport> hosts) {
+    var members =
+        hosts.stream()
+            .flatMap(host -> host.member().stream())
+            .filter(member -> member.standing().hasQuorum() || !isOfEarlierEpoch(member, hosts))
+            .toList();
+    return members.stream()
+        .filter(member -> members.stream().anyMatch(other -> isOnOtherSide(member, other)))
+        .map(
+            member ->
+                hosts.stream()
+                    .filter(
+                        host ->
+                            host.member()
+                                .filter(
+                                    it ->
+                                        it.swarm().equals(member.swarm())
+                                            && it.standing()
+                                                .epochId()
+                                                .equals(member.standing().epochId()))
+                                .isPresent())
+                    .toList())
+        .distinct()
+        .toList();
+  }
+
+  /// Whether the other sides can rejoin at this host. No node returns to a lower epoch.
+  public static boolean canBeKept(HostReport host, List<HostReport> hosts) {
+    return host.member()
+        .filter(it -> canIssueTicket(it, it) && !isOfEarlierEpoch(it, hosts))
+        .isPresent();
   }
 
   private static boolean isOfEarlierEpoch(SwarmMembership member, List<HostReport> hosts) {

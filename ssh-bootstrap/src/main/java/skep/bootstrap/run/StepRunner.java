@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Predicate;
 import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
@@ -179,13 +180,12 @@ final class StepRunner {
     }
     var manager = manager(step.host());
     note(host, step, "begin");
-    var before = context.admin().health(manager.host());
     context.admin().join(host, work, manager.host(), manager.address());
     await(
         manager.host(),
         "it has caught up",
         work.role() == skep.bootstrap.inventory.Inventory.Role.MANAGER
-            ? health -> hasVote(before, health)
+            ? hasVote(context.admin().membership(host).node())
             : SwarmAdmin.Health::isWritable);
     note(host, step, "done");
     return true;
@@ -203,18 +203,14 @@ final class StepRunner {
     }
     var manager = manager(step.host());
     note(host, step, "begin");
-    var before = context.admin().health(manager.host());
     context.admin().promote(manager.host(), membership.node());
-    await(manager.host(), "it has a vote", health -> hasVote(before, health));
+    await(manager.host(), "it has a vote", hasVote(membership.node()));
     note(host, step, "done");
     return true;
   }
 
-  /// Whether the new manager has a vote; unreachable managers are ignored.
-  private boolean hasVote(SwarmAdmin.Health before, SwarmAdmin.Health now) {
-    return now.voters() > before.voters()
-        && now.reachable() > before.reachable()
-        && now.managers() - now.voters() <= context.away();
+  private static Predicate<SwarmAdmin.Health> hasVote(String node) {
+    return health -> health.isWritable() && health.voting().contains(node);
   }
 
   private boolean label(RemoteHost host, Work.Label work) throws HostException {
@@ -305,8 +301,7 @@ final class StepRunner {
   }
 
   /// Waits until the swarm is healthy, as seen by a host.
-  private void await(
-      RemoteHost host, String what, java.util.function.Predicate<SwarmAdmin.Health> isGood)
+  private void await(RemoteHost host, String what, Predicate<SwarmAdmin.Health> isGood)
       throws HostException {
     long end = System.nanoTime() + limits.limit().toNanos();
     long silentUntil = System.nanoTime() + limits.grace().toNanos();

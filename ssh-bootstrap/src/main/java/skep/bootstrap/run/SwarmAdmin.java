@@ -49,6 +49,7 @@ public interface SwarmAdmin {
   /// @param managers number of all managers, with or without a vote
   /// @param nodes number of nodes, and `ready` of them
   /// @param isSelfLeader whether the host that answered is the leader
+  /// @param voting ids of the nodes that have a vote and are reachable
   record Health(
       int voters,
       int reachable,
@@ -58,9 +59,11 @@ public interface SwarmAdmin {
       int nodes,
       int ready,
       boolean isSelfLeader,
-      List<String> unready) {
+      List<String> unready,
+      List<String> voting) {
     public Health {
       unready = List.copyOf(unready);
+      voting = List.copyOf(voting);
     }
 
     /// @param away how many nodes may be missing

@@ -123,7 +123,8 @@ final class FakeSwarm implements SwarmAdmin {
                   all,
                   all,
                   running(host).name().equals(leader),
-                  List.of());
+                  List.of(),
+                  List.copyOf(managers));
             });
   }
 

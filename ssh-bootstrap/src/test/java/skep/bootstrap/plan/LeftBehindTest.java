@@ -48,7 +48,7 @@ final class LeftBehindTest {
     for (var word : words) {
       reports.add(report("h" + (reports.size() + 1), word));
     }
-    var marked = LeftBehind.marked(reports);
+    var marked = LeftBehind.marked(reports, Optional.empty());
     var listed =
         HostWords.inventory("skep", List.of("h1"))
             .withHosts(marked.stream().map(HostReport::entry).toList());
@@ -71,7 +71,9 @@ final class LeftBehindTest {
 
   private static HostReport report(String name, String word) {
     char kind = word.charAt(0);
-    var standing = new MemberStanding(word.charAt(1) - '0', kind != 'w', Optional.empty());
+    var standing =
+        new MemberStanding(
+            word.charAt(1) - '0', word.substring(1, 2), kind != 'w', kind == 'M', Optional.empty());
     var member =
         new SwarmMembership(
             "active",

@@ -42,9 +42,13 @@ public final class EpochFile {
 
   /// Keeps `seen` when it is news; safe on disk when this returns.
   public synchronized void saw(Epoch seen) throws IOException {
-    if (!seen.isNewerThan(newest)) {
-      return;
+    if (seen.isNewerThan(newest)) {
+      replace(seen);
     }
+  }
+
+  /// For the operator's choice between two recoveries with the same number.
+  public synchronized void replace(Epoch seen) throws IOException {
     AtomicFile.at(file).write(ModelJson.write(seen));
     newest = seen;
   }

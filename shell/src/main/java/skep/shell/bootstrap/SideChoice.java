@@ -1,0 +1,87 @@
+package skep.shell.bootstrap;
+
+import static java.util.stream.Collectors.joining;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import skep.bootstrap.host.HostFacts.MemberStanding.Lapse;
+import skep.bootstrap.host.HostFacts.SwarmMembership;
+import skep.bootstrap.plan.HostReport;
+import skep.bootstrap.plan.LeftBehind;
+import skep.common.Exit;
+import skep.common.UserError;
+
+/// The operator's choice between the sides of a swarm that recoveries have split. Pure.
+final class SideChoice {
+  private SideChoice() {}
+
+  /// A manager of the side to keep; empty if the swarm is not split.
+  ///
+  /// @param keep the value of `--keep`
+  /// @throws UserError if the swarm is split, and `keep` names no side that can be kept
+  static Optional<SwarmMembership> kept(List<HostReport> hosts, String keep) {
+    var sides = LeftBehind.sides(hosts);
+    var kept =
+        sides.stream()
+            .flatMap(List::stream)
+            .filter(host -> List.of(host.name(), host.shownName()).contains(keep))
+            .filter(host -> LeftBehind.canBeKept(host, hosts))
+            .findFirst()
+            .flatMap(HostReport::member);
+    if (sides.isEmpty() || kept.isPresent()) {
+      return kept;
+    }
+    throw new UserError(
+        Exit.CONFLICT,
+        "a recovery has split the swarm, and each side may have changes that the other lacks: %s; nothing was changed"
+            .formatted(
+                sides.stream().map(side -> names(side.stream())).collect(joining(" against "))),
+        sides.stream().map(side -> advice(side, sides, hosts)).collect(joining("; "))
+            + ". The other side keeps its volumes, and with --keep its log");
+  }
+
+  /// @param hasNode whether the kept side has the node with this id
+  /// @throws UserError if a host of another side has no node to return to, and so would go on
+  static void requireNodes(List<HostReport> marked, Predicate<String> hasNode) {
+    var unknown =
+        names(
+            marked.stream()
+                .filter(
+                    host ->
+                        host.member()
+                            .filter(
+                                it ->
+                                    it.standing().lapse().equals(Optional.of(Lapse.NOT_KEPT))
+                                        && !hasNode.test(it.node()))
+                            .isPresent()));
+    if (!unknown.isEmpty()) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "the side that you keep has no node for %s; nothing was changed".formatted(unknown),
+          "there, save the state with `skep swarm backup FILE` and run `skep swarm leave --force`, which keeps the volumes; then this command again, and `skep bootstrap add USER@HOST`");
+    }
+  }
+
+  private static String advice(
+      List<HostReport> side, List<List<HostReport>> sides, List<HostReport> hosts) {
+    var others = sides.stream().flatMap(List::stream).filter(host -> !side.contains(host));
+    var way =
+        side.stream()
+            .filter(host -> LeftBehind.canBeKept(host, hosts))
+            .findFirst()
+            .map(host -> "`skep bootstrap apply --keep %s`".formatted(host.shownName()))
+            .orElseGet(
+                () ->
+                    "`skep swarm backup FILE` and `skep swarm leave --force` on %s, then `skep bootstrap apply`"
+                        .formatted(names(others)));
+    boolean hasManager = side.stream().anyMatch(host -> host.member().orElseThrow().isManager());
+    return "to keep %s: %s"
+        .formatted(names(side.stream()), hasManager ? way : "first start that side's manager");
+  }
+
+  private static String names(Stream<HostReport> hosts) {
+    return hosts.map(HostReport::shownName).collect(joining(", "));
+  }
+}
