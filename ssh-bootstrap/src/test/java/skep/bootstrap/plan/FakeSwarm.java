@@ -22,6 +22,9 @@ final class FakeSwarm implements SwarmAdmin {
   final TreeSet<String> announced = new TreeSet<>();
   String leader = "";
 
+  /// What a manager counts while it replays an old list of voters.
+  int formerVoters;
+
   void copy(FakeSwarm original) {
     managers.addAll(original.managers);
     workers.addAll(original.workers);
@@ -115,7 +118,7 @@ final class FakeSwarm implements SwarmAdmin {
             () -> {
               int all = managers.size() + workers.size();
               return new Health(
-                  managers.size(),
+                  Math.max(formerVoters, managers.size()),
                   managers.size(),
                   managers.size(),
                   (managers.size() - 1) / 2,

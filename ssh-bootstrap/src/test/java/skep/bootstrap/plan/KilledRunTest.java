@@ -249,6 +249,16 @@ class KilledRunTest {
   }
 
   @Test
+  void a_new_manager_is_done_when_it_votes_whatever_the_count_was_before() throws HostException {
+    var world = new World();
+    world.swarm.formerVoters = 3;
+
+    world.run(OLD, -1, End.KILLED_BEFORE, "only");
+
+    assertThat(world.plan(OLD).steps()).isEmpty();
+  }
+
+  @Test
   void a_run_that_was_ended_at_any_call_is_finished_by_the_next() throws HostException {
     var undisturbed = new World();
     int calls = undisturbed.run(OLD, -1, End.KILLED_BEFORE, "only");
