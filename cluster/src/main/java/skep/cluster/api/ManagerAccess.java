@@ -27,7 +27,8 @@ public interface ManagerAccess {
 
   /// The state to show and to back up. After a start, Raft applies most of the log only when a
   /// leader confirms it; until then, this is the state of the whole log. That may include entries
-  /// that will never be committed, so nothing may act on it.
+  /// that will never be committed, so nothing may act on it. The first call may wait for the
+  /// replay.
   default ClusterState knownState() {
     return state();
   }

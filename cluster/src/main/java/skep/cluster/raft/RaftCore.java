@@ -218,6 +218,10 @@ final class RaftCore implements Transport {
     return index >= request.getCommitIndex() && entry.getTerm() == request.getTerm();
   }
 
+  long lastApplied() {
+    return node.state().lastApplied();
+  }
+
   /// See [RaftGroup#hasCaughtUp]. Any thread.
   boolean hasCaughtUp() {
     return hasCaughtUp;

@@ -14,7 +14,9 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -147,6 +149,20 @@ public final class RaftGroup {
   /// Whether this follower had applied all committed entries at the leader's last message.
   public boolean hasCaughtUp() {
     return core.hasCaughtUp();
+  }
+
+  /// The commands in the log that wait for another manager before they are applied. Only on the
+  /// group's loop.
+  public List<byte[]> unapplied() {
+    if (core.isClosed() || status.voters().equals(Set.of(config.self()))) {
+      return List.of();
+    }
+    return ports.log().state().entriesAfterSnapshot().stream()
+        .filter(
+            entry ->
+                entry.getIndex() > core.lastApplied() && entry.getOperation() instanceof byte[])
+        .map(entry -> (byte[]) entry.getOperation())
+        .toList();
   }
 
   /// This manager's newest entry, acknowledged or not.

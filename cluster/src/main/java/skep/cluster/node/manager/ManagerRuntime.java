@@ -28,7 +28,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
-import skep.base.Failures;
 import skep.client.ManagerReport.HeardNodes;
 import skep.client.ReportedProblem;
 import skep.cluster.acme.AcmeWorker;
@@ -227,11 +226,13 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
               wiring.onTrust(),
               this::hangUp);
       store.addListener(connections);
-      var logged = isReadOnly ? ClusterState.EMPTY : replayed(log);
       group = isReadOnly ? RaftGroup.readOnly(config, ports) : RaftGroup.start(config, ports);
       // Before its log and its transport, or it takes their end for a failure.
       opened.add(() -> stop(group));
       store.startWith(group);
+      var logged =
+          CompletableFuture.supplyAsync(
+              () -> ReplayedState.lazily(store.state(), group.unapplied()), raftLoop);
       quorum =
           new QuorumWatch(
               managerLoop,
@@ -243,7 +244,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
                   loss -> {
                     var _ = leader.submit("quorum-" + loss.since(), loss);
                   }),
-              logged,
+              () -> answered(logged.copy()).join().get(),
               confirmed);
       quorum.start();
       new GroupMembership(managerLoop, store, leader, store, new TlsManagerDialer(wiring.tls()))
@@ -349,17 +350,6 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
     return quorum.known(store.state());
   }
 
-  /// An entry that cannot be read stops this manager only when Raft applies it.
-  private static ClusterState replayed(RaftLog log) {
-    var replayed = new ReplayedState();
-    try {
-      log.replay(replayed);
-    } catch (RuntimeException e) {
-      LOG.log(Level.WARNING, "only a part of the log can be read: {0}", Failures.message(e));
-    }
-    return replayed.state();
-  }
-
   @Override
   public Instant asOf() {
     return quorum.asOf();
@@ -376,7 +366,8 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   }
 
   private String nameOf(String raftId) {
-    return knownState()
+    // An ordinary start finds a leader sooner, and needs no replay.
+    return (group().leaderless().toSeconds() < 1 ? state() : knownState())
         .manager(raftId)
         .map(Node::hostname)
         .filter(name -> !name.isEmpty())

@@ -29,7 +29,7 @@ final class QuorumWatch {
   private final Ports ports;
   private String known = "";
   private long confirmedTerm;
-  private volatile ClusterState logged;
+  private volatile Supplier<ClusterState> logged;
   private volatile Instant confirmed;
 
   /// @param nameOf name for people of a raft id
@@ -45,7 +45,7 @@ final class QuorumWatch {
 
   /// @param logged the state of the whole log at the start
   /// @param confirmed when that was last known to be the newest
-  QuorumWatch(EventLoop loop, Ports ports, ClusterState logged, Instant confirmed) {
+  QuorumWatch(EventLoop loop, Ports ports, Supplier<ClusterState> logged, Instant confirmed) {
     this.loop = loop;
     this.ports = ports;
     this.logged = logged;
@@ -67,10 +67,8 @@ final class QuorumWatch {
 
   /// See [ManagerRuntime#knownState]. Any thread.
   ClusterState known(ClusterState applied) {
-    var whole = logged;
-    return whole.revision() > applied.revision() && !ports.hasCaughtUp().getAsBoolean()
-        ? whole
-        : applied;
+    var whole = ports.hasCaughtUp().getAsBoolean() ? applied : logged.get();
+    return whole.revision() > applied.revision() ? whole : applied;
   }
 
   /// Only a manager with all committed entries is elected, and even an idle leader commits every
@@ -86,7 +84,7 @@ final class QuorumWatch {
     }
     confirmed = time;
     confirmedTerm = seen.term();
-    logged = ClusterState.EMPTY;
+    logged = () -> ClusterState.EMPTY;
   }
 
   private void check() {

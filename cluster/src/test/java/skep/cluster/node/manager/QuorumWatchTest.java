@@ -33,7 +33,7 @@ final class QuorumWatchTest {
               () -> hasCaughtUp,
               saved::add,
               loss -> losses.add(loss.since())),
-          ClusterState.EMPTY,
+          () -> ClusterState.EMPTY,
           start);
 
   @Test
