@@ -107,7 +107,7 @@ final class RaftCore implements Transport {
     pause.begin(node.state().term(), node.state().role() == RaftRole.LEADER, limit);
   }
 
-  RaftNode node() {
+  RaftNodeImpl node() {
     return node;
   }
 
@@ -216,10 +216,6 @@ final class RaftCore implements Transport {
     long index = node.state().commitIndex();
     var entry = index == log.snapshotIndex() ? log.snapshotEntry() : log.getLogEntry(index);
     return index >= request.getCommitIndex() && entry.getTerm() == request.getTerm();
-  }
-
-  long lastApplied() {
-    return node.state().lastApplied();
   }
 
   /// See [RaftGroup#hasCaughtUp]. Any thread.

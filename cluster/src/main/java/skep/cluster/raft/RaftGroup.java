@@ -157,10 +157,9 @@ public final class RaftGroup {
     if (core.isClosed() || status.voters().equals(Set.of(config.self()))) {
       return List.of();
     }
+    long applied = core.node().state().lastApplied();
     return ports.log().state().entriesAfterSnapshot().stream()
-        .filter(
-            entry ->
-                entry.getIndex() > core.lastApplied() && entry.getOperation() instanceof byte[])
+        .filter(entry -> entry.getIndex() > applied && entry.getOperation() instanceof byte[])
         .map(entry -> (byte[]) entry.getOperation())
         .toList();
   }

@@ -14,6 +14,7 @@ import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoreFsm;
 import skep.core.store.StoredObjects;
+import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeRole;
@@ -29,7 +30,8 @@ class NewEpochTest {
   }
 
   private static Node manager(String id) {
-    return StoredObjects.node(id, NodeRole.MANAGER)
+    var node = StoredObjects.node(id, NodeRole.MANAGER);
+    return node.withDescription(node.description().withLevel(Feature.LEVEL))
         .withStatus(new NodeStatus(NodeState.READY, "", "10.0.0.1"))
         .withManagerStatus(Optional.of(ManagerStatus.of(id + ":2377", id, id + ":7800")));
   }

@@ -32,13 +32,10 @@ public final class LeftBehind {
 
   private static Optional<Lapse> lapse(
       SwarmMembership member, List<HostReport> hosts, Optional<SwarmMembership> kept) {
-    return kept.filter(manager -> isOnOtherSide(member, manager))
-        .map(_ -> Lapse.NOT_KEPT)
-        .or(
-            () ->
-                isOfEarlierEpoch(member, hosts)
-                    ? Optional.of(Lapse.EARLIER_EPOCH)
-                    : Optional.empty());
+    if (kept.isPresent() && isOnOtherSide(member, kept.get())) {
+      return Optional.of(Lapse.NOT_KEPT);
+    }
+    return isOfEarlierEpoch(member, hosts) ? Optional.of(Lapse.EARLIER_EPOCH) : Optional.empty();
   }
 
   private static boolean isOnOtherSide(SwarmMembership member, SwarmMembership other) {
@@ -58,22 +55,16 @@ public final class LeftBehind {
             .toList();
     return members.stream()
         .filter(member -> members.stream().anyMatch(other -> isOnOtherSide(member, other)))
-        .map(
-            member ->
-                hosts.stream()
-                    .filter(
-                        host ->
-                            host.member()
-                                .filter(
-                                    it ->
-                                        it.swarm().equals(member.swarm())
-                                            && it.standing()
-                                                .epochId()
-                                                .equals(member.standing().epochId()))
-                                .isPresent())
-                    .toList())
+        .map(member -> hosts.stream().filter(host -> isOnSide(host, member)).toList())
         .distinct()
         .toList();
+  }
+
+  private static boolean isOnSide(HostReport host, SwarmMembership member) {
+    return host.member()
+        .filter(it -> it.swarm().equals(member.swarm()))
+        .filter(it -> it.standing().epochId().equals(member.standing().epochId()))
+        .isPresent();
   }
 
   /// Whether the other sides can rejoin at this host. No node returns to a lower epoch.
