@@ -153,6 +153,7 @@ final class WaysOutTest extends NodesTest {
     assertThat(Path.of(recovered.kept()).resolve("raft").resolve("raft.log")).exists();
     await("web runs", () -> running("m1") == 3);
     await("the worker is connected", () -> isIn("m1", info("w1").nodeId(), NodeState.READY));
+    await("it has saved the epoch", () -> Files.exists(directory("w1").resolve(EpochFile.NAME)));
     taken("w1").close();
     assertThat(Files.readString(directory("w1").resolve(EpochFile.NAME))).contains("\"Number\":2");
   }
