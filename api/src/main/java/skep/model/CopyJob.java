@@ -16,8 +16,8 @@ import skep.model.Volume.Marker;
 /// @param sourceId node that a round reads
 /// @param maxPause of a [CopyAction#FROZEN_ROUND]
 /// @param images of a [CopyAction#PULL]
-/// @param checksRounds whether a [CopyAction#DROP] is refused for a copy with other rounds than
-///   `knownRounds`
+/// @param knownRounds of `copy`, as the log has them. Its node gives up no round that the log lacks
+/// @param checksRounds false while the log stores no rounds
 @Json
 public record CopyJob(
     @Json.Property("ID") String id,

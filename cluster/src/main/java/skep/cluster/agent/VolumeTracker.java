@@ -35,6 +35,7 @@ final class VolumeTracker {
   private static final Duration SCAN_PERIOD = Duration.ofSeconds(20);
 
   private static final Duration SCAN_RETRY = Duration.ofSeconds(1);
+  private static final int STORE_ATTEMPTS_MAX = 3;
 
   private final EventLoop loop;
   private final EngineVolumes engine;
@@ -55,7 +56,7 @@ final class VolumeTracker {
   private Optional<AutoCloseable> watch = Optional.empty();
   private Optional<List<VolumeRound>> rounds = Optional.empty();
   private long storeReads;
-  private boolean isStoreUnread;
+  private int storeFailures;
   private long reportsSent;
   private boolean isReporting;
   private boolean isScanning;
@@ -87,21 +88,23 @@ final class VolumeTracker {
   void connected(int managerLevel) {
     isReporting = managerLevel >= Feature.VOLUMES.level();
     reported = Optional.empty();
-    readCopyStore();
+    if (rounds.isEmpty() || storeFailures > 0) {
+      readCopyStore();
+    }
     scanSoon();
   }
 
-  /// Reports the rounds of this node's copies. Scans do not wait for this, because it may have to
-  /// start the copier. After a failure, the next scan tries again.
+  /// Reports the rounds of this node's copies, at the start and after a change. Scans do not wait
+  /// for this, because it needs the copier where the daemon cannot see the data root.
   void readCopyStore() {
     long read = ++storeReads;
-    isStoreUnread = false;
+
     var _ =
         copier
             .rounds()
             .whenCompleteAsync(
                 (found, error) -> {
-                  isStoreUnread |= error != null;
+                  storeFailures = error == null ? 0 : storeFailures + 1;
                   if (error == null && read == storeReads && !rounds.equals(Optional.of(found))) {
                     rounds = Optional.of(found);
                     reported = Optional.empty();
@@ -300,7 +303,7 @@ final class VolumeTracker {
       List<CompletableFuture<SortedMap<String, VolumeCopy>>> callers) {
     timer = Optional.of(loop.schedule(SCAN_PERIOD, this::scanSoon));
     isFailing = false;
-    if (isStoreUnread) {
+    if (storeFailures > 0 && storeFailures < STORE_ATTEMPTS_MAX) {
       readCopyStore();
     }
     for (var check : checks(copies)) {

@@ -249,7 +249,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     }
     tables.applied(before, after, batch);
     if (batch.isAbout(Volume.KIND) || batch.isAbout(NodeVolumes.KIND)) {
-      areJobsChanged |= !after.all(RetiredCopy.KIND).isEmpty();
+      areJobsChanged = true;
       sessions.forEach((id, session) -> session.sendClaims(NodeOrders.claims(after, id)));
     }
     areJobsChanged |=

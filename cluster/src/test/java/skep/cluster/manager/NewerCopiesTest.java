@@ -11,6 +11,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import skep.core.requests.ControlRequest;
 import skep.core.volumes.RoundRules;
+import skep.model.ClusterInfo;
+import skep.model.ComposeLabels;
 import skep.model.CopyLocation;
 import skep.model.Feature;
 import skep.model.Node.NodeRole;
@@ -153,5 +155,34 @@ class NewerCopiesTest {
     standby("off");
     assertThat(swarm.facts().copy("n2", "data").orElseThrow().rounds()).isEmpty();
     assertThat(nodes.jobs().getFirst().checksRounds()).isFalse();
+  }
+
+  @Test
+  void a_member_of_a_cluster_keeps_running() {
+    var labels = new TreeMap<>(swarm.service("db").labels());
+    labels.put(ClusterInfo.LABEL, "pg");
+    labels.put(ComposeLabels.MARK, "true");
+    var service = swarm.service("db");
+    swarm.world.put(service.withSpec(service.spec().withLabels(labels)));
+    nodes.goBack("n2", copy, "data", "wal");
+    swarm.world.pass(Duration.ofMinutes(11));
+    swarm.run();
+    assertThat(swarm.places("db")).isEqualTo("n2");
+    assertThat(nodes.jobs()).isEmpty();
+  }
+
+  @Test
+  void a_choice_while_the_standby_is_silent_does_not_give_up_its_unseen_round() {
+    swarm.set("n1", NodeState.DOWN);
+    nodes.witness("n2", copy, "data", "wal");
+    swarm.home("data", "n2", false);
+
+    swarm.set("n1", NodeState.READY);
+
+    assertThat(swarm.places("db")).isEqualTo("n2");
+    assertThat(nodes.facts().replaced("data"))
+        .extracting(RetiredCopy::location)
+        .containsExactly(copy);
+    assertThat(nodes.jobs()).isNotEmpty().noneMatch(job -> job.copy().equals(copy));
   }
 }

@@ -100,6 +100,16 @@ class HostCopySimulationTest {
       return hosts.build().toList();
     }
 
+    /// The standby copy is newer than the disk of `host`, on which no container may start.
+    void runUntilItWaits(Host host) {
+      await(
+          "the wait",
+          () -> {
+            assertThat(running()).doesNotContain(host);
+            return facts().volumes().newer().wentBack("rows", home());
+          });
+    }
+
     void startCopy() {
       copy.start();
       await("the refusal", () -> status().copies().equals(List.of(copy.name)));
@@ -233,6 +243,8 @@ class HostCopySimulationTest {
     var site = new Site(1);
     Stream.of("h1", "h2", "h3").forEach(manager -> site.cluster.network().cut("h4", manager));
     site.copy.start();
+    site.runUntilItWaits(site.copy);
+    site.ask(new ControlRequest.SetVolumeHome("rows", NODE, Optional.empty(), false));
     site.await("the copy's task", () -> site.running().contains(site.copy));
     var containers = List.copyOf(site.original.engine.all().keySet());
 
@@ -298,5 +310,27 @@ class HostCopySimulationTest {
 
     site.runWithout(site.copy, Duration.ofSeconds(20));
     assertThat(site.running()).containsExactly(site.original);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void power_cuts_during_rounds_never_look_like_a_snapshot(long seed) {
+    var site = new Site(seed);
+    var random = site.world.random("faults");
+    for (int cut = 0; cut < 12; cut++) {
+      site.await(
+          "a round",
+          () -> site.facts().standbys().stream().anyMatch(it -> !it.roundId().isEmpty()));
+      site.world.runFor(Duration.ofMillis(random.nextInt(3_000)));
+      var victim = List.of(site.original, site.host("h5"), site.leader()).get(cut % 3);
+      victim.die(true);
+      victim.start();
+      assertThat(
+              site.world.runUntil(
+                  () -> site.facts().volumes().newer().wentBack("rows", site.home()),
+                  Duration.ofSeconds(15)))
+          .isFalse();
+    }
+    site.awaitOnlyOn(site.original);
   }
 }

@@ -108,7 +108,9 @@ record SimCopier(SimCluster cluster, SimCluster.Host host, SimLoop loop, Random 
     var stored = rounds(target, job.copy().id());
     return job.action().isRound()
         ? job.volumes().keySet().stream()
-            .flatMap(name -> RoundRules.refusal(stored, name, volume(name)).stream())
+            .flatMap(
+                name ->
+                    RoundRules.refusal(stored, name, volume(name), RoundRules.known(job)).stream())
             .findFirst()
         : RoundRules.dropRefusal(job, stored);
   }

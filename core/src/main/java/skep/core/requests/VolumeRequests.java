@@ -15,8 +15,8 @@ import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.volumes.CopyFacts;
 import skep.core.volumes.HomeSearch;
+import skep.core.volumes.NewerCopies;
 import skep.core.volumes.VolumeFacts;
-import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.Feature;
 import skep.model.Limits;
@@ -25,7 +25,6 @@ import skep.model.Node.NodeState;
 import skep.model.RetiredCopy;
 import skep.model.Service;
 import skep.model.Standby;
-import skep.model.Standby.StandbyCopy;
 import skep.model.StandbyPolicy;
 import skep.model.Task.TaskState;
 import skep.model.Volume;
@@ -35,7 +34,6 @@ import skep.model.Volume.Marker;
 import skep.model.Volume.SetAside;
 import skep.model.Volume.Storage;
 import skep.model.Volume.VolumeSpec;
-import skep.model.VolumeMove;
 import skep.text.ClosestWord;
 
 /// Carries out users' requests about volumes. None of them touches data.
@@ -215,7 +213,7 @@ final class VolumeRequests {
       // The next round would replace the standby copy with the empty volume.
       replaced.stream()
           .flatMap(old -> new CopyFacts(facts).standby(name, old).flatMap(Standby::copy).stream())
-          .forEach(copy -> setAside(copy, Optional.empty()));
+          .forEach(copy -> NewerCopies.setAside(draft, copy, Optional.empty(), now));
     }
     replaced.forEach(old -> keepNewerCopies(name, old));
     before.homeOn(node.id()).ifPresent(old -> chooseGroup(name, old));
@@ -238,7 +236,10 @@ final class VolumeRequests {
   /// Keeps the copies that are newer than this home as diverged data. The home counts as gone back
   /// until it has another generation, so a promotion or restore that fails starts no task.
   void keepNewerCopies(String name, Home home) {
-    facts.newer().of(name, home).forEach(copy -> setAside(copy, Optional.of(now)));
+    facts
+        .newer()
+        .of(name, home)
+        .forEach(copy -> NewerCopies.setAside(draft, copy, Optional.of(now), now));
   }
 
   /// Volumes that were copied together and went back together are chosen together.
@@ -254,35 +255,6 @@ final class VolumeRequests {
           var marker = new Marker(old.marker().id(), facts.nextGeneration(other));
           put(find(other).plusHome(old.withMarker(marker).withState(HomeState.EXISTING)));
         }
-      }
-    }
-  }
-
-  /// Keeps a copy like data that a restore has replaced. Later rounds go to a new copy.
-  private void setAside(StandbyCopy copy, Optional<Instant> divergedAt) {
-    var at = copy.location();
-    draft.put(
-        new RetiredCopy(
-            at.id(),
-            Version.NONE,
-            now,
-            at.nodeId(),
-            at.nodeName(),
-            copy.volumes(),
-            false,
-            divergedAt));
-    for (var standby : draft.state().all(Standby.KIND).values()) {
-      var rest =
-          standby
-              .withCopy(standby.copy().filter(it -> !it.location().id().equals(at.id())))
-              .withTarget(standby.target().filter(it -> !it.id().equals(at.id())));
-      if (!rest.equals(standby)) {
-        draft.put(rest.withRoundId("").withCreatedAt(now).withUpdatedAt(now));
-      }
-    }
-    for (var move : draft.state().all(VolumeMove.KIND).values()) {
-      if (move.ownsCopy() && move.target().id().equals(at.id())) {
-        draft.put(move.withOwnsCopy(false));
       }
     }
   }

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
@@ -19,6 +20,7 @@ import skep.model.Standby;
 import skep.model.Standby.StandbyCopy;
 import skep.model.StandbyPolicy;
 import skep.model.Volume;
+import skep.model.Volume.Marker;
 import skep.model.VolumeMove;
 import skep.model.VolumeMove.MovePhase;
 
@@ -36,7 +38,7 @@ public final class CopyJobs {
     var jobs = new ArrayList<CopyJob>();
     state.all(VolumeMove.KIND).values().forEach(move -> job(state, move).ifPresent(jobs::add));
     for (var standby : state.all(Standby.KIND).values()) {
-      job(standby).ifPresent(jobs::add);
+      job(state, standby).ifPresent(jobs::add);
       if (standby.target().filter(target -> target.nodeId().equals(nodeId)).isPresent()) {
         CopyImages.job(state, standby).ifPresent(jobs::add);
       }
@@ -60,7 +62,8 @@ public final class CopyJobs {
         };
     return action.map(
         due ->
-            new CopyJob(
+            checked(
+                state,
                 move.id() + "-" + due.wire() + "-" + move.round(),
                 due,
                 move.target(),
@@ -69,13 +72,14 @@ public final class CopyJobs {
                 StandbyPolicy.DEFAULT_MAX_PAUSE));
   }
 
-  private static Optional<CopyJob> job(Standby standby) {
+  private static Optional<CopyJob> job(ClusterState state, Standby standby) {
     return standby
         .target()
         .filter(_ -> !standby.roundId().isEmpty())
         .map(
             target ->
-                new CopyJob(
+                checked(
+                    state,
                     standby.roundId(),
                     CopyAction.FROZEN_ROUND,
                     target,
@@ -90,17 +94,28 @@ public final class CopyJobs {
     var known = newer.roundsIn(copy.location());
     return copy.isObsolete() && known.stream().noneMatch(newer::seemsNewer)
         ? Optional.of(
-            new CopyJob(
+            checked(
+                state,
                 "drop-" + copy.id(),
                 CopyAction.DROP,
                 copy.location(),
                 new TreeMap<>(),
                 "",
-                StandbyPolicy.DEFAULT_MAX_PAUSE,
-                List.of(),
-                known,
-                VolumeReports.storesRounds(state)))
+                StandbyPolicy.DEFAULT_MAX_PAUSE))
         : Optional.empty();
+  }
+
+  private static CopyJob checked(
+      ClusterState state,
+      String id,
+      CopyAction action,
+      CopyLocation copy,
+      SortedMap<String, Marker> volumes,
+      String sourceId,
+      Duration maxPause) {
+    var known = new VolumeFacts(state).newer().roundsIn(copy);
+    boolean checks = VolumeReports.storesRounds(state);
+    return new CopyJob(id, action, copy, volumes, sourceId, maxPause, List.of(), known, checks);
   }
 
   /// The node's job that `outcome` ends; empty if it is not wanted any more.
@@ -123,7 +138,7 @@ public final class CopyJobs {
       }
     }
     for (var standby : state.all(Standby.KIND).values()) {
-      if (job(standby).equals(job)) {
+      if (job(state, standby).equals(job)) {
         var ended = standby.withRoundId("").withError(error).withUpdatedAt(now);
         if (error.isEmpty()) {
           replaceCopy(draft, ended, job.get(), outcome.asOf().orElse(standby.triedAt()), now);

@@ -11,6 +11,7 @@ import skep.core.members.ServiceCluster;
 import skep.core.store.ClusterState;
 import skep.model.Node;
 import skep.model.Node.Availability;
+import skep.model.RetiredCopy;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Volume.Home;
@@ -62,6 +63,9 @@ public record MoveRules(CopyFacts facts, NodeFit fit) {
   }
 
   private Optional<String> ofSource(VolumeMove move, SortedMap<String, Home> homes) {
+    if (facts.state().object(RetiredCopy.KIND, move.target().id()).isPresent()) {
+      return Optional.of("its copy on the target was set aside; repeat the command");
+    }
     if (facts.isLost(move.sourceId())) {
       return Optional.of(lost(move.sourceId(), move.sourceName()));
     }

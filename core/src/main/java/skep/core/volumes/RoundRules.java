@@ -4,6 +4,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import skep.model.CopyJob;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.Marker;
@@ -14,10 +16,12 @@ import skep.model.VolumeRound;
 /// A home's *record* begins with a round 0, followed by the last round into each copy, oldest
 /// first. A copy is compared only with its own entry, so rounds into other copies never let an old
 /// home catch up. A move takes the record along. Any other new generation begins a new record, and
-/// so supersedes all earlier copies. A marker of 0.8.0 has an empty record.
+/// so supersedes the earlier copies that the leader knows. A marker of 0.8.0 has an empty record.
 public final class RoundRules {
   /// A move leaves a longer record behind, because each move adds an entry.
   private static final int RECORD_MAX = 64;
+
+  private static final String UNSEEN = "the copy is kept until the leader knows its last round";
 
   private RoundRules() {}
 
@@ -53,21 +57,45 @@ public final class RoundRules {
     if (marker.isEmpty()) {
       return false;
     }
-    var first = home.rounds().isEmpty() ? marker.get() : home.rounds().getFirst().marker();
     long sent = last(home.rounds(), copy.copyId()).map(VolumeRound::number).orElse(0L);
-    long generation = copy.marker().generation();
-    return generation > marker.get().generation()
-        || (generation >= first.generation() && copy.number() > sent);
+    return copy.marker().generation() > marker.get().generation()
+        || (copy.number() > sent && !isSuperseded(copy, marker.get(), home.rounds()));
   }
 
-  /// Why the node of a copy refuses a round.
+  /// Whether the home's record began after this round, and so cannot be compared with it.
+  static boolean isSuperseded(VolumeRound copy, Marker home, List<VolumeRound> record) {
+    var first = record.isEmpty() ? home : record.getFirst().marker();
+    return copy.marker().id().equals(home.id()) && copy.marker().generation() < first.generation();
+  }
+
+  /// The number of the copy's last round for each volume, as the leader knows it.
+  public static SortedMap<String, Long> known(CopyJob job) {
+    var known = new TreeMap<String, Long>();
+    if (job.checksRounds()) {
+      job.volumes().keySet().forEach(name -> known.put(name, 0L));
+      job.knownRounds().forEach(round -> known.put(round.volume(), round.number()));
+    }
+    return known;
+  }
+
+  /// Why the node of a copy refuses a round: the copy is newer, or a new generation supersedes a
+  /// round that the leader has never seen.
   ///
   /// @param copy the rounds of the whole copy's volumes
-  public static Optional<String> refusal(List<VolumeRound> copy, String volume, VolumeCopy home) {
-    return copy.stream()
-        .filter(round -> round.volume().equals(volume) && isNewer(round, home))
-        .findFirst()
-        .map(_ -> "the copy of volume %s is newer than its home, and is kept".formatted(volume));
+  /// @param known see [#known]; empty while the log stores no rounds
+  public static Optional<String> refusal(
+      List<VolumeRound> copy, String volume, VolumeCopy home, SortedMap<String, Long> known) {
+    for (var round : copy.stream().filter(it -> it.volume().equals(volume)).toList()) {
+      if (isNewer(round, home)) {
+        return Optional.of(
+            "the copy of volume %s is newer than its home, and is kept".formatted(volume));
+      }
+      if (round.number() != known.getOrDefault(volume, round.number())
+          && home.marker().filter(own -> isSuperseded(round, own, home.rounds())).isPresent()) {
+        return Optional.of(UNSEEN);
+      }
+    }
+    return Optional.empty();
   }
 
   /// Why a node refuses to delete a copy: the leader has decided without knowing its last round.
@@ -76,7 +104,7 @@ public final class RoundRules {
   public static Optional<String> dropRefusal(CopyJob job, List<VolumeRound> stored) {
     var own = stored.stream().filter(round -> round.copyId().equals(job.copy().id())).toList();
     return job.checksRounds() && !job.knownRounds().containsAll(own)
-        ? Optional.of("the copy is kept until the leader knows its last round")
+        ? Optional.of(UNSEEN)
         : Optional.empty();
   }
 }

@@ -3,7 +3,9 @@ package skep.shell.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -100,5 +102,37 @@ final class DivergedDataTest {
       hosts.skep("volume prune --yes").exits(0).prints("nothing to delete\n");
       assertThat(restore.err()).contains("skep volume backup --copy node2").doesNotContain("prune");
     }
+  }
+
+  @Test
+  void no_chosen_return_to_older_data_looks_like_a_restored_host() throws Exception {
+    InProcessCopier.requirePrograms();
+    try (var hosts = new VirtualSwarm("worker", "worker", "manager")) {
+      hosts.skep("volume create --node node2 --label skep.standby=1h orders").exits(0);
+      hosts
+          .skep("service create --no-resolve-image --name db --mount src=orders,dst=/data db")
+          .exits(0);
+      awaitCopied(hosts);
+      Files.writeString(hosts.container("db").file("/data/rows"), "first");
+      hosts.killHost(2);
+      hosts.skep("volume promote --yes orders").exits(0);
+      hosts.startDaemon(2);
+      awaitCopied(hosts);
+      hosts.skep("volume mv orders node2").exits(0);
+      awaitCopied(hosts);
+      var replaced =
+          hosts.skep("volume inspect -f '{{range .Replaced}}{{.ID}}{{end}}' orders").out();
+      hosts.skep("volume promote --yes orders --copy " + replaced.strip()).exits(0);
+      awaitCopied(hosts);
+      hosts.skep("volume home --yes orders node1").exits(0);
+      awaitCopied(hosts);
+    }
+  }
+
+  private static void awaitCopied(VirtualSwarm hosts) {
+    var inspect = "volume inspect --pretty orders";
+    hosts.pass(Duration.ofSeconds(30));
+    hosts.await("a standby copy", () -> hosts.skep(inspect).out().contains(" old;"));
+    assertThat(hosts.skep(inspect).out()).doesNotContain("went back", "kept as standby");
   }
 }

@@ -81,8 +81,10 @@ final class CopierCalls {
       Duration maxPause,
       boolean hasWriters,
       int firstUserId,
-      String connection) {
+      String connection,
+      SortedMap<String, Long> known) {
     SendCall {
+      known = Fields.map(known);
       connection = Fields.text(connection);
     }
   }

@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import skep.core.volumes.RoundRules;
 import skep.model.Fields;
 import skep.model.Volume.Marker;
 
@@ -19,16 +21,29 @@ import skep.model.Volume.Marker;
 /// @param expected the round is refused unless these volumes have these markers, so that a volume
 ///   that was replaced cannot overwrite a good copy
 /// @param maxPause limit of the freeze; only for {@link Mode#FROZEN}
+/// @param known see [RoundRules#known]
 public record CopyRound(
     String name,
     List<String> volumes,
     SortedMap<String, Marker> expected,
     Optional<String> target,
     Mode mode,
-    Duration maxPause) {
+    Duration maxPause,
+    SortedMap<String, Long> known) {
   public CopyRound {
     volumes = volumes.stream().distinct().sorted().toList();
     expected = Fields.map(expected);
+  }
+
+  /// Into a copy that the log does not know.
+  public CopyRound(
+      String name,
+      List<String> volumes,
+      SortedMap<String, Marker> expected,
+      Optional<String> target,
+      Mode mode,
+      Duration maxPause) {
+    this(name, volumes, expected, target, mode, maxPause, new TreeMap<>());
   }
 
   /// How a round ends.

@@ -3,6 +3,7 @@ package skep.cluster.data.copier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -49,6 +51,8 @@ import skep.model.VolumeRound;
 /// The daemon's half of the copier. It asks the Engine and connects to other nodes; the copier
 /// process touches the files.
 public final class NodeCopier implements VolumeCopier {
+  private static final System.Logger LOG = System.getLogger(NodeCopier.class.getName());
+
   private final String nodeId;
   private final EngineVolumes volumes;
   private final EngineData data;
@@ -152,7 +156,8 @@ public final class NodeCopier implements VolumeCopier {
               round.maxPause(),
               !writers.isEmpty(),
               root.firstUserId(),
-              connection);
+              connection,
+              round.known());
       streams.add(call(root, CopierOperation.SEND, send));
       return follow(streams.getLast(), round, places, progress);
     } finally {
@@ -201,7 +206,16 @@ public final class NodeCopier implements VolumeCopier {
         var next = RoundRules.counted(source.getKey(), home, round.name(), at);
         var written = volumes.mark(source.getKey(), home.marker().get(), next);
         // A cancelled round waits too, or its write could undo that of the next round.
-        records.addAll(written.handle((_, error) -> error == null ? next : home.rounds()).join());
+        try {
+          written.join();
+          records.addAll(next);
+        } catch (CompletionException e) {
+          LOG.log(
+              Level.WARNING,
+              "cannot record a round of " + source.getKey() + ": " + Failures.message(e));
+          // The previous number is safe even if the write has happened after all.
+          records.addAll(home.rounds());
+        }
       }
     }
     return records;

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import skep.client.TransferStream;
 import skep.cluster.data.copier.WholeCopy.CopiedVolume;
 import skep.model.Fields;
@@ -27,12 +28,15 @@ final class RoundMessages {
 
   /// @param firstUserId of the source's `userns-remap`
   /// @param entries files and directories of all volumes; 0 from earlier releases
+  /// @param known as in [CopyRound]
   @Json
   record RoundOffer(
       @Json.Property("Offered") List<CopiedVolume> volumes,
       @Json.Property("FirstUserID") int firstUserId,
-      @Json.Property("Entries") long entries) {
+      @Json.Property("Entries") long entries,
+      @Json.Property("Known") SortedMap<String, Long> known) {
     RoundOffer {
+      known = Fields.map(known);
       volumes = Fields.list(volumes);
     }
   }

@@ -60,7 +60,7 @@ final class RoundReceiver {
     }
     var _ = Rsync.program();
     try (var _ = store.lockForRound(call.name())) {
-      requireNotOlder(volumes);
+      requireNotOlder(offer);
       try {
         long bytes = volumes.stream().mapToLong(CopiedVolume::bytes).sum();
         receive(store.draft(call.name(), bytes, offer.entries(), guard), volumes);
@@ -74,11 +74,11 @@ final class RoundReceiver {
     }
   }
 
-  private void requireNotOlder(List<CopiedVolume> offered) throws IOException {
+  private void requireNotOlder(RoundOffer offer) throws IOException {
     var own = store.whole(call.name()).map(WholeCopy::rounds).orElse(List.of());
-    for (var volume : offered) {
+    for (var volume : offer.volumes()) {
       var home = new VolumeCopy(Storage.LOCAL, volume.marker(), false, volume.rounds(), false);
-      var refusal = RoundRules.refusal(own, volume.name(), home);
+      var refusal = RoundRules.refusal(own, volume.name(), home, offer.known());
       if (refusal.isPresent()) {
         throw new IOException(refusal.get());
       }

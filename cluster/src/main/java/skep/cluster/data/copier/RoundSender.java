@@ -157,7 +157,8 @@ final class RoundSender {
       }
     }
     long entries = sizes.values().stream().mapToLong(TreeSize::entries).sum();
-    RoundMessages.write(receiver, new RoundOffer(volumes, call.firstUserId(), entries));
+    RoundMessages.write(
+        receiver, new RoundOffer(volumes, call.firstUserId(), entries, call.known()));
     boolean takesLists = receiver.readText().equals(RoundMessages.TAKES_LISTS);
     if (call.mode() == CopyRound.Mode.FROZEN && call.hasWriters()) {
       sizes.forEach((volume, size) -> watched.consider(volume, size, takesLists));

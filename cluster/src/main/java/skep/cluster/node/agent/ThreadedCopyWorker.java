@@ -124,7 +124,8 @@ record ThreadedCopyWorker(VolumeCopier copier, MountCalls images) implements Cop
             job.volumes(),
             Optional.of(job.copy().nodeId()),
             mode,
-            job.maxPause());
+            job.maxPause(),
+            RoundRules.known(job));
     var result = copier.round(round, _ -> {});
     LOG.log(
         mode == CopyRound.Mode.FROZEN ? Level.DEBUG : Level.INFO,

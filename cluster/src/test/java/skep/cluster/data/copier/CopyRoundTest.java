@@ -251,7 +251,8 @@ class CopyRoundTest extends CopierFixture {
                     source
                         .transfers()
                         .open(new TransferRequest("n2", VolumeCopier.TRANSFER, params))) {
-                  RoundMessages.write(stream, new RoundOffer(List.of(volume), 0, 0));
+                  RoundMessages.write(
+                      stream, new RoundOffer(List.of(volume), 0, 0, new TreeMap<>()));
                   stream.readText();
                   RoundMessages.write(
                       stream, new RoundStep(Optional.of(pass), Optional.empty(), List.of()));

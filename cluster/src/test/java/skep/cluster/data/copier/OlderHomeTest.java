@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
@@ -114,5 +115,31 @@ class OlderHomeTest extends CopierFixture {
 
     assertThat(copy("db").rounds()).isEqualTo(before);
     assertThat(stored("c", "db/row")).hasContent("second");
+  }
+
+  @Test
+  void a_new_generation_replaces_only_a_round_that_the_leader_knows() throws IOException {
+    copy("db");
+    source.mark("db", new Marker("id-db", 3));
+    source.rounds.clear();
+
+    assertThatThrownBy(() -> copyKnowing(0)).hasMessageContaining("until the leader knows");
+    copyKnowing(1);
+  }
+
+  private void copyKnowing(long number) throws IOException {
+    var known = new TreeMap<>(Map.of("db", number));
+    source
+        .copier()
+        .round(
+            new CopyRound(
+                "c",
+                List.of("db"),
+                new TreeMap<>(),
+                Optional.of("n2"),
+                Mode.FROZEN,
+                LONG_PAUSE,
+                known),
+            _ -> {});
   }
 }
