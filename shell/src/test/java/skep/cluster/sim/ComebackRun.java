@@ -260,6 +260,9 @@ final class ComebackRun implements Operator.Terminal {
     if (random.nextInt(3) == 0) {
       seen.add("reboot on the old side");
       reboot(oneOf(others), () -> pause(upTo(20)));
+    } else if (removes && site.running(DB).count() == 2) {
+      // No agent there looks for a manager, so the managers themselves have to find out.
+      seen.add("undisturbed second database");
     }
   }
 

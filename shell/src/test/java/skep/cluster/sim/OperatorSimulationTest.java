@@ -45,9 +45,9 @@ class OperatorSimulationTest {
           "volume restore");
 
   /// In seeds 2 and 15, a follower with the database goes back behind its standby copy. In seed 10,
-  /// the leader does not reach such a host. Seeds 2 and 41 end with a needless recovery, with and
-  /// without the removal of the other hosts.
-  private static final List<Long> COMEBACK_SEEDS = List.of(2L, 10L, 15L, 41L);
+  /// the leader does not reach such a host. Seeds 2, 29 and 41 end with a needless recovery, with
+  /// and without the removal of the other hosts.
+  private static final List<Long> COMEBACK_SEEDS = List.of(2L, 10L, 15L, 29L, 41L);
 
   private static final List<String> COMEBACK_REACHED =
       List.of(
@@ -61,6 +61,7 @@ class OperatorSimulationTest {
           "swarm init",
           "swarm recover",
           "swarm transfer-leader",
+          "undisturbed second database",
           "volume backup",
           "volume home",
           "volume promote");
