@@ -118,7 +118,7 @@ _skep() {
     choices='connect create disconnect inspect ls prune rm'
     ;;
   node)
-    choices='activate demote df drain inspect label ls pause promote ps rm update wait'
+    choices='activate demote df drain forget inspect label ls pause promote ps rm update wait'
     ;;
   registry)
     choices='login logout ls'
@@ -153,8 +153,8 @@ _skep() {
     takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap apply')
-    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --verbose --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
-    takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
+    flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --verbose --dry-run --keep --default-addr-pool --default-addr-pool-mask-length --help'
+    takes=' --file -f --cluster --ssh-config --host-keys --jar --runtime --format --keep --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap check')
     flags='--file -f --cluster --ssh-config --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length --help'
@@ -520,6 +520,9 @@ _skep() {
     flags='--deadline --dry-run --ignore-clusters --move-volumes --wait --yes --help'
     takes=' --deadline '
     ;;
+  'node forget')
+    flags='--dry-run --help'
+    ;;
   'node inspect')
     flags='--format -f --pretty --help'
     takes=' --format -f '
@@ -744,8 +747,8 @@ _skep() {
     takes=' --acme-ca --acme-eab-key --acme-eab-kid --acme-email --acme-url --cert-expiry --default-addr-pool --default-addr-pool-mask-length --dispatcher-heartbeat --ingress-deadline --ingress-grace --metrics-addr --proxy-protocol-from --socket-access --task-history-limit --trusted-proxies --webhook --worker-access --external-ca --max-snapshots --snapshot-interval '
     ;;
   'swarm recover')
-    flags='--confirm --dry-run --from --yes --help'
-    takes=' --confirm --from '
+    flags='--advertise-addr --confirm --dry-run --from --yes --help'
+    takes=' --advertise-addr --confirm --from '
     ;;
   'swarm transfer-leader')
     flags='--dry-run --help'

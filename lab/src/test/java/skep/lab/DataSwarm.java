@@ -110,6 +110,11 @@ record DataSwarm(Skep skep) {
   void makeStandbyCopy(String volume) {
     var start = Instant.now();
     typed("volume update --standby 1h --max-pause 1m " + volume).ok();
+    awaitStandbyCopy(volume, start);
+  }
+
+  /// Waits for a standby copy that is newer than `start`.
+  void awaitStandbyCopy(String volume, Instant start) {
     Await.within(
         TIMEOUT,
         "a standby copy of " + volume,
