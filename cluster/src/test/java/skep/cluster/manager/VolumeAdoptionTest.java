@@ -141,6 +141,17 @@ class VolumeAdoptionTest {
   }
 
   @Test
+  void data_that_loses_to_a_promotion_of_the_other_side_is_kept_as_diverged() {
+    swarm.deploy(DB);
+    recover();
+    swarm.disk("n3").put("data", marked(swarm.facts().marker("n1", "data").orElseThrow().id(), 2));
+    swarm.set("n2", NodeState.READY);
+    swarm.set("n3", NodeState.READY);
+
+    assertThat(swarm.facts().volume("data").orElseThrow().divergedOn("n1")).isPresent();
+  }
+
+  @Test
   void a_host_that_has_joined_again_is_not_waited_for_under_its_old_id() {
     swarm.deploy(DB);
     recover();

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import skep.core.store.ClusterState;
+import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Task.TaskState;
@@ -150,9 +151,14 @@ public final class HomeUpdates {
     var next =
         home.withNodeId(node.id()).withMarker(marker).withState(HomeState.MARKED).withSince(now);
     var moved = volume.minusHome(home.nodeId()).plusHome(refreshed(next));
+    // This swarm may have written to the old home, unless its tasks have waited for this report.
+    boolean isDiverged =
+        (!home.isInDoubt() || facts.isInUseOn(home.nodeId(), name))
+            && state.managersWithout(Feature.DIVERGED_DATA).isEmpty();
+    var divergedAt = Optional.of(now).filter(_ -> isDiverged);
     return marker.equals(home.marker())
         ? moved
-        : moved.plusSetAside(new SetAside(home.nodeId(), home.nodeName(), now));
+        : moved.plusSetAside(new SetAside(home.nodeId(), home.nodeName(), now, divergedAt));
   }
 
   private Home refreshed(Home before) {
