@@ -221,6 +221,14 @@ public record SwarmStatus(
     return health.map(ReportedHealth::problems).orElse(List.of());
   }
 
+  /// The name of a leader that only other managers reach.
+  public Optional<String> distantLeader() {
+    return managers.stream()
+        .filter(it -> it.role().equals("leader") && !it.leader())
+        .findFirst()
+        .map(Manager::name);
+  }
+
   /// The problems of the kind [ProblemKind#LINK_BROKEN].
   public List<Problem> brokenLinks() {
     return problems().stream()

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import skep.client.SwarmStatus;
 
 /// Sentences about a manager group.
 ///
@@ -28,14 +27,13 @@ public final class QuorumText {
   }
 
   /// What to do on a manager without a leader, if a recovery is no way out; otherwise empty.
-  public static Optional<String> withoutRecovery(
-      Quorum quorum, List<SwarmStatus.Manager> managers) {
-    var elsewhere =
-        managers.stream().filter(it -> it.role().equals("leader") && !it.leader()).findFirst();
+  ///
+  /// @param elsewhere the name of a leader that only other managers reach
+  public static Optional<String> withoutRecovery(Quorum quorum, Optional<String> elsewhere) {
     if (elsewhere.isPresent()) {
       return Optional.of(
           "%1$s leads a majority, but this manager does not reach it: check the network between them, and run commands on %1$s meanwhile"
-              .formatted(elsewhere.get().name()));
+              .formatted(elsewhere.get()));
     }
     return quorum.isHeld()
         ? Optional.of("enough managers answer, but they elect no leader: run `skep doctor` on each")
@@ -43,8 +41,8 @@ public final class QuorumText {
   }
 
   /// What to do when the quorum is lost, safest option first.
-  public static String waysOut(Quorum quorum, List<SwarmStatus.Manager> managers) {
-    return withoutRecovery(quorum, managers).orElseGet(() -> waysOut(quorum));
+  public static String waysOut(Quorum quorum, Optional<String> elsewhere) {
+    return withoutRecovery(quorum, elsewhere).orElseGet(() -> waysOut(quorum));
   }
 
   /// The same, if no manager has a leader.

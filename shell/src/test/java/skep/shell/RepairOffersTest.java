@@ -113,6 +113,9 @@ final class RepairOffersTest {
     REMEDIES.put("certificate is refused", ACME);
     REMEDIES.put("certificate has expired", ACME);
     REMEDIES.put("certificate expires soon", ACME);
+    REMEDIES.put(
+        "a network is half-written",
+        new ByHand("it needs root on the host", "sudo systemctl stop"));
     REMEDIES.put("two networks lack WireGuard", HOST);
     keys("data is missing", "i1n2\n", "volume home --empty data n2", "--empty");
     keys("leftover copy", "i1y", "volume home data n2", "use the copy of data on n2");

@@ -63,7 +63,7 @@ public final class SwarmFindings {
           case "DEGRADED" -> Finding.note(DoctorCheck.QUORUM, found, "skep swarm status");
           case "NO QUORUM" ->
               Finding.fail(
-                  DoctorCheck.QUORUM, found, QuorumText.waysOut(quorum, status.managers()));
+                  DoctorCheck.QUORUM, found, QuorumText.waysOut(quorum, status.distantLeader()));
           case "STALLED" ->
               Finding.fail(
                   DoctorCheck.QUORUM,

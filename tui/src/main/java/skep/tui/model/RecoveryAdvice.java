@@ -35,7 +35,7 @@ public final class RecoveryAdvice {
 
   private static List<Way> ways(SwarmStatus status, String cluster) {
     var quorum = new Quorum(status.voters(), status.reachable());
-    var instead = QuorumText.withoutRecovery(quorum, status.managers());
+    var instead = QuorumText.withoutRecovery(quorum, status.distantLeader());
     if (instead.isPresent()) {
       var text =
           status.brokenLinks().stream()

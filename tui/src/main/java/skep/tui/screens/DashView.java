@@ -218,7 +218,7 @@ public final class DashView {
               .formatted(status.quorum(), status.voters());
       var instead =
           QuorumText.withoutRecovery(
-              new Quorum(status.voters(), status.reachable()), status.managers());
+              new Quorum(status.voters(), status.reachable()), status.distantLeader());
       y = paragraph(frame, area, y, instead.orElse(frozen), Style.STRONG);
       frame.put(2, y++, "Ways out, safest first:", Style.HEADING);
       for (var way : RecoveryAdvice.of(sight.swarm(), model.settings())) {

@@ -106,8 +106,7 @@ record StatusTable(
         tolerance,
         sight.leader().isPresent() && quorum.isHeld() && quorumState != QuorumState.STALLED,
         Stream.concat(
-                found.stream().map(ReportedProblem::text),
-                advice(quorum, quorumState, managers).stream())
+                found.stream().map(ReportedProblem::text), advice(quorum, quorumState).stream())
             .toList(),
         managers,
         capacity
@@ -266,8 +265,7 @@ record StatusTable(
   }
 
   /// What is worth knowing, but is no problem of its own.
-  private List<String> advice(
-      Quorum quorum, QuorumState quorumState, List<SwarmStatus.Manager> managers) {
+  private List<String> advice(Quorum quorum, QuorumState quorumState) {
     var warnings = new ArrayList<String>();
     if (sight.leader().isEmpty() && quorum.isHeld() && links().leader().isEmpty()) {
       warnings.add(
@@ -284,7 +282,8 @@ record StatusTable(
           .ifPresent(warnings::add);
     }
     if (quorumState == QuorumState.NO_QUORUM) {
-      warnings.add(QuorumText.waysOut(quorum, managers));
+      var distant = sight.members().stream().map(GroupView.Member::id).filter(this::leadsOthers);
+      warnings.add(QuorumText.waysOut(quorum, distant.findFirst().map(this::nameOf)));
     }
     if (quorum.voters() == 1) {
       warnings.add("one manager: if it is lost, the swarm is lost; three managers can lose one");

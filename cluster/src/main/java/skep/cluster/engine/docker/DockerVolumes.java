@@ -29,7 +29,7 @@ import skep.client.ImageVolumes;
 import skep.client.VolumeUsage;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.EngineVolumes;
-import skep.cluster.engine.docker.MarkerFiles.Content;
+import skep.cluster.engine.docker.MarkerFiles.StoredMarker;
 import skep.model.ContainerSpec;
 import skep.model.Fields;
 import skep.model.NodeVolumes.VolumeCopy;
@@ -111,9 +111,9 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
                 volume.name(),
                 new VolumeCopy(
                     isShared ? Storage.SHARED : volume.storage(),
-                    found.map(Content::marker),
+                    found.map(StoredMarker::marker),
                     volume.reachesHost(),
-                    found.map(Content::rounds).orElse(List.of()),
+                    found.map(StoredMarker::rounds).orElse(List.of()),
                     false));
           }
           return copies;
@@ -178,7 +178,7 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
   /// A round that ends while the volume gets a higher generation must not write the old one back.
   private synchronized void write(DockerVolume volume, Marker marker, List<VolumeRound> rounds) {
     var previous = marker(volume, all());
-    var old = previous.map(Content::marker).orElse(marker);
+    var old = previous.map(StoredMarker::marker).orElse(marker);
     if (old.id().equals(marker.id()) && old.generation() > marker.generation()) {
       throw EngineException.refused("volume " + volume.name() + " has a newer marker");
     }
@@ -189,11 +189,11 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
     }
   }
 
-  private Optional<Content> marker(DockerVolume volume, List<DockerVolume> others) {
+  private Optional<StoredMarker> marker(DockerVolume volume, List<DockerVolume> others) {
     return Stream.concat(files.read(volume).stream(), MarkerVolumes.read(volume, others))
         .max(
-            Comparator.comparingLong((Content it) -> it.marker().generation())
-                .thenComparingLong(Content::lastRound));
+            Comparator.comparingLong((StoredMarker it) -> it.marker().generation())
+                .thenComparingLong(StoredMarker::lastRound));
   }
 
   /// Blocks.

@@ -37,11 +37,11 @@ final class MarkerFiles {
 
   /// @param boundInode of the host directory of an `o=bind` volume
   @Json
-  record Content(
+  record StoredMarker(
       @Json.Property("Marker") Marker marker,
       @Json.Property("BoundInode") Optional<Long> boundInode,
       @Json.Property("Rounds") List<VolumeRound> rounds) {
-    Content {
+    StoredMarker {
       marker = Fields.need(marker, "Marker");
       boundInode = Fields.option(boundInode);
       rounds = Fields.list(rounds);
@@ -87,7 +87,7 @@ final class MarkerFiles {
         InPlaceVolumes.isOne(volume.name())
             ? Optional.<Long>empty()
             : bound(volume).map(Directory::inode);
-    var content = new Content(marker, inode, rounds);
+    var content = new StoredMarker(marker, inode, rounds);
     try {
       AtomicFile.at(file(volume)).write(ModelJson.write(content) + "\n");
     } catch (IOException e) {
@@ -110,12 +110,12 @@ final class MarkerFiles {
   }
 
   /// An unreadable file counts as none, which stops only the tasks of this volume.
-  Optional<Content> read(DockerVolume volume) {
+  Optional<StoredMarker> read(DockerVolume volume) {
     if (volume.isPlugin() || !Files.exists(file(volume))) {
       return Optional.empty();
     }
     try {
-      var content = ModelJson.read(Content.class, Files.readAllBytes(file(volume)));
+      var content = ModelJson.read(StoredMarker.class, Files.readAllBytes(file(volume)));
       return content.boundInode().filter(inode -> isReplaced(volume, inode)).isPresent()
           ? Optional.empty()
           : Optional.of(content);

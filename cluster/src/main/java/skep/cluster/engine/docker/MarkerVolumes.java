@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import skep.cluster.engine.docker.MarkerFiles.Content;
+import skep.cluster.engine.docker.MarkerFiles.StoredMarker;
 import skep.model.Fields;
 import skep.model.ModelJson;
 import skep.model.Volume.Marker;
@@ -50,7 +50,7 @@ final class MarkerVolumes {
   }
 
   /// There may be several; see {@link #write}.
-  static Stream<Content> read(DockerVolume volume, List<DockerVolume> companions) {
+  static Stream<StoredMarker> read(DockerVolume volume, List<DockerVolume> companions) {
     return companions.stream()
         .map(DockerVolume::labels)
         .filter(labels -> volume.name().equals(labels.get(VOLUME)))
@@ -61,8 +61,8 @@ final class MarkerVolumes {
         .map(MarkerVolumes::content);
   }
 
-  private static Content content(Map<String, String> labels) {
-    return new Content(
+  private static StoredMarker content(Map<String, String> labels) {
+    return new StoredMarker(
         ModelJson.read(Marker.class, labels.getOrDefault(MARKER, "")),
         Optional.empty(),
         ModelJson.readList(VolumeRound.class, labels.getOrDefault(ROUNDS, "[]")));
@@ -71,7 +71,10 @@ final class MarkerVolumes {
   /// The Engine does not sync a new volume's directory. So a round keeps the previous companion,
   /// and a power cut leaves at least that one.
   void write(
-      DockerVolume volume, Marker marker, List<VolumeRound> rounds, Optional<Content> previous) {
+      DockerVolume volume,
+      Marker marker,
+      List<VolumeRound> rounds,
+      Optional<StoredMarker> previous) {
     var labels = new TreeMap<String, String>();
     labels.put(VOLUME, volume.name());
     labels.put(MARKER, ModelJson.write(marker));
