@@ -1,6 +1,7 @@
 package skep.cluster.raft;
 
 import java.io.DataInput;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -140,7 +141,12 @@ final class AuthenticatedTcp extends TCP {
   @Override
   public void connectionEstablished(Connection connection) {
     try {
-      peers.put(inputOf(connection), Peer.of((SSLSocket) SOCKET.get(connection)));
+      var socket = (SSLSocket) SOCKET.get(connection);
+      var peer = Peer.of(socket);
+      var input =
+          new DataInputStream(new SilenceLimit(socket, (DataInputStream) inputOf(connection)));
+      peers.put(input, peer);
+      INPUT.set(connection, input);
     } catch (IOException e) {
       LOG.log(Level.DEBUG, "a connection without a known peer stays unused", e);
     }

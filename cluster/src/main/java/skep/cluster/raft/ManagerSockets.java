@@ -54,14 +54,13 @@ final class ManagerSockets extends TLS {
   public org.jgroups.util.SocketFactory createSocketFactory() {
     return new DefaultSocketFactory(context) {
       // JGroups has no time limit for its own handshake, so a peer that accepts and then stays
-      // silent would block its sender for ever. The limit is removed after the handshake.
+      // silent would block its sender for ever. SilenceLimit takes over after the handshake.
       @Override
       public Socket createSocket(String service) throws IOException {
         var socket = (SSLSocket) context.getSocketFactory().createSocket();
         socket.setEnabledProtocols(PROTOCOLS);
         socket.setSoTimeout(HANDSHAKE_LIMIT_MS);
         remember(socket);
-        socket.addHandshakeCompletedListener(_ -> unlimited(socket));
         return socket;
       }
 
@@ -132,14 +131,6 @@ final class ManagerSockets extends TLS {
       socket.close();
     } catch (IOException e) {
       LOG.log(Level.DEBUG, "closing a connection", e);
-    }
-  }
-
-  private static void unlimited(SSLSocket socket) {
-    try {
-      socket.setSoTimeout(0);
-    } catch (IOException closed) {
-      // The connection was closed meanwhile; its reader notices.
     }
   }
 

@@ -42,6 +42,7 @@ import org.jgroups.util.ExtendedUUID;
 import org.jgroups.util.Util;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -101,6 +102,28 @@ class RaftPortTest {
     assertThat(a.received).isEmpty();
     assertThat(warnings)
         .containsExactly("raft port: node d is no longer a manager, and is refused");
+  }
+
+  /// The peer neither reads nor writes, as behind a link that drops its packets.
+  @Test
+  @Tag("lab")
+  void a_silent_connection_is_replaced_although_a_write_blocks_on_it() throws IOException {
+    var a = start(Epoch.FIRST);
+    var b = start(ca.identity("b", before), "rb", Epoch.FIRST, Map.of());
+    var silent = new Client("b", a, b.transport.address());
+    silent.send("rnew", message("rnew", 1), false);
+    await("the connection is used", () -> a.has(message("rnew", 1)));
+    a.transport.peers(Map.of("rb", b.transport.address()));
+    for (int i = 0; i < 3; i++) {
+      a.transport.send("rb", new byte[RaftTransport.MAX_MESSAGE_BYTES]);
+    }
+
+    await(
+        "a new connection reaches the peer",
+        () -> {
+          a.transport.send("rb", message("ra", 2));
+          return b.has(message("ra", 2));
+        });
   }
 
   @Test
