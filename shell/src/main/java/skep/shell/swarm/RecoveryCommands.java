@@ -249,6 +249,12 @@ public final class RecoveryCommands {
     }
     var after = awaitLeader(context, response);
     var names = names(after, response);
+    if (!arguments.positionals().isEmpty() && !after.leader().equals(Optional.of(response.to()))) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "%s has won the election in place of %s".formatted(names.to(), arguments.positional(0)),
+          "run the command again");
+    }
     var took = Duration.between(begun, context.pacer().now());
     context.line(
         String.format(

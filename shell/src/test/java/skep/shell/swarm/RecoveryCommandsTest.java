@@ -192,6 +192,17 @@ class RecoveryCommandsTest {
   }
 
   @Test
+  void handing_over_fails_if_another_manager_wins_the_election() {
+    var api =
+        new FakeApi()
+            .on("POST /skep/transfer-leader", ModelJson.write(new LeaderTransferred("m1", "m3")))
+            .on("GET /skep/status", status("m2"));
+
+    Run.of(api, "swarm transfer-leader m3").exits(4);
+    Run.of(api, "swarm transfer-leader").exits(0);
+  }
+
+  @Test
   void handing_over_waits_for_the_new_leader_and_says_how_long_it_took() {
     var api =
         new FakeApi()
