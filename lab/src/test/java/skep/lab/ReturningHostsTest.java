@@ -137,8 +137,8 @@ final class ReturningHostsTest {
     swarm
         .sh(
             alone,
-            "cd /root && %s && %s && skep volume restore --from %s old *.tar"
-                .formatted(save, forget, VOLUME))
+            "cd /root && %s && %s && skep volume restore --node %s --from %s old *.tar"
+                .formatted(save, forget, node(alone), VOLUME))
         .ok();
     createDatabase(alone, "old", "old", 5433);
     assertThat(rows(alone, 5433)).contains("on the old side");

@@ -67,8 +67,13 @@ record VolumeRepairs(DashRows rows, VolumeInfo volume) {
             "Keeps the home's data aside. The copy is from " + when(copy.asOf()),
             "volume promote " + quoted(volume.name()),
             Start.ASKS);
-    var stay = volume.copies().stream().filter(it -> it.node().equals(copy.home())).map(this::home);
-    return (copy.isPromotable() ? Stream.concat(Stream.of(take), stay) : stay).toList();
+    var stay =
+        new RepairStep(
+            "go on with the older data of %s on %s".formatted(volume.name(), copy.home()),
+            "Keeps the newer copy aside. The service lacks the writes that only this copy has.",
+            "volume home %s %s".formatted(quoted(volume.name()), quoted(copy.home())),
+            Start.CONFIRM);
+    return copy.isPromotable() ? List.of(take, stay) : List.of(stay);
   }
 
   private static boolean canPromote(VolumeInfo volume) {
