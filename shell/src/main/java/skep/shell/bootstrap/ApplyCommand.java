@@ -263,6 +263,7 @@ final class ApplyCommand {
               directory.resolve("journal.jsonl"),
               directory.getFileName().toString(),
               InstantSource.system());
+      KeptVolumes.confirm(bootstrap.sights(), bootstrap::connection);
       var result = execute(plan, journal, lines);
       if (!result.failures().isEmpty()) {
         return failed(result, lines, directory);

@@ -25,6 +25,7 @@ import skep.client.ApiPath;
 import skep.client.SwarmReads;
 import skep.client.SwarmStatus;
 import skep.client.UnreachableException;
+import skep.client.VolumeChanges.HomeChoice;
 import skep.cluster.api.MemberState;
 import skep.common.VersionConflicts;
 import skep.model.Cluster;
@@ -34,6 +35,7 @@ import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.Task.TaskState;
+import skep.model.VolumeInfo;
 import skep.shell.context.RemoteDaemon.ApiOverSsh;
 import skep.text.JsonText;
 import skep.text.Value;
@@ -139,6 +141,18 @@ final class SwarmOverSsh implements SwarmAdmin {
           return isReady(node) && node.description().outdatedManager().isEmpty();
         },
         "its node is not ready");
+  }
+
+  List<VolumeInfo> volumes(RemoteHost manager) throws HostException {
+    return answer(
+        () -> ModelJson.readList(VolumeInfo.class, read(manager, ApiPath.of("skep", "volumes"))));
+  }
+
+  void chooseHome(RemoteHost manager, String volume, String nodeId) throws HostException {
+    post(
+        manager,
+        ApiPath.of("skep", "volumes", volume, "home"),
+        ModelJson.write(new HomeChoice(nodeId, "", false)));
   }
 
   @Override

@@ -211,6 +211,40 @@ final class TwoSidesTest extends NodesTest {
     await("there is one swarm", () -> problems("m1", ProblemKind.TWO_SWARMS).isEmpty());
   }
 
+  @Test
+  void the_kept_side_keeps_its_data_although_the_other_has_chosen_another_home() throws Exception {
+    form("m2");
+    skep("m1", "volume create --node m1 data");
+    skep("m1", "service create -d --name web --mount src=data,dst=/data nginx");
+    await("the task runs", () -> running("m1") == 1 && generation("m1") == 1);
+    await("both logs have it", () -> state("m2").revision() == state("m1").revision());
+    recoverWithout("m2");
+    turnOff("m1");
+    boot("m2");
+    daemon("m2").node().recoveryControl().recover(true, "").join();
+    await("the home is down", () -> skep("m2", "node ls").contains("Down"));
+    skep("m2", "volume home --empty --yes data m2");
+    await("the other side has data", () -> running("m2") == 1 && generation("m2") == 2);
+    boot("m1");
+    await("the kept side works", () -> skep("m1", "node ls").contains("Ready"));
+
+    new LocalHosts(List.of("m1", "m2"), this::socket).apply("m1");
+
+    await("the other data is named", () -> skep("m1", "volume ls").contains("m2 (leftover)"));
+    await(
+        "only the kept data serves",
+        () -> engine("m1").runningCount() == 1 && engine("m2").runningCount() == 0);
+    skep("m1", "volume prune --yes");
+    assertThat(generation("m2")).isEqualTo(2);
+  }
+
+  private long generation(String name) {
+    return Optional.ofNullable(engine(name).volumes().list().join().get("data"))
+        .flatMap(it -> it.marker())
+        .map(it -> it.generation())
+        .orElse(0L);
+  }
+
   private void form(String... others) throws Exception {
     start("m1");
     daemon("m1").node().init(init("m1", false)).join();

@@ -27,7 +27,9 @@ public record LocalHosts(List<String> names, Function<String, Path> sockets) {
     for (var name : names) {
       reports.add(report(name, admin.membership(host(name))));
     }
-    for (var report : LeftBehind.marked(reports, SideChoice.kept(reports, keep))) {
+    var marked = LeftBehind.marked(reports, SideChoice.kept(reports, keep));
+    KeptVolumes.confirm(marked, report -> host(report.name()));
+    for (var report : marked) {
       if (report.member().orElseThrow().standing().lapse().isPresent()) {
         admin.rejoin(host(report.name()), host(keep));
       }

@@ -190,7 +190,11 @@ public record HostFacts(
     public SwarmMembership leftBehind(MemberStanding.Lapse lapse) {
       var lapsed =
           new MemberStanding(
-              standing.epoch(), standing.epochId(), standing.hasLog(), false, Optional.of(lapse));
+              standing.epoch(),
+              standing.epochId(),
+              standing.hasLog(),
+              standing.hasQuorum(),
+              Optional.of(lapse));
       return new SwarmMembership(
           state, node, swarm, false, version, error, labels, address, pool, lapsed);
     }
