@@ -117,6 +117,7 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
           new KnownLabel("skep.image.pull-error", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.marker", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.marker.volume", RESERVED, SetBy.SKEP),
+          new KnownLabel("skep.marker.rounds", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.marker.created-by", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.marker.created-at", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.health-order", RESERVED, SetBy.SKEP),
