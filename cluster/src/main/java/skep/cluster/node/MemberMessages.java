@@ -82,7 +82,12 @@ final class MemberMessages implements AgentListener, Renewal.Listener, GroupStor
 
   @Override
   public void epochSeen(Epoch epoch) {
-    now(() -> steps.epochSeen(epoch));
+    now(() -> steps.epochSeen(epoch, /* isFollowed= */ true));
+  }
+
+  /// The manager stops for this epoch. The agent may have met another recovery.
+  void yielded(Epoch epoch) {
+    now(() -> steps.epochSeen(epoch, /* isFollowed= */ false));
   }
 
   @Override

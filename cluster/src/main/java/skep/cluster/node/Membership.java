@@ -427,7 +427,7 @@ final class Membership {
             trust::follow,
             peers -> thread.later(() -> updateSaved(known -> known.withRaftPeers(peers))),
             epochs(),
-            messages::epochSeen,
+            messages::yielded,
             cause -> steps.failed(steps.managerPause, cause)));
   }
 

@@ -88,9 +88,13 @@ final class NodeSteps {
     thread.later(this::followPlan);
   }
 
-  void epochSeen(Epoch seen) {
+  void epochSeen(Epoch seen, boolean isFollowed) {
     try {
-      member.epochs().saw(seen);
+      if (isFollowed) {
+        member.epochs().follow(seen);
+      } else {
+        member.epochs().saw(seen);
+      }
     } catch (IOException e) {
       throw new UncheckedIOException("the new epoch of the swarm could not be saved", e);
     }

@@ -100,7 +100,7 @@ record Rejoining(StateDirectory directory, Membership member, InstantSource cloc
       }
       saved.save(directory.path());
       // Only now, so that the log of another recovery never runs under this epoch.
-      member.epochs().replace(ticket.epoch());
+      member.epochs().follow(ticket.epoch());
       identity.save(directory.certificates(), member.keys());
     } finally {
       member.restart();

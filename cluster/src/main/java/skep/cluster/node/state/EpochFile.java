@@ -43,13 +43,16 @@ public final class EpochFile {
   /// Keeps `seen` when it is news; safe on disk when this returns.
   public synchronized void saw(Epoch seen) throws IOException {
     if (seen.isNewerThan(newest)) {
-      replace(seen);
+      follow(seen);
     }
   }
 
-  /// For the operator's choice between two recoveries with the same number.
-  public synchronized void replace(Epoch seen) throws IOException {
-    AtomicFile.at(file).write(ModelJson.write(seen));
-    newest = seen;
+  /// The same, but `chosen` also replaces another recovery with the same number. A node belongs to
+  /// the one that its agent follows, or that the operator keeps.
+  public synchronized void follow(Epoch chosen) throws IOException {
+    if (!chosen.isOlderThan(newest)) {
+      AtomicFile.at(file).write(ModelJson.write(chosen));
+      newest = chosen;
+    }
   }
 }
