@@ -203,8 +203,8 @@ final class OverlappingUpTest {
       skep(project.line("up --no-wait --timeout 1m " + service)).exits(0);
       starting.add(swarm.awaitContainer("waits_" + service, known));
     }
-    // Several checks take turns at this task, so with an even cycle one could get only 200.
-    swarm.container("waits_proxy").run("http 80 200,500,200,500,500 flaky");
+    // Three checks take turns at this task. With a 200 more often, one of them could get only 200.
+    swarm.container("waits_proxy").run("http 80 200,500,500,500,500 flaky");
 
     skep(project.line("up --no-wait --timeout 1m")).exits(0);
     swarm.pass(Duration.ofSeconds(8));
