@@ -132,7 +132,12 @@ final class UserRun {
                   .noneMatch(node -> node.hostname().isEmpty()),
           Duration.ofMinutes(1));
       world.runFor(Duration.ofSeconds(5));
-      alone(new Typed(Kind.UP, project.goodRelease(), UP));
+      var first = project.goodRelease();
+      // Later bad releases are usually taken back, before the check of their URL can fail.
+      if (world.seed() % 16 == 0) {
+        alone(new Typed(Kind.UP, project.webRelease(FAILS_REQUESTS), UP));
+      }
+      alone(new Typed(Kind.UP, first, UP));
       if (random.nextInt(3) == 0) {
         world.schedule(upTo(60), this::harmSwarm);
       }

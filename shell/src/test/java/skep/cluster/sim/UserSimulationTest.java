@@ -30,7 +30,8 @@ import skep.cluster.sim.UserScript.Situation;
 class UserSimulationTest {
   /// Together they reach every situation. When a change makes them miss a [Situation], further
   /// seeds follow; then put the one that reaches it here.
-  private static final List<Long> SEEDS = List.of(1003L, 1014L, 1018L, 1044L, 1058L, 1068L);
+  private static final List<Long> SEEDS =
+      List.of(16L, 214L, 217L, 232L, 1003L, 1014L, 1044L, 1068L);
 
   private static final int FURTHER_SEEDS_MAX = 40;
 
