@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import skep.core.volumes.RoundRules;
 import skep.model.Fields;
 import skep.model.Volume.Marker;
 
@@ -21,7 +20,7 @@ import skep.model.Volume.Marker;
 /// @param expected the round is refused unless these volumes have these markers, so that a volume
 ///   that was replaced cannot overwrite a good copy
 /// @param maxPause limit of the freeze; only for {@link Mode#FROZEN}
-/// @param known see [RoundRules#known]
+/// @param known see `RoundRules.known`
 public record CopyRound(
     String name,
     List<String> volumes,
