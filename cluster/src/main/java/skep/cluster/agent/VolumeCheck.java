@@ -30,11 +30,7 @@ record VolumeCheck(VolumeClaim claim, Optional<VolumeCopy> copy) {
     var compared = new TreeMap<>(copies);
     for (var claim : claims) {
       compared.computeIfPresent(
-          claim.name(),
-          (_, own) ->
-              claim.rounds().stream().anyMatch(it -> RoundRules.isNewer(it, own))
-                  ? own.asBehind()
-                  : own);
+          claim.name(), (_, own) -> RoundRules.isBehind(claim, own) ? own.asBehind() : own);
     }
     return compared;
   }

@@ -19,6 +19,7 @@ import skep.cluster.engine.TaskMounts;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.session.AgentMessage;
 import skep.core.store.TaskReason;
+import skep.core.volumes.RoundRules;
 import skep.model.Feature;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.HomeState;
@@ -224,7 +225,7 @@ final class VolumeTracker {
     var _ =
         engine
             .list()
-            .thenComposeAsync(this::marked, loop)
+            .thenComposeAsync(copies -> marked(known, copies), loop)
             .thenApply(copies -> VolumeCheck.compared(known, copies))
             .thenComposeAsync(this::identified, loop)
             .whenCompleteAsync(
@@ -269,12 +270,14 @@ final class VolumeTracker {
   }
 
   /// Writes the markers that are due, and lists again if there were any.
+  ///
+  /// @param known the claims from before the list; a later one has its own scan
   private CompletableFuture<SortedMap<String, VolumeCopy>> marked(
-      SortedMap<String, VolumeCopy> copies) {
+      List<VolumeClaim> known, SortedMap<String, VolumeCopy> copies) {
     var writes =
         checks(copies).stream()
-            .filter(VolumeCheck::needsMarker)
-            .map(check -> mark(check.claim()))
+            .filter(check -> check.needsMarker() && known.contains(check.claim()))
+            .map(check -> mark(check.claim(), check.copy().orElseThrow()))
             .toArray(CompletableFuture<?>[]::new);
     return writes.length == 0
         ? CompletableFuture.completedFuture(copies)
@@ -282,9 +285,9 @@ final class VolumeTracker {
   }
 
   /// A volume that cannot be marked, as on a full disk, is still used. The next scan tries again.
-  private CompletableFuture<Void> mark(VolumeClaim claim) {
+  private CompletableFuture<Void> mark(VolumeClaim claim, VolumeCopy own) {
     return engine
-        .mark(claim.name(), claim.marker())
+        .mark(claim.name(), claim.marker(), RoundRules.marked(claim, own))
         .exceptionally(
             error -> {
               var cause = EngineCalls.cause(error);

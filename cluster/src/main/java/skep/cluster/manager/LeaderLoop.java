@@ -44,6 +44,7 @@ import skep.core.store.ClusterState;
 import skep.core.store.ClusterState.RequestOutcome;
 import skep.core.store.Draft;
 import skep.core.store.StoreAction;
+import skep.core.volumes.SupersededCopies;
 import skep.model.CopyJob.CopyOutcome;
 import skep.model.HistoryEntry.Author;
 import skep.model.ModelJson;
@@ -458,6 +459,7 @@ public final class LeaderLoop implements Store.Listener {
                     input ->
                         input instanceof Asked it && Rollbacks.concerns(it.request(), service)));
     var plan = DeploymentKeeper.run(before, draft, dirty, now, pass);
+    SupersededCopies.keep(before, draft, now);
     ImageRules.followServices(before, draft, now);
     FailureRecorder.record(requested, draft, now);
     var batch = draft.batch();

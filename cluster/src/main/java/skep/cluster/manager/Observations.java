@@ -18,7 +18,6 @@ import skep.core.images.ReplacedImages;
 import skep.core.orchestrator.ContainerOrders;
 import skep.core.store.Draft;
 import skep.core.volumes.CopyJobs;
-import skep.core.volumes.VolumeFacts;
 import skep.core.volumes.VolumeReports;
 import skep.model.Feature;
 import skep.model.Limits;
@@ -242,9 +241,7 @@ final class Observations {
       Optional<String> engineId,
       Optional<List<VolumeRound>> rounds) {
     if (VolumeReports.isNews(draft.state(), nodeId, copies, engineId, rounds)) {
-      var before = new VolumeFacts(draft.state());
       draft.put(VolumeReports.stored(draft.state(), nodeId, copies, engineId, rounds, now));
-      before.newer().keepUnseen(draft, nodeId, now);
     }
   }
 

@@ -62,6 +62,23 @@ class VolumeTrackerTest {
   }
 
   @Test
+  void a_new_marker_supersedes_no_copy_that_is_newer_than_the_volume() {
+    var marker = new Marker("v", 1);
+    var round = new VolumeRound("c", "data", marker, 1, Instant.EPOCH);
+    volumes.create("data", new TreeMap<>()).join();
+    for (var rounds : List.of(List.of(round), List.<VolumeRound>of())) {
+      volumes.mark("data", marker).join();
+      var next = new Marker("v", 3 - rounds.size());
+      tracker.claimed(List.of(new VolumeClaim("data", next, HomeState.EXISTING, rounds, true)));
+      world.runFor(Duration.ofSeconds(1));
+
+      var own = volumes.list().join().firstEntry().getValue();
+      assertThat(own.marker()).contains(next);
+      assertThat(RoundRules.isNewer(round, own)).isEqualTo(!rounds.isEmpty());
+    }
+  }
+
+  @Test
   void a_volume_behind_its_claim_holds_tasks_unless_in_place_or_without_a_record() {
     var marker = new Marker("v", 1);
     var copy = List.of(new VolumeRound("c", "data", marker, 1, Instant.EPOCH));

@@ -1,6 +1,8 @@
 package skep.cluster.manager;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import skep.core.store.Draft;
@@ -85,20 +87,36 @@ record CopyingNodes(DataWorld swarm) {
     } while (jobs().stream().anyMatch(job -> job.action() != CopyAction.FROZEN_ROUND));
   }
 
+  /// Rounds into `copy` that the home has not recorded.
+  List<VolumeRound> unseenRounds(String home, CopyLocation copy, String... names) {
+    return Stream.of(names)
+        .map(
+            name ->
+                new VolumeRound(
+                    copy.id(),
+                    name,
+                    swarm.facts().marker(home, name).orElseThrow(),
+                    9,
+                    swarm.world.now()))
+        .toList();
+  }
+
+  /// The home and the node of `copy` both report a new round.
+  void recordRound(String home, CopyLocation copy, String... names) {
+    var rounds = new ArrayList<VolumeRound>();
+    for (var name : names) {
+      var own = Objects.requireNonNull(swarm.disk(home).get(name));
+      var record = RoundRules.counted(name, own, copy.id(), swarm.world.now());
+      swarm.disk(home).put(name, new VolumeCopy(own.storage(), own.marker(), false, record, false));
+      rounds.add(record.getLast());
+    }
+    swarm.stores.put(copy.nodeId(), rounds);
+    swarm.run();
+  }
+
   /// The node of `copy` reports a round that the home lacks.
   void witness(String home, CopyLocation copy, String... names) {
-    swarm.stores.put(
-        copy.nodeId(),
-        Stream.of(names)
-            .map(
-                name ->
-                    new VolumeRound(
-                        copy.id(),
-                        name,
-                        swarm.facts().marker(home, name).orElseThrow(),
-                        9,
-                        swarm.world.now()))
-            .toList());
+    swarm.stores.put(copy.nodeId(), unseenRounds(home, copy, names));
     swarm.run();
   }
 

@@ -21,6 +21,7 @@ import skep.core.requests.SampleDeploys;
 import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
 import skep.core.volumes.NodeOrders;
+import skep.core.volumes.RoundRules;
 import skep.core.volumes.VolumeFacts;
 import skep.model.ClusterObject;
 import skep.model.ContainerSpec.Mount;
@@ -40,6 +41,7 @@ import skep.model.Volume.Home;
 import skep.model.Volume.HomeState;
 import skep.model.Volume.Marker;
 import skep.model.Volume.Storage;
+import skep.model.VolumeClaim;
 import skep.model.VolumeRound;
 import skep.view.GroupView.RaftRole;
 
@@ -103,6 +105,15 @@ final class DataWorld {
   /// Only the leader acts.
   String send(ControlRequest request) {
     report();
+    return handle(request);
+  }
+
+  /// No node reports between these requests.
+  void sendTogether(ControlRequest... requests) {
+    List.of(requests).forEach(this::handle);
+  }
+
+  private String handle(ControlRequest request) {
     var draft = new Draft(world.state());
     var group = SampleGroup.group("n1", RaftRole.LEADER, 1, Optional.of("n1"), 0, List.of());
     var result = new ControlHandler(draft, world.now(), () -> "id" + ++ids, group).handle(request);
@@ -178,6 +189,16 @@ final class DataWorld {
     assertThat(world.reconcileAll()).isEmpty();
   }
 
+  /// Only this node reports, and only the leader acts.
+  void reportRounds(String node, List<VolumeRound> rounds) {
+    stores.put(node, rounds);
+    var draft = new Draft(world.state());
+    new Observations(draft, world.now())
+        .volumes(node, disk(node), Optional.empty(), Optional.of(rounds));
+    world.commit(draft);
+    world.settle();
+  }
+
   private void report() {
     var draft = new Draft(world.state());
     for (var node : world.state().nodes().values()) {
@@ -200,7 +221,7 @@ final class DataWorld {
                   claim.state() != HomeState.MARKED
                           && copy.marker().map(Marker::generation).orElse(0L)
                               < claim.marker().generation()
-                      ? new VolumeCopy(copy.storage(), Optional.of(claim.marker()))
+                      ? remarked(claim, copy)
                       : copy);
         }
         new Observations(draft, world.now())
@@ -212,6 +233,13 @@ final class DataWorld {
       }
     }
     world.commit(draft);
+  }
+
+  /// These agents begin no new record, so that tests can compare their volumes with [#marked].
+  private static VolumeCopy remarked(VolumeClaim claim, VolumeCopy own) {
+    List<VolumeRound> record =
+        RoundRules.isBehind(claim, own) ? RoundRules.marked(claim, own) : List.of();
+    return new VolumeCopy(own.storage(), Optional.of(claim.marker()), false, record, false);
   }
 
   Service service(String name) {

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.core.requests.ControlRequest;
 import skep.core.volumes.RoundRules;
 import skep.model.ClusterInfo;
@@ -23,8 +27,11 @@ import skep.model.StandbyPolicy;
 
 /// What the leader does about a copy on n1 that is newer than its home n2.
 class NewerCopiesTest {
+  private static final List<String> GROUP = List.of("data", "wal");
   private static final ControlRequest PROMOTE =
       new ControlRequest.PromoteVolume("wal", Optional.empty());
+  private static final ControlRequest RESTORE =
+      new ControlRequest.InstallVolumes(GROUP, "n3", "upload");
   private static final CopyLocation UNKNOWN = new CopyLocation("not-in-the-log", "n3", "n3");
 
   private final DataWorld swarm = new DataWorld();
@@ -169,6 +176,129 @@ class NewerCopiesTest {
     swarm.run();
     assertThat(swarm.places("db")).isEqualTo("n2");
     assertThat(nodes.jobs()).isEmpty();
+  }
+
+  private void assertKept(boolean isDiverged) {
+    nodes.finishAll();
+    assertThat(nodes.facts().replaced("data"))
+        .filteredOn(it -> it.location().equals(copy))
+        .extracting(it -> it.divergedAt().isPresent())
+        .containsExactly(isDiverged);
+    swarm.world.pass(Duration.ofMinutes(11));
+    swarm.run();
+    assertThat(nodes.jobs()).noneMatch(job -> job.copy().equals(copy));
+  }
+
+  /// Each way to a new generation, in steps between which the node of the copy may report.
+  private List<Runnable> stepsOf(String change) {
+    Runnable install = () -> nodes.end(nodes.jobs().getFirst(), "");
+    return switch (change) {
+      case "home" ->
+          List.of(
+              () ->
+                  swarm.send(
+                      new ControlRequest.SetVolumeHome("data", "n2", Optional.empty(), false)),
+              swarm::run);
+      case "home twice" -> {
+        var choice = new ControlRequest.SetVolumeHome("data", "n2", Optional.empty(), false);
+        yield List.of(() -> swarm.sendTogether(choice, choice), swarm::run);
+      }
+      case "restore" -> List.of(() -> swarm.send(RESTORE), swarm::run, install, swarm::run);
+      case "restore at the home" ->
+          List.of(
+              () -> swarm.send(new ControlRequest.InstallVolumes(GROUP, "n2", "upload")),
+              swarm::run,
+              install,
+              swarm::run);
+      default -> throw new IllegalArgumentException(change);
+    };
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "home, 0",
+    "home, 1",
+    "home, 2",
+    "restore, 0",
+    "restore, 1",
+    "restore, 2",
+    "restore, 3",
+    "restore, 4",
+    "restore at the home, 0",
+    "restore at the home, 1",
+    "restore at the home, 2",
+    "restore at the home, 3",
+    "restore at the home, 4"
+  })
+  void a_new_generation_keeps_a_newer_copy_whenever_it_is_reported(String change, int moment) {
+    var rounds = nodes.unseenRounds("n2", copy, "data", "wal");
+    var steps = new ArrayList<>(stepsOf(change));
+    steps.add(moment, () -> swarm.reportRounds("n1", rounds));
+
+    steps.forEach(Runnable::run);
+
+    assertKept(true);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"home", "home twice", "restore", "restore at the home"})
+  void a_new_generation_takes_over_a_copy_whose_data_the_home_has(String change) {
+    nodes.recordRound("n2", copy, "data", "wal");
+
+    stepsOf(change).forEach(Runnable::run);
+
+    assertThat(nodes.facts().replaced("data")).noneMatch(it -> it.location().equals(copy));
+    assertThat(nodes.jobs()).anyMatch(job -> job.action().isRound() && job.copy().equals(copy));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_restore_keeps_the_copy_of_a_home_that_is_lost(boolean isDown) {
+    nodes.recordRound("n2", copy, "data", "wal");
+    if (isDown) {
+      swarm.set("n2", NodeState.DOWN);
+    } else {
+      swarm.disk("n2").clear();
+    }
+
+    swarm.ask(RESTORE);
+
+    assertKept(false);
+  }
+
+  @Test
+  void a_return_to_old_data_keeps_the_copy_of_a_home_that_is_down() {
+    var old = new TreeMap<>(swarm.disk("n2"));
+    swarm.ask(RESTORE);
+    nodes.finishAll();
+    nodes.recordRound("n3", copy, "data", "wal");
+    swarm.set("n3", NodeState.DOWN);
+    assertThat(swarm.disk("n2")).isEqualTo(old);
+
+    swarm.home("data", "n2", false);
+    swarm.home("wal", "n2", false);
+
+    assertThat(swarm.places("db")).isEqualTo("n2");
+    assertKept(false);
+  }
+
+  @Test
+  void a_failed_promotion_leaves_the_copy_to_a_home_that_returns_from_a_snapshot() {
+    var snapshot = new TreeMap<>(swarm.disk("n2"));
+    nodes.recordRound("n2", copy, "data", "wal");
+    swarm.set("n2", NodeState.DOWN);
+    swarm.ask(PROMOTE);
+    nodes.end(nodes.jobs().getFirst(), "no space left");
+    swarm.run();
+
+    swarm.disk("n2").putAll(snapshot);
+    swarm.set("n2", NodeState.READY);
+    swarm.disk("n2").replaceAll((_, own) -> own.asBehind());
+
+    assertWaits();
+    swarm.ask(PROMOTE);
+    nodes.finishAll();
+    assertThat(swarm.places("db")).isEqualTo("n1");
   }
 
   @Test

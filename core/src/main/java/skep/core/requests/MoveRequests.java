@@ -350,7 +350,6 @@ final class MoveRequests {
     if (!facts.isReady(move.target().nodeId())) {
       throw refusal(move.target().nodeName() + " does not answer; try again when it is back");
     }
-    facts.homes(move.volumes()).forEach(volumes::keepNewerCopies);
     draft.put(move);
     return move.id();
   }

@@ -15,7 +15,7 @@ import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.volumes.CopyFacts;
 import skep.core.volumes.HomeSearch;
-import skep.core.volumes.NewerCopies;
+import skep.core.volumes.SupersededCopies;
 import skep.core.volumes.VolumeFacts;
 import skep.model.ComposeLabels;
 import skep.model.Feature;
@@ -213,9 +213,8 @@ final class VolumeRequests {
       // The next round would replace the standby copy with the empty volume.
       replaced.stream()
           .flatMap(old -> new CopyFacts(facts).standby(name, old).flatMap(Standby::copy).stream())
-          .forEach(copy -> NewerCopies.setAside(draft, copy, Optional.empty(), now));
+          .forEach(copy -> SupersededCopies.setAside(draft, copy, Optional.empty(), now));
     }
-    replaced.forEach(old -> keepNewerCopies(name, old));
     before.homeOn(node.id()).ifPresent(old -> chooseGroup(name, old));
     // The marker keeps its id, so the next backup could not tell.
     if (!isRefilled && (before.homeOn(node.id()).isEmpty() || home.state() == HomeState.NEW)) {
@@ -233,15 +232,6 @@ final class VolumeRequests {
     }
   }
 
-  /// Keeps the copies that are newer than this home as diverged data. The home counts as gone back
-  /// until it has another generation, so a promotion or restore that fails starts no task.
-  void keepNewerCopies(String name, Home home) {
-    facts
-        .newer()
-        .of(name, home)
-        .forEach(copy -> NewerCopies.setAside(draft, copy, Optional.of(now), now));
-  }
-
   /// Volumes that were copied together and went back together are chosen together.
   private void chooseGroup(String name, Home home) {
     var others = new TreeSet<String>();
@@ -251,7 +241,6 @@ final class VolumeRequests {
       for (var old : facts.homes(other)) {
         if (old.nodeId().equals(home.nodeId()) && facts.newer().wentBack(other, old)) {
           VolumeGuards.checkNotMoving(state, other);
-          keepNewerCopies(other, old);
           var marker = new Marker(old.marker().id(), facts.nextGeneration(other));
           put(find(other).plusHome(old.withMarker(marker).withState(HomeState.EXISTING)));
         }

@@ -1,22 +1,18 @@
 package skep.core.volumes;
 
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import skep.core.store.Draft;
-import skep.model.ClusterObject.Version;
 import skep.model.CopyLocation;
 import skep.model.NodeVolumes;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.RetiredCopy;
-import skep.model.Standby;
 import skep.model.Standby.StandbyCopy;
 import skep.model.Volume.Home;
 import skep.model.Volume.HomeState;
 import skep.model.VolumeInfo.NewerCopy;
-import skep.model.VolumeMove;
 import skep.model.VolumeRound;
 
 /// Finds the copies that are newer than their home, because its disk went back in time. They follow
@@ -69,7 +65,7 @@ public record NewerCopies(VolumeFacts facts) {
   }
 
   /// A host that has joined again reports its copies under two node ids.
-  private StandbyCopy copyWith(VolumeRound round) {
+  StandbyCopy copyWith(VolumeRound round) {
     var node =
         facts.state().nodes().values().stream()
             .filter(each -> roundsOn(each.id()).contains(round))
@@ -110,78 +106,34 @@ public record NewerCopies(VolumeFacts facts) {
     return newest(name, home).filter(it -> it.isPromotable() && !record(name, home).isEmpty());
   }
 
-  private List<VolumeRound> record(String name, Home home) {
+  List<VolumeRound> record(String name, Home home) {
     return facts.copy(home.nodeId(), name).map(VolumeCopy::rounds).orElse(List.of());
   }
 
-  /// Keeps each copy whose last round the log learns only after a new generation has superseded it.
-  /// Nobody could compare that copy with the home, and nobody has given it up.
-  ///
-  /// @param draft has the node's new report, which `facts` lack
-  public void keepUnseen(Draft draft, String nodeId, Instant now) {
-    var later = facts.at(draft.state()).newer();
-    for (var round : later.roundsOn(nodeId)) {
-      if (!roundsOn(nodeId).contains(round) && isSuperseded(round) && isAtRisk(round.copyId())) {
-        setAside(draft, later.copyWith(round), Optional.of(now), now);
-      }
-    }
-  }
-
-  private boolean isSuperseded(VolumeRound round) {
-    return facts.homes(round.volume()).stream()
-        .anyMatch(
-            home ->
-                RoundRules.isSuperseded(
-                    round,
-                    home.marker(),
-                    new CopyFacts(facts).hasData(round.volume(), home)
-                        ? record(round.volume(), home)
-                        : List.of()));
-  }
-
-  /// Nothing overwrites or deletes a copy that the log does not name.
-  private boolean isAtRisk(String copyId) {
+  /// Whether the copy is set aside.
+  boolean isKept(String copyId) {
     return facts
-            .state()
-            .object(RetiredCopy.KIND, copyId)
-            .filter(RetiredCopy::isObsolete)
-            .isPresent()
-        || new CopyFacts(facts)
-            .standbys().stream()
-                .flatMap(
-                    it ->
-                        Stream.concat(
-                            it.target().stream(), it.copy().map(StandbyCopy::location).stream()))
-                .anyMatch(at -> at.id().equals(copyId));
+        .state()
+        .object(RetiredCopy.KIND, copyId)
+        .filter(it -> !it.isObsolete())
+        .isPresent();
   }
 
-  /// Keeps a copy like data that a restore has replaced. Later rounds go to a new copy.
-  public static void setAside(
-      Draft draft, StandbyCopy copy, Optional<Instant> divergedAt, Instant now) {
-    var at = copy.location();
-    draft.put(
-        new RetiredCopy(
-            at.id(),
-            Version.NONE,
-            now,
-            at.nodeId(),
-            at.nodeName(),
-            copy.volumes(),
-            false,
-            divergedAt));
-    for (var standby : draft.state().all(Standby.KIND).values()) {
-      var rest =
-          standby
-              .withCopy(standby.copy().filter(it -> !it.location().id().equals(at.id())))
-              .withTarget(standby.target().filter(it -> !it.id().equals(at.id())));
-      if (!rest.equals(standby)) {
-        draft.put(rest.withRoundId("").withCreatedAt(now).withUpdatedAt(now));
-      }
-    }
-    for (var move : draft.state().all(VolumeMove.KIND).values()) {
-      if (move.ownsCopy() && move.target().id().equals(at.id())) {
-        draft.put(move.withOwnsCopy(false));
-      }
-    }
+  /// The nodes whose volume has the data of this round, as last reported.
+  Stream<String> holders(VolumeRound round) {
+    return facts.copies(round.volume()).entrySet().stream()
+        .filter(each -> RoundRules.isIn(round, each.getValue()))
+        .map(Map.Entry::getKey);
+  }
+
+  /// The rounds with which a home has to compare its disk. A new generation need not have the data
+  /// that is kept elsewhere.
+  List<VolumeRound> claimed(String name, Home home) {
+    return roundsOf(name)
+        .filter(
+            round ->
+                home.state() == HomeState.MARKED
+                    || (!isKept(round.copyId()) && holders(round).allMatch(home.nodeId()::equals)))
+        .toList();
   }
 }

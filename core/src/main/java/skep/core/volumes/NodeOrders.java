@@ -32,7 +32,7 @@ public final class NodeOrders {
   }
 
   private static VolumeClaim claim(NewerCopies newer, String name, Home home) {
-    var rounds = newer.roundsOf(name).toList();
+    var rounds = newer.claimed(name, home);
     boolean waits = !rounds.isEmpty() && newer.hasChoice(name);
     return new VolumeClaim(name, home.marker(), home.state(), rounds, waits);
   }

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import skep.model.CopyJob;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.Volume.Marker;
+import skep.model.VolumeClaim;
 import skep.model.VolumeRound;
 
 /// Decides whether a copy is newer than its home, without clocks and without the log.
@@ -16,7 +17,7 @@ import skep.model.VolumeRound;
 /// A home's *record* begins with a round 0, followed by the last round into each copy, oldest
 /// first. A copy is compared only with its own entry, so rounds into other copies never let an old
 /// home catch up. A move takes the record along. Any other new generation begins a new record, and
-/// so supersedes the earlier copies that the leader knows. A marker of 0.8.0 has an empty record.
+/// so supersedes the earlier copies; see [SupersededCopies]. A marker of 0.8.0 has an empty record.
 public final class RoundRules {
   /// A move leaves a longer record behind, because each move adds an entry.
   private static final int RECORD_MAX = 64;
@@ -32,6 +33,19 @@ public final class RoundRules {
     return moved.isEmpty() || moved.size() > RECORD_MAX
         ? List.of(new VolumeRound("", volume, marker, 0, Instant.EPOCH))
         : moved;
+  }
+
+  /// The record with which a volume takes the marker of its claim. A volume that is behind a copy
+  /// keeps its record, so that the new generation does not supersede that copy.
+  public static List<VolumeRound> marked(VolumeClaim claim, VolumeCopy own) {
+    return isBehind(claim, own)
+        ? begun(claim.name(), own.marker().orElseThrow(), own.rounds())
+        : begun(claim.name(), claim.marker(), List.of());
+  }
+
+  /// Whether one of the claim's copies is newer than the volume.
+  public static boolean isBehind(VolumeClaim claim, VolumeCopy own) {
+    return claim.rounds().stream().anyMatch(round -> isNewer(round, own));
   }
 
   /// The record of a marked volume after another round into `copyId`.
@@ -60,6 +74,13 @@ public final class RoundRules {
     long sent = last(home.rounds(), copy.copyId()).map(VolumeRound::number).orElse(0L);
     return copy.marker().generation() > marker.get().generation()
         || (copy.number() > sent && !isSuperseded(copy, marker.get(), home.rounds()));
+  }
+
+  /// Whether `volume` has all the data of the copy with this round.
+  static boolean isIn(VolumeRound copy, VolumeCopy volume) {
+    return last(volume.rounds(), copy.copyId())
+        .filter(sent -> sent.marker().equals(copy.marker()) && sent.number() >= copy.number())
+        .isPresent();
   }
 
   /// Whether the home's record began after this round, and so cannot be compared with it.

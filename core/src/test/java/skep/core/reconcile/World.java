@@ -24,6 +24,7 @@ import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoreFsm;
+import skep.core.volumes.SupersededCopies;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
@@ -215,6 +216,7 @@ public final class World {
 
   public void commit(Draft draft) {
     var before = state;
+    SupersededCopies.keep(before, draft, now);
     var batch = draft.batch();
     if (batch.isEmpty()) {
       return;
