@@ -17,12 +17,11 @@ import java.util.function.Supplier;
 import skep.base.Failures;
 import skep.client.StackDocument.StackChanges;
 import skep.cluster.loop.EventLoop;
-import skep.cluster.manager.LeaderLoop.LeaderInput.Asked;
-import skep.cluster.manager.LeaderLoop.LeaderInput.ManagerSeen;
-import skep.cluster.manager.LeaderLoop.LeaderInput.NodeDescribed;
-import skep.cluster.manager.LeaderLoop.LeaderInput.NodeSeen;
-import skep.cluster.manager.LeaderLoop.LeaderInput.Reported;
-import skep.cluster.session.AgentMessage;
+import skep.cluster.manager.LeaderInput.Asked;
+import skep.cluster.manager.LeaderInput.ManagerSeen;
+import skep.cluster.manager.LeaderInput.NodeDescribed;
+import skep.cluster.manager.LeaderInput.NodeSeen;
+import skep.cluster.manager.LeaderInput.Reported;
 import skep.cluster.session.AgentMessage.Observed;
 import skep.core.access.Caller;
 import skep.core.deployments.DeploymentKeeper;
@@ -389,7 +388,7 @@ public final class LeaderLoop implements Store.Listener {
   }
 
   private void drop(LeaderInput input, Throwable bug) {
-    loop.contained("the leader cannot take " + name(input), bug);
+    loop.contained("the leader cannot take " + input.subject(), bug);
     switch (input) {
       case Asked asked ->
           asked
@@ -420,20 +419,6 @@ public final class LeaderLoop implements Store.Listener {
     }
     var message = bug.getMessage();
     return message == null ? bug.getClass().getSimpleName() : message;
-  }
-
-  private static String name(LeaderInput input) {
-    return switch (input) {
-      case Asked asked -> "the request " + asked.request().getClass().getSimpleName();
-      case Reported report -> "a report of node " + report.nodeId();
-      case NodeSeen seen -> "the state of node " + seen.nodeId();
-      case LeaderInput.NodeReached reached -> "the link to node " + reached.nodeId();
-      case LeaderInput.HostCopySeen seen -> "a copy of node " + seen.nodeId();
-      case ManagerSeen seen -> "the state of manager " + seen.nodeId();
-      case LeaderInput.VolumesSeen seen -> "the volumes of node " + seen.nodeId();
-      case LeaderInput.CopySeen seen -> "a copy job of node " + seen.nodeId();
-      case NodeDescribed described -> "the description of node " + described.nodeId();
-    };
   }
 
   /// Changes no lasting state before the batch is proposed.
@@ -663,47 +648,6 @@ public final class LeaderLoop implements Store.Listener {
         ControlException.Kind.OUTCOME_UNKNOWN,
         "the manager lost its leadership before the change was confirmed; it may or may not have"
             + " been made");
-  }
-
-  /// An input of the leader's next pass.
-  sealed interface LeaderInput {
-
-    /// @param reply completed when the request is committed or refused
-    record Asked(
-        String requestId,
-        ControlRequest request,
-        Optional<Author> author,
-        CompletableFuture<String> reply)
-        implements LeaderInput {}
-
-    /// @param taken called when the statuses are committed
-    record Reported(String nodeId, List<AgentMessage.Observed> statuses, Runnable taken)
-        implements LeaderInput {
-      public Reported {
-        statuses = List.copyOf(statuses);
-      }
-    }
-
-    record NodeSeen(String nodeId, NodeState state, String message, String address)
-        implements LeaderInput {}
-
-    record HostCopySeen(String nodeId, String address, boolean isPresent) implements LeaderInput {}
-
-    record NodeReached(String nodeId, Optional<String> manager) implements LeaderInput {}
-
-    /// @param message why the manager with this raft id has no vote; empty when nothing prevents it
-    record ManagerSeen(String nodeId, String raftId, String message) implements LeaderInput {}
-
-    record VolumesSeen(
-        String nodeId,
-        SortedMap<String, VolumeCopy> copies,
-        Optional<String> engineId,
-        Optional<List<VolumeRound>> rounds)
-        implements LeaderInput {}
-
-    record CopySeen(String nodeId, CopyOutcome outcome) implements LeaderInput {}
-
-    record NodeDescribed(String nodeId, NodeDescription description) implements LeaderInput {}
   }
 
   /// The effect of a request: the leader's next pass with it, which is not written.
