@@ -29,6 +29,8 @@ import skep.core.volumes.InPlaceVolumes;
 import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.Node;
+import skep.model.StandbyInfo;
+import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeInfo.VolumeState;
 import skep.project.volume.BackupClient;
@@ -305,6 +307,7 @@ final class VolumeRestore {
     for (var each : replaced) {
       if (StandbyText.isLost(each)) {
         context.warn("LOST: everything that was written to %s after that.".formatted(each.name()));
+        warnOfNewerCopy(each, takenAt);
       }
       if (each.state() == VolumeState.MISSING) {
         continue;
@@ -327,6 +330,18 @@ final class VolumeRestore {
     takenAt.ifPresent(at -> MigrationWarnings.print(context, users, at));
     if (!replaced.isEmpty()) {
       Confirmation.severe(context, arguments, "volume", volume);
+    }
+  }
+
+  private void warnOfNewerCopy(VolumeInfo lost, Optional<Instant> takenAt) {
+    var copiedAt = lost.standby().flatMap(StandbyInfo::asOf).orElse(Instant.MIN);
+    if (StandbyText.isPromotable(lost) && takenAt.filter(copiedAt::isBefore).isEmpty()) {
+      context.warn(
+          "The standby copy on %s is from %s, and is kept. To continue from it, run `%s` instead of this restore."
+              .formatted(
+                  lost.standby().orElseThrow().node(),
+                  time(copiedAt),
+                  StandbyText.promoteCommand(lost)));
     }
   }
 

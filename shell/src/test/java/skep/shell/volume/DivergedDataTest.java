@@ -105,6 +105,38 @@ final class DivergedDataTest {
   }
 
   @Test
+  void a_restore_for_a_dead_host_names_and_keeps_a_newer_standby_copy(@TempDir Path directory)
+      throws Exception {
+    InProcessCopier.requirePrograms();
+    try (var hosts = new VirtualSwarm("worker", "manager")) {
+      var archive = directory.resolve("orders.tar");
+      hosts.skep("volume create --node node2 orders").exits(0);
+      hosts
+          .skep("service create --no-resolve-image --name db --mount src=orders,dst=/data db")
+          .exits(0);
+      hosts.skep("volume backup orders " + archive).exits(0);
+      Files.writeString(hosts.container("db").file("/data/rows"), "after the backup");
+      hosts.pass(Duration.ofMinutes(10));
+      hosts.skep("volume update --standby 1h orders").exits(0);
+      awaitCopied(hosts);
+      hosts.killHost(2);
+      hosts.await("node2 is down", () -> hosts.skep("node ls").out().contains("Down"));
+
+      var restore = hosts.skep("volume restore --yes --node node1 orders " + archive).exits(0);
+      hosts.await(
+          "a new copy", () -> hosts.skep("volume inspect --pretty orders").out().contains(" old;"));
+
+      assertThat(restore.err())
+          .containsPattern("The standby copy on node\\d is from .*`skep volume promote orders`");
+      var kept = hosts.skep("volume inspect -f '{{range .Replaced}}{{.ID}}{{end}}' orders").out();
+      hosts.skep("volume promote --yes orders --copy " + kept.strip()).exits(0);
+      hosts.await("the task runs", () -> !hosts.engine(1).running().isEmpty());
+      assertThat(hosts.engine(1).running().getFirst().file("/data/rows"))
+          .hasContent("after the backup");
+    }
+  }
+
+  @Test
   void no_chosen_return_to_older_data_looks_like_a_restored_host() throws Exception {
     InProcessCopier.requirePrograms();
     try (var hosts = new VirtualSwarm("worker", "worker", "manager")) {
