@@ -59,7 +59,7 @@ public record RehearsalLine(Effect effect, String subject, String reason) {
               Effect.NO_QUORUM,
               "%d of %d managers left, %d needed"
                   .formatted(left.reachable(), left.voters(), left.needed()),
-              ""));
+              left.isHeld() ? "a broken link separates them" : ""));
     }
     verdict.services().forEach(service -> lines.add(of(service)));
     verdict.clusters().forEach(cluster -> lines.add(ofCluster(cluster)));

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.Dirty;
 import skep.core.orchestrator.StopOrder;
 import skep.core.reconcile.Pass;
@@ -132,6 +133,12 @@ final class Aftermath {
             .filter(node -> node.status().state() != NodeState.DOWN);
   }
 
+  private boolean runsBehindLink(Task task) {
+    return task.state() == TaskState.RUNNING
+        && task.isLive()
+        && task.nodeId().flatMap(state::node).filter(Node::isCutOff).isPresent();
+  }
+
   /// Whether the task runs, or will.
   private boolean runs(Task task) {
     return task.isLive()
@@ -148,7 +155,8 @@ final class Aftermath {
   SortedMap<String, Task> served(Service service) {
     var slots = new TreeMap<String, Task>();
     for (var task : state.tasksOfService(service.id()).values()) {
-      if (runs(task)) {
+      // The other members of a cluster may not reach one that is behind a broken link.
+      if (runs(task) || (runsBehindLink(task) && !ServiceCluster.isMember(service))) {
         slots.put(task.name(), task);
       }
     }

@@ -10,6 +10,8 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import skep.core.store.ClusterState;
+import skep.model.Node;
 import skep.model.RehearsalReport;
 import skep.model.RehearsalReport.FailureVerdict;
 import skep.model.RehearsalReport.MovedTask;
@@ -28,6 +30,7 @@ public final class RehearsalText {
   private static final int PAIR_GROUPS_MAX = 15;
 
   private final RehearsalReport report;
+  private final List<String> cutOff;
   private final int width;
   private final StringBuilder out = new StringBuilder();
 
@@ -40,14 +43,16 @@ public final class RehearsalText {
     }
   }
 
-  private RehearsalText(RehearsalReport report, int width) {
+  private RehearsalText(RehearsalReport report, ClusterState state, int width) {
     this.report = report;
+    this.cutOff = state.nodes().values().stream().filter(Node::isCutOff).map(Node::name).toList();
     this.width = width;
   }
 
+  /// @param state that was rehearsed
   /// @param width of a line, in columns
-  public static String of(RehearsalReport report, int width) {
-    var text = new RehearsalText(report, width);
+  public static String of(RehearsalReport report, ClusterState state, int width) {
+    var text = new RehearsalText(report, state, width);
     report.named().ifPresentOrElse(text::details, text::overview);
     return text.out.toString();
   }
@@ -142,8 +147,14 @@ public final class RehearsalText {
     if (!new Quorum(report.managers(), report.reachableManagers()).isHeld()) {
       notes.add("There is no quorum now, so this state may be outdated.");
     }
-    if (!report.downNodes().isEmpty()) {
-      notes.add("Down already: " + NodeGroups.shortened(report.downNodes(), ", "));
+    var down = report.downNodes().stream().filter(name -> !cutOff.contains(name)).toList();
+    if (!down.isEmpty()) {
+      notes.add("Down already: " + NodeGroups.shortened(down, ", "));
+    }
+    for (var name : cutOff) {
+      notes.add(
+          name
+              + " still runs behind a broken link, but takes no new tasks and does not count towards the quorum here.");
     }
     if (!report.shortAlready().isEmpty()) {
       var services = report.shortAlready().stream().map(RehearsalLine::replicas).toList();

@@ -41,6 +41,7 @@ public final class Rehearser {
   private static final Comparator<ShortService> BY_NAME =
       Comparator.comparing(ShortService::name, NaturalOrder.ORDER);
 
+  private final StateCopy copy;
   private final CopyHeader header;
   private final Set<String> failingSlots;
   private final SurvivingImages images;
@@ -53,12 +54,13 @@ public final class Rehearser {
   private final SortedMap<String, SortedMap<String, Task>> served = new TreeMap<>();
 
   public Rehearser(StateCopy copy) {
+    this.copy = copy;
     header = copy.header();
     failingSlots = failingSlots(copy.state());
     images = SurvivingImages.of(copy.state(), header.refusing());
     data = LocalData.of(copy.state());
     present = new Aftermath(copy.state(), header.time(), failingSlots, images, List.of());
-    if (header.quorumWithout(List.of()).isHeld()) {
+    if (copy.hasQuorumWithout(List.of())) {
       present.catchUp();
     }
     for (var service : present.state().services().values()) {
@@ -200,18 +202,18 @@ public final class Rehearser {
 
   private FailureVerdict verdict(Outage outage, boolean hasMoves) {
     var lostIds = outage.lostIds();
-    var quorum = header.quorumWithout(lostIds);
+    boolean hasQuorum = copy.hasQuorumWithout(lostIds);
     var after = aftermath(outage, List.of(outage.ids()));
     var affected = affected(outage);
     var single = affected.stream().filter(service -> !ServiceCluster.isMember(service)).toList();
-    var services = shortages(single, List.of(after), quorum.isHeld());
+    var services = shortages(single, List.of(after), hasQuorum);
     if (outage.nodes().size() > 1
         && !services.isEmpty()
         && affected.stream().anyMatch(after::lacksRoom)) {
       // Hosts are noticed a moment apart, and the tasks of the first one take the room.
       var inTurn = outage.ids().stream().map(List::of).toList();
       var orders = List.of(after, aftermath(outage, inTurn), aftermath(outage, inTurn.reversed()));
-      services = shortages(single, orders, quorum.isHeld());
+      services = shortages(single, orders, hasQuorum);
     }
     var moves = new ArrayList<MovedTask>();
     if (hasMoves) {
@@ -224,8 +226,8 @@ public final class Rehearser {
         outage.nodes().stream().map(Node::name).toList(),
         outage.label(),
         outage.isDrain(),
-        quorum.reachable(),
-        quorum.isHeld(),
+        header.reachableWithout(lostIds).size(),
+        hasQuorum,
         services,
         disks.stream()
             .flatMap(disk -> volumes(disk, after.state()))
@@ -248,7 +250,7 @@ public final class Rehearser {
     var after = new Aftermath(present.state(), header.time(), failingSlots, images, lostIds);
     for (var ids : steps) {
       var dirty = after.change(ids.stream().map(id -> closed(id, outage)).toList());
-      if (header.quorumWithout(lostIds).isHeld()) {
+      if (copy.hasQuorumWithout(lostIds)) {
         after.settle(dirty);
       }
     }

@@ -17,10 +17,34 @@ import skep.model.Node;
 import skep.model.Task;
 import skep.model.TaskSpec;
 import skep.view.GroupView;
+import skep.view.NodeHealth;
+import skep.view.Problem;
 import skep.view.Quorum;
 
 /// The state that rehearsals work on, as a manager exported it.
-public record StateCopy(CopyHeader header, ClusterState state) {
+///
+/// @param problems of the swarm's status, which name the broken links. They are not in the export,
+///   because finding them takes the reports of all managers.
+public record StateCopy(CopyHeader header, ClusterState state, List<Problem> problems)
+    implements ManagerLinks {
+
+  public StateCopy withProblems(List<Problem> found) {
+    return new StateCopy(header, state, found);
+  }
+
+  @Override
+  public boolean separates(String oneId, String otherId) {
+    return !oneId.equals(otherId)
+        && problems.stream().anyMatch(it -> isLinkOf(it, oneId) && isLinkOf(it, otherId));
+  }
+
+  private boolean isLinkOf(Problem problem, String nodeId) {
+    return state.node(nodeId).filter(node -> NodeHealth.isLinkOf(problem, node)).isPresent();
+  }
+
+  boolean hasQuorumWithout(List<String> nodeIds) {
+    return hasQuorum(header.reachableWithout(nodeIds), new Quorum(header.managers(), 0).needed());
+  }
 
   /// What is not in the stored objects.
   ///
@@ -69,9 +93,8 @@ public record StateCopy(CopyHeader header, ClusterState state) {
           LoginNeed.refusing(state));
     }
 
-    Quorum quorumWithout(List<String> nodeIds) {
-      return new Quorum(
-          managers, (int) reachable.stream().filter(id -> !nodeIds.contains(id)).count());
+    List<String> reachableWithout(List<String> nodeIds) {
+      return reachable.stream().filter(id -> !nodeIds.contains(id)).toList();
     }
   }
 
@@ -115,6 +138,7 @@ public record StateCopy(CopyHeader header, ClusterState state) {
             .flatMap(CopyItem::header)
             .orElseThrow(() -> new IllegalArgumentException("the state has no header"));
     var objects = items.stream().flatMap(item -> item.object().stream()).toList();
-    return new StateCopy(header, ClusterState.of(header.revision(), header.level(), objects));
+    return new StateCopy(
+        header, ClusterState.of(header.revision(), header.level(), objects), List.of());
   }
 }

@@ -102,7 +102,8 @@ final class SampleHosts {
   }
 
   private String details(Outage outage) {
-    var text = RehearsalText.of(new Rehearser(copy()).report(outage), 80);
+    var copy = copy();
+    var text = RehearsalText.of(new Rehearser(copy).report(outage), copy.state(), 80);
     return text.substring(text.indexOf("\n\n") + 2);
   }
 
@@ -114,6 +115,7 @@ final class SampleHosts {
             Outage.hosts(copy.state()).stream().map(rehearser::verdict).toList(),
             Outage.pairs(copy.state()).stream().map(rehearser::verdict).toList(),
             Outage.labels(copy.state()).stream().map(rehearser::verdict).toList()),
+        copy.state(),
         80);
   }
 }

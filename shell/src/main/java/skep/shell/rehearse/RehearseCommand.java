@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import skep.client.ApiPath;
+import skep.client.ReportedProblem;
 import skep.common.Api;
 import skep.common.Exit;
 import skep.common.NewerManagers;
@@ -89,7 +90,7 @@ public final class RehearseCommand {
         isNamed
             ? rehearser.report(named(context, copy.state(), arguments))
             : all(rehearser, copy.state(), scopes.isEmpty() ? SCOPES : scopes);
-    print(context, arguments.text("--format"), report);
+    print(context, arguments.text("--format"), copy.state(), report);
     if (!arguments.isOn("--drain")) {
       warnOfNames(context, copy.state(), report);
     }
@@ -115,8 +116,10 @@ public final class RehearseCommand {
   public static StateCopy copy(Api api) {
     var json =
         NewerManagers.require("rehearse", () -> api.get(ApiPath.of("skep", "rehearsal-state")));
+    var problems =
+        api.swarm().status().problems().stream().map(ReportedProblem::toProblem).toList();
     try {
-      return StateCopy.read(json.getBytes(UTF_8));
+      return StateCopy.read(json.getBytes(UTF_8)).withProblems(problems);
     } catch (IllegalArgumentException e) {
       throw new UserError(
           Exit.FAILED,
@@ -184,11 +187,12 @@ public final class RehearseCommand {
     }
   }
 
-  private static void print(CommandContext context, String format, RehearsalReport report) {
+  private static void print(
+      CommandContext context, String format, ClusterState state, RehearsalReport report) {
     if (List.of("", "table", "wide").contains(format)) {
       int columns = OutputFlags.width(context.console());
       int width = columns == 0 ? WIDTH_WITHOUT_TERMINAL : Math.max(WIDTH_MIN, columns);
-      context.console().out().print(RehearsalText.of(report, width));
+      context.console().out().print(RehearsalText.of(report, state, width));
     } else {
       var document = JsonText.read(ModelJson.write(report));
       context.console().data(OutputFlags.document(format, RehearsalReport.class, document));

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import skep.model.ModelJson;
 import skep.shell.FakeDaemon;
+import skep.shell.Views;
 
 /// Prints how long the packaged `skep rehearse` takes for all hosts, pairs and labels: a new
 /// process without an AOT cache, over a daemon that only serves the state. `-Dskep.rounds=N` sets
@@ -30,6 +32,7 @@ final class RehearseBenchmark {
       try (var daemon = new FakeDaemon(socket)) {
         var state = MadeUpState.large(hosts);
         daemon.answer("/skep/rehearsal-state", state);
+        daemon.answer("/skep/status", ModelJson.write(Views.status(3)));
         for (int round = Integer.getInteger("skep.rounds", 3); round > 0; round--) {
           long began = System.nanoTime();
           var text = rehearse(socket);

@@ -9,16 +9,20 @@ import skep.model.ModelJson;
 import skep.model.RehearsalReport;
 import skep.shell.FakeApi;
 import skep.shell.Run;
+import skep.shell.Views;
 
 final class RehearseCommandTest {
   private static final String ROUTE = "GET /skep/rehearsal-state";
   private static final String SMALL = MadeUpState.small();
 
   private final FakeApi api =
-      new FakeApi()
-          .on(ROUTE, SMALL)
+      with(SMALL)
           .on("GET /nodes/n4", "{\"ID\":\"n4-id\",\"Spec\":{}}")
           .refuse("GET /nodes/n9", 404, "node n9 not found");
+
+  private static FakeApi with(String state) {
+    return new FakeApi().on(ROUTE, state).on("GET /skep/status", ModelJson.write(Views.status(3)));
+  }
 
   @ParameterizedTest
   @CsvSource(
@@ -58,10 +62,10 @@ final class RehearseCommandTest {
 
   @Test
   void managers_of_another_version_are_named() {
-    var newer = new FakeApi().on(ROUTE, SMALL.replace("\"ManagerLevel\":", "\"ManagerLevel\":9"));
+    var newer = with(SMALL.replace("\"ManagerLevel\":", "\"ManagerLevel\":9"));
     assertThat(Run.of(newer, "rehearse").exits(0).err()).contains("another version of skep");
 
-    var unknown = new FakeApi().on(ROUTE, SMALL.replace("\"NodeVolumes\"", "\"NewKind\""));
+    var unknown = with(SMALL.replace("\"NodeVolumes\"", "\"NewKind\""));
     assertThat(Run.of(unknown, "rehearse").exits(1).err()).contains("that the managers have");
 
     var older = new FakeApi().refuse(ROUTE, 404, "page not found");

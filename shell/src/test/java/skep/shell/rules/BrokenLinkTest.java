@@ -96,6 +96,31 @@ final class BrokenLinkTest {
     assertThat(on(1, "swarm status")).contains("HEALTHY  3/3 managers, can lose 1");
   }
 
+  @Test
+  void a_rehearsal_does_not_rely_on_a_broken_link() throws IOException {
+    databaseOn(3);
+    swarm.breakLink(1, 3);
+    swarm.pass(Duration.ofSeconds(40));
+
+    assertThat(on(2, "rehearse node3"))
+        .contains("DOWN       shop_db", "node3 still runs behind a broken link")
+        .doesNotContain("Short already", "Down already");
+
+    shop.skep("swarm transfer-leader node2").exits(0);
+    swarm.pass(Duration.ofSeconds(30));
+
+    for (int node = 1; node <= 3; node++) {
+      assertThat(on(node, "swarm status")).contains("can lose 0");
+      assertThat(on(node, "rehearse node2"))
+          .contains("NO QUORUM  2 of 3 managers left, 2 needed: a broken link separates them");
+      assertThat(on(node, "rehearse node1")).contains("holds: 2 of 3 managers left");
+    }
+    shop.skep("rehearse --only hosts --fail-on quorum").exits(1);
+    swarm.repairLinks();
+    swarm.pass(Duration.ofSeconds(2));
+    shop.skep("rehearse --only hosts --fail-on quorum").exits(0);
+  }
+
   private void isolate(int node) {
     IntStream.rangeClosed(1, 4).filter(it -> it != node).forEach(it -> swarm.breakLink(it, node));
   }

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import skep.client.ManagerReport;
 import skep.client.ManagerReport.HeardNodes;
 import skep.client.ReportedProblem;
+import skep.core.rehearse.ManagerLinks;
 import skep.core.store.ClusterState;
 import skep.model.Node;
 import skep.view.ProblemKind;
@@ -20,7 +21,8 @@ import skep.view.ProblemKind;
 ///
 /// @param leader the working leader that any manager reports
 record BrokenLinks(
-    ClusterState state, List<ManagerReport> reports, Optional<Node> leader, List<Link> links) {
+    ClusterState state, List<ManagerReport> reports, Optional<Node> leader, List<Link> links)
+    implements ManagerLinks {
   /// @param ends sorted by name
   record Link(List<Node> ends) {
     Link(Node one, Node other) {
@@ -71,7 +73,8 @@ record BrokenLinks(
     return !manager.id().equals(raftId) && manager.steadyContactMs(raftId).isPresent();
   }
 
-  boolean separates(String one, String other) {
+  @Override
+  public boolean separates(String one, String other) {
     return !one.equals(other) && links.stream().anyMatch(link -> link.has(one) && link.has(other));
   }
 
@@ -82,9 +85,7 @@ record BrokenLinks(
         .noneMatch(one -> voters.stream().anyMatch(other -> separates(one, other)))) {
       return Math.max(-1, voters.size() - needed);
     }
-    if (voters.stream()
-        .allMatch(
-            one -> voters.stream().filter(other -> !separates(one, other)).count() < needed)) {
+    if (!hasQuorum(voters, needed)) {
       return -1;
     }
     return 1
