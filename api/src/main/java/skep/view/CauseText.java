@@ -1,6 +1,10 @@
 package skep.view;
 
+import java.util.Collection;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import skep.model.Node;
+import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
 import skep.spec.StartTimeout;
 
@@ -9,6 +13,8 @@ import skep.spec.StartTimeout;
 /// @deprecated This type is internal to skep.
 @Deprecated(since = "0.6.0")
 public final class CauseText {
+  static final String BEHIND_LINK = " behind a broken link, and the leader cannot see its state";
+
   private static final Pattern EXIT = Pattern.compile("^task: non-zero exit \\((\\d+)\\)");
   private static final Pattern NO_NODE = Pattern.compile("^no suitable node \\((.*)\\)$");
 
@@ -48,6 +54,16 @@ public final class CauseText {
     }
     var times = failures > 1 ? ", %d times".formatted(failures) : "";
     return (error.isEmpty() ? "fails" : exit.replaceFirst("exits with $1")) + times;
+  }
+
+  /// Empty unless the service was last seen running on one of `nodes` that [Node#isCutOff].
+  public static Optional<String> behindLink(ServiceHealth row, Collection<Node> nodes) {
+    var cutOff = nodes.stream().filter(Node::isCutOff).map(Node::id).toList();
+    return row.tasks().stream()
+        .filter(it -> it.isStranded() && it.task().containerState() == TaskState.RUNNING)
+        .filter(it -> cutOff.contains(it.task().nodeId().orElseThrow()))
+        .findFirst()
+        .map(it -> "runs on " + it.node() + BEHIND_LINK);
   }
 
   /// What the service asks of a node is clearer than the number of nodes that do not have it.

@@ -34,6 +34,22 @@ public final class VolumeText {
     return StandbyText.runningMove(volume).isPresent() ? "moving" : volume.state().wire();
   }
 
+  /// The [#state] where no script reads it.
+  public static String shownState(VolumeInfo volume) {
+    return isBehindLink(volume) ? "CUT OFF" : state(volume);
+  }
+
+  /// The volume's problem where no script reads it; empty if there is none.
+  public static String shownProblem(VolumeInfo volume) {
+    return isBehindLink(volume)
+        ? "the home of volume %s runs%s".formatted(volume.name(), CauseText.BEHIND_LINK)
+        : volume.problem();
+  }
+
+  private static boolean isBehindLink(VolumeInfo volume) {
+    return volume.state() == VolumeState.UNAVAILABLE && StandbyText.isCutOff(volume);
+  }
+
   public static Tone tone(VolumeInfo volume) {
     return switch (volume.state()) {
       case OK ->
@@ -199,7 +215,7 @@ public final class VolumeText {
   public static Optional<String> warning(VolumeInfo volume) {
     return (volume.problem().isEmpty()
             ? leftovers(volume).or(() -> DivergedText.trouble(volume))
-            : Optional.of(volume.problem()))
+            : Optional.of(shownProblem(volume)))
         .map(text -> "%s; see `skep volume inspect --pretty %s`".formatted(text, volume.name()));
   }
 
@@ -215,8 +231,8 @@ public final class VolumeText {
     fields.put("Name:", volume.name());
     fields.put("Type:", volume.type().wire());
     fields.put("Home:", homes(volume));
-    fields.put("State:", state(volume));
-    fields.put("Problem:", volume.problem());
+    fields.put("State:", shownState(volume));
+    fields.put("Problem:", shownProblem(volume));
     fields.put("Warning:", leftovers(volume).or(() -> DivergedText.trouble(volume)).orElse(""));
     fields.put("Paused:", pause(volume).orElse(""));
     fields.put("Standby:", StandbyText.full(volume, now));

@@ -13,6 +13,7 @@ import skep.model.Node;
 import skep.model.RebootTurn;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.VolumeState;
+import skep.view.CauseText;
 import skep.view.DivergedText;
 import skep.view.NodeHealth;
 import skep.view.Problem;
@@ -114,6 +115,7 @@ record Diagnoses(
     var command = "skep node wait " + node.name();
     var engineFix = NodeHealth.engineFix(node);
     if (node.isCutOff()) {
+      cause = "the leader does not reach " + node.name();
       remedy =
           "It runs, and %s reaches it. Its link to the leader is broken."
               .formatted(node.status().reachedBy().orElseThrow());
@@ -206,8 +208,9 @@ record Diagnoses(
     return ProblemList.dependencies(services, project).stream().anyMatch(others::contains);
   }
 
-  private static Problem waits(ServiceHealth row, String awaited) {
-    var text = "%s waits for %s (%s tasks run)".formatted(row.name(), awaited, row.count());
+  private Problem waits(ServiceHealth row, String awaited) {
+    var waits = "waits for %s (%s tasks run)".formatted(awaited, row.count());
+    var text = row.name() + " " + CauseText.behindLink(row, nodes).orElse(waits);
     return consequence(ProblemKind.SERVICE_PENDING, row.name(), text, List.of(row.name()));
   }
 

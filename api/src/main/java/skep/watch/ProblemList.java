@@ -229,6 +229,12 @@ public final class ProblemList {
             .filter(health -> awaitedNodes(health, nodes, reports.data()).contains(node))
             .map(ServiceHealth::name)
             .toList();
+    var unseen = new TreeMap<String, String>();
+    for (var row : services) {
+      CauseText.behindLink(row, List.of(node))
+          .ifPresent(text -> unseen.put(row.name(), "; %s %s".formatted(row.name(), text)));
+    }
+    var idle = waiting.stream().filter(name -> !unseen.containsKey(name)).toList();
     var state = node.status().state();
     boolean isConnected = state == NodeState.READY;
     var word = isConnected ? "stalled" : state.wire();
@@ -248,10 +254,11 @@ public final class ProblemList {
         (detail.isEmpty() ? "" : ": " + detail)
             + node.status().reachedBy().map(it -> "; it runs, and " + it + " reaches it").orElse("")
             + (node.isRebooting() && !isRebooting ? "; its reboot is overdue" : "")
-            + (waiting.isEmpty()
+            + String.join("", unseen.values())
+            + (idle.isEmpty()
                 ? ""
                 : "; %s %s for it"
-                    .formatted(String.join(", ", waiting), waiting.size() == 1 ? "waits" : "wait"))
+                    .formatted(String.join(", ", idle), idle.size() == 1 ? "waits" : "wait"))
             + promotable.stream()
                 .map(volume -> "; " + StandbyText.advice(volume, now))
                 .collect(joining())

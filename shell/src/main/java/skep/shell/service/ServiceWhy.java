@@ -39,6 +39,7 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.system.ProblemReader;
+import skep.view.CauseText;
 import skep.view.DivergedText;
 import skep.view.NetworkHealth;
 import skep.view.NodeHealth;
@@ -114,12 +115,13 @@ public final class ServiceWhy {
     if (health.state() == ServiceState.SCHEDULED) {
       return Exit.OK;
     }
+    var run = CauseText.behindLink(health, nodes).isPresent() ? "are known to run" : "run";
     line(
         isJob
             ? "%s: %d of %d tasks have completed"
                 .formatted(health.name(), health.completed(), health.desired())
-            : "%s: %d of %d tasks run"
-                .formatted(health.name(), health.running(), health.desired()));
+            : "%s: %d of %d tasks %s"
+                .formatted(health.name(), health.running(), health.desired(), run));
     // The incident has said all that the tasks, nodes and volumes could add.
     if (findings.incidents().stream()
         .flatMap(incident -> incident.node().stream())
@@ -235,7 +237,7 @@ public final class ServiceWhy {
         line(
             volume.problem().isEmpty()
                 ? VolumeText.leftovers(volume).or(() -> DivergedText.trouble(volume)).orElseThrow()
-                : volume.problem());
+                : VolumeText.shownProblem(volume));
         VolumeText.details(client.withSizes(List.of(volume)).getFirst(), now).forEach(this::line);
       }
     }

@@ -121,6 +121,24 @@ final class BrokenLinkTest {
     shop.skep("rehearse --only hosts --fail-on quorum").exits(0);
   }
 
+  @Test
+  void a_database_behind_a_broken_link_is_not_called_down() throws IOException {
+    databaseOn(3);
+    swarm.breakLink(1, 3);
+    swarm.pass(Duration.ofSeconds(40));
+
+    for (var line :
+        List.of("status", "why db", "doctor", "volume ls", "volume inspect --pretty shop_data")) {
+      assertThat(on(2, line))
+          .contains("behind a broken link", "the leader cannot see its state")
+          .doesNotContain("which is down", "waits for", "tasks run");
+    }
+    assertThat(on(2, "service ls")).contains("0/1");
+    assertThat(on(2, "volume ls --format json"))
+        .contains("\"UNAVAILABLE\"", "volume shop_data is on node3, which is down");
+    shop.skep("status").exits(1);
+  }
+
   private void isolate(int node) {
     IntStream.rangeClosed(1, 4).filter(it -> it != node).forEach(it -> swarm.breakLink(it, node));
   }

@@ -412,7 +412,7 @@ public final class AppTable {
     var tone = VolumeText.tone(volume);
     var parts = new ArrayList<Cell>();
     if (tone != Tone.GOOD) {
-      parts.add(new Cell(VolumeText.state(volume), Style.of(tone)));
+      parts.add(new Cell(VolumeText.shownState(volume), Style.of(tone)));
     }
     if (volume.standby().isPresent()) {
       var standby = VolumeTable.standby(volume, sight);

@@ -161,7 +161,7 @@ public final class ServiceFacts {
           Line.of(mount.map(this::written).orElse(volume.name()))
               .plus("  " + VolumeText.location(volume))
               .plus(VolumeText.sizeBytes(volume).map(size -> ", " + Amounts.bytes(size)).orElse(""))
-              .plus("  " + VolumeText.state(volume), Style.of(VolumeText.tone(volume)))
+              .plus("  " + VolumeText.shownState(volume), Style.of(VolumeText.tone(volume)))
               .plus(others.isEmpty() ? "" : "  also on " + others, Style.DIM));
       var copies = Line.EMPTY;
       if (volume.standby().isPresent()) {

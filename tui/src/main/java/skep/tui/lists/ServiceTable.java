@@ -110,7 +110,8 @@ public final class ServiceTable {
 
   /// Why it is not as it should be comes first.
   private static Cell note(ServiceHealth row, DashRows sight) {
-    var cause = CauseText.of(row);
+    var nodes = sight.swarm().objects().nodes().values();
+    var cause = CauseText.behindLink(row, nodes).orElseGet(() -> CauseText.of(row));
     var progress = progress(row);
     if (progress.isPresent()) {
       return new Cell(progress.get() + (cause.isEmpty() ? "" : " " + cause), Style.WARN);

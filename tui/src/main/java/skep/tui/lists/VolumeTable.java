@@ -33,7 +33,7 @@ public final class VolumeTable {
                     "STATE",
                     7,
                     0,
-                    row -> new Cell(VolumeText.state(row), Style.of(VolumeText.tone(row))))));
+                    row -> new Cell(VolumeText.shownState(row), Style.of(VolumeText.tone(row))))));
     if (volumes.stream().anyMatch(volume -> volume.standby().isPresent())) {
       columns.add(Column.text("STANDBY", 7, 0, row -> standby(row, rows)));
     }
