@@ -118,15 +118,20 @@ final class StatusSheet {
     };
   }
 
-  /// Adds the problems of the hosts and managers that do not stop this project. What fails `doctor`
-  /// is a gap here.
+  /// Adds the problems of the hosts and managers that do not stop this project. An error is a gap
+  /// if it only takes protection away, and fails if it splits the data, as a diverged volume does.
   void addSwarmProblems() {
     for (var problem : swarmProblems) {
       if (diagnoses.stream().noneMatch(diagnosis -> diagnosis.explains(problem))) {
-        var state = problem.isError() ? GAP : NOTE;
+        var state = !problem.isError() ? NOTE : splitsData(problem) ? FAILING : GAP;
         add(StatusTopic.SWARM, problem.name(), state, problem.text(), command(problem, services));
       }
     }
+  }
+
+  /// Whether acknowledged writes are, or may be going, where this swarm does not have them.
+  private static boolean splitsData(Problem problem) {
+    return List.of(ProblemKind.TWO_SWARMS, ProblemKind.WRITES_LEFT_BEHIND).contains(problem.kind());
   }
 
   /// Returns the command of the incident that has a consequence like this.

@@ -197,6 +197,9 @@ final class ProjectCheckTest {
           'Voters':3,'Reachable':3 => 'Voters':1,'Reachable':1 & 'Tolerance':1 => 'Tolerance':0 | SWARM | NOTE | three managers | node promote NODE
           'Voters':3,'Reachable':3 => 'Voters':1,'Reachable':1 & 'Tolerance':1 => 'Tolerance':0 & ,\\s+\\{'ID':'n[23]'.*} => | SWARM | NOTE | three hosts | -
           'WaitingNotices' => 'Problems':[{'Kind':'clock-skew','Error':true,'Text':'a clock is ahead'}],$0 | SWARM | GAP | a clock is ahead | doctor
+          'WaitingNotices' => 'Problems':[{'Kind':'manager-behind','Error':true,'Text':'m3 is behind'}],$0 | SWARM | GAP | m3 is behind | doctor
+          'WaitingNotices' => 'Problems':[{'Kind':'two-swarms','Error':true,'Text':'two swarms'}],$0 | SWARM | FAILING | two swarms | doctor
+          'WaitingNotices' => 'Problems':[{'Kind':'writes-left-behind','Error':true,'Text':'m3 holds writes'}],$0 | SWARM | FAILING | m3 holds writes | doctor
           'WaitingNotices' => 'Problems':[{'Kind':'capacity-low','Text':'nearly full'}],$0 | SWARM | NOTE | nearly full | doctor
           'Series' => 'X'                                   | ERRORS      | OK      | now 42 requests/s | -
           'WaitingNotices' => 'X'                           | ALERTS      | GAP     | no webhook              | swarm update --webhook URL

@@ -26,6 +26,7 @@ final class ComebackRun implements Operator.Terminal {
   private static final String STATUS = "status shop";
   private static final String PROMOTION = "volume promote " + WriteLedger.VOLUME;
   private static final String INSPECTION = "volume inspect --pretty " + WriteLedger.VOLUME;
+  private static final Pattern FORGET = Pattern.compile("`skep (node forget \\S+)`");
   private static final Pattern KEEP_HOME =
       Pattern.compile("(?<!then )skep (volume home \\S+ [\\d.]+)");
   private static final List<String> RECOVERIES =
@@ -279,9 +280,12 @@ final class ComebackRun implements Operator.Terminal {
     attend(new Operator(this).closingGaps(), "doctor");
     // A round that would overwrite something has run by then.
     pause(NOTICED);
-    var visit = attend(STATUS);
+    attend(STATUS);
     type(INSPECTION);
     writes.check();
+    // Writes that were left behind fail the status until a person has dealt with them.
+    FORGET.matcher(type("doctor").text()).results().forEach(it -> succeed(it.group(1)));
+    var visit = attend(STATUS);
     require(visit.end() == End.HEALTHY, Check.HEALED, "the operator ends with:\n%s", visit);
     require(site.failedShare(5) == 0, Check.HEALED, "requests still fail");
   }
