@@ -123,9 +123,7 @@ public final class ServiceWhy {
             : "%s: %d of %d tasks %s"
                 .formatted(health.name(), health.running(), health.desired(), run));
     // The incident has said all that the tasks, nodes and volumes could add.
-    if (findings.incidents().stream()
-        .flatMap(incident -> incident.node().stream())
-        .anyMatch(node -> node.services().contains(health.name()))) {
+    if (findings.incidents().stream().anyMatch(this::isWholeReason)) {
       return finish(findings.problems());
     }
     boolean isExplained = !findings.incidents().isEmpty();
@@ -171,6 +169,12 @@ public final class ServiceWhy {
     return finish(findings.problems());
   }
 
+  /// Whether the service waits for the incident's node, or its task only repeats the cause.
+  private boolean isWholeReason(Diagnosis incident) {
+    return incident.node().filter(node -> node.services().contains(health.name())).isPresent()
+        || health.reason().startsWith(incident.cause());
+  }
+
   private void incident(Diagnosis incident) {
     line("problem: " + incident.cause());
     if (!incident.remedy().isEmpty()) {
@@ -180,7 +184,9 @@ public final class ServiceWhy {
     if (!incident.command().endsWith(" why " + health.name())) {
       line("    $ " + incident.command());
     }
-    incident.consequences().forEach(problem -> line("    - " + problem.text()));
+    incident.consequences().stream()
+        .filter(problem -> !problem.text().contains(incident.cause()))
+        .forEach(problem -> line("    - " + problem.text()));
   }
 
   private Exit finish(List<Problem> problems) {

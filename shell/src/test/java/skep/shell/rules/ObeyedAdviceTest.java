@@ -361,6 +361,9 @@ final class ObeyedAdviceTest {
   @Test
   void a_restored_host_takes_the_newer_copy() throws IOException {
     restoreSnapshot();
+    assertThat(ok("why db").out())
+        .containsOnlyOnce("went back in time")
+        .containsOnlyOnce("take the copy");
     shop.choose(ProblemKind.VOLUME_WENT_BACK, "status", "volume promote");
     assertServedAndKept("second", "first");
   }
