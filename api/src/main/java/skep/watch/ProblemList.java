@@ -11,11 +11,9 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import skep.client.ReportedProblem;
 import skep.client.SwarmStatus.Manager;
 import skep.model.Certificate;
@@ -28,16 +26,10 @@ import skep.model.RebootTurn;
 import skep.model.ScheduleStatus;
 import skep.model.StatusTexts;
 import skep.model.TaskCause;
-import skep.model.VolumeBackup;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
-import skep.model.VolumeInfo.NewerCopy;
-import skep.model.VolumeInfo.VolumeType;
-import skep.view.BackupText;
 import skep.view.CauseText;
-import skep.view.DivergedText;
 import skep.view.NaturalOrder;
-import skep.view.NetworkWarnings;
 import skep.view.NodeHealth;
 import skep.view.OomText;
 import skep.view.Problem;
@@ -108,9 +100,9 @@ public final class ProblemList {
         .all()
         .forEach(problem -> list.add(problem, list.nodesBehind(problem)));
     services.stream().filter(row -> row.state() != ServiceState.FAILING).forEach(list::service);
-    list.networks();
-    list.data();
-    reports.data().volumes().forEach(list::backup);
+    var unwell = services.stream().filter(ProblemList::isUnwell).toList();
+    new NetworkProblems(list.nodes, list.absent, reports.networks(), list::add).find(unwell);
+    new VolumeProblems(services, list.absent, reports.data(), now, list::add).find();
     LostImages.find(reports.data().images(), list.nodes, list::add);
     list.problems.addAll(
         0,
@@ -216,10 +208,6 @@ public final class ProblemList {
         .flatMap(row -> awaitedNodes(row, nodes, reports.data()).stream())
         .distinct()
         .toList();
-  }
-
-  private List<Node> absent(Predicate<Node> test) {
-    return absent.stream().filter(test).toList();
   }
 
   private Problem absentNode(Node node) {
@@ -600,200 +588,7 @@ public final class ProblemList {
             List.of()));
   }
 
-  /// One problem for the networks that fail on a node for the same reason.
-  private void networks() {
-    var seen = new TreeSet<String>();
-    nodes.stream().filter(node -> !isAbsent(node.id())).forEach(this::dataPath);
-    var unwell = services.stream().filter(ProblemList::isUnwell).toList();
-    for (var node : nodes) {
-      HalfWrittenNetworks.problem(node, unwell, reports.networks())
-          .ifPresent(problem -> add(problem, absent(node::equals)));
-    }
-    for (var report : reports.networks()) {
-      if (isAbsent(report.nodeId())
-          || HalfWrittenNetworks.isCause(report.text())
-          || !seen.add(report.nodeId() + " " + report.explained())) {
-        continue;
-      }
-      var names =
-          reports.networks().stream()
-              .filter(other -> other.nodeId().equals(report.nodeId()))
-              .filter(other -> other.explained().equals(report.explained()))
-              .map(other -> other.network())
-              .collect(joining(", "));
-      boolean isBroken = !report.network().isEmpty();
-      problems.add(
-          new Problem(
-              ProblemKind.NETWORK_FAILING,
-              report.nodeId(),
-              report.node(),
-              isBroken ? Tone.BAD : Tone.WARNING,
-              (isBroken ? "network " + names + ": " : "") + report.explained(),
-              (isBroken ? names + " on " : "") + report.node() + ": " + report.explained(),
-              "on %s: the daemon's log says more".formatted(report.node()),
-              List.of(),
-              List.of()));
-    }
-  }
-
-  private void dataPath(Node node) {
-    NetworkWarnings.lostDataPath(node)
-        .map(
-            lost ->
-                new Problem(
-                    ProblemKind.DATA_PATH_LOST,
-                    node.id(),
-                    node.name(),
-                    Tone.WARNING,
-                    "no longer has its data path address",
-                    lost.text(),
-                    lost.hint(),
-                    List.of(),
-                    List.of()))
-        .ifPresent(problems::add);
-  }
-
   private boolean isAbsent(String nodeId) {
     return absent.stream().anyMatch(node -> node.id().equals(nodeId));
-  }
-
-  private void data() {
-    for (var volume : reports.data().volumes()) {
-      var obstacle = Optional.of(volume.problem()).filter(text -> !text.isEmpty());
-      boolean isHomeAbsent =
-          volume.copies(CopyRole.HOME).stream().anyMatch(home -> isAbsent(home.nodeId()));
-      var late =
-          StandbyText.trouble(volume, now)
-              .filter(_ -> StandbyText.isFirstOfGroup(volume) && !isHomeAbsent);
-      if (volume.newerCopy().isPresent() && !isHomeAbsent) {
-        wentBack(volume, volume.newerCopy().get());
-      } else if (obstacle.isPresent() && StandbyText.isPromotable(volume) && !isHomeAbsent) {
-        problems.add(
-            volume(
-                ProblemKind.VOLUME_UNAVAILABLE,
-                volume,
-                Tone.BAD,
-                obstacle.get() + "; " + StandbyText.advice(volume, now)));
-      } else if (obstacle.isPresent() && !isExplained(volume)) {
-        boolean isNeeded = volume.type() == VolumeType.LOCAL && !volume.services().isEmpty();
-        problems.add(
-            volume(
-                ProblemKind.VOLUME_UNAVAILABLE,
-                volume,
-                isNeeded ? Tone.BAD : Tone.WARNING,
-                obstacle.get()));
-      } else if (volume.pausedAt().isPresent()) {
-        var text = VolumeText.pause(volume).orElseThrow();
-        problems.add(volume(ProblemKind.VOLUME_COPY, volume, Tone.WARNING, text));
-      } else if (late.isPresent()) {
-        var holder = volume.standby().orElseThrow().nodeId();
-        add(
-            volume(ProblemKind.VOLUME_COPY, volume, Tone.WARNING, late.get()),
-            absent(node -> node.id().equals(holder)));
-      } else {
-        VolumeText.leftovers(volume)
-            .ifPresent(
-                text -> problems.add(volume(ProblemKind.VOLUME_COPY, volume, Tone.WARNING, text)));
-      }
-      if (obstacle.isEmpty()) {
-        diverged(volume);
-      }
-    }
-    for (var warning : reports.data().warnings()) {
-      if (warning.serviceId().equals(VolumeBackup.OF_SWARM)) {
-        var text = warning.text();
-        problems.add(
-            new Problem(
-                ProblemKind.BACKUP_FAILING,
-                warning.serviceId(),
-                "swarm",
-                Tone.BAD,
-                text,
-                text,
-                warning.fix().orElse("skep swarm backup"),
-                List.of(),
-                List.of(
-                    StepKind.BACK_UP.of(VolumeBackup.OF_SWARM),
-                    StepKind.RESUME_RETENTION.of(VolumeBackup.OF_SWARM))));
-        continue;
-      }
-      problems.add(
-          new Problem(
-              ProblemKind.DATA_LEFT_BEHIND,
-              warning.serviceId(),
-              warning.service(),
-              Tone.WARNING,
-              warning.text(),
-              warning.text(),
-              "skep service why " + warning.service(),
-              List.of(warning.service()),
-              List.of(StepKind.EXPLAIN.of(warning.service()))));
-    }
-  }
-
-  private void wentBack(VolumeInfo volume, NewerCopy copy) {
-    var name = volume.name();
-    var text = VolumeText.pause(volume).orElse(DivergedText.wentBack(name, copy));
-    var fix = DivergedText.choice(name, copy);
-    var steps = List.of(StepKind.RECOVER_VOLUME.of(name));
-    problems.add(
-        new Problem(
-            ProblemKind.VOLUME_WENT_BACK,
-            name,
-            name,
-            Tone.BAD,
-            text,
-            text,
-            fix,
-            volume.services(),
-            steps));
-  }
-
-  private void diverged(VolumeInfo volume) {
-    var name = volume.name();
-    DivergedText.trouble(volume)
-        .map(
-            text ->
-                new Problem(
-                    ProblemKind.VOLUME_DIVERGED,
-                    name,
-                    name,
-                    Tone.BAD,
-                    text,
-                    text,
-                    DivergedText.fix(volume),
-                    List.of(),
-                    List.of(StepKind.RECOVER_VOLUME.of(name))))
-        .ifPresent(problems::add);
-  }
-
-  /// Failed verification and stopped retention matter all the more when the home is lost.
-  private void backup(VolumeInfo volume) {
-    for (var problem : BackupText.problems(volume, now)) {
-      add(
-          problem,
-          absent(node -> problem.kind() == ProblemKind.BACKUP_FAILING && hasHomeOn(volume, node)));
-    }
-  }
-
-  /// Whether the problem of its home, or of a service that it holds back, covers the volume.
-  private boolean isExplained(VolumeInfo volume) {
-    return volume.copies(CopyRole.HOME).stream().anyMatch(home -> isAbsent(home.nodeId()))
-        || services.stream()
-            .anyMatch(health -> health.isHeld() && volume.services().contains(health.name()));
-  }
-
-  private static Problem volume(ProblemKind kind, VolumeInfo volume, Tone tone, String text) {
-    var name = volume.name();
-    return new Problem(
-        kind,
-        name,
-        name,
-        tone,
-        text,
-        text,
-        "skep volume inspect --pretty " + name,
-        volume.services(),
-        List.of(StepKind.RECOVER_VOLUME.of(name)));
   }
 }
