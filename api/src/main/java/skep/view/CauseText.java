@@ -13,7 +13,8 @@ import skep.spec.StartTimeout;
 /// @deprecated This type is internal to skep.
 @Deprecated(since = "0.6.0")
 public final class CauseText {
-  static final String BEHIND_LINK = " behind a broken link, and the leader cannot see its state";
+  public static final String BEHIND_LINK =
+      "behind a broken link, and the leader cannot see its state";
 
   private static final Pattern EXIT = Pattern.compile("^task: non-zero exit \\((\\d+)\\)");
   private static final Pattern NO_NODE = Pattern.compile("^no suitable node \\((.*)\\)$");
@@ -63,7 +64,7 @@ public final class CauseText {
         .filter(it -> it.isStranded() && it.task().containerState() == TaskState.RUNNING)
         .filter(it -> cutOff.contains(it.task().nodeId().orElseThrow()))
         .findFirst()
-        .map(it -> "runs on " + it.node() + BEHIND_LINK);
+        .map(it -> "runs on %s %s".formatted(it.node(), BEHIND_LINK));
   }
 
   /// What the service asks of a node is clearer than the number of nodes that do not have it.

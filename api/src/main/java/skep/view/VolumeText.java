@@ -36,18 +36,8 @@ public final class VolumeText {
 
   /// The [#state] where no script reads it.
   public static String shownState(VolumeInfo volume) {
-    return isBehindLink(volume) ? "CUT OFF" : state(volume);
-  }
-
-  /// The volume's problem where no script reads it; empty if there is none.
-  public static String shownProblem(VolumeInfo volume) {
-    return isBehindLink(volume)
-        ? "the home of volume %s runs%s".formatted(volume.name(), CauseText.BEHIND_LINK)
-        : volume.problem();
-  }
-
-  private static boolean isBehindLink(VolumeInfo volume) {
-    return volume.state() == VolumeState.UNAVAILABLE && StandbyText.isCutOff(volume);
+    boolean isCutOff = volume.state() == VolumeState.UNAVAILABLE && StandbyText.isCutOff(volume);
+    return isCutOff ? "CUT OFF" : state(volume);
   }
 
   public static Tone tone(VolumeInfo volume) {
@@ -215,7 +205,7 @@ public final class VolumeText {
   public static Optional<String> warning(VolumeInfo volume) {
     return (volume.problem().isEmpty()
             ? leftovers(volume).or(() -> DivergedText.trouble(volume))
-            : Optional.of(shownProblem(volume)))
+            : Optional.of(volume.problem()))
         .map(text -> "%s; see `skep volume inspect --pretty %s`".formatted(text, volume.name()));
   }
 
@@ -232,7 +222,7 @@ public final class VolumeText {
     fields.put("Type:", volume.type().wire());
     fields.put("Home:", homes(volume));
     fields.put("State:", shownState(volume));
-    fields.put("Problem:", shownProblem(volume));
+    fields.put("Problem:", volume.problem());
     fields.put("Warning:", leftovers(volume).or(() -> DivergedText.trouble(volume)).orElse(""));
     fields.put("Paused:", pause(volume).orElse(""));
     fields.put("Standby:", StandbyText.full(volume, now));

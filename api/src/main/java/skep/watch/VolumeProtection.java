@@ -62,7 +62,7 @@ final class VolumeProtection {
     var volume = check.volume;
     var inspection = "skep volume inspect --pretty " + volume.name();
     if (!volume.problem().isEmpty()) {
-      check.found(FAILING, VolumeText.shownProblem(volume), inspection);
+      check.found(FAILING, volume.problem(), inspection);
     }
     DivergedText.trouble(volume).ifPresent(text -> check.found(FAILING, text, inspection));
     VolumeText.pause(volume)

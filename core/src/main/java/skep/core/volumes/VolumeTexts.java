@@ -14,6 +14,7 @@ import skep.model.Volume.Home;
 import skep.model.VolumeBackup;
 import skep.model.VolumeInfo.NewerCopy;
 import skep.model.VolumeMove;
+import skep.view.CauseText;
 import skep.view.DivergedText;
 import skep.view.NodeHealth;
 
@@ -46,8 +47,9 @@ public final class VolumeTexts {
               .orElse(
                   "if it is gone for good, see `skep volume inspect --pretty %s`"
                       .formatted(volume));
+      var state = node.isCutOff() ? "runs " + CauseText.BEHIND_LINK : "is down";
       return blocked(
-          volume, "volume %s is on %s, which is down; %s".formatted(volume, node.name(), advice));
+          volume, "volume %s is on %s, which %s; %s".formatted(volume, node.name(), state, advice));
     }
     var availability = node.spec().availability();
     var ability = NodeAbility.of(node);

@@ -243,7 +243,7 @@ public final class ServiceWhy {
         line(
             volume.problem().isEmpty()
                 ? VolumeText.leftovers(volume).or(() -> DivergedText.trouble(volume)).orElseThrow()
-                : VolumeText.shownProblem(volume));
+                : volume.problem());
         VolumeText.details(client.withSizes(List.of(volume)).getFirst(), now).forEach(this::line);
       }
     }

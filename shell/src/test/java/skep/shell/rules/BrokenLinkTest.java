@@ -133,9 +133,11 @@ final class BrokenLinkTest {
           .contains("behind a broken link", "the leader cannot see its state")
           .doesNotContain("which is down", "waits for", "tasks run");
     }
+    assertThat(on(2, "service ps --no-trunc shop_db")).doesNotContain("which is down");
     assertThat(on(2, "service ls")).contains("0/1");
     assertThat(on(2, "volume ls --format json"))
-        .contains("\"UNAVAILABLE\"", "volume shop_data is on node3, which is down");
+        .contains(
+            "\"UNAVAILABLE\"", "volume shop_data is on node3, which runs behind a broken link");
     shop.skep("status").exits(1);
   }
 
