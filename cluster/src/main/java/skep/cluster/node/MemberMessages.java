@@ -83,6 +83,10 @@ final class MemberMessages implements AgentListener, Renewal.Listener, GroupStor
   @Override
   public void epochSeen(Epoch epoch) {
     now(() -> steps.epochSeen(epoch, /* isFollowed= */ true));
+    // The agent describes its node to the new leader before the node's thread retires the manager.
+    currentParts()
+        .filter(parts -> parts.manager().filter(it -> epoch.isNewerThan(it.epoch())).isPresent())
+        .ifPresent(parts -> parts.agent().managerOutdated());
   }
 
   /// The manager stops for this epoch. The agent may have met another recovery.

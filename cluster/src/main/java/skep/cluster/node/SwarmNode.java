@@ -60,7 +60,7 @@ final class SwarmNode implements NodeControl, AutoCloseable {
 
   private final NodeSettings settings;
   private final StateDirectory directory;
-  private final NodeThread thread = new NodeThread();
+  final NodeThread thread = new NodeThread();
   final Membership member;
   private final Recovery recovery;
   private final AddressKeeper addresses;

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
@@ -88,6 +89,28 @@ final class RejoinTest extends NodesTest {
       promote();
       await("it votes", () -> view.get().status().orElseThrow().reachable() == 2);
       assertThat(info("m2").nodeId()).isEqualTo(m2);
+    }
+  }
+
+  @Test
+  void a_manager_is_outdated_as_soon_as_its_agent_follows_the_recovery() throws Exception {
+    taken("m2").close();
+    await(
+        "the majority is lost",
+        () -> daemon("m1").node().manager().orElseThrow().group().leader().isEmpty());
+    post("m1", "/skep/recover", "");
+    start("m2");
+    // The node's thread retires the manager, and may be busy when the agent reconnects.
+    var busy = new CompletableFuture<Boolean>();
+    var _ = daemon("m2").node().thread.run(busy::get);
+    try {
+      await("its agent follows", () -> isIn("m1", m2, NodeState.READY));
+      post("m1", "/configs/create", "{\"Name\":\"after-its-hello\",\"Data\":\"eA==\"}");
+
+      assertThatThrownBy(this::promote)
+          .hasMessageContaining("still has its state from before the recovery");
+    } finally {
+      busy.complete(true);
     }
   }
 
