@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -258,9 +259,12 @@ final class DoctorCommand {
   }
 
   private SwarmStatus readCheckedStatus() {
+    var askedAt = context.pacer().now();
     var status = context.get(SwarmStatus.class, ApiPath.of("skep", "status").with("check", "1"));
     checkedStatus = Optional.of(status);
-    statusTime = context.pacer().now();
+    // The manager reads its clock at some moment of the request, which waits for silent managers.
+    var earliest = Collections.max(List.of(askedAt, status.now()));
+    statusTime = Collections.min(List.of(earliest, context.pacer().now()));
     return status;
   }
 

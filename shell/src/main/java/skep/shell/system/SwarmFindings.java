@@ -94,7 +94,7 @@ public final class SwarmFindings {
             .formatted(manager));
   }
 
-  /// @param here this machine's clock when `status` came
+  /// @param here this machine's clock during the request for `status`
   /// @param nodes empty if they could not be listed
   /// @param probed how far the clocks of nodes are ahead of the leader's, by their ids
   public static List<Finding> clocks(

@@ -23,6 +23,7 @@ import skep.client.Probe;
 import skep.client.ProbeReport;
 import skep.model.ModelJson;
 import skep.shell.FakeApi;
+import skep.shell.FakePacer;
 import skep.shell.Run;
 import skep.shell.Views;
 import skep.shell.context.DaemonApi;
@@ -381,6 +382,23 @@ class DoctorCommandTest {
         .singleElement()
         .asString()
         .containsPattern(row);
+  }
+
+  @Test
+  void a_slow_status_is_no_difference_between_clocks() {
+    var pacer = new FakePacer(Views.NOW);
+    var api =
+        new FakeApi()
+            .on(
+                "GET /skep/status",
+                () -> {
+                  pacer.pause(Duration.ofSeconds(8));
+                  return ModelJson.write(Views.status(3));
+                });
+
+    assertThat(Run.paced(pacer, swarm(api, 3, "[]"), Map.of(), "doctor").out())
+        .contains("within a second")
+        .doesNotContain("this machine is");
   }
 
   @Test
