@@ -58,6 +58,7 @@ final class ReturningHostsTest {
             .doesNotContain("swarm recover", "force-new-cluster", "volume promote", "can lose 1");
       }
     }
+    await(3, "network create late", "has reached no leader");
     for (var command : List.of("recover --yes", "init --force-new-cluster")) {
       var refused = swarm.sh(3, "skep swarm " + command);
       assertThat(refused.exit()).isNotZero();

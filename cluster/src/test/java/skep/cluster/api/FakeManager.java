@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import skep.client.ManagerReport.HeardNodes;
 import skep.cluster.api.ManagerAccess.NodeCalls;
 import skep.cluster.manager.LeaderLoop.Preview;
 import skep.cluster.manager.StoreException;
@@ -30,6 +31,7 @@ public final class FakeManager implements ManagerAccess {
 
   private volatile ClusterState state = ClusterState.EMPTY;
   private volatile GroupView group;
+  public volatile HeardNodes contacts = HeardNodes.NONE;
   private final EventLog events = new EventLog(state, InstantSource.fixed(AS_OF));
   public final List<ControlRequest> submitted = new ArrayList<>();
   public final List<String> requestIds = new CopyOnWriteArrayList<>();
@@ -68,6 +70,11 @@ public final class FakeManager implements ManagerAccess {
 
   public void installSnapshot() {
     events.applied(state, state, new Batch(0, List.of(), List.of()));
+  }
+
+  @Override
+  public HeardNodes contacts() {
+    return contacts;
   }
 
   public void setGroup(GroupView group) {

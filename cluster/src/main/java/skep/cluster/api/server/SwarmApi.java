@@ -64,6 +64,12 @@ import skep.view.QuorumText;
 ///
 /// Never blocks; any thread may call it. Its futures never fail: failures are responses.
 public final class SwarmApi {
+  private static final String ASK_STATUS =
+      "`skep swarm status` asks the other managers, and says what to do";
+
+  /// Longer than the elections of an overloaded group take.
+  private static final Duration ELECTION_LIMIT = Duration.ofSeconds(20);
+
   private static final System.Logger LOG = System.getLogger(SwarmApi.class.getName());
 
   /// Writing a list of all tasks needs several times its size in memory.
@@ -440,6 +446,11 @@ public final class SwarmApi {
       case LeaderStatus.Led(var leader) -> forwarder.toLeader(here, leader, call.request());
       case LeaderStatus.Out _ when isDamaged(here, info) ->
           throw new ControlException(Kind.NO_QUORUM, info.error());
+      case LeaderStatus.Electing(var _, var since) when isElectionOverdue(here) ->
+          throw ControlException.noQuorum(
+              "%s has reached no leader for %s, although enough managers answer. Nothing was done."
+                  .formatted(Managers.hostname(here), QuorumText.age(since)),
+              ASK_STATUS);
       case LeaderStatus.Electing _, LeaderStatus.Out _ -> throw ControlException.noLeader();
       case LeaderStatus.Lost(var quorum, var missing) -> throw noQuorum(here, quorum, missing);
     };
@@ -454,7 +465,25 @@ public final class SwarmApi {
                 quorum.voters(),
                 quorum.needed(),
                 QuorumText.missing(missing, id -> Managers.nameOf(here.knownState(), id))),
-        "`skep swarm status` asks the other managers, and says what to do");
+        ASK_STATUS);
+  }
+
+  /// Whether this manager has long heard a majority without getting a leader, as behind a broken
+  /// link. A request would wait in vain. A majority that has only just returned may still elect
+  /// one.
+  private static boolean isElectionOverdue(ManagerAccess here) {
+    var group = here.group();
+    var linked = here.contacts().linkAgesMs();
+    long steady =
+        group.members().stream()
+            .filter(GroupView.Member::voter)
+            .filter(
+                it ->
+                    it.id().equals(group.self())
+                        || linked.getOrDefault(it.id(), 0L) >= ELECTION_LIMIT.toMillis())
+            .count();
+    return group.leaderless().compareTo(ELECTION_LIMIT) >= 0
+        && steady >= Math.max(2, group.quorum().needed());
   }
 
   private static boolean isWithoutLeader(ApiResponse response) {

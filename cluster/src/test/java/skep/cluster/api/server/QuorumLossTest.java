@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.testing.Await;
 import skep.client.ManagerReport;
+import skep.client.ManagerReport.HeardNodes;
 import skep.client.RegistryRequests;
 import skep.client.ReportedProblem;
 import skep.client.SwarmStatus;
@@ -109,6 +111,22 @@ class QuorumLossTest {
             new ManagerReport.Member("n1", true, Optional.of(48L), Optional.of(30L)),
             new ManagerReport.Member("n2", true, Optional.of(50L), Optional.of(0L))),
         Optional.of(sinceWrite.toMillis()).filter(_ -> role.equals("leader")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60, 60, true", "60, 2, false", "2, 60, false"})
+  void a_request_waits_only_for_an_election_that_can_still_end(
+      int leaderlessSeconds, long linkSeconds, boolean isOverdue) {
+    manager.setGroup(electing());
+    manager.leaderless = Duration.ofSeconds(leaderlessSeconds);
+    manager.contacts =
+        new HeardNodes(new TreeMap<>(Map.of("n2", linkSeconds * 1_000)), new TreeMap<>());
+
+    var waiting = isOverdue ? api : api(Duration.ofMillis(100));
+    var response = waiting.handle(request("DELETE", "/services/web", "")).join();
+
+    assertThat(response.text())
+        .contains(isOverdue ? "has reached no leader for" : "None was elected");
   }
 
   @Test
