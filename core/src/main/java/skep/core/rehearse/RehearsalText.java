@@ -152,9 +152,7 @@ public final class RehearsalText {
       notes.add("Down already: " + NodeGroups.shortened(down, ", "));
     }
     for (var name : cutOff) {
-      notes.add(
-          name
-              + " still runs behind a broken link, but takes no new tasks and does not count towards the quorum here.");
+      notes.add(name + " still runs behind a broken link, but takes no new tasks.");
     }
     if (!report.shortAlready().isEmpty()) {
       var services = report.shortAlready().stream().map(RehearsalLine::replicas).toList();

@@ -108,7 +108,7 @@ public final class Rehearser {
     return new RehearsalReport(
         header.revision(),
         header.managers(),
-        header.reachable().size(),
+        copy.votersWithout(List.of()).size(),
         down,
         shortAlready(),
         hosts,
@@ -226,7 +226,7 @@ public final class Rehearser {
         outage.nodes().stream().map(Node::name).toList(),
         outage.label(),
         outage.isDrain(),
-        header.reachableWithout(lostIds).size(),
+        copy.votersWithout(lostIds).size(),
         hasQuorum,
         services,
         disks.stream()

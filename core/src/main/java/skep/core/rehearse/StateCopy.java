@@ -43,7 +43,20 @@ public record StateCopy(CopyHeader header, ClusterState state, List<Problem> pro
   }
 
   boolean hasQuorumWithout(List<String> nodeIds) {
-    return hasQuorum(header.reachableWithout(nodeIds), new Quorum(header.managers(), 0).needed());
+    return hasQuorum(votersWithout(nodeIds), new Quorum(header.managers(), 0).needed());
+  }
+
+  /// The voters that run. A manager behind a broken link can still vote for a third one.
+  List<String> votersWithout(List<String> nodeIds) {
+    var behindLinks =
+        state.nodes().values().stream()
+            .filter(node -> node.managerStatus().filter(it -> it.message().isEmpty()).isPresent())
+            .filter(node -> problems.stream().anyMatch(it -> NodeHealth.isLinkOf(it, node)))
+            .map(Node::id);
+    return Stream.concat(header.reachable().stream(), behindLinks)
+        .distinct()
+        .filter(id -> !nodeIds.contains(id))
+        .toList();
   }
 
   /// What is not in the stored objects.
@@ -91,10 +104,6 @@ public record StateCopy(CopyHeader header, ClusterState state, List<Problem> pro
           reachable,
           VolumeFallback.of(state),
           LoginNeed.refusing(state));
-    }
-
-    List<String> reachableWithout(List<String> nodeIds) {
-      return reachable.stream().filter(id -> !nodeIds.contains(id)).toList();
     }
   }
 

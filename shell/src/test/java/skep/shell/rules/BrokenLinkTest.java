@@ -105,6 +105,13 @@ final class BrokenLinkTest {
     assertThat(on(2, "rehearse node3"))
         .contains("DOWN       shop_db", "node3 still runs behind a broken link")
         .doesNotContain("Short already", "Down already");
+    for (int node = 1; node <= 3; node++) {
+      assertThat(on(node, "rehearse node1")).contains("holds: 2 of 3 managers left");
+      assertThat(on(node, "rehearse node2")).contains("a broken link separates them");
+      assertThat(on(node, "rehearse node3"))
+          .contains("holds: 2 of 3 managers left")
+          .containsPattern("standby copy on node\\d, [5-9]\\ds old");
+    }
 
     shop.skep("swarm transfer-leader node2").exits(0);
     swarm.pass(Duration.ofSeconds(30));

@@ -1,5 +1,7 @@
 package skep.cluster.api.rehearse;
 
+import java.time.Instant;
+import java.time.InstantSource;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
 import skep.cluster.api.ClusterReads;
@@ -13,16 +15,17 @@ import skep.model.ClusterSpec.WorkerAccess;
 public final class RehearsalEndpoint {
   private RehearsalEndpoint() {}
 
-  public static Route route() {
+  public static Route route(InstantSource clock) {
     return Route.of(
         "GET",
         "/skep/rehearsal-state",
         WorkerAccess.FULL,
-        new Route.Answerer.Read(RehearsalEndpoint::state));
+        new Route.Answerer.Read((reads, call) -> state(reads, call, clock.instant())));
   }
 
-  private static ApiResponse state(ClusterReads reads, Call call) {
-    var header = CopyHeader.of(reads.state(), reads.group(), reads.now());
+  /// Copies go on ageing while this manager has no leader, so the time is not that of the state.
+  private static ApiResponse state(ClusterReads reads, Call call, Instant now) {
+    var header = CopyHeader.of(reads.state(), reads.group(), now);
     return JsonList.of(call.request(), StateCopy.export(header, reads.state()).iterator());
   }
 }

@@ -78,7 +78,7 @@ final class RouteList {
     routes.addAll(PushedImageEndpoints.routes());
     routes.addAll(DiskEndpoints.routes());
     routes.addAll(RegistryEndpoints.routes());
-    routes.add(RehearsalEndpoint.route());
+    routes.add(RehearsalEndpoint.route(clock));
     routes.addAll(RevisionEndpoints.routes());
     routes.addAll(SecretEndpoints.routes());
     routes.addAll(ServiceEndpoints.routes());
