@@ -69,7 +69,7 @@ public final class DivergedText {
       }
     }
     if (!lines.isEmpty()) {
-      lines.add("delete it: " + prune(volume));
+      lines.add("delete it, with all other old data of the volume: " + prune(volume));
     }
     return lines;
   }

@@ -31,7 +31,7 @@ class NewerCopiesTest {
   private static final ControlRequest PROMOTE =
       new ControlRequest.PromoteVolume("wal", Optional.empty());
   private static final ControlRequest RESTORE =
-      new ControlRequest.InstallVolumes(GROUP, "n3", "upload");
+      new ControlRequest.InstallVolumes(GROUP, "n3", "upload", false);
   private static final CopyLocation UNKNOWN = new CopyLocation("not-in-the-log", "n3", "n3");
 
   private final DataWorld swarm = new DataWorld();
@@ -178,12 +178,12 @@ class NewerCopiesTest {
     assertThat(nodes.jobs()).isEmpty();
   }
 
-  private void assertKept(boolean isDiverged) {
+  private void assertKept() {
     nodes.finishAll();
     assertThat(nodes.facts().replaced("data"))
         .filteredOn(it -> it.location().equals(copy))
         .extracting(it -> it.divergedAt().isPresent())
-        .containsExactly(isDiverged);
+        .containsExactly(true);
     swarm.world.pass(Duration.ofMinutes(11));
     swarm.run();
     assertThat(nodes.jobs()).noneMatch(job -> job.copy().equals(copy));
@@ -206,7 +206,7 @@ class NewerCopiesTest {
       case "restore" -> List.of(() -> swarm.send(RESTORE), swarm::run, install, swarm::run);
       case "restore at the home" ->
           List.of(
-              () -> swarm.send(new ControlRequest.InstallVolumes(GROUP, "n2", "upload")),
+              () -> swarm.send(new ControlRequest.InstallVolumes(GROUP, "n2", "upload", false)),
               swarm::run,
               install,
               swarm::run);
@@ -237,7 +237,7 @@ class NewerCopiesTest {
 
     steps.forEach(Runnable::run);
 
-    assertKept(true);
+    assertKept();
   }
 
   @ParameterizedTest
@@ -263,7 +263,7 @@ class NewerCopiesTest {
 
     swarm.ask(RESTORE);
 
-    assertKept(false);
+    assertKept();
   }
 
   @Test
@@ -279,7 +279,7 @@ class NewerCopiesTest {
     swarm.home("wal", "n2", false);
 
     assertThat(swarm.places("db")).isEqualTo("n2");
-    assertKept(false);
+    assertKept();
   }
 
   @Test

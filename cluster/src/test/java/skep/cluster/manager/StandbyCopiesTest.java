@@ -287,7 +287,7 @@ class StandbyCopiesTest {
     start();
     swarm.set("n2", NodeState.DOWN);
 
-    swarm.ask(new ControlRequest.InstallVolumes(List.of("data", "wal"), target, "upload"));
+    swarm.ask(new ControlRequest.InstallVolumes(List.of("data", "wal"), target, "upload", false));
     nodes.finishAll();
     after(Duration.ofMinutes(5));
     nodes.finishAll();
@@ -337,7 +337,7 @@ class StandbyCopiesTest {
         .extracting(RetiredCopy::location)
         .containsExactly(copy);
     assertThat(standby().copy().orElseThrow().location()).isNotEqualTo(copy);
-    swarm.ask(new ControlRequest.InstallVolumes(List.of("data", "wal"), "n1", copy.id()));
+    swarm.ask(new ControlRequest.InstallVolumes(List.of("data", "wal"), "n1", copy.id(), false));
     nodes.finishAll();
     assertThat(swarm.places("db")).isEqualTo("n1");
   }

@@ -373,7 +373,7 @@ class VolumeMovesTest {
   @Test
   void a_restore_at_the_home_keeps_the_replaced_data_until_it_is_pruned() {
     runOnN2(DB);
-    swarm.ask(new ControlRequest.InstallVolumes(List.of("data"), "n2", "upload"));
+    swarm.ask(new ControlRequest.InstallVolumes(List.of("data"), "n2", "upload", false));
     assertThat(swarm.places("db")).isEqualTo("waiting for the restore of volume data to n2");
     nodes.finishAll();
 
@@ -387,13 +387,14 @@ class VolumeMovesTest {
 
   @Test
   void a_restore_gives_an_unknown_volume_its_home_and_splits_no_group() {
-    swarm.ask(new ControlRequest.InstallVolumes(List.of("data", "wal"), "n3", "upload"));
+    swarm.ask(new ControlRequest.InstallVolumes(List.of("data", "wal"), "n3", "upload", false));
     nodes.finishAll();
     swarm.deploy(DB);
 
     assertThat(swarm.places("db")).isEqualTo("n3");
     assertThatThrownBy(
-            () -> swarm.ask(new ControlRequest.InstallVolumes(List.of("data"), "n1", "more")))
+            () ->
+                swarm.ask(new ControlRequest.InstallVolumes(List.of("data"), "n1", "more", false)))
         .hasMessageContaining("volume wal is needed on the same node");
   }
 }

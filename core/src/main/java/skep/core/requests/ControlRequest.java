@@ -256,7 +256,11 @@ public sealed interface ControlRequest {
 
   /// Begins to make a whole copy in the store of `node` the data of these volumes, which need not
   /// exist. The copy is dropped if that fails.
-  record InstallVolumes(List<String> names, String node, String copyId) implements ControlRequest {}
+  ///
+  /// @param isNewer whether the data is newer than the standby copies of these volumes, so that
+  ///   those have not diverged
+  record InstallVolumes(List<String> names, String node, String copyId, boolean isNewer)
+      implements ControlRequest {}
 
   /// Gives up the running move of a volume.
   record CancelMove(String name) implements ControlRequest {}

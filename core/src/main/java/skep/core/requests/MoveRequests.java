@@ -17,6 +17,7 @@ import skep.core.store.Draft;
 import skep.core.volumes.CopyFacts;
 import skep.core.volumes.CopyImages;
 import skep.core.volumes.MoveRules;
+import skep.core.volumes.SupersededCopies;
 import skep.core.volumes.VolumeFacts;
 import skep.model.ClusterObject.Version;
 import skep.model.CopyLocation;
@@ -251,7 +252,13 @@ final class MoveRequests {
             || facts.standbys().stream()
                 .flatMap(standby -> standby.copy().stream())
                 .anyMatch(whole -> whole.location().equals(copy));
-    return begin(created(MoveCause.RESTORE, markers, copy).withOwnsCopy(!isKnown));
+    var id = begin(created(MoveCause.RESTORE, markers, copy).withOwnsCopy(!isKnown));
+    if (request.isNewer()) {
+      facts
+          .homes(markers)
+          .forEach((name, home) -> SupersededCopies.setStandbyAside(draft, name, home, now));
+    }
+    return id;
   }
 
   String cancel(String name) {

@@ -24,7 +24,6 @@ import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.RetiredCopy;
 import skep.model.Service;
-import skep.model.Standby;
 import skep.model.StandbyPolicy;
 import skep.model.Task.TaskState;
 import skep.model.Volume;
@@ -211,9 +210,7 @@ final class VolumeRequests {
     VolumeGuards.checkRunning(state, VolumeGuards.with(state, after), running);
     if (request.mayBeEmpty()) {
       // The next round would replace the standby copy with the empty volume.
-      replaced.stream()
-          .flatMap(old -> new CopyFacts(facts).standby(name, old).flatMap(Standby::copy).stream())
-          .forEach(copy -> SupersededCopies.setAside(draft, copy, Optional.empty(), now));
+      replaced.forEach(old -> SupersededCopies.setStandbyAside(draft, name, old, now));
     }
     before.homeOn(node.id()).ifPresent(old -> chooseGroup(name, old));
     // The marker keeps its id, so the next backup could not tell.

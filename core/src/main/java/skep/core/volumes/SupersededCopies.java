@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.model.ClusterObject.Version;
+import skep.model.Feature;
 import skep.model.NodeVolumes;
 import skep.model.RetiredCopy;
 import skep.model.Standby;
@@ -19,12 +20,13 @@ import skep.model.VolumeMove.MovePhase;
 import skep.model.VolumeRound;
 
 /// Decides which copies a new generation of a volume may overwrite: only those whose data the
-/// previous home still has. Any other copy is set aside in the batch that raises the generation,
-/// because the home's record is about to be replaced, and nothing can be compared afterwards.
+/// previous home still has. Any other copy is kept as diverged data in the batch that raises the
+/// generation, because the home's record is about to be replaced, and nothing can be compared
+/// afterwards.
 ///
-/// - A copy whose last round the home lacks is kept as diverged data. So is a copy whose node
-///   reports that round only after the generation has risen.
-/// - The standby copy of a home that is down or has lost its data is kept as replaced data.
+/// - The home lacks the copy's last round.
+/// - The copy's node reports its last round only after the generation has risen.
+/// - It is the standby copy of a home that is down or has lost its data.
 ///
 /// The copy that a promotion or restore installs stays in its place, so that the command can be
 /// repeated after a failure.
@@ -39,11 +41,13 @@ public record SupersededCopies(CopyFacts before, CopyFacts after) {
         }
       }
     }
+    boolean knowsDiverged = before.managersWithout(Feature.DIVERGED_DATA).isEmpty();
+    Optional<Instant> divergedAt = knowsDiverged ? Optional.of(now) : Optional.empty();
     for (var standby : draft.state().all(Standby.KIND).values()) {
       standby
           .copy()
           .filter(copy -> rule.outlivesHome(standby, copy))
-          .ifPresent(copy -> setAside(draft, copy, Optional.empty(), now));
+          .ifPresent(copy -> setAside(draft, copy, divergedAt, now));
     }
   }
 
@@ -61,20 +65,27 @@ public record SupersededCopies(CopyFacts before, CopyFacts after) {
         || (isUnseen && isAtRisk(round.copyId()) && earlier.holders(round).findAny().isEmpty());
   }
 
-  /// A paused home protects its copies until the operator resumes them. A move that is reverted
-  /// raises the generation without replacing any data.
+  /// A paused home protects its copies until the operator resumes them.
   private boolean outlivesHome(Standby standby, StandbyCopy copy) {
     return copy.volumes().stream()
-            .filter(name -> hasRisen(name) && !isInstalled(name, copy.location().id()))
-            .map(name -> after.runningMove(name).map(VolumeMove::phase))
-            .anyMatch(phase -> !phase.equals(Optional.of(MovePhase.REVERTING)))
+            .anyMatch(
+                name ->
+                    hasRisen(name) && !keepsData(name) && !isInstalled(name, copy.location().id()))
         && before.homes(standby.volumes()).entrySet().stream()
             .anyMatch(it -> isLost(it.getKey(), it.getValue()))
         && !CopyFacts.isPaused(after.homes(standby.volumes()).values());
   }
 
+  /// A move takes the data along, and one that is reverted leaves it in place.
+  private boolean keepsData(String name) {
+    return after
+        .runningMove(name)
+        .filter(it -> it.cause() == MoveCause.MOVE || it.phase() == MovePhase.REVERTING)
+        .isPresent();
+  }
+
   private boolean isLost(String name, Home home) {
-    return !before.isReady(home.nodeId()) || home.isInDoubt() || !before.isIntact(name, home);
+    return !before.isReady(home.nodeId()) || !before.isIntact(name, home);
   }
 
   private boolean hasRisen(String name) {
@@ -126,8 +137,16 @@ public record SupersededCopies(CopyFacts before, CopyFacts after) {
             .anyMatch(at -> at.id().equals(copyId));
   }
 
+  /// Keeps the standby copy of a home as replaced data, which a plain prune deletes.
+  public static void setStandbyAside(Draft draft, String name, Home home, Instant now) {
+    new CopyFacts(draft.state())
+        .standby(name, home)
+        .flatMap(Standby::copy)
+        .ifPresent(copy -> setAside(draft, copy, Optional.empty(), now));
+  }
+
   /// Keeps a copy like data that a restore has replaced. Later rounds go to a new copy.
-  public static void setAside(
+  private static void setAside(
       Draft draft, StandbyCopy copy, Optional<Instant> divergedAt, Instant now) {
     var at = copy.location();
     draft.put(

@@ -56,7 +56,7 @@ public record RepositoryClient(ProjectContext context, SortedMap<String, String>
     } catch (IOException e) {
       throw failed(snapshot, e);
     }
-    install(context, node, spec.sources(), copy);
+    install(context, node, spec.sources(), copy, false);
   }
 
   /// Lets the node write a single file that has no data.
@@ -86,13 +86,18 @@ public record RepositoryClient(ProjectContext context, SortedMap<String, String>
         "the same command continues from here");
   }
 
+  /// @param isNewer whether the copy is known to be newer than the standby copies of lost volumes
   public static Exit install(
-      ProjectContext context, Node node, SortedMap<String, String> sources, String copy) {
+      ProjectContext context,
+      Node node,
+      SortedMap<String, String> sources,
+      String copy,
+      boolean isNewer) {
+    var path = ApiPath.of("skep", "volume-moves", "install");
     var order = new InstallOrder(List.copyOf(sources.keySet()), node.id(), copy);
     String begun;
     try {
-      begun =
-          context.api().post(ApiPath.of("skep", "volume-moves", "install"), ModelJson.write(order));
+      begun = context.api().post(isNewer ? path.with("newer", "1") : path, ModelJson.write(order));
     } catch (ApiException e) {
       if (Exit.of(e) != Exit.TIMED_OUT) {
         discard(context, node, copy);
@@ -105,8 +110,8 @@ public record RepositoryClient(ProjectContext context, SortedMap<String, String>
     return Exit.OK;
   }
 
-  /// Warns of the data that a promotion or a restore has left on the old home. Older managers do
-  /// not mark that copy, and would prune it.
+  /// Warns of the data that a promotion or a restore has left on the old home or its standby. Older
+  /// managers do not mark that copy, and would prune it.
   public static void sayWhatDiverged(ProjectContext context, VolumeMove move) {
     var volume = new VolumeClient(context).get(move.volumes().firstKey());
     for (var copy : volume.copies(CopyRole.SET_ASIDE)) {
@@ -124,6 +129,14 @@ public record RepositoryClient(ProjectContext context, SortedMap<String, String>
                     copy.nodeState().equals(CopyInfo.READY)
                         ? ""
                         : "When " + copy.node() + " is back, "));
+      }
+    }
+    for (var copy : volume.replaced()) {
+      if (copy.divergedAt().filter(at -> !at.isBefore(move.createdAt())).isPresent()
+          && !copy.id().equals(move.target().id())) {
+        context.warn(
+            "A copy on %s may have newer writes, and is kept. `skep volume backup --copy %s %s FILE` saves it."
+                .formatted(copy.nodeName(), copy.id(), volume.name()));
       }
     }
   }

@@ -81,6 +81,18 @@ record OldCopyExport(CommandContext context, Arguments arguments) {
             source(copy.nodeId(), List.of(volume.name()), Feature.VOLUME_BACKUPS), pause, "");
       }
     }
+    var ids =
+        volume.replaced().stream()
+            .filter(copy -> List.of(copy.nodeName(), copy.nodeId()).contains(reference))
+            .map(copy -> "--copy " + copy.id())
+            .toList();
+    if (!ids.isEmpty()) {
+      throw new UserError(
+          Exit.NOT_FOUND,
+          "the earlier data of volume %s on %s has to be named by its id"
+              .formatted(volume.name(), reference),
+          "use " + String.join(" or ", ids));
+    }
     throw new UserError(
         Exit.NOT_FOUND,
         "volume %s has no copy \"%s\" besides its home".formatted(volume.name(), reference),

@@ -127,6 +127,7 @@ final class VolumeRestore {
     Node node;
     SortedMap<String, String> sources;
     String copy;
+    boolean isNewer;
     try (var raw = open(file)) {
       var in = decompressed(raw);
       var manifest = VolumeArchive.peek(in);
@@ -136,8 +137,12 @@ final class VolumeRestore {
       sources = manifest.map(it -> sources(it.volumes())).orElse(new TreeMap<>(Map.of(volume, "")));
       client.stored();
       node = target(new TreeMap<>(), false);
-      confirm(
-          node, sources, manifest.map(it -> time(it.takenAt())), manifest.map(it -> it.takenAt()));
+      isNewer =
+          confirm(
+              node,
+              sources,
+              manifest.map(it -> time(it.takenAt())),
+              manifest.map(it -> it.takenAt()));
       var request = new TransferRequest(node.id(), VolumeBackups.IMPORT, Map.of());
       try (var stream = context.api().transfer(request)) {
         stream.writeText(ModelJson.write(new RestoreSpec("", sources)));
@@ -148,7 +153,7 @@ final class VolumeRestore {
       throw BackupClient.failed(
           "cannot restore " + (file.equals("-") ? "stdin" : file), e, UNCHANGED);
     }
-    return RepositoryClient.install(context, node, sources, copy);
+    return RepositoryClient.install(context, node, sources, copy, isNewer);
   }
 
   private static InputStream open(String file) throws IOException {
@@ -183,11 +188,12 @@ final class VolumeRestore {
           "write it to a file or a pipe with --output FILE|-");
     }
     var sources = sources(snapshot.volumes());
-    confirm(
-        node,
-        sources,
-        Optional.of(describe(snapshot, node, options)),
-        Optional.of(snapshot.takenAt()));
+    boolean isNewer =
+        confirm(
+            node,
+            sources,
+            Optional.of(describe(snapshot, node, options)),
+            Optional.of(snapshot.takenAt()));
     String copy;
     try (var stream = client.open(VolumeBackups.RESTORE, node, options)) {
       stream.writeText(ModelJson.write(new RestoreSpec(snapshot.id(), sources)));
@@ -195,7 +201,7 @@ final class VolumeRestore {
     } catch (IOException e) {
       throw BackupClient.failed("cannot restore snapshot " + id, e, UNCHANGED);
     }
-    return RepositoryClient.install(context, node, sources, copy);
+    return RepositoryClient.install(context, node, sources, copy, isNewer);
   }
 
   private Exit dump(SortedMap<String, String> options) {
@@ -286,7 +292,9 @@ final class VolumeRestore {
   }
 
   /// A restore that replaces nothing does not ask.
-  private void confirm(
+  ///
+  /// @return whether it replaces lost data, and is newer than all of its standby copies
+  private boolean confirm(
       Node node,
       SortedMap<String, String> sources,
       Optional<String> origin,
@@ -331,10 +339,16 @@ final class VolumeRestore {
     if (!replaced.isEmpty()) {
       Confirmation.severe(context, arguments, "volume", volume);
     }
+    return replaced.stream().anyMatch(StandbyText::isPromotable)
+        && replaced.stream().allMatch(each -> takenAt.filter(copiedAt(each)::isBefore).isPresent());
+  }
+
+  private static Instant copiedAt(VolumeInfo volume) {
+    return volume.standby().flatMap(StandbyInfo::asOf).orElse(Instant.MIN);
   }
 
   private void warnOfNewerCopy(VolumeInfo lost, Optional<Instant> takenAt) {
-    var copiedAt = lost.standby().flatMap(StandbyInfo::asOf).orElse(Instant.MIN);
+    var copiedAt = copiedAt(lost);
     if (StandbyText.isPromotable(lost) && takenAt.filter(copiedAt::isBefore).isEmpty()) {
       context.warn(
           "The standby copy on %s is from %s, and is kept. To continue from it, run `%s` instead of this restore."

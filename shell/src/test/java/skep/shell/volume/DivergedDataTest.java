@@ -6,11 +6,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import skep.backup.VolumeArchive;
+import skep.client.VolumeBackups.BackupManifest;
 import skep.cluster.data.copier.InProcessCopier;
 import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
@@ -128,11 +131,38 @@ final class DivergedDataTest {
 
       assertThat(restore.err())
           .containsPattern("The standby copy on node\\d is from .*`skep volume promote orders`");
+      assertThat(restore.err()).contains("skep volume backup --copy standby-");
+      assertThat(hosts.skep("doctor").out()).contains("volume orders has diverged");
+      assertThat(hosts.skep("volume backup --copy node1 orders -").exits(3).err())
+          .contains("--copy standby-");
+      hosts.skep("volume prune --yes").exits(0).prints("nothing to delete\n");
       var kept = hosts.skep("volume inspect -f '{{range .Replaced}}{{.ID}}{{end}}' orders").out();
       hosts.skep("volume promote --yes orders --copy " + kept.strip()).exits(0);
       hosts.await("the task runs", () -> !hosts.engine(1).running().isEmpty());
       assertThat(hosts.engine(1).running().getFirst().file("/data/rows"))
           .hasContent("after the backup");
+    }
+  }
+
+  @Test
+  void a_standby_copy_that_is_older_than_the_restored_backup_has_not_diverged(
+      @TempDir Path directory) throws Exception {
+    InProcessCopier.requirePrograms();
+    try (var hosts = new VirtualSwarm("worker", "manager")) {
+      var archive = directory.resolve("orders.tar");
+      hosts.skep("volume create --node node2 --label skep.standby=1h orders").exits(0);
+      hosts
+          .skep("service create --no-resolve-image --name db --mount src=orders,dst=/data db")
+          .exits(0);
+      awaitCopied(hosts);
+      hosts.skep("volume backup orders " + archive).exits(0);
+      postdate(archive);
+      hosts.killHost(2);
+
+      var restore = hosts.skep("volume restore --yes --node node3 orders " + archive).exits(0);
+
+      assertThat(restore.err()).doesNotContain("standby");
+      assertThat(hosts.skep("volume ls").out()).contains("node1 (replaced)");
     }
   }
 
@@ -158,6 +188,16 @@ final class DivergedDataTest {
       awaitCopied(hosts);
       hosts.skep("volume home --yes orders node1").exits(0);
       awaitCopied(hosts);
+    }
+  }
+
+  /// An archive has the real time, which is behind that of a virtual swarm.
+  private static void postdate(Path archive) throws IOException {
+    var bytes = Files.readAllBytes(archive);
+    var manifest = new BackupManifest(List.of("orders"), Instant.now().plus(Duration.ofDays(1)));
+    try (var out = Files.newOutputStream(archive)) {
+      // The manifest takes the first two blocks, and the checksum the last.
+      VolumeArchive.write(manifest, tar -> tar.write(bytes, 1024, bytes.length - 1536), out);
     }
   }
 

@@ -92,7 +92,8 @@ public final class MoveEndpoints {
     return submit(
         writes,
         call,
-        new ControlRequest.InstallVolumes(given.volumes(), given.node(), given.copyId()));
+        new ControlRequest.InstallVolumes(
+            given.volumes(), given.node(), given.copyId(), call.flag("newer")));
   }
 
   private static CompletableFuture<ApiResponse> submit(
