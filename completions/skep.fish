@@ -1820,7 +1820,7 @@ complete -c skep -n '__skep_typed volume promote' -l format -x -d 'Print the res
 complete -c skep -n '__skep_typed volume promote' -l from -x -d 'Node of the old home, if the volume has several'
 complete -c skep -n '__skep_typed volume promote' -l timeout -x -d 'Longest wait; then exit code 5, the work goes on (default 24h)'
 complete -c skep -n '__skep_typed volume promote' -l yes -d 'Do not ask for confirmation'
-complete -c skep -n '__skep_typed volume prune' -l diverged -d 'Also the diverged data on old homes of the named volumes'
+complete -c skep -n '__skep_typed volume prune' -l diverged -d 'Also the diverged data of the named volumes'
 complete -c skep -n '__skep_typed volume prune' -l dry-run -d 'Check and show what would change, and change nothing'
 complete -c skep -n '__skep_typed volume prune' -s f -l force -d 'The same as --yes'
 complete -c skep -n '__skep_typed volume prune' -l yes -d 'Do not ask for confirmation'

@@ -20,13 +20,16 @@ public final class DivergedText {
   /// @param use the command that makes it the volume's data again
   private record Diverged(String node, String id, String use) {}
 
+  /// Whether the node of this copy is connected.
+  public static boolean isReadable(CopyInfo copy) {
+    return List.of(CopyInfo.READY, "drained", "paused").contains(copy.nodeState());
+  }
+
   /// Without a copy whose node is away: nothing can be done about it yet.
   private static List<Diverged> copies(VolumeInfo volume) {
     var all = new ArrayList<Diverged>();
     for (var copy : volume.copies()) {
-      if (copy.divergedAt().isPresent()
-          && copy.exists()
-          && List.of(CopyInfo.READY, "drained", "paused").contains(copy.nodeState())) {
+      if (copy.divergedAt().isPresent() && copy.exists() && isReadable(copy)) {
         var use =
             "stop its services, then skep volume home %s %s".formatted(volume.name(), copy.node());
         all.add(new Diverged(copy.node(), copy.node(), use));

@@ -93,7 +93,7 @@ public final class VolumeCommands {
         Command.of("volume prune", "Delete the copies that were set aside; asks first")
             .takes(Positionals.any("[VOLUME...]"))
             .flags(
-                flag("--diverged", "", "Also the diverged data on old homes of the named volumes"),
+                flag("--diverged", "", "Also the diverged data of the named volumes"),
                 flag("--force", "-f", "The same as --yes"),
                 Confirmation.YES)
             .lacks("--all! --filter")

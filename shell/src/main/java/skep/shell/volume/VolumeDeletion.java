@@ -20,6 +20,7 @@ import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Confirmation;
 import skep.shell.kit.ForEachName;
+import skep.view.DivergedText;
 import skep.view.StandbyText;
 import skep.view.VolumeText;
 
@@ -121,12 +122,17 @@ public final class VolumeDeletion {
         var text = volume.name() + " on " + VolumeText.copy(copy, context.pacer().now());
         var path =
             VolumeClient.path(volume.name()).with("node", copy.nodeId()).with("setAside", "1");
-        if (copy.divergedAt().isPresent() && takesDiverged) {
-          // A refusal comes before the question.
-          context.api().delete(path.with("diverged", "1").with("dryRun", "1"));
-          deletions.put(text, path.with("dryRun", "0"));
-        } else if (copy.divergedAt().isPresent()) {
+        boolean isUsable =
+            DivergedText.isReadable(copy) && copy.tasks().isEmpty() && volume.problem().isEmpty();
+        if (copy.divergedAt().isPresent() && !takesDiverged) {
           keepDiverged(context, volume, text);
+        } else if (copy.divergedAt().isPresent() && (isUsable || !hasDivergedCopy(volume))) {
+          path.with("diverged", "1");
+          // A refusal comes before the question. Any request would end a dry run before its list.
+          if (!isUsable || !arguments.isOn("--dry-run")) {
+            context.api().delete(path.with("dryRun", "1"));
+          }
+          deletions.put(text, path.with("dryRun", "0"));
         } else if (copy.isPrunable()) {
           deletions.put(text, path);
         } else {
@@ -166,6 +172,11 @@ public final class VolumeDeletion {
           boolean wasKnown = deleteIfKnown(context, Objects.requireNonNull(deletions.get(text)));
           context.line((wasKnown ? "deleted " : "the swarm no longer has ") + text);
         });
+  }
+
+  /// Such a copy is a problem of its own, so an old home that is away must not keep it.
+  private static boolean hasDivergedCopy(VolumeInfo volume) {
+    return volume.replaced().stream().anyMatch(copy -> copy.divergedAt().isPresent());
   }
 
   private static void keepDiverged(CommandContext context, VolumeInfo volume, String text) {

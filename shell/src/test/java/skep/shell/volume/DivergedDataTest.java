@@ -12,6 +12,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.backup.VolumeArchive;
 import skep.client.VolumeBackups.BackupManifest;
 import skep.cluster.data.copier.InProcessCopier;
@@ -137,10 +139,47 @@ final class DivergedDataTest {
           .contains("--copy standby-");
       hosts.skep("volume prune --yes").exits(0).prints("nothing to delete\n");
       var kept = hosts.skep("volume inspect -f '{{range .Replaced}}{{.ID}}{{end}}' orders").out();
+      assertThat(hosts.skep("volume prune --diverged --dry-run orders").exits(0).out())
+          .contains("would delete orders on node1", kept.strip());
       hosts.skep("volume promote --yes orders --copy " + kept.strip()).exits(0);
       hosts.await("the task runs", () -> !hosts.engine(1).running().isEmpty());
       assertThat(hosts.engine(1).running().getFirst().file("/data/rows"))
           .hasContent("after the backup");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_diverged_standby_copy_is_pruned_with_or_without_the_old_home(
+      boolean isHomeBack, @TempDir Path directory) throws Exception {
+    InProcessCopier.requirePrograms();
+    try (var hosts = new VirtualSwarm("worker", "manager")) {
+      var archive = directory.resolve("orders.tar");
+      hosts.skep("volume create --node node2 --label skep.standby=1h orders").exits(0);
+      hosts
+          .skep("service create --no-resolve-image --name db --mount src=orders,dst=/data db")
+          .exits(0);
+      hosts.skep("volume backup orders " + archive).exits(0);
+      awaitCopied(hosts);
+      hosts.killHost(2);
+      hosts.skep("volume restore --yes --node node3 orders " + archive).exits(0);
+      if (isHomeBack) {
+        hosts.startDaemon(2);
+        hosts.pass(Duration.ofSeconds(30));
+      }
+
+      var planned = hosts.skep("volume prune --diverged --dry-run orders").exits(0).out();
+      var pruned = hosts.skep("volume prune --diverged --yes orders").exits(0);
+
+      assertThat(planned.lines())
+          .hasSize(isHomeBack ? 2 : 1)
+          .hasSameSizeAs(pruned.out().lines().toList());
+      hosts.await("the problem ends", () -> !hosts.skep("doctor").out().contains("has diverged"));
+      if (!isHomeBack) {
+        assertThat(pruned.err()).contains("kept until", "orders on node2");
+        assertThat(hosts.skep("volume prune --diverged --yes orders").exits(4).err())
+            .contains("node2, which is down", "try again when it is back");
+      }
     }
   }
 

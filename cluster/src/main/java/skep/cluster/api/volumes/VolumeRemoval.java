@@ -91,6 +91,7 @@ record VolumeRemoval(ManagerAccess manager, Call call) {
           "volume %s is on shared storage, so %s has no copy of its own"
               .formatted(name, node.name()));
     }
+    requireReachable(node);
     if (new VolumeFacts(state).isInUseOn(node.id(), name)) {
       throw new ControlException(
           Kind.PRECONDITION, "volume %s is in use by a task on %s".formatted(name, node.name()));
