@@ -27,7 +27,7 @@ public record Outage(List<Node> nodes, String label, boolean isDrain) {
     return new Outage(List.of(nodes), "", false);
   }
 
-  /// The failure of each node that is not Down.
+  /// The failure of each node that runs, also behind a broken link.
   public static List<Outage> hosts(ClusterState state) {
     return alive(state).stream().map(Outage::of).toList();
   }
@@ -69,7 +69,7 @@ public record Outage(List<Node> nodes, String label, boolean isDrain) {
 
   private static List<Node> alive(ClusterState state) {
     return state.nodes().values().stream()
-        .filter(node -> node.status().state() != NodeState.DOWN)
+        .filter(node -> node.status().state() != NodeState.DOWN || node.isCutOff())
         .sorted(BY_NAME)
         .toList();
   }

@@ -105,6 +105,7 @@ final class BrokenLinkTest {
     assertThat(on(2, "rehearse node3"))
         .contains("DOWN       shop_db", "node3 still runs behind a broken link")
         .doesNotContain("Short already", "Down already");
+    assertThat(on(2, "rehearse --only hosts")).containsPattern("node3 +DOWN +shop_db");
     for (int node = 1; node <= 3; node++) {
       assertThat(on(node, "rehearse node1")).contains("holds: 2 of 3 managers left");
       assertThat(on(node, "rehearse node2")).contains("a broken link separates them");
