@@ -45,6 +45,7 @@ import skep.view.NetworkHealth;
 import skep.view.NodeHealth;
 import skep.view.OomText;
 import skep.view.Problem;
+import skep.view.ProblemKind;
 import skep.view.ProblemStep.StepKind;
 import skep.view.RunningImages;
 import skep.view.SafeText;
@@ -169,10 +170,14 @@ public final class ServiceWhy {
     return finish(findings.problems());
   }
 
-  /// Whether the service waits for the incident's node, or its task only repeats the cause.
+  /// Whether the service waits for the incident's node, or for a choice between its volume's data.
   private boolean isWholeReason(Diagnosis incident) {
     return incident.node().filter(node -> node.services().contains(health.name())).isPresent()
-        || health.reason().startsWith(incident.cause());
+        || incident.consequences().stream()
+            .anyMatch(
+                it ->
+                    it.kind() == ProblemKind.VOLUME_WENT_BACK
+                        && it.services().contains(health.name()));
   }
 
   private void incident(Diagnosis incident) {
