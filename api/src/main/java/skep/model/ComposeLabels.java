@@ -18,9 +18,13 @@ public final class ComposeLabels {
   /// A command, label or similar text has a stored variable's value, so plans do not show them.
   public static final String HIDES_TEXTS = MARK + ".hides-texts";
 
+  /// The cluster whose label the spec has lost. The service stays a member until the release has
+  /// replaced all members. The leader sets and removes it.
+  public static final String LEAVES_CLUSTER = MARK + ".leaves-cluster";
+
   /// Labels that describe a spec. A change of only these is no update and no revision.
   public static final List<String> NOTES =
-      List.of(SOURCE, HIDES_TEXTS, RolloutLabels.OPEN_PARALLELISM);
+      List.of(SOURCE, HIDES_TEXTS, RolloutLabels.OPEN_PARALLELISM, LEAVES_CLUSTER);
 
   /// Of a volume: the project that mounts it.
   public static final String VOLUME_PROJECT = MARK + ".project";

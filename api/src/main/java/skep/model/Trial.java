@@ -3,6 +3,7 @@ package skep.model;
 import io.avaje.jsonb.Json;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import skep.model.ClusterObject.Access;
 import skep.model.ClusterObject.ObjectKind;
@@ -16,6 +17,8 @@ import skep.model.ClusterObject.Version;
 /// @param previousServes whether the service's previous spec is the version that serves. No change
 ///   of the service replaces that spec meanwhile
 /// @param comparison present if the requests of the old and the new tasks are compared
+/// @param healthyMembers names of the service's members of a cluster that may have been healthy
+///   when this version was asked for. A rollback or a restart has a trial only to record them
 @Json
 @RecordBuilder
 public record Trial(
@@ -25,11 +28,13 @@ public record Trial(
     @Json.Property("Stack") String stack,
     @Json.Property("SpecVersion") Version specVersion,
     @Json.Property("PreviousServes") boolean previousServes,
-    @Json.Property("Comparison") Optional<Comparison> comparison)
+    @Json.Property("Comparison") Optional<Comparison> comparison,
+    @Json.Property("HealthyMembers") List<String> healthyMembers)
     implements ClusterObject, TrialBuilder.With {
   public static final ObjectKind<Trial> KIND =
       new ObjectKind<>("Trial", "TRIAL", Trial.class, Access.HIDDEN);
 
+  @Json.Creator
   public Trial {
     id = Fields.need(id, "ID");
     version = Fields.or(version, Version.NONE);
@@ -37,6 +42,31 @@ public record Trial(
     stack = Fields.text(stack);
     specVersion = Fields.or(specVersion, Version.NONE);
     comparison = Fields.option(comparison);
+    healthyMembers = Fields.list(healthyMembers);
+  }
+
+  /// The trial of a service outside any cluster.
+  public Trial(
+      String id,
+      Version version,
+      Instant updatedAt,
+      String stack,
+      Version specVersion,
+      boolean previousServes,
+      Optional<Comparison> comparison) {
+    this(id, version, updatedAt, stack, specVersion, previousServes, comparison, List.of());
+  }
+
+  /// The trial of the version that `service` has, with nothing known about it yet.
+  public static Trial of(Service service, Instant now) {
+    return new Trial(
+        service.id(),
+        Version.NONE,
+        now,
+        service.stack(),
+        service.specVersion(),
+        false,
+        Optional.empty());
   }
 
   public Trial with(Comparison next, Instant now) {
@@ -55,6 +85,9 @@ public record Trial(
 
   @Override
   public Feature feature() {
+    if (!healthyMembers.isEmpty()) {
+      return Feature.CLUSTER_RELEASES;
+    }
     return comparison.flatMap(Comparison::admitted).isPresent()
         ? Feature.RELEASE_EVIDENCE
         : Feature.TRIALS;

@@ -205,6 +205,7 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       compose.project  record of its project  NOTE
       compose.origin  record of its origin  NOTE
       compose.mounts  record of its mounts  NOTE
+      compose.leaves-cluster  cluster that it leaves  NOTE
       compose.source  record of its Compose files  NOTE
       compose.open-parallelism  automatic parallelism  NOTE
       compose.hides-texts  record of its variables  NOTE

@@ -5,11 +5,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import skep.core.canary.Trials;
 import skep.core.deployments.RolloutJudge.RolloutGoal;
 import skep.core.history.FailureCause;
+import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.Dirty;
-import skep.core.orchestrator.MemberStops;
 import skep.core.orchestrator.Plan;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.revisions.RevisionTrust;
@@ -139,33 +140,33 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
     }
     var tasks = after.tasksOfService(rollout.id()).values();
     var judge = new RolloutJudge(service.orElseThrow(), tasks, after::node, now);
-    var next = withCluster(judge.judge(followed, RolloutGoal.VERSION), service.get());
+    var next = judge.judge(followed, RolloutGoal.VERSION);
+    if (next.phase().isFailure()) {
+      next = next.withReason(masked(next.reason(), service.get()));
+    }
+    var cluster = ServiceCluster.of(after, service.get());
+    if (cluster.isPresent()) {
+      var member = new MemberRollout(after, cluster.get(), service.get(), now);
+      next = member.judged(next);
+      member.recoveryEndsAt().ifPresent(time -> plan.wakeAt(rollout.id(), time));
+    }
     if (Trials.canStore(after)) {
       next = next.withDeadline(judge.startDeadline(next));
     }
     judge.wakeAt(next).ifPresent(time -> plan.wakeAt(rollout.id(), time));
-    return next.phase().isFailure() ? next.withReason(masked(next.reason(), service.get())) : next;
+    return next;
   }
 
-  /// Says which member the update waits for. It cannot succeed once the update of that one has
-  /// failed.
-  private ServiceRollout withCluster(ServiceRollout rollout, Service service) {
-    var awaited = MemberStops.awaitedByUpdate(after, service);
-    if (rollout.phase() != RolloutPhase.STARTING || awaited.isEmpty()) {
-      return rollout;
-    }
-    var trouble = awaited.get().trouble();
-    var told = rollout.withReason("the previous version keeps running, because " + trouble.text());
-    return awaited.get().service().rollout().isPaused()
-        ? told.withPhase(RolloutPhase.BLOCKED).withHint(trouble.repair())
-        : told.withPhase(RolloutPhase.WAITING);
-  }
-
-  /// An Engine's error may quote a command or a variable, and viewers may read the verdict.
+  /// An Engine's error may quote a command or a variable, and viewers may read the verdict. The
+  /// service's name stays whole, although a value such as `postgres` may be a part of it.
   private static String masked(String reason, Service service) {
     var container = service.spec().taskTemplate().containerSpec();
+    UnaryOperator<String> mask =
+        text -> FailureCause.masked(text, container.env(), container.command(), container.args());
+    var name = mask.apply(service.name());
+    var masked = mask.apply(reason);
     return Limits.shortened(
-        FailureCause.masked(reason, container.env(), container.command(), container.args()),
+        name.startsWith(service.stack()) ? masked.replace(name, service.name()) : masked,
         REASON_CHARS_MAX);
   }
 

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import skep.core.canary.Trials;
+import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.EarlierRuns;
 import skep.model.CanaryProgress.CanaryOutcome;
 import skep.model.Comparison;
@@ -195,7 +196,10 @@ public final class RolloutJudge {
     if (state instanceof Paused(var status, _)) {
       var hint =
           hasFailedVisitors(rollout) ? "it has data, so it was not taken back" : waysOn(health);
-      return failed(rollout, pauseReason(status), hint);
+      // Only a cluster's update pauses for a task that still runs after its start timeout.
+      var overdue =
+          ServiceCluster.isMember(service) ? overdue(rollout) : Optional.<ServiceRollout>empty();
+      return overdue.orElseGet(() -> failed(rollout, pauseReason(status), hint));
     }
     return unbound(rollout).or(() -> overdue(rollout)).orElseGet(() -> converging(rollout, goal));
   }
@@ -251,7 +255,11 @@ public final class RolloutJudge {
   /// The next step for a service that does not converge. Whether a rollback helps is decided with
   /// the swarm's problems.
   public static String waysOn(ServiceHealth health) {
-    return "`skep service why %s` tells more".formatted(health.name());
+    return waysOn(health.name());
+  }
+
+  static String waysOn(String service) {
+    return "`skep service why %s` tells more".formatted(service);
   }
 
   public OneShotProgress oneShotProgress() {

@@ -1,5 +1,6 @@
 package skep.core.members;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import skep.core.store.ClusterState;
@@ -19,6 +20,7 @@ import skep.model.Volume.Home;
 import skep.spec.DataMounts;
 import skep.spec.DataMounts.Scope;
 import skep.spec.DataMounts.VolumeUse;
+import skep.spec.StartTimeout;
 import skep.view.NodeHealth;
 
 /// One slot of a service in a [ServiceCluster]. Its health check alone tells whether it is well.
@@ -45,6 +47,26 @@ public record Member(ClusterState state, Service service, int slot, String name,
 
   public Optional<Task> running() {
     return tasks.reversed().stream().filter(Member::runs).findFirst();
+  }
+
+  /// The task whose version it has: the oldest that is to run, or else the last to have ended. A
+  /// successor that only waits beside its old task does not count.
+  public Optional<Task> current() {
+    return tasks.reversed().stream()
+        .filter(task -> task.desiredState().compareTo(TaskState.RUNNING) <= 0)
+        .findFirst()
+        .or(() -> tasks.stream().filter(this::hasJustEndedWithNode).findFirst())
+        .or(() -> tasks.stream().max(Comparator.comparing(Task::updatedAt)));
+  }
+
+  /// Its node may report the end of a withdrawn successor even later.
+  private boolean hasJustEndedWithNode(Task task) {
+    return task.status().cause().kind() == CauseKind.ENDED_WITH_NODE
+        && task.updatedAt().isAfter(tasks.getFirst().createdAt());
+  }
+
+  public boolean isOutdated() {
+    return current().filter(task -> service.isOutdated(task, state::node)).isPresent();
   }
 
   public Condition condition() {
@@ -102,6 +124,16 @@ public record Member(ClusterState state, Service service, int slot, String name,
     return condition() == Condition.HEALTHY;
   }
 
+  /// Whether it runs, and has not become healthy within its [StartTimeout].
+  public boolean isOverdue() {
+    return running().filter(task -> StartTimeout.isExceeded(service, task)).isPresent();
+  }
+
+  /// Whether it is healthy, or may be so on a node that does not answer.
+  public boolean mayServe() {
+    return isHealthy() || condition() == Condition.UNREACHABLE;
+  }
+
   /// Whether the others can count on it. They cannot once the reboot of its host has begun.
   public boolean isWell() {
     return isHealthy() && node().filter(Node::isRebooting).isEmpty();
@@ -123,6 +155,12 @@ public record Member(ClusterState state, Service service, int slot, String name,
         .toList();
   }
 
+  /// Whether a task of it was let go, or its volumes have data.
+  public boolean hasRun() {
+    return tasks.stream().anyMatch(task -> task.state() != TaskState.NEW)
+        || homes().stream().anyMatch(home -> home.state() != Volume.HomeState.NEW);
+  }
+
   /// The node that has its data, or else its task.
   public Optional<String> nodeId() {
     return homes().stream()
@@ -139,9 +177,11 @@ public record Member(ClusterState state, Service service, int slot, String name,
   }
 
   /// Whether it is a task of a global service whose node was removed before the task had ended. The
-  /// other members still count on it, so it stays until a new node takes its place.
+  /// other members still count on it, so it stays until a new node takes its place, or the label is
+  /// removed.
   public boolean isOrphaned() {
     return slot == 0
+        && !ServiceCluster.isLeaving(service)
         && node().isEmpty()
         && tasks.stream()
             .limit(1)

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import skep.core.members.Member.Condition;
 import skep.core.store.ClusterState;
 import skep.model.ClusterInfo;
+import skep.model.ComposeLabels;
 import skep.model.Constraint;
-import skep.model.RolloutState;
 import skep.model.RunState;
 import skep.model.Service;
 import skep.model.ServiceSpec;
@@ -30,24 +30,31 @@ import skep.view.NaturalOrder;
 public record ServiceCluster(String stack, String name, List<Member> members) {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,62}");
 
-  /// The name of the service's cluster. A rollback to a version without the label still treats the
-  /// tasks that it stops as members.
+  /// The name of the service's cluster, even if it [#isLeaving].
   public static Optional<String> nameOf(Service service) {
-    var before = service.previousSpec().flatMap(ServiceCluster::nameOf);
-    return nameOf(service.spec()).or(() -> before.filter(_ -> isRollingBack(service.rollout())));
+    return nameOf(service.spec())
+        .or(() -> Optional.ofNullable(service.labels().get(ComposeLabels.LEAVES_CLUSTER)));
   }
 
-  private static boolean isRollingBack(RolloutState rollout) {
-    return rollout.isRollback() && (rollout.isUpdating() || rollout.isPaused());
+  /// Whether the service has lost the label, and stays a member for the rest of that release.
+  public static boolean isLeaving(Service service) {
+    return isMember(service) && nameOf(service.spec()).isEmpty();
   }
 
-  /// The spec to which an automatic rollback returns, with the cluster of the current one. Such a
-  /// rollback keeps no previous spec that could name it.
-  public static ServiceSpec withClusterOf(ServiceSpec restored, ServiceSpec current) {
-    var labels = new TreeMap<>(restored.labels());
-    nameOf(current).ifPresent(name -> labels.putIfAbsent(ClusterInfo.LABEL, name));
-    var labelled = restored.withLabels(labels);
-    return problem(labelled).isEmpty() ? labelled : restored;
+  /// `next` as it is stored in place of the service's spec. It remembers a cluster that it drops.
+  public static ServiceSpec following(Service service, ServiceSpec next) {
+    var labels = new TreeMap<>(left(next).labels());
+    if (nameOf(next).isEmpty()) {
+      nameOf(service).ifPresent(name -> labels.put(ComposeLabels.LEAVES_CLUSTER, name));
+    }
+    return next.withLabels(labels);
+  }
+
+  /// The spec of a service that has finished leaving its cluster.
+  public static ServiceSpec left(ServiceSpec spec) {
+    var labels = new TreeMap<>(spec.labels());
+    labels.remove(ComposeLabels.LEAVES_CLUSTER);
+    return spec.withLabels(labels);
   }
 
   public static Optional<String> nameOf(ServiceSpec spec) {
@@ -89,6 +96,10 @@ public record ServiceCluster(String stack, String name, List<Member> members) {
             .filter(other -> nameOf(other).equals(name) && other.stack().equals(service.stack()))
             .sorted(Comparator.comparing(Service::name))
             .toList();
+  }
+
+  public static boolean hasOutdatedMember(ClusterState state, Service service) {
+    return isMember(service) && members(state, service, task -> task).anyMatch(Member::isOutdated);
   }
 
   /// By stack and name.
@@ -195,10 +206,7 @@ public record ServiceCluster(String stack, String name, List<Member> members) {
   /// Whether the task's member may be serving, and the operator has not given it up.
   public boolean isProtected(Task task) {
     return task.ignoresCluster().isEmpty()
-        && member(task.name())
-            .map(Member::condition)
-            .filter(it -> it == Condition.HEALTHY || it == Condition.UNREACHABLE)
-            .isPresent();
+        && member(task.name()).filter(Member::mayServe).isPresent();
   }
 
   public boolean hasMajority() {
@@ -220,6 +228,20 @@ public record ServiceCluster(String stack, String name, List<Member> members) {
 
   public Optional<Member> member(String name) {
     return members.stream().filter(member -> member.name().equals(name)).findFirst();
+  }
+
+  public Stream<Member> membersOf(Service service) {
+    return members.stream().filter(member -> member.service().id().equals(service.id()));
+  }
+
+  /// A member of `service` on a lost node, if its other members and a majority of the cluster are
+  /// healthy, and none waits for an update.
+  public Optional<Member> toleratedLoss(Service service) {
+    boolean serves =
+        hasMajority()
+            && membersOf(service)
+                .allMatch(it -> !it.isOutdated() && (it.isHealthy() || it.isOnLostNode()));
+    return serves ? membersOf(service).filter(Member::isOnLostNode).findFirst() : Optional.empty();
   }
 
   public Optional<Member> memberWith(String volume) {

@@ -1,16 +1,20 @@
 package skep.core.orchestrator;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
+import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
 import skep.core.store.ClusterState;
 import skep.core.store.TaskReason;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
+import skep.model.ComposeOrder.Dependency;
 import skep.model.DeployHold.Awaited;
 import skep.model.RolloutState.Held;
 import skep.model.Service;
@@ -72,12 +76,26 @@ public final class Dependencies implements Reconciler {
         .filter(other -> other.schedule().isEmpty());
   }
 
+  /// The dependencies of `service` that count now, by name. One on another member of its cluster
+  /// orders only the first start, because any member may be the primary later. A new member does
+  /// not wait for the update of another either, which would wait for the new one in turn.
+  public static Map<String, Dependency> of(ClusterState state, Service service) {
+    var all = new LinkedHashMap<>(ComposeOrder.of(service.spec()).dependencies());
+    var members = ServiceCluster.of(state, service).map(ServiceCluster::members).orElse(List.of());
+    if (members.stream()
+        .anyMatch(
+            it -> it.isOutdated() || (it.service().id().equals(service.id()) && it.hasRun()))) {
+      ServiceCluster.services(state, service).forEach(other -> all.remove(other.name()));
+    }
+    return all;
+  }
+
   /// The services that `service` depends on, directly or through others.
   public static List<Service> allOf(ClusterState state, Service service) {
     var found = new ArrayList<>(List.of(service));
     var names = new TreeSet<>(List.of(service.name()));
     for (int next = 0; next < found.size(); next++) {
-      for (var name : ComposeOrder.of(found.get(next).spec()).dependencies().keySet()) {
+      for (var name : of(state, found.get(next)).keySet()) {
         if (names.add(name)) {
           find(state, name).ifPresent(found::add);
         }
@@ -102,7 +120,7 @@ public final class Dependencies implements Reconciler {
       return DeployHolds.awaited(state, service, inputs.now())
           .map(first -> reason(first.service(), first.message()));
     }
-    for (var dependency : ComposeOrder.of(service.spec()).dependencies().entrySet()) {
+    for (var dependency : of(state, service).entrySet()) {
       var name = dependency.getKey();
       var condition = dependency.getValue().condition();
       if (find(state, name)

@@ -10,7 +10,6 @@ import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.orchestrator.Reconciler.Inputs;
 import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
-import skep.model.ComposeOrder;
 import skep.model.ComposeOrder.Dependency;
 import skep.model.DeployHold;
 import skep.model.DeployHold.Awaited;
@@ -85,8 +84,7 @@ public final class DeployHolds implements Reconciler {
       if (result == null) {
         known.put(service.id(), Optional.empty());
         var all = new ArrayList<Awaited>();
-        ComposeOrder.of(service.spec())
-            .dependencies()
+        Dependencies.of(state, service)
             .forEach(
                 (name, dependency) ->
                     Dependencies.find(state, name)

@@ -72,7 +72,7 @@ public enum HealthOrder {
     var dependencies = Dependencies.allOf(state, service);
     return dependencies.stream().anyMatch(other -> isAway(state, other))
         || Stream.concat(Stream.of(service), dependencies.stream())
-            .flatMap(each -> ComposeOrder.of(each.spec()).dependencies().entrySet().stream())
+            .flatMap(each -> Dependencies.of(state, each).entrySet().stream())
             .anyMatch(
                 need ->
                     need.getValue().isRequired() && !state.serviceIds().containsKey(need.getKey()));

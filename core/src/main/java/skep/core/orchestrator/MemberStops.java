@@ -39,11 +39,23 @@ public final class MemberStops {
 
   /// The member that keeps the update of `service` waiting until somebody repairs it.
   public static Optional<Member> awaitedByUpdate(ClusterState state, Service service) {
-    return state.tasksOfService(service.id()).values().stream()
-        .filter(task -> ServiceCluster.isMember(service) && service.isOutdated(task, state::node))
-        .flatMap(task -> obstacle(state, task).stream())
+    return ServiceCluster.of(state, service).stream()
+        .flatMap(
+            cluster ->
+                cluster
+                    .membersOf(service)
+                    .filter(Member::isOutdated)
+                    .flatMap(member -> awaited(cluster, member).stream()))
         .filter(member -> !member.trouble().repair().isEmpty())
         .findFirst();
+  }
+
+  /// The member because of which `member` may not be stopped, or keeps its earlier version.
+  private static Optional<Member> awaited(ServiceCluster cluster, Member member) {
+    var state = member.state();
+    return new ClusterRelease(state, member.service())
+        .awaitedBy(member.name())
+        .or(() -> member.running().flatMap(task -> obstacle(state, cluster, task)));
   }
 
   /// Whether an update, a drain or a move is to stop the running task.
@@ -72,6 +84,9 @@ public final class MemberStops {
   private static MemberInfo info(ServiceCluster cluster, Member member) {
     var state = member.state();
     var task = member.running();
+    boolean isDue = task.filter(own -> isDue(state, own)).isPresent();
+    var awaited =
+        isDue ? awaited(cluster, member) : task.flatMap(own -> obstacle(state, cluster, own));
     var trouble = member.isWell() ? new Member.Trouble("", "") : member.trouble();
     return new MemberInfo(
         member.name(),
@@ -82,7 +97,7 @@ public final class MemberStops {
         member.isHealthy(),
         trouble.text(),
         trouble.repair(),
-        task.flatMap(own -> obstacle(state, cluster, own)).map(Member::name).orElse(""),
-        task.filter(own -> isDue(state, own)).isPresent());
+        awaited.map(Member::name).orElse(""),
+        isDue);
   }
 }

@@ -65,9 +65,8 @@ public record RestartOrder(List<Instant> attempts) {
       return Optional.empty();
     }
     var rollout = Trials.of(state, service);
-    return rollout.trial().isEmpty()
-            && (rollout.state() instanceof Settled
-                || (rollout.state().isRollback() && !rollout.state().isHeld()))
+    return (rollout.trial().isEmpty() && rollout.state() instanceof Settled)
+            || (rollout.state().isRollback() && !rollout.state().isHeld())
         ? Optional.of(service.spec())
         : rollout.serving().or(service::previousSpec);
   }

@@ -31,7 +31,8 @@ import skep.spec.DataMounts;
 /// replica.
 ///
 /// The members of a [ServiceCluster] also wait for each other. Those that are broken do not wait
-/// for the group before them, which may be unable to get healthy without them.
+/// for the group before them, which may be unable to get healthy without them, unless their
+/// [ClusterRelease] may have broken them.
 record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
   private static final String CAUSE = "new template";
 
@@ -194,7 +195,9 @@ record Rollout(Inputs inputs, Service service, PlanBuilder plan, Room room) {
   /// its node moves anyway, and the node of a global service's task must accept new tasks.
   private boolean isUpdatable(Slot slot, Task task) {
     var state = inputs.state();
-    if (!service.isOutdated(task, state::node) || EarlierRuns.isKept(state, service, task)) {
+    if (!service.isOutdated(task, state::node)
+        || EarlierRuns.isKept(state, service, task)
+        || slot.keepsOldVersion(state, service)) {
       return false;
     }
     if (task.isLive() && NodeFitness.evictionReason(state, task).isPresent()) {

@@ -82,7 +82,7 @@ record ServingVersion(ClusterState state, Service service, Slot slot) {
   }
 
   private boolean keepsOldVersion() {
-    return Slot.isUpdateGivenUp(service) || Trials.of(state, service).canary().isPresent();
+    return slot.keepsOldVersion(state, service) || Trials.of(state, service).canary().isPresent();
   }
 
   /// The old task that `successor` was to replace, if it ended for another reason.

@@ -76,7 +76,7 @@ record Slot(int number, Optional<String> nodeId, List<Task> tasks) {
 
   private Optional<Task> survivor(ClusterState state, Service service, Task newest) {
     boolean isGivenUp =
-        isUpdateGivenUp(service)
+        keepsOldVersion(state, service)
             || (newest.desiredState().compareTo(TaskState.RUNNING) > 0
                 && !(Restarts.endedByItself(newest)
                     && newest.specVersion().equals(service.specVersion())));
@@ -91,7 +91,7 @@ record Slot(int number, Optional<String> nodeId, List<Task> tasks) {
                         || (service.isOutdated(newest, state::node)
                             && canStay(state, service, task)))
         .findFirst()
-        .or(() -> endedWithNode(newest).filter(_ -> isUpdateGivenUp(service)));
+        .or(() -> endedWithNode(newest).filter(_ -> keepsOldVersion(state, service)));
   }
 
   /// Whether `old` keeps the slot although `successor` was to take over on another node, as when a
@@ -118,7 +118,7 @@ record Slot(int number, Optional<String> nodeId, List<Task> tasks) {
     return tasks.stream()
         .filter(task -> task.desiredState() == TaskState.SHUTDOWN)
         .filter(LostContact::hasEndedWithNode)
-        .filter(task -> task.updatedAt().isAfter(newest.updatedAt()))
+        .filter(task -> task.updatedAt().isAfter(newest.createdAt()))
         .findFirst();
   }
 
@@ -128,6 +128,14 @@ record Slot(int number, Optional<String> nodeId, List<Task> tasks) {
   static boolean isUpdateGivenUp(Service service) {
     return Handover.appliesTo(service)
         && (service.rollout().isHeld() || service.rollout().isPaused());
+  }
+
+  /// Whether the slot stays at the version of its old task, because the update was given up, or
+  /// because its [ClusterRelease] waits for another member.
+  boolean keepsOldVersion(ClusterState state, Service service) {
+    return isUpdateGivenUp(service)
+        || (!tasks.isEmpty()
+            && new ClusterRelease(state, service).awaitedBy(tasks.getFirst().name()).isPresent());
   }
 
   /// The task that represents the slot; empty when the slot is free.

@@ -2,6 +2,7 @@ package skep.core.orchestrator;
 
 import java.util.List;
 import skep.core.canary.Trials;
+import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.Plan.PlanBuilder;
 import skep.core.store.ClusterState;
 import skep.model.Comparison;
@@ -45,14 +46,16 @@ public final class TrialReconciler implements Reconciler {
     return plan.plan();
   }
 
-  /// A paused update without tasks has taken nothing over: its service was stopped.
+  /// A paused update without tasks has taken nothing over: its service was stopped. Nor has that of
+  /// a member whose old task has ended with its host.
   private static boolean hasTakenOver(ClusterState state, Service service) {
     List<Task> wanted =
         state.tasksOfService(service.id()).values().stream()
             .filter(task -> task.desiredState().compareTo(TaskState.RUNNING) <= 0)
             .toList();
     return wanted.stream().noneMatch(task -> service.isOutdated(task, state::node))
-        && !(wanted.isEmpty() && service.rollout().isPaused());
+        && !(wanted.isEmpty() && service.rollout().isPaused())
+        && !ServiceCluster.hasOutdatedMember(state, service);
   }
 
   private static boolean mayHaveWritten(ClusterState state, Service service) {

@@ -57,8 +57,12 @@ final class UpdateProgress {
   private Service next(Service service, List<Slot> slots) {
     var rollout = Trials.of(inputs.state(), service);
     var state = rollout.state();
-    if (state.isHeld() || state.isPaused() || ComposeLabels.isCreated(service.labels())) {
+    if (state.isPaused() || ComposeLabels.isCreated(service.labels())) {
       return service;
+    }
+    var ofCluster = failedWithCluster(service, slots);
+    if (ofCluster.isPresent() || state.isHeld()) {
+      return ofCluster.orElse(service);
     }
     long outdated = slots.stream().filter(slot -> isOutdated(service, slot)).count();
     var canary = rollout.canary();
@@ -105,6 +109,32 @@ final class UpdateProgress {
     boolean isDone = outdated == 0 && canary.isEmpty() && areSettled(service, active, slots);
     return service.withUpdateStatus(
         Optional.of(isDone ? active.completed(inputs.now()) : withOrder(service, active, slots)));
+  }
+
+  /// The service with its update ended, if its [ClusterRelease] has failed on any member.
+  private Optional<Service> failedWithCluster(Service service, List<Slot> slots) {
+    if (!ServiceCluster.hasOutdatedMember(inputs.state(), service)) {
+      return Optional.empty();
+    }
+    var release = new ClusterRelease(inputs.state(), service);
+    var member = release.failedMember(inputs.now());
+    if (member.isEmpty()) {
+      release
+          .overrideEndsAt()
+          .filter(inputs.now()::isBefore)
+          .ifPresent(at -> plan.wakeAt(service.id(), at));
+      return Optional.empty();
+    }
+    var why =
+        slots.stream()
+            .flatMap(slot -> whyFailed(service, slot).stream())
+            .findFirst()
+            .orElse(": the release has failed on " + member.get().name());
+    var status =
+        service.rollout().isUpdating()
+            ? service.updateStatus().orElseThrow()
+            : UpdateStatus.updating(inputs.now(), placed(service, slots));
+    return Optional.of(failed(service, status, why, slots, asksForRollback(service)));
   }
 
   private boolean restoresOldTask(Service service, Slot slot) {
@@ -244,12 +274,17 @@ final class UpdateProgress {
       var what = status.isRollback() ? "rollback" : "update";
       return service.withUpdateStatus(Optional.of(status.paused(what + " paused" + why)));
     }
-    return service
-        .withSpec(ServiceCluster.withClusterOf(previous.orElseThrow(), service.spec()))
-        .withPreviousSpec(Optional.empty())
-        .withSpecVersion(new Version(inputs.state().revision() + 1))
-        .withUpdateStatus(
-            Optional.of(UpdateStatus.rollingBack(inputs.now(), StatusTexts.ROLLED_BACK + why)));
+    var restored =
+        service
+            .withSpec(ServiceCluster.following(service, previous.orElseThrow()))
+            .withPreviousSpec(Optional.empty())
+            .withSpecVersion(new Version(inputs.state().revision() + 1))
+            .withUpdateStatus(
+                Optional.of(UpdateStatus.rollingBack(inputs.now(), StatusTexts.ROLLED_BACK + why)));
+    new ClusterRelease(inputs.state(), restored)
+        .begun(Optional.empty(), inputs.now())
+        .ifPresent(trial -> plan.put(service.name() + " -> its cluster goes back", trial));
+    return restored;
   }
 
   private boolean isOutdated(Service service, Slot slot) {
@@ -263,7 +298,9 @@ final class UpdateProgress {
           (hasFailed(task)
                   && !isRetried(task)
                   && !Relocation.isTurnedAway(state, service, slot, task))
-              || task.unhealthy().isPresent();
+              || (task.state() == TaskState.COMPLETE && ServiceCluster.isMember(service))
+              || (task.unhealthy().isPresent()
+                  && !new ClusterRelease(state, service).hasPassed(task));
       if (task.specVersion().equals(service.specVersion()) && isBad) {
         return Optional.of(task);
       }

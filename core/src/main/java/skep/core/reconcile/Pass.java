@@ -11,6 +11,7 @@ import skep.core.allocator.NetworkUpgrade;
 import skep.core.orchestrator.AbandonedJoins;
 import skep.core.orchestrator.CanaryReconciler;
 import skep.core.orchestrator.Capacity;
+import skep.core.orchestrator.ClusterExits;
 import skep.core.orchestrator.ContainerOrders;
 import skep.core.orchestrator.Dependencies;
 import skep.core.orchestrator.DeployHolds;
@@ -58,6 +59,7 @@ public final class Pass {
           new AbandonedJoins(),
           new RootRotationReconciler(),
           new EndedRuns(),
+          new ClusterExits(),
           new RemovalReconciler(),
           new VolumeReconciler(),
           new MoveReconciler(Scheduler::refusal),

@@ -58,6 +58,7 @@ final class PlacementFacts {
           ClusterObject.STACK_LABEL,
           ComposeLabels.MARK,
           ClusterInfo.LABEL,
+          ComposeLabels.LEAVES_CLUSTER,
           DiscoveryRole.LABEL,
           DevicePaths.LACKING_LABEL,
           SoftMemoryLimit.LABEL,

@@ -191,7 +191,7 @@ record DeployOrder(ClusterState before, Draft draft, ControlHandler handler) {
     var restarts = new ArrayList<StackChange>();
     for (var service : members(stack)) {
       var cause =
-          ComposeOrder.of(service.spec()).dependencies().entrySet().stream()
+          Dependencies.of(state, service).entrySet().stream()
               .filter(dependency -> dependency.getValue().restarts())
               .flatMap(dependency -> Dependencies.find(state, dependency.getKey()).stream())
               .filter(isCause)

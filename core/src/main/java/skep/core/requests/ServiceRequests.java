@@ -11,6 +11,7 @@ import skep.core.canary.Trials;
 import skep.core.images.HostPins;
 import skep.core.images.ReplacedImages;
 import skep.core.members.Member;
+import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.Capacity;
 import skep.core.orchestrator.ContainerOrders;
 import skep.core.orchestrator.EarlierRuns;
@@ -165,7 +166,7 @@ final class ServiceRequests {
     var changed =
         (staysPaused ? service : begun(service, isRollback))
             .withPreviousSpec(Optional.of(ComposeLabels.withoutCreated(previous)))
-            .withSpec(given)
+            .withSpec(ServiceCluster.following(service, given))
             .withHold(service.rollout().hold().map(hold -> hold.withAwaited(Optional.empty())))
             .withUpdatedAt(now);
     var next = isTemplateChanged ? changed.withSpecVersion(draft.nextVersion()) : changed;
@@ -302,7 +303,8 @@ final class ServiceRequests {
           "%s keeps running, because %s".formatted(task.name(), awaited.get().text()),
           awaited.get().repair().isEmpty()
               ? "try again when it is"
-              : awaited.get().repair() + "; --ignore-clusters restarts it anyway");
+              : awaited.get().repair()
+                  + "; --ignore-clusters restarts it anyway, but the cluster may then lose its majority");
     }
     draft.put(task.withDesiredState(TaskState.SHUTDOWN).withUpdatedAt(now));
     return task.id();

@@ -6,13 +6,13 @@ import java.util.Optional;
 import skep.core.canary.Trials;
 import skep.core.deployments.Rollouts;
 import skep.core.deployments.VisitorTerms;
+import skep.core.orchestrator.ClusterRelease;
 import skep.core.orchestrator.UpdateOrder;
 import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.urls.UrlTargets;
 import skep.model.Canary;
-import skep.model.ClusterObject.Version;
 import skep.model.Comparison;
 import skep.model.RolloutLabels;
 import skep.model.RolloutState.Held;
@@ -49,17 +49,30 @@ record TrialRequests(Draft draft, Instant now) {
     return hold.released().index() == 0 ? Optional.of(given) : service.previousSpec();
   }
 
-  /// Begins the trial of the version that `next` has. An edit of a version on trial begins its
-  /// canary and its comparison again, unless that has failed. A rollback is not tried, nor is the
-  /// version that serves.
+  /// Begins the trial of the version that `next` has, and the release of its cluster.
   ///
   /// @param before the state with `old`
   void changed(ClusterState before, Service old, Service next, boolean isRollback) {
+    if (old.specVersion().equals(next.specVersion())) {
+      return;
+    }
+    if (!isRollback) {
+      begin(before, old, next);
+    }
+    var earlier = Trials.of(before, old).trial().filter(_ -> Rollouts.isRestart(old, next));
+    var begun = Trials.of(draft.state(), next).trial();
+    new ClusterRelease(draft.state(), next)
+        .begun(earlier, now)
+        .map(release -> begun.orElse(release).withHealthyMembers(release.healthyMembers()))
+        .ifPresent(draft::put);
+  }
+
+  /// An edit of a version on trial begins its canary and its comparison again, unless that has
+  /// failed. The version that serves is not tried.
+  private void begin(ClusterState before, Service old, Service next) {
     var rollout = Trials.of(before, old);
     var serving = rollout.serving();
-    if (old.specVersion().equals(next.specVersion())
-        || isRollback
-        || Rollouts.isRestart(serving.map(old::withSpec).orElse(old), next)) {
+    if (Rollouts.isRestart(serving.map(old::withSpec).orElse(old), next)) {
       return;
     }
     rollout.canary().ifPresent(it -> draft.put(Canary.begun(next, it.progress().rule(), now)));
@@ -85,14 +98,9 @@ record TrialRequests(Draft draft, Instant now) {
                                 known.urlTimeout(),
                                 UrlTargets.hasRoute(before, next))));
     draft.put(
-        new Trial(
-            next.id(),
-            Version.NONE,
-            now,
-            next.stack(),
-            next.specVersion(),
-            next.rules().triesNewVersions() && (serving.isPresent() || oldRuns),
-            comparison));
+        Trial.of(next, now)
+            .withPreviousServes(next.rules().triesNewVersions() && (serving.isPresent() || oldRuns))
+            .withComparison(comparison));
   }
 
   private static String image(Service service) {

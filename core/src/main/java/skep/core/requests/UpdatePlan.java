@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.Optional;
 import skep.client.StackDocument.StackChange;
 import skep.core.canary.Trials;
+import skep.core.members.Member;
+import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.Handover;
 import skep.core.orchestrator.UpdateOrder;
 import skep.core.store.ClusterState;
@@ -29,11 +31,16 @@ final class UpdatePlan {
     return new StackChange(change.action(), change.kind(), change.id(), change.name(), details);
   }
 
-  /// Whether the service's update has failed and the old version still serves.
+  /// Whether the service's update has failed and the old version still serves, or its members of a
+  /// cluster have recovered, so that the release can go on.
   static boolean isUnfinished(ClusterState state, Service service) {
     var rollout = Trials.of(state, service);
+    boolean hasRecovered =
+        ServiceCluster.of(state, service)
+            .filter(it -> it.membersOf(service).allMatch(Member::isHealthy))
+            .isPresent();
     return rollout.state().isPaused()
-        && (replaced(state, service).isPresent() || rollout.serving().isPresent());
+        && (replaced(state, service).isPresent() || rollout.serving().isPresent() || hasRecovered);
   }
 
   private static Optional<Task> replaced(ClusterState state, Service service) {

@@ -49,7 +49,8 @@ public record ClusterWaits(Api api, Predicate<MemberInfo> isMeant) {
 
     public String hint(String override) {
       var repair = awaited.repair().isEmpty() ? "" : awaited.repair() + "; ";
-      return "%s%s goes on without that member".formatted(repair, override);
+      return "%s%s goes on without that member, but the cluster may then lose its majority"
+          .formatted(repair, override);
     }
   }
 

@@ -190,7 +190,11 @@ public final class RolloutText {
     images.lines().stream()
         .map(SafeText::line)
         .forEach(images.isDoubtful() ? context::warn : screen::say);
-    if (row.rollout().phase() == RolloutPhase.SUCCEEDED
+    if (row.rollout().phase() == RolloutPhase.SUCCEEDED && !row.rollout().reason().isEmpty()) {
+      context.warn(
+          "warning: the cluster of %s works, but %s; see `skep status`"
+              .formatted(health.name(), SafeText.line(row.rollout().reason())));
+    } else if (row.rollout().phase() == RolloutPhase.SUCCEEDED
         && health.state() == ServiceState.PENDING
         && row.rollout().isUpdate()) {
       context.warn(

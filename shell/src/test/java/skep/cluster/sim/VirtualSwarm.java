@@ -164,6 +164,18 @@ public final class VirtualSwarm extends ScriptedSwarm {
     test.pause(length);
   }
 
+  /// Runs `action` after each `period` of virtual time, also while a command waits.
+  public void every(Duration period, Runnable action) {
+    clock
+        .world()
+        .schedule(
+            period,
+            () -> {
+              action.run();
+              every(period, action);
+            });
+  }
+
   /// Passes to the next multiple of `period` on the clock, so that a test meets a schedule in the
   /// same phase at any time of day.
   public void passToNext(Duration period) {

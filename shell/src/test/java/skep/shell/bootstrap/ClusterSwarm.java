@@ -32,7 +32,9 @@ final class ClusterSwarm implements AutoCloseable {
   enum Shape {
     REPLICAS,
     NAMED,
-    GLOBAL
+    GLOBAL,
+    /// Named, and the others depend on the first.
+    CHAINED
   }
 
   private static final String REPLICAS =
@@ -59,7 +61,7 @@ final class ClusterSwarm implements AutoCloseable {
       """;
 
   /// The leader cannot know of a fault at once.
-  private static final Duration DETECTION = Duration.ofSeconds(3);
+  static final Duration DETECTION = Duration.ofSeconds(3);
 
   private static final Duration DETECTION_OF_DEATH = Duration.ofSeconds(8);
 
@@ -86,12 +88,29 @@ final class ClusterSwarm implements AutoCloseable {
     write(version, command, "skep.cluster: pg", text -> text);
   }
 
+  /// For a cluster with [Replication].
+  void write(int version, Replication.Build build, UnaryOperator<String> edit) {
+    note("# version %d is %s".formatted(version, build));
+    write(
+        version,
+        "idle",
+        "skep.cluster: pg, skep.compose.start-timeout: 1m",
+        text ->
+            edit.apply(
+                text.replace("slow", "manual")
+                    .replace("{VERSION", "{BUILD: " + build + ", VERSION")));
+  }
+
   void write(int version, String command, String labels, UnaryOperator<String> edit) {
     var services =
         switch (shape) {
           case REPLICAS -> REPLICAS;
           case NAMED -> NAMED;
           case GLOBAL -> GLOBAL;
+          case CHAINED ->
+              NAMED.replaceAll(
+                  "(pg[23]: \\{<<: \\*member,)",
+                  "$1 depends_on: {pg1: {condition: service_healthy}},");
         };
     note("# version %d runs `%s`".formatted(version, command));
     var anchors =
@@ -113,8 +132,13 @@ final class ClusterSwarm implements AutoCloseable {
   }
 
   Run skep(String line) {
+    return script(line, Operator.AGREES);
+  }
+
+  /// @param typed the answers to questions; without any, the command cannot ask
+  Run script(String line, String... typed) {
     var environment = Map.of("HOME", "/nowhere", "PWD", project.toString(), "RESTIC", "secret");
-    var run = swarm.skep(environment, swarm.client(1), line, Operator.AGREES);
+    var run = swarm.skep(environment, swarm.client(1), line, typed);
     note("skep %s\n%s%s# exit %d".formatted(line, run.out(), run.err(), run.exit()));
     return run;
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -18,16 +19,21 @@ import skep.cluster.engine.scripted.ScriptedContainer;
 import skep.common.UserError;
 import skep.shell.Operator.End;
 import skep.shell.bootstrap.ClusterSwarm.Shape;
+import skep.shell.bootstrap.Replication.Build;
 
 /// A cluster under overlapping updates, restarts, drains, reboots, sick members and dead hosts,
-/// with an operator who obeys `status`. [ClusterSwarm] judges each stop by the containers. Once the
-/// hosts are back, everything has to finish. `-Dskep.first=N -Dskep.seeds=N` choose other seeds.
+/// with an operator who obeys `status`. [ClusterSwarm] judges each stop by the containers. In half
+/// of the runs, health follows a primary, and [Replication] judges the releases. Once the hosts are
+/// back, everything has to finish. `-Dskep.first=N -Dskep.seeds=N` choose other seeds.
 @SuppressWarnings("NullAway.Init") // set at the start of each test
 final class MembersSimulationTest {
   private static final int STEPS = 14;
+  private static final List<Build> BUILDS =
+      List.of(Build.GOOD, Build.GOOD, Build.GOOD, Build.CRASHES, Build.NEVER_READY);
 
   @TempDir private Path directory;
   private ClusterSwarm db;
+  private Optional<Replication> replication;
   private Random random;
   private final Set<Integer> dead = new TreeSet<>();
   private int version;
@@ -37,7 +43,7 @@ final class MembersSimulationTest {
 
   static IntStream seeds() {
     int first = Integer.getInteger("skep.first", 1);
-    return IntStream.range(first, first + Integer.getInteger("skep.seeds", 3));
+    return IntStream.range(first, first + Integer.getInteger("skep.seeds", 8));
   }
 
   static IntStream moreSeeds() {
@@ -59,6 +65,8 @@ final class MembersSimulationTest {
     var shapes = List.of(Shape.values());
     try (var opened = new ClusterSwarm(directory, shapes.get(seed % shapes.size()), 3)) {
       db = opened;
+      replication =
+          seed / shapes.size() % 2 == 0 ? Optional.of(new Replication(db)) : Optional.empty();
       try {
         run();
       } catch (AssertionError e) {
@@ -71,7 +79,7 @@ final class MembersSimulationTest {
   }
 
   private void run() throws Exception {
-    db.write(++version, "idle");
+    write(Build.GOOD);
     db.skep("up").exits(0);
     for (int step = 0; step < STEPS; step++) {
       switch (random.nextInt(10)) {
@@ -85,10 +93,11 @@ final class MembersSimulationTest {
     }
 
     List.copyOf(dead).forEach(this::start);
-    db.members().forEach(member -> member.run("healthy"));
+    replication.ifPresentOrElse(
+        Replication::heal, () -> db.members().forEach(member -> member.run("healthy")));
     attend();
     db.skep("node activate node2 node3 node4").exits(0);
-    db.write(++version, "idle");
+    write(Build.GOOD);
     db.skep("up").exits(0);
 
     assertThat(db.versions()).containsExactly("" + version, "" + version, "" + version);
@@ -101,15 +110,17 @@ final class MembersSimulationTest {
     var member = db.on(node).stream().findFirst();
     switch (random.nextInt(12)) {
       case 0, 1, 2 -> {
-        db.write(++version, random.nextInt(5) == 0 ? "exit 1" : "idle");
-        db.skep("up --no-wait");
+        write(BUILDS.get(random.nextInt(BUILDS.size())));
+        release("up --no-wait");
       }
-      case 3 -> db.skep("rollback --detach --yes");
-      case 4 -> member.ifPresent(it -> db.skep("restart -d " + it.task().serviceName()));
+      case 3 -> release("rollback --detach --yes");
+      case 4 -> member.ifPresent(it -> release("restart -d " + it.task().serviceName()));
       case 5 -> member.ifPresent(it -> db.skep("restart -d " + it.task().name()));
       case 6 -> db.skep("node drain --yes node%d node%d".formatted(node, 2 + random.nextInt(3)));
       case 7, 8 -> db.skep("node activate node" + (node == rebooting ? 1 : node));
-      case 9 -> member.ifPresent(db::sicken);
+      case 9 ->
+          member.ifPresent(
+              it -> replication.ifPresentOrElse(own -> own.sicken(it), () -> db.sicken(it)));
       default -> {
         if (!dead.isEmpty() && random.nextInt(3) > 0) {
           start(dead.iterator().next());
@@ -118,6 +129,19 @@ final class MembersSimulationTest {
         }
       }
     }
+  }
+
+  private void write(Build build) {
+    if (replication.isPresent()) {
+      db.write(++version, build, text -> text);
+    } else {
+      db.write(++version, build == Build.CRASHES ? "exit 1" : "idle");
+    }
+  }
+
+  private void release(String line) {
+    replication.ifPresent(Replication::releaseBegins);
+    db.skep(line);
   }
 
   private void start(int node) {
