@@ -436,6 +436,10 @@ public record Service(
         .and(confinedAuthServers.isEmpty() ? Feature.NONE : Feature.CONFINED_AUTH)
         .and(replacedImages.isEmpty() ? Feature.NONE : Feature.REPLACED_IMAGES)
         .and(taskAddresses().isEmpty() ? Feature.NONE : Feature.OWN_ADDRESSES)
+        .and(
+            taskAddresses().isEmpty() || rules().usesEngineNetworks()
+                ? Feature.NONE
+                : Feature.MEMBER_ADDRESSES)
         .and(ComposeLabels.isCreated(labels()) ? Feature.CREATED_SERVICES : Feature.NONE)
         .and(PortConfig.feature(spec.endpointSpec().ports()))
         .and(freedPorts().isEmpty() ? Feature.NONE : Feature.FREED_PORTS)
@@ -619,6 +623,13 @@ public record Service(
     /// Whether the service's only task has this address as its own, so that no node balances it.
     public boolean isOfTask() {
       return ofTask.orElse(false);
+    }
+
+    /// Whether `task` is in this address's network with another address.
+    public boolean isLackedBy(Task task) {
+      return task.networks().stream()
+          .anyMatch(
+              own -> own.network().id().equals(networkId) && !own.addresses().contains(address));
     }
 
     @Json.Creator

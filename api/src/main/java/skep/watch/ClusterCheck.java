@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import skep.model.ClusterInfo;
 import skep.model.ClusterInfo.MemberInfo;
+import skep.model.ComposeLabels;
 import skep.view.ProjectStatus.StatusState;
 import skep.view.ProjectStatus.StatusTopic;
 
@@ -16,6 +17,7 @@ record ClusterCheck(ClusterInfo cluster, SwarmView swarm, StatusSheet sheet) {
 
   void addLines() {
     addMajority();
+    addVirtualAddresses();
     var seen = new TreeMap<String, MemberInfo>();
     for (var member : cluster.members()) {
       var node = Optional.ofNullable(swarm.objects().nodes().get(member.nodeId()));
@@ -29,6 +31,36 @@ record ClusterCheck(ClusterInfo cluster, SwarmView swarm, StatusSheet sheet) {
                 : "skep volume mv " + member.volumes().getFirst());
       }
     }
+  }
+
+  /// A peer that connects to a virtual address appears with the address of its node.
+  private void addVirtualAddresses() {
+    var names =
+        cluster.members().stream()
+            .filter(this::isBehindVirtualAddress)
+            .map(MemberInfo::service)
+            .toList();
+    if (!names.isEmpty()) {
+      add(
+          StatusState.GAP,
+          "a failover may not work, because virtual addresses hide the peers of "
+              + String.join(", ", names),
+          "skep up");
+    }
+  }
+
+  private boolean isBehindVirtualAddress(MemberInfo member) {
+    var task = swarm.objects().tasks().get(member.taskId());
+    var service = task == null ? null : swarm.objects().services().get(task.serviceId());
+    return task != null
+        && service != null
+        && service.labels().containsKey(ClusterInfo.LABEL)
+        && !service.labels().containsKey(ComposeLabels.ASKS_VIP)
+        && service.spec().mode().isReplicated()
+        && service.spec().mode().replicas() == 1
+        && service.endpoint().stream()
+            .flatMap(it -> it.virtualIps().stream())
+            .anyMatch(ip -> ip.isLackedBy(task));
   }
 
   private void addMajority() {

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.UpdateOrder;
@@ -163,9 +162,10 @@ public final class NetworkAddresses {
   /// One virtual address for each network of the service; existing ones are kept, also in the
   /// [ReachedNetworks] of an earlier version.
   ///
-  /// An address never changes between being a task's own and being balanced, because the ARP caches
+  /// No address changes here between being a task's own and being balanced, because the ARP caches
   /// of clients would lead to the wrong interface for up to a minute. So a balanced one stays
-  /// balanced, and a service that outgrows its task's address gets a new one.
+  /// balanced unless [MemberAddresses] reserves it, and a service that outgrows its task's address
+  /// gets a new one.
   ///
   /// @throws NoneFree when a network is full
   List<VirtualIp> virtualIps(Service service) throws NoneFree {
@@ -173,10 +173,10 @@ public final class NetworkAddresses {
     if (!service.spec().endpointSpec().mode().equals("vip")) {
       return ips;
     }
-    boolean isSingle = isSingle(service);
+    boolean isSingle = isSingle(state, service);
     var known =
         service.endpoint().map(Service.Endpoint::virtualIps).orElse(List.of()).stream()
-            .filter(ip -> isSingle || !ip.isOfTask())
+            .filter(ip -> !ip.isOfTask() || (isSingle && !isLeftBehind(service, ip)))
             .toList();
     Optional<Boolean> ofTask =
         isSingle && state.managersWithout(Feature.OWN_ADDRESSES).isEmpty()
@@ -209,20 +209,37 @@ public final class NetworkAddresses {
 
   /// Whether the service never runs two containers at once. In place it also stays on one node,
   /// whose Engine would refuse to start a second container with the same address.
-  private static boolean isSingle(Service service) {
+  static boolean isSingle(ClusterState state, Service service) {
     var mode = service.spec().mode();
-    return service.rules().usesEngineNetworks()
+    boolean stopsFirst =
+        ServiceCluster.isMember(service)
+            ? state.managersWithout(Feature.MEMBER_ADDRESSES).isEmpty()
+            : service.rules().usesEngineNetworks() && UpdateOrder.alwaysStopsFirst(service);
+    return stopsFirst
         && !service.labels().containsKey(ComposeLabels.ASKS_VIP)
         && mode.isReplicated()
         && !mode.isJob()
-        && mode.replicas() <= 1
-        && UpdateOrder.alwaysStopsFirst(service);
+        && mode.replicas() <= 1;
+  }
+
+  /// Whether a container on a lost node may still have the address, while its successor starts
+  /// elsewhere.
+  private boolean isLeftBehind(Service service, VirtualIp ip) {
+    return ServiceCluster.isMember(service)
+        && state.tasksOfService(service.id()).values().stream()
+            .filter(task -> task.isLive() && task.networks().isEmpty())
+            .anyMatch(
+                task ->
+                    last(task, ip.networkId())
+                        .filter(last -> addresses(last, ip.networkId()).contains(ip.address()))
+                        .filter(last -> hasLeft(task, last))
+                        .isPresent());
   }
 
   /// @param service of the task, with the addresses that this pass has given it
   /// @throws NoneFree when a network is full
   List<NetworkAttachment> attachments(Task task, Optional<Service> service) throws NoneFree {
-    var lent = service.filter(NetworkAddresses::isSingle).map(Service::taskAddresses);
+    var lent = service.filter(it -> isSingle(state, it)).map(Service::taskAddresses);
     var attachments = new ArrayList<NetworkAttachment>();
     for (var id : task.spec().networkIds()) {
       var own = new ArrayList<>(fixed(task.spec(), id));
@@ -241,22 +258,35 @@ public final class NetworkAddresses {
   /// That task stops first, unless its node is lost. Then only a task that waits for it inherits.
   private List<String> inherited(Task task, String networkId) {
     var all = users().getOrDefault(networkId, new Users());
-    boolean staysOnNode = task.nodeId().isPresent() || StartTimeout.hasData(task.spec());
-    Predicate<String> isLeft =
-        id -> staysOnNode ? state.node(id).isEmpty() : new CopyFacts(state).isLost(id);
     var addresses =
-        all.tasks.stream()
-            .filter(other -> other.name().equals(task.name()))
-            .max(Comparator.comparing(Task::createdAt))
-            .filter(last -> last.nodeId().filter(isLeft).isEmpty())
+        last(task, networkId)
+            .filter(last -> !hasLeft(task, last))
             .map(last -> addresses(last, networkId))
-            .orElse(List.of());
+            .orElse(List.of())
+            .stream()
+            .filter(address -> !all.lent.contains(address))
+            .toList();
     boolean isFree =
         Collections.disjoint(addresses, all.addresses)
             && all.tasks.stream()
                 .filter(other -> !other.state().isTerminal() && !other.name().equals(task.name()))
                 .allMatch(other -> Collections.disjoint(addresses, addresses(other, networkId)));
     return isFree ? addresses : List.of();
+  }
+
+  /// The newest task of the slot that has an address in the network.
+  private Optional<Task> last(Task task, String networkId) {
+    return users().getOrDefault(networkId, new Users()).tasks.stream()
+        .filter(other -> other.name().equals(task.name()))
+        .max(Comparator.comparing(Task::createdAt));
+  }
+
+  /// Whether `task` starts without waiting for the lost node of `last`.
+  private boolean hasLeft(Task task, Task last) {
+    boolean staysOnNode = task.nodeId().isPresent() || StartTimeout.hasData(task.spec());
+    return last.nodeId()
+        .filter(id -> staysOnNode ? state.node(id).isEmpty() : new CopyFacts(state).isLost(id))
+        .isPresent();
   }
 
   private static List<String> addresses(Task task, String networkId) {

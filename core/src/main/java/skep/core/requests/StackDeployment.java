@@ -11,8 +11,10 @@ import skep.base.Failures;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.compose.SpecDifference;
+import skep.core.allocator.MemberAddresses;
 import skep.core.allocator.NetworkAddresses;
 import skep.core.images.ReplacedImages;
+import skep.core.members.ServiceCluster;
 import skep.core.requests.ControlException.Kind;
 import skep.core.requests.ControlRequest.DeployStack;
 import skep.core.revisions.BadReleases;
@@ -331,6 +333,15 @@ final class StackDeployment {
     var next =
         spec.withTaskTemplate(
             template.withForceUpdate(Math.max(restarts, old.spec().taskTemplate().forceUpdate())));
+    // Adding the label of a cluster restarts nothing.
+    boolean takesAddress =
+        !wanted.editsVersions()
+            && ServiceCluster.isMember(old)
+            && MemberAddresses.needsNewTask(
+                draft.state(), old.withSpec(next.withTaskTemplate(old.spec().taskTemplate())));
+    if (takesAddress) {
+      next = ReplacedImages.restarted(old, next);
+    }
     List<String> details;
     var returns = Optional.<String>empty();
     try {
@@ -377,6 +388,21 @@ final class StackDeployment {
     }
     if (isRetry) {
       handler.services().retryUpdate(old.id());
+    }
+    if (takesAddress) {
+      warnings.add(
+          "%s restarts once, so that its container has the address of its name"
+              .formatted(old.name()));
+    }
+    reserveAddresses(draft.state().service(old.id()).orElseThrow());
+  }
+
+  private void reserveAddresses(Service service) {
+    var reserved = MemberAddresses.reserved(draft.state(), service);
+    if (!wanted.editsVersions()
+        && !reserved.equals(service)
+        && !MemberAddresses.needsNewTask(draft.state(), service)) {
+      draft.put(reserved);
     }
   }
 

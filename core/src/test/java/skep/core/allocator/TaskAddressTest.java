@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import skep.core.overlay.table.OverlayRouter;
 import skep.core.overlay.table.OverlayTable.OverlayService;
 import skep.core.reconcile.World;
+import skep.model.ClusterInfo;
 import skep.model.ComposeLabels;
 import skep.model.IpRange;
 import skep.model.ModelJson;
@@ -21,7 +22,7 @@ import skep.model.ServiceMode;
 import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.Task.TaskState;
 
-/// In place, the only task of a service has the address of its name.
+/// In place and in a cluster, the only task of a service has the address of its name.
 class TaskAddressTest {
   private static final String ADDRESS = "10.0.1.2";
 
@@ -113,6 +114,25 @@ class TaskAddressTest {
     world.image("db", "db:2");
     finish();
     assertThat(entry().virtualIps()).isEqualTo(virtual);
+  }
+
+  @Test
+  void a_members_virtual_address_is_balanced_until_its_next_task_has_it() {
+    deploy(1);
+    var member = world.state().service("db").orElseThrow();
+    var labels = new TreeMap<>(member.labels());
+    labels.put(ClusterInfo.LABEL, "db");
+    world.put(member.withSpec(member.spec().withLabels(labels)));
+    finish();
+    assertThat(entry().virtualIps()).containsExactly(ADDRESS);
+
+    world.put(MemberAddresses.reserved(world.state(), world.state().service("db").orElseThrow()));
+    finish();
+    assertThat(entry().virtualIps()).containsExactly(ADDRESS);
+
+    world.image("db", "db:2");
+    assertKept();
+    assertThat(entry().virtualIps()).isEmpty();
   }
 
   @ParameterizedTest

@@ -9,6 +9,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import skep.core.members.ServiceCluster;
 import skep.core.overlay.table.OverlayTable.OverlayContainer;
 import skep.core.overlay.table.OverlayTable.OverlayMember;
 import skep.core.overlay.table.OverlayTable.OverlayNetwork;
@@ -246,7 +248,7 @@ public final class OverlayRouter {
         aliases,
         service.endpoint().stream()
             .flatMap(endpoint -> endpoint.virtualIps().stream())
-            .filter(ip -> ip.networkId().equals(network) && !ip.isOfTask())
+            .filter(ip -> ip.networkId().equals(network) && isBalanced(ip, service, tasks))
             .map(VirtualIp::address)
             .map(IpRange::withoutLength)
             .toList(),
@@ -255,6 +257,19 @@ public final class OverlayRouter {
         starting(network, service, tasks),
         tasks(tasks.stopping(), network),
         service.rules().hasStableNames());
+  }
+
+  /// A member's virtual address that is reserved for its next task is balanced while an earlier
+  /// task with another address serves or starts.
+  private static boolean isBalanced(VirtualIp ip, Service service, Tasks tasks) {
+    var running =
+        Stream.concat(tasks.serving().stream(), tasks.starting().stream())
+            .map(NamedTask::task)
+            .toList();
+    return !ip.isOfTask()
+        || (ServiceCluster.isMember(service)
+            && !running.isEmpty()
+            && running.stream().allMatch(task -> ip.isLackedBy(task)));
   }
 
   /// Between two containers, a stand-in has the address that the next one gets. So the name always
