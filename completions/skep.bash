@@ -236,8 +236,8 @@ _skep() {
     takes=' --ansi --confirm --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose create')
-    flags='--all-resources --ansi --build --compatibility --confirm --detach -d --dry-run --env-file --file -f --force-recreate --ignore-clusters --images-from --in-place --keep-data --movable --no-ansi --no-backups --no-build --no-deps --no-in-place --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-pull --remove-orphans --reset --restore --restore-at --restore-from --restore-skip --scale --send --share-data --start-empty --use-directory --verbose --wait --with-registry-auth --yes -y --help'
-    takes=' --ansi --confirm --env-file --file -f --images-from --parallel --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-skip --scale --send '
+    flags='--all-resources --ansi --build --compatibility --confirm --detach -d --dry-run --env-file --file -f --force-recreate --ignore-clusters --images-from --in-place --keep-data --movable --no-ansi --no-backups --no-build --no-deps --no-in-place --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-pull --remove-orphans --reset --restore --restore-at --restore-from --restore-member --restore-skip --scale --send --share-data --start-empty --use-directory --verbose --wait --with-registry-auth --yes -y --help'
+    takes=' --ansi --confirm --env-file --file -f --images-from --parallel --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-member --restore-skip --scale --send '
     ;;
   'compose down')
     flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --purge --remove-orphans --rmi --timeout -t --verbose --volumes -v --yes -y --help'
@@ -344,8 +344,8 @@ _skep() {
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose up')
-    flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --canary --canary-share --compatibility --confirm --detach -d --dry-run --env-file --exit-code-from --file -f --force-recreate --ignore-clusters --images-from --in-place --interrupt --keep-data --menu --movable --no-ansi --no-attach --no-backups --no-build --no-color --no-deps --no-in-place --no-log-prefix --no-recreate --no-start --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --renew-anon-volumes -V --reset --restore --restore-at --restore-from --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --use-directory --verbose --wait --wait-timeout --with-registry-auth --yes -y --help'
-    takes=' --ansi --attach --canary --canary-share --confirm --env-file --exit-code-from --file -f --images-from --no-attach --parallel --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-skip --scale --send --timeout -t --wait-timeout '
+    flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --canary --canary-share --compatibility --confirm --detach -d --dry-run --env-file --exit-code-from --file -f --force-recreate --ignore-clusters --images-from --in-place --interrupt --keep-data --menu --movable --no-ansi --no-attach --no-backups --no-build --no-color --no-deps --no-in-place --no-log-prefix --no-recreate --no-start --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --renew-anon-volumes -V --reset --restore --restore-at --restore-from --restore-member --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --use-directory --verbose --wait --wait-timeout --with-registry-auth --yes -y --help'
+    takes=' --ansi --attach --canary --canary-share --confirm --env-file --exit-code-from --file -f --images-from --no-attach --parallel --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-member --restore-skip --scale --send --timeout -t --wait-timeout '
     ;;
   'compose version')
     flags='--all-resources --ansi --compatibility --dry-run --env-file --file --format -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --short --verbose --help'
@@ -942,8 +942,8 @@ _skep() {
     takes=' --prefix '
     ;;
   'up')
-    flags='--canary --confirm --dry-run --env-file --file -f --force-recreate --no-build --no-deps --no-wait --profile --project-name -p --pull --quiet -q --remove-orphans --timeout --yes -y --images-from --keep-data --no-backups --share-data --start-empty --in-place --movable --no-in-place --use-directory --restore --restore-at --restore-from --restore-skip --build --canary-share --detach -d --ignore-clusters --interrupt --progress --project-directory --reset --send --wait --with-registry-auth --help'
-    takes=' --canary --confirm --env-file --file -f --profile --project-name -p --pull --timeout --images-from --restore-at --restore-from --restore-skip --canary-share --progress --project-directory --send --scale '
+    flags='--canary --confirm --dry-run --env-file --file -f --force-recreate --no-build --no-deps --no-wait --profile --project-name -p --pull --quiet -q --remove-orphans --timeout --yes -y --images-from --keep-data --no-backups --share-data --start-empty --in-place --movable --no-in-place --use-directory --restore --restore-at --restore-from --restore-member --restore-skip --build --canary-share --detach -d --ignore-clusters --interrupt --progress --project-directory --reset --send --wait --with-registry-auth --help'
+    takes=' --canary --confirm --env-file --file -f --profile --project-name -p --pull --timeout --images-from --restore-at --restore-from --restore-member --restore-skip --canary-share --progress --project-directory --send --scale '
     ;;
   'version')
     flags='--format -f --help'

@@ -53,6 +53,9 @@ public interface UserInterface {
   /// The beginning of the ID of the swarm whose backups are to be restored.
   Optional<String> chooseSwarm();
 
+  /// The name of the member of a cluster that a restore is to fill; empty without an answer.
+  Optional<String> chooseMember();
+
   /// Lists snapshots, and asks for one if it [#canAsk].
   ///
   /// @return empty unless the user names exactly one of them

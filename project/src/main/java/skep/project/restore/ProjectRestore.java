@@ -81,9 +81,14 @@ public final class ProjectRestore {
   /// @param swarm the beginning of the ID of the swarm that made the backups
   /// @param at snapshots after this time are not used
   /// @param skipped volumes that start as they are, or empty
+  /// @param members the services to fill, one for each cluster of named services
   @RecordBuilder
   public record RestoreOptions(
-      Optional<String> swarm, Optional<Instant> at, List<String> skipped, boolean isDry)
+      Optional<String> swarm,
+      Optional<Instant> at,
+      List<String> skipped,
+      List<String> members,
+      boolean isDry)
       implements RestoreOptionsBuilder.With {}
 
   private final ProjectContext context;
@@ -231,7 +236,7 @@ public final class ProjectRestore {
     var homes = homes();
     directories.forEach(directory -> homes.putIfAbsent(directory.name(), directory.node()));
     var aliases = VolumeAliases.ofLabels(history.at(Instant.MAX).keptAs());
-    leaveMembersEmpty(wanted, snapshots, aliases);
+    leaveMembersEmpty(wanted, snapshots, aliases, isDeployed);
     var point =
         new RestorePoint(
             options.at(), context.ui(), each -> BackupClient.holdOn(context, each), this::describe);
@@ -257,14 +262,20 @@ public final class ProjectRestore {
   }
 
   private void leaveMembersEmpty(
-      Set<String> wanted, List<FoundSnapshot> snapshots, VolumeAliases aliases) {
+      Set<String> wanted,
+      List<FoundSnapshot> snapshots,
+      VolumeAliases aliases,
+      boolean isDeployed) {
     var until = options.at().orElse(Instant.MAX);
     new MemberRestores(
             data.uses().stream().filter(use -> !data.isExcluded(use)).toList(),
             wanted,
-            options.skipped(),
+            options,
+            isDeployed,
             snapshots.stream().filter(it -> !it.snapshot().takenAt().isAfter(until)).toList(),
-            aliases)
+            aliases,
+            context.ui(),
+            this::describe)
         .startingEmpty(SpecJson.read(specs).values())
         .forEach(
             (cluster, volumes) -> {

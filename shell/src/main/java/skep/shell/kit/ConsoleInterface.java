@@ -102,6 +102,11 @@ public record ConsoleInterface(Console console) implements UserInterface {
   }
 
   @Override
+  public Optional<String> chooseMember() {
+    return Optional.of(word("Service to fill: ")).filter(name -> !name.isEmpty());
+  }
+
+  @Override
   public Optional<BackupSnapshot> chooseSnapshot(
       List<BackupSnapshot> offered, Function<BackupSnapshot, String> describe) {
     offered.forEach(

@@ -89,6 +89,9 @@ public final class UpCommand {
                 "--restore-from",
                 "string",
                 "With --restore: ID of the swarm that made the backups"),
+            Option.many(
+                "--restore-member",
+                "With --restore: fill this service of a cluster; it must become the primary"),
             Option.many("--restore-skip", "With --restore: start this volume as it is, or empty"))
         .group(
             "Other options",

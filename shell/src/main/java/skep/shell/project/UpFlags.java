@@ -179,8 +179,12 @@ public record UpFlags(
     var at =
         arguments.parsed("--restore-at", text -> TimeFlag.parse(text, pacer.now(), pacer.zone()));
     var skipped = arguments.texts("--restore-skip");
+    var members = arguments.texts("--restore-member");
     if (arguments.isOn("--restore")) {
-      return Optional.of(new RestoreOptions(swarm, at, skipped, isDry));
+      return Optional.of(new RestoreOptions(swarm, at, skipped, members, isDry));
+    }
+    if (!members.isEmpty()) {
+      throw UserError.usage("--restore-member needs --restore", "");
     }
     if (swarm.isPresent() || at.isPresent() || !skipped.isEmpty()) {
       throw UserError.usage("--restore-at, --restore-from and --restore-skip need --restore", "");
