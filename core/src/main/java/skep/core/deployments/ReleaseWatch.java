@@ -24,12 +24,15 @@ import skep.core.urls.ReleaseEvidence.ReleaseKind;
 import skep.core.urls.ReleaseEvidence.ServiceEvidence;
 import skep.core.urls.ReleaseEvidence.UrlEvidence;
 import skep.core.urls.ReleaseJudge;
+import skep.core.urls.Surroundings;
+import skep.core.urls.Surroundings.Readiness;
+import skep.core.urls.Surroundings.ReleaseStage;
 import skep.core.urls.TaskPacer;
+import skep.core.urls.UrlPacer;
+import skep.core.urls.UrlPacer.UrlProbe;
 import skep.core.urls.UrlTargets;
 import skep.core.urls.UrlTargets.UrlTarget;
 import skep.core.urls.UrlWatch;
-import skep.core.urls.UrlWatch.Surroundings;
-import skep.core.urls.UrlWatch.UrlProbe;
 import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressFacts.NodeFacts;
 import skep.ingress.table.RouteOutcomes;
@@ -61,7 +64,7 @@ public final class ReleaseWatch {
   /// The routes' counters from the start of the release.
   private final Map<Match, RouteOutcomes> atStart;
 
-  private final TreeMap<String, UrlWatch> watches = new TreeMap<>();
+  private final TreeMap<String, UrlPacer> pacers = new TreeMap<>();
 
   /// By [#version]: when its first task was ready, and the latest counts of its two sides.
   private final TreeMap<String, Instant> readyAt = new TreeMap<>();
@@ -70,7 +73,7 @@ public final class ReleaseWatch {
   private final TreeSet<String> readyTasks = new TreeSet<>();
   private final TreeMap<String, UrlTarget> targets = new TreeMap<>();
   private final TreeSet<String> requiredUrls = new TreeSet<>();
-  private final TaskPacer pacer = new TaskPacer();
+  private final TaskPacer taskPacer = new TaskPacer();
   private long targetsRevision = -1;
   private Instant startedAt;
   private boolean isRolledOut;
@@ -128,56 +131,41 @@ public final class ReleaseWatch {
       hasGap |= serving.isEmpty() && services.getLast().observedAt().isEmpty();
     }
     boolean isStarting = services.stream().anyMatch(it -> it.observedAt().isEmpty());
-    // Another deployment may judge the versions that a repetition waits for.
-    boolean isUntouched =
-        release.kind() != ReleaseKind.REPETITION
-            && release.services().stream().noneMatch(it -> isTouched(state, it));
     if (timeout.isPositive() && targetsRevision != state.revision()) {
       findTargets(state, release, members);
     }
+    var around =
+        new Surroundings(
+            stage(state, release),
+            hasGap ? Readiness.GAP : isStarting ? Readiness.STARTING : Readiness.READY,
+            release.services().stream().map(Service::name).toList(),
+            members.stream()
+                .filter(it -> RolloutLabels.compares(it.labels()))
+                .map(Service::name)
+                .toList(),
+            requiredUrls,
+            oldTasks,
+            startedAt.plus(UpdateConfig.DEFAULT_MONITOR));
     var probes = new ArrayList<UrlProbe>();
     var urls = new ArrayList<UrlEvidence>();
     for (var target : targets.values()) {
-      var watch = watches.computeIfAbsent(target.name(), _ -> watch(state, release, target, now));
+      var pacer = pacers.computeIfAbsent(target.name(), _ -> pacer(state, release, target, now));
       var own =
           release.services().stream().filter(it -> it.name().equals(target.service())).findFirst();
-      boolean isRequired = requiredUrls.contains(target.name()) || watch.baseline().isFailing();
       if (!isRolledOut
           && !own.map(it -> readyAt.containsKey(version(it))).orElse(!readyAt.isEmpty())) {
         long siblings =
             targets.values().stream().filter(it -> it.service().equals(target.service())).count();
-        probes.addAll(
-            watch.probeBefore(target, isUntouched, isRequired, (int) siblings, oldTasks, now));
-        if (isUntouched && own.isEmpty() && target.backends().isEmpty()) {
-          watch.findNoTask(now);
-        }
+        probes.addAll(pacer.probeBefore(target, around, (int) siblings, now));
         continue;
       }
-      var observedAt = startedAt.plus(UpdateConfig.DEFAULT_MONITOR);
-      probes.addAll(
-          watch.probe(
-              target,
-              new Surroundings(own.isPresent(), oldTasks, hasGap, isStarting, observedAt),
-              now));
+      probes.addAll(pacer.probe(target, around, now));
+      var watch = pacer.watch();
       watch.count(ofUrl(counters, target));
-      boolean hasOldTasks =
-          target.backends().stream().anyMatch(it -> oldTasks.contains(it.taskId()));
-      var url =
-          watch.evidence(
-              target,
-              isRequired,
-              own.isPresent() && services.size() == 1,
-              hasOldTasks,
-              members.stream()
-                  .anyMatch(
-                      it ->
-                          it.name().equals(target.service())
-                              && RolloutLabels.compares(it.labels())),
-              isRolledOut,
-              UrlTargets.takenPort(state, release.stack(), target, nodes),
-              now);
+      var takenPort = UrlTargets.takenPort(state, release.stack(), target, nodes);
+      var url = watch.evidence(target, around, pacer.isOverdue(now), takenPort);
       urls.add(url);
-      if (hasOldTasks) {
+      if (!around.oldTasksOf(target).isEmpty()) {
         admitted
             .getOrDefault(target.service(), new ArrayList<>())
             .removeIf(task -> !watch.admits(url, task, timeout, now));
@@ -198,10 +186,20 @@ public final class ReleaseWatch {
             now);
     var baselines =
         targets.values().stream()
-            .map(it -> requireNonNull(watches.get(it.name())).measured(it, isRolledOut))
+            .map(it -> requireNonNull(pacers.get(it.name())).watch().measured(it, around.stage()))
             .toList();
     var result = new ReleaseResult(state, release, evidence, ReleaseJudge.decide(evidence));
     return new Step(probes, result.changes(counted, admitted, baselines));
+  }
+
+  private ReleaseStage stage(ClusterState state, OpenRelease release) {
+    // Another deployment may judge the versions that a repetition waits for.
+    boolean isUntouched =
+        release.kind() != ReleaseKind.REPETITION
+            && release.services().stream().noneMatch(it -> isTouched(state, it));
+    return isRolledOut
+        ? ReleaseStage.ROLLED_OUT
+        : isUntouched ? ReleaseStage.UNTOUCHED : ReleaseStage.ROLLING;
   }
 
   private ServiceEvidence evidence(
@@ -297,14 +295,14 @@ public final class ReleaseWatch {
         .forEach(it -> targets.putIfAbsent(it.name(), it));
   }
 
-  private UrlWatch watch(ClusterState state, OpenRelease release, UrlTarget target, Instant now) {
+  private UrlPacer pacer(ClusterState state, OpenRelease release, UrlTarget target, Instant now) {
     var admitted =
         release.services().stream()
             .flatMap(it -> Trials.of(state, it).comparison().flatMap(Comparison::admitted).stream())
             .flatMap(List::stream)
             .toList();
-    return new UrlWatch(
-        release.baseline(state, target.name(), ofUrl(atStart, target), now), admitted, pacer);
+    var baseline = release.baseline(state, target.name(), ofUrl(atStart, target), now);
+    return new UrlPacer(new UrlWatch(baseline, admitted), taskPacer);
   }
 
   private static RouteOutcomes ofUrl(Map<Match, RouteOutcomes> counters, UrlTarget target) {

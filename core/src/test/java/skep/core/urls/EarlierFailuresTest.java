@@ -12,6 +12,8 @@ import skep.core.urls.ProbeRequest.ProbeProtocol;
 import skep.core.urls.ReleaseEvidence.Interference;
 import skep.core.urls.ReleaseEvidence.ReleaseKind;
 import skep.core.urls.ReleaseEvidence.UrlEvidence;
+import skep.core.urls.Surroundings.Readiness;
+import skep.core.urls.Surroundings.ReleaseStage;
 import skep.core.urls.UrlTargets.UrlTarget;
 import skep.core.urls.WebPorts.Expectation;
 import skep.ingress.table.IngressTable.Backend;
@@ -39,15 +41,17 @@ class EarlierFailuresTest {
   @CsvSource({"true, worker-1, true", "false, worker-1, false", "true, admin-1, false"})
   void a_late_failure_counts_only_if_a_task_that_stays_has_hung(
       boolean hangs, String stopped, boolean wasDown) {
-    var watch = new UrlWatch(FRESH, List.of(), new TaskPacer());
+    var watch = new UrlWatch(FRESH, List.of());
+    var pacer = new UrlPacer(watch, new TaskPacer());
     var asked = START.plusSeconds(60);
-    var probe = watch.probeBefore(TARGET, true, true, 1, List.of(stopped), asked).getFirst();
-    var _ = watch.probeBefore(TARGET, false, true, 1, List.of(), asked.plusSeconds(1));
+    var probe =
+        pacer.probeBefore(TARGET, around(ReleaseStage.UNTOUCHED, stopped), 1, asked).getFirst();
+    var _ = pacer.probeBefore(TARGET, around(ReleaseStage.ROLLING), 1, asked.plusSeconds(1));
 
     var reply = hangs ? new ProbeReply.Silent() : new ProbeReply.Closed();
     probe.onReply().accept(reply, asked.plusSeconds(30));
 
-    assertThat(watch.measured(TARGET, true).wasDown()).isEqualTo(wasDown);
+    assertThat(watch.measured(TARGET, ReleaseStage.ROLLED_OUT).wasDown()).isEqualTo(wasDown);
   }
 
   @ParameterizedTest
@@ -69,6 +73,17 @@ class EarlierFailuresTest {
 
     assertThat(decide(kind, url, 120))
         .isInstanceOf(fails ? ReleaseDecision.Worse.class : ReleaseDecision.Succeeded.class);
+  }
+
+  private static Surroundings around(ReleaseStage stage, String... oldTasks) {
+    return new Surroundings(
+        stage,
+        Readiness.READY,
+        List.of("worker"),
+        List.of(),
+        List.of(FRESH.url()),
+        List.of(oldTasks),
+        START);
   }
 
   /// Four requests a second that repeat `period`, in which `1` is a failure.

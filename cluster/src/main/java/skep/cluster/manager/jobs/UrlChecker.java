@@ -20,7 +20,7 @@ import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.core.urls.ProbeReply;
 import skep.core.urls.ProbeRequest;
-import skep.core.urls.UrlWatch.UrlProbe;
+import skep.core.urls.UrlPacer.UrlProbe;
 import skep.ingress.table.IngressFacts;
 import skep.ingress.table.IngressTable.Backend;
 import skep.model.ClusterObject;

@@ -1,0 +1,54 @@
+package skep.core.urls;
+
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import skep.core.urls.UrlTargets.UrlTarget;
+import skep.ingress.table.IngressTable.Backend;
+
+/// How a release stands around its URLs at one moment.
+///
+/// @param changed names of the services that the release changes
+/// @param compared names of the services whose visitors are counted
+/// @param requiredUrls names of the URLs that have to work, even if they do not now
+/// @param oldTasks ids of the serving tasks that the release replaces, in all its services
+/// @param observedAt until then the leader's requests keep their pace
+public record Surroundings(
+    ReleaseStage stage,
+    Readiness readiness,
+    List<String> changed,
+    Collection<String> compared,
+    Collection<String> requiredUrls,
+    Collection<String> oldTasks,
+    Instant observedAt) {
+
+  /// How far the release has come.
+  public enum ReleaseStage {
+    /// It has neither started nor stopped a task yet.
+    UNTOUCHED,
+    ROLLING,
+    /// Only the new version serves.
+    ROLLED_OUT
+  }
+
+  /// Whether the services of the release and their dependencies have tasks.
+  public enum Readiness {
+    READY,
+    /// A service of the release awaits its first new task.
+    STARTING,
+    /// A service of the release has no task yet, or a dependency is down.
+    GAP
+  }
+
+  boolean changes(UrlTarget target) {
+    return changed.contains(target.service());
+  }
+
+  public List<Backend> oldTasksOf(UrlTarget target) {
+    return target.backends().stream().filter(it -> oldTasks.contains(it.taskId())).toList();
+  }
+
+  List<Backend> newTasksOf(UrlTarget target) {
+    return target.backends().stream().filter(it -> !oldTasks.contains(it.taskId())).toList();
+  }
+}
