@@ -19,7 +19,7 @@ public final class CanaryJudge {
   private static final double[] RISK_RATIOS = {2, 8, 64};
 
   /// It takes 4 failed visitors against none at a share of 10 %, and 11 at 50 %.
-  private static final double PROOF = 500;
+  public static final double PROOF = 500;
 
   /// From here on, a version that has not failed has not passed either.
   private static final double SUSPICION = 5;

@@ -3,6 +3,7 @@ package skep.core.deployments;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import skep.core.revisions.BadReleases;
 import skep.core.store.ClusterState;
 import skep.core.urls.UsualErrors;
@@ -46,9 +47,12 @@ public record GoodRelease(String stack, Instant from, Instant until) {
         baseline
             .map(it -> new RouteOutcomes.Outcome(until, it.requests(), it.failed()))
             .orElse(new RouteOutcomes.Outcome(until, 0, 0));
-    var usual = UsualErrors.either(latest, UsualErrors.of(recorded, from, until));
+    var usual = UsualErrors.either(latest, UsualErrors.of(recorded, from));
+    // A page that always fails may get only one visitor a day, so a burst of any age counts.
+    var bursts =
+        Stream.concat(Stream.of(latest), recorded.stream().filter(it -> !it.time().isBefore(from)));
     return baseline.filter(UrlBaseline::wasDown).isEmpty()
         && UsualErrors.areExceeded(usual, failure)
-        && !UsualErrors.areRepeated(recorded, from, failure);
+        && bursts.noneMatch(it -> UsualErrors.areRepeated(it.failed(), failure.failed()));
   }
 }

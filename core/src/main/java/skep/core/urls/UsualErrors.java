@@ -1,31 +1,34 @@
 package skep.core.urls;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import skep.core.canary.CanaryJudge;
 import skep.ingress.table.RouteOutcomes;
+import skep.ingress.table.RouteOutcomes.Outcome;
 
-/// How often a route failed under a good release, and whether it fails clearly more often now.
+/// The baseline of a route, for the verdict of a release and for blame.
 ///
-/// Errors come in bursts, as when somebody reloads a broken page. An average would hide that a
-/// burst is nothing new, so the worst period stands for the release if it had more than stray
-/// errors.
+/// 1. The baseline is how the route usually responded under the good release, or how its newest
+///    requests still fail, if that is worse.
+/// 2. An outage that has ended is no part of it: neither a period that is clearly worse than the
+///    median, nor anything before a recovery.
+/// 3. A small burst, as when somebody reloads a broken page, excuses a number of failures.
 public final class UsualErrors {
   /// Fewer failures in one period may all be those of one page load.
   private static final int BURST_FAILURES = 3;
-
-  /// The share of errors in an older burst does not stand for the release, so that one outage does
-  /// not excuse all errors for a day.
-  private static final Duration BURST_AGE = Duration.ofHours(1);
 
   /// A burst of up to so many failures may be one visitor on a broken page. More are an outage.
   private static final int VISIT_FAILURES = 20;
 
   /// The next visitor of that page may reload it so many times as often.
   private static final int VISIT_FACTOR = 2;
+
+  /// A route has recovered only if its share of failures has fallen by this factor, because the mix
+  /// of pages varies.
+  private static final int RECOVERY_FACTOR = 2;
+
+  private static final Outcome NONE = new Outcome(Instant.EPOCH, 0, 0);
 
   private UsualErrors() {}
 
@@ -34,68 +37,122 @@ public final class UsualErrors {
   ///
   /// @param since when the release that serves got its verdict. A window that began earlier is left
   ///   out, because the errors of a start or of a failed release would dominate so few windows
-  public static RouteOutcomes.Outcome of(RouteOutcomes counters, Instant since, Instant now) {
+  public static Outcome of(RouteOutcomes counters, Instant since, Instant now) {
     if (counters.isExpired(now)) {
-      return new RouteOutcomes.Outcome(now, 0, 0);
+      return NONE;
     }
-    var latest = withAbandoned(sum(counters.reports()));
+    var reports = counters.reports().reversed().stream().map(UsualErrors::withAbandoned).toList();
+    var newest = sinceRecovery(reports, 0);
     var windows =
         counters.windows().windows().reversed().stream()
             .filter(it -> !it.time().isBefore(since))
             .map(UsualErrors::withAbandoned)
             .toList();
-    return either(latest, of(windows, since, now));
+    return either(newest, unlessEnded(of(windows, since), newest));
   }
 
+  /// The sum of the usual periods. The median period alone would have too few requests for a
+  /// comparison, and on a quiet route no failure at all.
+  ///
   /// @param periods oldest first, each with the time of its beginning
-  /// @param since when the good release began. The period around that time may have errors of the
-  ///   release before, so it counts only towards the average
-  /// @param until when the good release was left
-  public static RouteOutcomes.Outcome of(
-      List<RouteOutcomes.Outcome> periods, Instant since, Instant until) {
+  /// @param since when the good release began
+  public static Outcome of(List<Outcome> periods, Instant since) {
     int earlier = (int) periods.stream().filter(it -> it.time().isBefore(since)).count();
-    var all = sum(periods.subList(Math.max(0, earlier - 1), periods.size()));
-    var own = periods.stream().skip(earlier).filter(it -> it.time().plus(BURST_AGE).isAfter(until));
-    return worst(own, all);
+    var own = periods.subList(Math.max(0, earlier - 1), periods.size());
+    var median = median(own);
+    var usual =
+        own.stream().filter(it -> it.failed() <= VISIT_FAILURES || !areExceeded(median, it));
+    return sinceRecovery(usual.toList(), VISIT_FAILURES);
   }
 
-  /// Combines two results, which may have requests in common.
-  public static RouteOutcomes.Outcome either(
-      RouteOutcomes.Outcome one, RouteOutcomes.Outcome other) {
-    return worst(Stream.of(one, other), one.requests() >= other.requests() ? one : other);
+  /// The worse of two results, which may have requests in common. Stray errors do not make a result
+  /// worse than one of more requests.
+  public static Outcome either(Outcome one, Outcome other) {
+    if (one.requests() < other.requests()) {
+      return either(other, one);
+    }
+    return other.failed() >= BURST_FAILURES && share(other) > share(one) ? other : one;
+  }
+
+  /// Returns `later` if it shows that `earlier` was an outage that has ended, and else `earlier`.
+  public static Outcome unlessEnded(Outcome earlier, Outcome later) {
+    boolean hasEnded = earlier.failed() > VISIT_FAILURES && recovery(earlier, later) > 0;
+    return hasEnded ? later : earlier;
   }
 
   /// Without enough requests on both sides, it is false.
-  public static boolean areExceeded(RouteOutcomes.Outcome usual, RouteOutcomes.Outcome now) {
+  public static boolean areExceeded(Outcome usual, Outcome now) {
     return CanaryJudge.fails(new UrlSample(List.of(now)).against(usual.requests(), usual.failed()));
   }
 
-  /// Whether the good release had a small burst of about as many failures, however long ago. A page
-  /// that always fails may get only one visitor a day.
-  public static boolean areRepeated(
-      List<RouteOutcomes.Outcome> periods, Instant since, RouteOutcomes.Outcome now) {
-    return periods.stream()
-        .filter(it -> !it.time().isBefore(since))
-        .filter(it -> it.failed() >= BURST_FAILURES && it.failed() <= VISIT_FAILURES)
-        .anyMatch(it -> now.failed() <= VISIT_FACTOR * it.failed());
+  /// Whether the earlier failures were a small burst, and those of now are about as many.
+  public static boolean areRepeated(long earlier, long now) {
+    return earlier >= BURST_FAILURES && earlier <= VISIT_FAILURES && now <= VISIT_FACTOR * earlier;
   }
 
-  private static RouteOutcomes.Outcome worst(
-      Stream<RouteOutcomes.Outcome> periods, RouteOutcomes.Outcome average) {
-    return Stream.concat(Stream.of(average), periods.filter(it -> it.failed() >= BURST_FAILURES))
-        .max(Comparator.comparingDouble(it -> (double) it.failed() / Math.max(1, it.requests())))
-        .orElseThrow();
+  /// All requests, with the share of failures of the median period. Each period weighs as much as
+  /// its requests.
+  private static Outcome median(List<Outcome> periods) {
+    long all = sum(periods).requests();
+    long seen = 0;
+    for (var it :
+        periods.stream().sorted(Comparator.comparingDouble(UsualErrors::share)).toList()) {
+      seen += it.requests();
+      if (2 * seen >= all) {
+        return new Outcome(it.time(), all, Math.round(all * share(it)));
+      }
+    }
+    return NONE;
   }
 
-  private static RouteOutcomes.Outcome sum(List<RouteOutcomes.Outcome> periods) {
-    return periods.stream()
-        .reduce(new RouteOutcomes.Outcome(Instant.EPOCH, 0, 0), RouteOutcomes.Outcome::plus);
+  /// The sum of the periods after the last recovery, or of all.
+  ///
+  /// @param kept a recovery leaves out only more failures than these
+  private static Outcome sinceRecovery(List<Outcome> periods, int kept) {
+    var all = sum(periods);
+    var before = NONE;
+    double clearest = 0;
+    int from = 0;
+    for (int i = 1; i < periods.size(); i++) {
+      before = before.plus(periods.get(i - 1));
+      var after =
+          new Outcome(
+              all.time(), all.requests() - before.requests(), all.failed() - before.failed());
+      if (before.failed() > kept && recovery(before, after) > clearest) {
+        clearest = recovery(before, after);
+        from = i;
+      }
+    }
+    return from == 0 ? all : sinceRecovery(periods.subList(from, periods.size()), kept);
+  }
+
+  /// Positive if failures have clearly become rarer: a likelihood-ratio test for a change point.
+  /// [CanaryJudge] weighs only failures, so it cannot see that in a few good requests.
+  private static double recovery(Outcome before, Outcome after) {
+    double ratio = logLikelihood(before) + logLikelihood(after) - logLikelihood(before.plus(after));
+    return RECOVERY_FACTOR * share(after) < share(before) ? ratio - Math.log(CanaryJudge.PROOF) : 0;
+  }
+
+  private static double logLikelihood(Outcome period) {
+    double share = share(period);
+    long good = period.requests() - period.failed();
+    return share == 0 || good <= 0
+        ? 0
+        : period.failed() * Math.log(share) + good * Math.log1p(-share);
+  }
+
+  private static double share(Outcome period) {
+    return (double) period.failed() / Math.max(1, period.requests());
+  }
+
+  private static Outcome sum(List<Outcome> periods) {
+    return periods.stream().reduce(NONE, Outcome::plus);
   }
 
   /// A task may still respond to a client that has left, so `requests` may include the abandoned
   /// ones.
-  private static RouteOutcomes.Outcome withAbandoned(RouteOutcomes.Outcome period) {
+  private static Outcome withAbandoned(Outcome period) {
     long failed = period.failed() + period.abandoned();
-    return new RouteOutcomes.Outcome(period.time(), Math.max(period.requests(), failed), failed);
+    return new Outcome(period.time(), Math.max(period.requests(), failed), failed);
   }
 }

@@ -76,7 +76,12 @@ record VisitsRule(ReleaseEvidence release, UrlEvidence url, UrlSample visits, Fi
     boolean isDue = url.interference() == Interference.NONE && !release.mayBeStarting(url);
     boolean isOpen = await(isDue ? trouble.start().plus(Trials.DOUBT_TIME) : release.end());
     boolean isProven = CanaryJudge.fails(againstBaseline(trouble)) || (mustProveCure() && !isOpen);
-    if (isDue && isProven && lasting.failed() >= FAILURES_MIN && lasting.share() > limit()) {
+    boolean isNew = !UsualErrors.areRepeated(url.baseline().failed(), trouble.failed());
+    if (isDue
+        && isProven
+        && isNew
+        && lasting.failed() >= FAILURES_MIN
+        && lasting.share() > limit()) {
       findings.failsVisitors(
           url,
           "%s fails its visitors: %d of %d requests failed, and %d of %d with the last good release"

@@ -48,6 +48,8 @@ class ReleaseJudgeTest {
           CHANGE     | optional | down   | NONE   | -      | -      | 1   | http://shop.test was down before this release, and still is: it answers with status 500
           CHANGE     | route    | down   | NONE   | -      | -      | 1   | http://shop.test was down before this release, and still is: it answers with status 500
           CHANGE     | route    | good   | NONE   | 0      | 01     | 14  | skep.compose.compare=false on proxy
+          CHANGE     | route    | burst  | NONE   | 0      | 001    | 16  | WaitUntil
+          CHANGE     | route    | burst  | NONE   | 0      | 001    | 20  | 26 of 78 requests failed, and 12 of 2000 with the last good release
           CHANGE     | route    | failed | NONE   | 0      | 01     | 14  | 28 of 55 requests failed, and 0 of 100 with the last good release
           CHANGE     | route    | failed | NONE   | 0      | -      | 29  | WaitUntil
           CHANGE     | route    | failed | NONE   | 0      | -      | 30  | its URL answered; no visitors came
@@ -81,6 +83,8 @@ class ReleaseJudgeTest {
             !type.equals("optional"),
             false,
             new UrlBaseline(target.name(), 100, 0, false, before.equals("failed"), false)
+                .withRequests(before.equals("burst") ? 2000 : 100)
+                .withFailed(before.equals("burst") ? 12 : 0)
                 .withFailure(
                     Optional.of("it answers with status 500").filter(_ -> before.equals("down"))),
             other,

@@ -36,6 +36,11 @@ class UsualErrorsTest {
           far more than that old burst        | 0/50 6/6 0/9000 0/0 0/9000   | 20/26 | true
           a burst of the release before it    | 6/26 0/9000                  | 6/26  | true
           the errors of the release before it | 60/60 0/9000                 | 30/60 | true
+          an outage a moment ago              | 0/9000 0/9000 900/900        | 30/60 | true
+          an outage for most of the time      | 0/50 900/900 900/900 0/100   | 30/60 | true
+          a small burst excuses no share      | 0/5000 3/3 0/5000            | 500/500 | true
+          a quiet route with a broken page    | 0/3 0/3 2/3 0/3 2/3          | 15/60 | false
+          a share that varies                 | 30/90 300/900 270/900 150/900 | 30/90 | false
           a steady share                      | 200/1000 200/1000            | 15/60 | false
           """)
   void errors_are_worse_only_if_they_are_clearly_more_frequent(
@@ -52,6 +57,48 @@ class UsualErrorsTest {
     assertThat(good.isExceeded(ClusterState.EMPTY, "http://shop.test", outcome(time, now), periods))
         .as(name)
         .isEqualTo(isWorse);
+  }
+
+  /// Each phase is `seconds:percent`, where the percentage of the requests fails evenly. The node
+  /// reports every two seconds.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # case                           | requests/s | phases              | least % | most %
+          an outage has ended              | 21         | 20:0 12:100 68:0    | 0       | 0
+          it has ended a moment ago        | 21         | 80:0 12:100 2:0     | 0       | 0
+          it filled all windows            | 21         | 300:100 2:0         | 0       | 0
+          it hit only some pages           | 21         | 300:33 10:0         | 0       | 0
+          a broken page is left            | 21         | 300:100 10:33       | 30      | 36
+          it has ended on a quiet route    | 1          | 60:0 40:100 12:0    | 0       | 0
+          a long one, on a quiet route     | 1          | 600:100 6:0         | 0       | 0
+          a small one is a number          | 3          | 80:0 4:100 4:0      | 1       | 5
+          an outage goes on                | 21         | 90:0 8:100          | 100     | 100
+          it goes on, on a quiet route     | 1          | 200:0 24:67         | 60      | 70
+          a second one has begun           | 21         | 60:100 30:0 8:67    | 60      | 70
+          a steady share has a short pause | 3          | 90:10 8:0           | 8       | 10
+          """)
+  void the_baseline_is_the_usual_share_or_that_which_still_fails(
+      String name, int rate, String phases, int least, int most) {
+    var counters = RouteOutcomes.NONE;
+    var now = Instant.EPOCH;
+    for (var phase : phases.split(" ")) {
+      int seconds = Integer.parseInt(phase.substring(0, phase.indexOf(':')));
+      long percent = Long.parseLong(phase.substring(phase.indexOf(':') + 1));
+      for (long sent = 0; sent < (long) seconds * rate; sent += 2L * rate) {
+        long failed = (sent + 2L * rate) * percent / 100 - sent * percent / 100;
+        now = now.plusSeconds(2);
+        counters = counters.with(new Outcome(now, 2L * rate, failed));
+      }
+    }
+
+    var usual = UsualErrors.of(counters, Instant.EPOCH, now);
+
+    assertThat(100.0 * usual.failed() / usual.requests())
+        .as(name)
+        .isBetween(1.0 * least, 1.0 * most);
   }
 
   /// The route gets 20 requests a second, and all fail until the release's verdict.

@@ -39,9 +39,6 @@ final class AppRun {
   private static final int OLD = 1;
   private static final int NEW = 2;
 
-  /// The visitors use the first release for this long.
-  private static final Duration BETWEEN_RELEASES = Duration.ofSeconds(12);
-
   /// The default of `--timeout`, with the canary's time and a margin.
   private static final Duration DEADLINE = Duration.ofMinutes(6);
 
@@ -154,7 +151,14 @@ final class AppRun {
     boolean hasSucceeded = up(UP).hasSucceeded();
     require(hasSucceeded, Wrong.GOOD_FAILS, "the first release fails");
     tasks.endFirstRelease();
-    world.runFor(BETWEEN_RELEASES);
+    if (cell.row().has(Trait.RELOADS)) {
+      visitors.reloadAfter(cell.row().pause().dividedBy(3));
+      visitors.reloadAfter(cell.row().pause().plusSeconds(2));
+    }
+    if (cell.row().has(Trait.QUIET_BEFORE)) {
+      visitors.stayAway(cell.row().pause());
+    }
+    world.runFor(cell.row().pause());
     return hasSucceeded;
   }
 

@@ -35,7 +35,7 @@ final class AppTasks implements SimProxy.Tasks {
   private Optional<Instant> newVersionAt = Optional.empty();
   private List<String> behindName = List.of();
   private long behindNameRevision;
-  private boolean isAfterFirstRelease;
+  private Optional<Instant> firstReleaseAt = Optional.empty();
   private boolean hasOldVersionReturned;
   private int probes;
 
@@ -49,7 +49,7 @@ final class AppTasks implements SimProxy.Tasks {
   }
 
   void endFirstRelease() {
-    isAfterFirstRelease = true;
+    firstReleaseAt = Optional.of(world.now());
   }
 
   /// The version of each task of the service that runs and was not told to stop.
@@ -99,8 +99,8 @@ final class AppTasks implements SimProxy.Tasks {
     return switch (broken) {
       case NOTHING -> false;
       case ONE_PAGE -> path.equals(Application.PAGE);
-      case THIS_URL -> isAfterFirstRelease && path.equals(Application.HOME);
-      case OTHER_URL, OTHER_SERVICE -> isAfterFirstRelease && path.equals(Broken.PATH);
+      case THIS_URL -> firstReleaseAt.isPresent() && path.equals(Application.HOME);
+      case OTHER_URL, OTHER_SERVICE -> firstReleaseAt.isPresent() && path.equals(Broken.PATH);
     };
   }
 
@@ -255,8 +255,8 @@ final class AppTasks implements SimProxy.Tasks {
     }
 
     @Override
-    public boolean isAfterFirstRelease() {
-      return isAfterFirstRelease;
+    public double sinceFirstRelease() {
+      return firstReleaseAt.map(AppTasks.this::secondsSince).orElse(-1.0);
     }
 
     @Override

@@ -18,6 +18,8 @@ final class AppVisitors {
   static final Duration STREAM_TIME = Duration.ofSeconds(20);
 
   private static final Duration BETWEEN_PAGES = Duration.ofMillis(150);
+  private static final int RELOADS = 12;
+  private static final Duration BETWEEN_RELOADS = Duration.ofSeconds(2);
   private static final double BOT_RATE_FACTOR = 1.6;
 
   private final SimScheduler world;
@@ -26,6 +28,7 @@ final class AppVisitors {
   private final Random random;
   private final List<Entrance> entrances = new ArrayList<>();
   private int clients;
+  private boolean isQuiet;
   private Counts counts = new Counts();
 
   private record Entrance(SimIngress ingress, SimProxy proxy) {}
@@ -119,6 +122,23 @@ final class AppVisitors {
     }
   }
 
+  /// The visitor of [Trait#RELOADS] comes after `delay`, and stays for longer than a restart may
+  /// take.
+  void reloadAfter(Duration delay) {
+    var client = new Client("visitor " + ++clients, KeptCookies.ALL);
+    for (int i = 0; i < RELOADS; i++) {
+      world.schedule(
+          delay.plus(BETWEEN_RELOADS.multipliedBy(i)),
+          () -> request(client, Application.BOTS_PAGE));
+    }
+  }
+
+  /// Only about one request a second comes during this time.
+  void stayAway(Duration time) {
+    isQuiet = true;
+    world.schedule(time, () -> isQuiet = false);
+  }
+
   /// Begins a period. Its counts grow until its last request has ended.
   Counts count() {
     counts = new Counts();
@@ -135,6 +155,9 @@ final class AppVisitors {
   }
 
   private void visit() {
+    if (isQuiet && random.nextInt(cell.traffic().rate) > 0) {
+      return;
+    }
     var kept =
         cell.row().has(Trait.ONLY_STICKY_COOKIES)
             ? KeptCookies.ONLY_STICKY

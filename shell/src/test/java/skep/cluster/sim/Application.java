@@ -11,12 +11,14 @@ import java.util.function.Function;
 ///
 /// @param source where this behaviour was seen, or what software has it
 /// @param flaw empty for a good version
+/// @param pause how long the visitors use the first release
 record Application(
     String name,
     String source,
     Optional<Flaw> flaw,
     Set<Trait> traits,
     Life life,
+    Duration pause,
     Function<Call, Reply> behaviour) {
   /// The project's URL, which is all that skep's probe asks for.
   static final String HOME = "/";
@@ -27,8 +29,10 @@ record Application(
   /// What each visitor loads.
   static final List<String> PAGES = List.of(HOME, PAGE, API);
 
-  /// Only the bot asks for it.
+  /// Only the bot and the visitor of [Trait#RELOADS] ask for it.
   static final String BOTS_PAGE = "/feed";
+
+  static final Duration USUAL_PAUSE = Duration.ofSeconds(12);
 
   enum Trait {
     /// Some requests fail for a reason that is not the new version.
@@ -39,6 +43,11 @@ record Application(
     NOTHING_WORKS,
     /// One client asks for [#BOTS_PAGE] more often than all visitors ask for anything.
     BOT,
+    /// One visitor reloads [#BOTS_PAGE] for a while between the releases, and again during the
+    /// second.
+    RELOADS,
+    /// Between the releases, only about one request a second comes.
+    QUIET_BEFORE,
     /// No visitor keeps any cookie but that of a sticky route.
     ONLY_STICKY_COOKIES,
     /// Visitors leave after 5 s without a response.
@@ -89,8 +98,12 @@ record Application(
     /// Whether the task is the first one of the new version.
     boolean isToFirstNewTask();
 
-    /// Whether the first release is over. The next one follows some seconds later.
-    boolean isAfterFirstRelease();
+    /// The seconds since the end of the first release; negative before that.
+    double sinceFirstRelease();
+
+    default boolean isAfterFirstRelease() {
+      return sinceFirstRelease() >= 0;
+    }
 
     /// The seconds since the first task of the new version has started; negative before that.
     double sinceNewVersion();
@@ -129,14 +142,19 @@ record Application(
   }
 
   Application with(Trait... all) {
-    return new Application(name, source, flaw, Set.of(all), life, behaviour);
+    return new Application(name, source, flaw, Set.of(all), life, pause, behaviour);
   }
 
   Application living(Life other) {
-    return new Application(name, source, flaw, traits, other, behaviour);
+    return new Application(name, source, flaw, traits, other, pause, behaviour);
+  }
+
+  Application pausing(int seconds) {
+    return new Application(
+        name, source, flaw, traits, life, Duration.ofSeconds(seconds), behaviour);
   }
 
   Application behaving(Function<Call, Reply> other) {
-    return new Application(name, source, flaw, traits, life, other);
+    return new Application(name, source, flaw, traits, life, pause, other);
   }
 }

@@ -11,8 +11,11 @@ import static skep.cluster.sim.Application.Trait.BOT;
 import static skep.cluster.sim.Application.Trait.FAULT_BEGINS_AND_LASTS;
 import static skep.cluster.sim.Application.Trait.NOTHING_WORKS;
 import static skep.cluster.sim.Application.Trait.ONLY_STICKY_COOKIES;
+import static skep.cluster.sim.Application.Trait.QUIET_BEFORE;
+import static skep.cluster.sim.Application.Trait.RELOADS;
 import static skep.cluster.sim.Application.Trait.REPLICAS_DIFFER;
 import static skep.cluster.sim.Application.Trait.SHARED_FAULT;
+import static skep.cluster.sim.Application.USUAL_PAUSE;
 
 import java.time.Duration;
 import java.util.List;
@@ -145,12 +148,29 @@ final class Applications {
               .behaving(when(call -> call.isToNewVersion() && !call.isToFirstNewTask(), ERROR))
               .with(REPLICAS_DIFFER));
 
-  static final List<Application> ALL = Stream.concat(GOOD.stream(), BAD.stream()).toList();
+  /// The first release had failures that are over when the second one begins.
+  static final List<Application> AFTER_FAILURES =
+      List.of(
+          afterOutage("after-outage", 12, 68),
+          afterOutage("just-after-outage", 12, 5),
+          afterOutage("after-long-outage", 120, 15),
+          afterOutage("after-quiet-outage", 40, 40).with(QUIET_BEFORE),
+          good(
+                  "reloads-again",
+                  "a visitor who reloads a broken page, and comes back",
+                  when(at(BOTS_PAGE), ERROR))
+              .with(SHARED_FAULT, RELOADS)
+              .pausing(75));
+
+  /// The place of a row decides what is [Broken] in its cells, so new rows go to the end.
+  static final List<Application> ALL =
+      Stream.of(GOOD, BAD, AFTER_FAILURES).flatMap(List::stream).toList();
 
   private Applications() {}
 
   private static Application good(String name, String source, Function<Call, Reply> behaviour) {
-    return new Application(name, source, Optional.empty(), Set.of(), Life.USUAL, behaviour);
+    return new Application(
+        name, source, Optional.empty(), Set.of(), Life.USUAL, USUAL_PAUSE, behaviour);
   }
 
   /// The new version gives `failure` to these shares of the requests for its three pages.
@@ -164,15 +184,29 @@ final class Applications {
         Optional.of(new Flaw(shares, delay, false)),
         Set.of(),
         Life.USUAL,
+        USUAL_PAUSE,
         when(
             call -> call.isToNewVersion() && call.happens(shares.get(PAGES.indexOf(call.path()))),
             failure));
   }
 
+  /// All requests fail for `outage` seconds, and then succeed for `calm` seconds. The release after
+  /// that fails two of the three pages.
+  private static Application afterOutage(String name, int outage, int calm) {
+    int start = 25;
+    var row = bad(name, "a query that fits no schema, deployed after an incident", ERROR, 0, 1, 1);
+    return row.pausing(start + outage + calm)
+        .behaving(
+            call ->
+                call.sinceFirstRelease() >= start && call.sinceFirstRelease() < start + outage
+                    ? ERROR
+                    : row.behaviour().apply(call));
+  }
+
   /// The new version responds well while it runs and listens.
   private static Application ending(String name, String source, Life life) {
     var flaw = new Flaw(List.of(0.0, 0.0, 0.0), life.crashesAt().orElse(Duration.ZERO), true);
-    return new Application(name, source, Optional.of(flaw), Set.of(), life, _ -> OK);
+    return new Application(name, source, Optional.of(flaw), Set.of(), life, USUAL_PAUSE, _ -> OK);
   }
 
   private static Function<Call, Reply> when(Predicate<Call> condition, Reply reply) {

@@ -33,7 +33,8 @@ class BrokenBeforeTest {
   @TempDir Path directory;
 
   private static Application behaving(Function<Call, Reply> behaviour) {
-    return new Application("own", "", Optional.empty(), Set.of(), Life.USUAL, behaviour);
+    return new Application(
+        "own", "", Optional.empty(), Set.of(), Life.USUAL, Application.USUAL_PAUSE, behaviour);
   }
 
   private static Application failing(Predicate<Call> condition) {
