@@ -7,6 +7,7 @@ import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
 import skep.core.urls.UrlTargets;
 import skep.core.urls.UrlTargets.UrlTarget;
+import skep.core.urls.UrlWatch;
 import skep.model.Deployment;
 import skep.model.Service;
 import skep.model.UrlCheck;
@@ -52,19 +53,11 @@ public final class DownUrls {
             deployment -> {
               var next =
                   baselines(deployment).stream()
-                      .map(it -> it.url().equals(down.url()) ? recovered(it) : it)
+                      .map(it -> it.url().equals(down.url()) ? UrlWatch.recovered(it) : it)
                       .toList();
               return deployment.withUrlCheck(
                   deployment.urlCheck().map(it -> it.withBaselines(next)));
             });
-  }
-
-  /// An outage that no release has caused says nothing about the releases after its end.
-  private static UrlBaseline recovered(UrlBaseline baseline) {
-    return baseline
-        .withFailure(Optional.empty())
-        .withFailsProbes(baseline.failsProbes() && !baseline.wasDown())
-        .withWasDown(false);
   }
 
   static Optional<UrlBaseline> baseline(Deployment deployment, String url) {

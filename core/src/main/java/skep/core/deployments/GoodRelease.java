@@ -43,10 +43,7 @@ public record GoodRelease(String stack, Instant from, Instant until) {
             .filter(it -> it.changesServices() && it.endedAt().orElse(Instant.MAX).isAfter(until))
             .findFirst()
             .flatMap(it -> DownUrls.baseline(it, url));
-    var latest =
-        baseline
-            .map(it -> new RouteOutcomes.Outcome(until, it.requests(), it.failed()))
-            .orElse(new RouteOutcomes.Outcome(until, 0, 0));
+    var latest = baseline.map(UsualErrors::of).orElse(new RouteOutcomes.Outcome(until, 0, 0));
     var usual = UsualErrors.either(latest, UsualErrors.of(recorded, from));
     // A page that always fails may get only one visitor a day, so a burst of any age counts.
     var bursts =

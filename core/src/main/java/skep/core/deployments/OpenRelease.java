@@ -131,6 +131,14 @@ public record OpenRelease(String stack, Optional<Deployment> deployment, List<Se
                             stored.isFailing()
                                 || it.endedAt().orElse(now).plus(AFTERMATH).isAfter(now)))
         .findFirst()
+        .map(stored -> kind() == ReleaseKind.ROLLBACK ? stored : withoutEndedOutage(stored, usual))
         .orElse(measured.withFailure(known).withWasDown(known.isPresent()));
+  }
+
+  /// A stored baseline may be from an outage. A rollback keeps it, because the release that it
+  /// undoes may be what has ended the failures.
+  private static UrlBaseline withoutEndedOutage(UrlBaseline stored, RouteOutcomes.Outcome now) {
+    var usual = UsualErrors.unlessEnded(UsualErrors.of(stored), now);
+    return stored.withRequests(usual.requests()).withFailed(usual.failed());
   }
 }

@@ -61,6 +61,14 @@ public final class UrlWatch {
     answered.addAll(admitted);
   }
 
+  /// An outage that no release has caused says nothing about the releases after its end.
+  public static UrlBaseline recovered(UrlBaseline baseline) {
+    return baseline
+        .withFailure(Optional.empty())
+        .withFailsProbes(baseline.failsProbes() && !baseline.wasDown())
+        .withWasDown(false);
+  }
+
   /// The baseline with what the leader's requests have shown so far.
   public UrlBaseline measured(UrlTarget target, ReleaseStage stage) {
     var ofOld = wasDown() || !oldServesWell() ? lastOldBad : Optional.<ProbeReply>empty();
@@ -111,6 +119,9 @@ public final class UrlWatch {
       boolean hasHung = reply instanceof ProbeReply.Silent && !leaving.contains(taskId);
       if (reply.isGood() || servedBefore.isPresent() || hasHung) {
         before = withOld(before, reply, at);
+      }
+      if (reply.isGood() && baseline.wasDown()) {
+        baseline = recovered(baseline);
       }
       if (reply.isGood() && !isRequired) {
         baseline = baseline.asWorking();

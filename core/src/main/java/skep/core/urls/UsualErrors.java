@@ -6,6 +6,7 @@ import java.util.List;
 import skep.core.canary.CanaryJudge;
 import skep.ingress.table.RouteOutcomes;
 import skep.ingress.table.RouteOutcomes.Outcome;
+import skep.model.UrlCheck.UrlBaseline;
 
 /// The baseline of a route, for the verdict of a release and for blame.
 ///
@@ -76,8 +77,11 @@ public final class UsualErrors {
 
   /// Returns `later` if it shows that `earlier` was an outage that has ended, and else `earlier`.
   public static Outcome unlessEnded(Outcome earlier, Outcome later) {
-    boolean hasEnded = earlier.failed() > VISIT_FAILURES && recovery(earlier, later) > 0;
-    return hasEnded ? later : earlier;
+    return recovery(earlier, later) > 0 ? later : earlier;
+  }
+
+  public static Outcome of(UrlBaseline stored) {
+    return new Outcome(Instant.EPOCH, stored.requests(), stored.failed());
   }
 
   /// Without enough requests on both sides, it is false.

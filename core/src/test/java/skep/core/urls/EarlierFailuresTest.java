@@ -54,6 +54,26 @@ class EarlierFailuresTest {
     assertThat(watch.measured(TARGET, ReleaseStage.ROLLED_OUT).wasDown()).isEqualTo(wasDown);
   }
 
+  /// The release begins before the leader has asked the URL again.
+  @ParameterizedTest
+  @CsvSource({"true, false", "false, true"})
+  void a_good_response_ends_an_outage_but_not_the_fault_of_a_release(
+      boolean wasDown, boolean staysFailing) {
+    var stored = FRESH.withFailsProbes(true).withWasDown(wasDown).withFailure(Optional.of("500"));
+    var watch = new UrlWatch(stored, List.of());
+    var asked = START.plusSeconds(60);
+
+    new UrlPacer(watch, new TaskPacer())
+        .probeBefore(TARGET, around(ReleaseStage.UNTOUCHED), 1, asked)
+        .getFirst()
+        .onReply()
+        .accept(new ProbeReply.Status(200, false), asked);
+
+    var measured = watch.measured(TARGET, ReleaseStage.ROLLING);
+    assertThat(measured.wasDown()).isFalse();
+    assertThat(measured.isFailing()).isEqualTo(staysFailing);
+  }
+
   @ParameterizedTest
   @CsvSource({"00001, 01, 01, false", "00000, 01, 01, true", "00001, 0000000001, 01, true"})
   void old_tasks_that_fail_as_they_did_before_excuse_the_new_ones(

@@ -41,6 +41,10 @@ class BrokenBeforeTest {
     return behaving(call -> condition.test(call) ? Reply.status(500) : Reply.OK);
   }
 
+  private static Application row(String name) {
+    return Applications.ALL.stream().filter(it -> it.name().equals(name)).findFirst().orElseThrow();
+  }
+
   /// Plays `script` after a first release of one replica.
   private void play(
       Application row, AppShape shape, Traffic traffic, Broken broken, Consumer<AppRun> script) {
@@ -116,6 +120,45 @@ class BrokenBeforeTest {
         });
   }
 
+  /// The first `up` fails in the outage, and stores a baseline in which all requests fail.
+  @ParameterizedTest
+  @ValueSource(ints = {8, 30})
+  void a_baseline_from_an_outage_excuses_no_release_after_its_end(int calmSeconds) {
+    var isDown = new AtomicBoolean();
+    var isBad = new AtomicBoolean();
+    play(
+        failing(call -> isDown.get() || (isBad.get() && !call.path().equals(Application.HOME))),
+        AppShape.VOLUME,
+        Traffic.MUCH,
+        Broken.NOTHING,
+        run -> {
+          isDown.set(true);
+          run.pass(Duration.ofSeconds(30));
+          output(run.up(2), 1);
+          isDown.set(false);
+          run.pass(Duration.ofSeconds(calmSeconds));
+          isBad.set(true);
+
+          assertThat(output(run.up(3), 1)).contains("fails its visitors", ADVICE);
+        });
+  }
+
+  @Test
+  void a_visitor_who_reloads_a_broken_page_again_fails_no_release() {
+    play(
+        row("reloads-again"),
+        AppShape.VOLUME,
+        Traffic.LITTLE,
+        Broken.NOTHING,
+        run -> {
+          output(run.up(2), 0);
+          run.visitors.load(Application.BOTS_PAGE, 12);
+          run.pass(Duration.ofSeconds(3));
+
+          assertThat(status(run)).contains("requests failed").doesNotContain("rollback");
+        });
+  }
+
   @Test
   void a_version_that_fails_the_other_pages_too_is_taken_back_in_an_outage() {
     play(
@@ -131,9 +174,8 @@ class BrokenBeforeTest {
 
   @Test
   void a_port_that_gave_errors_is_still_a_url_when_the_new_version_closes_its_connections() {
-    var row = Applications.ALL.stream().filter(it -> it.name().equals("drops-all")).findFirst();
     play(
-        row.orElseThrow(),
+        row("drops-all"),
         AppShape.PORT,
         Traffic.NONE,
         Broken.THIS_URL,
