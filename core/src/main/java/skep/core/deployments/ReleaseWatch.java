@@ -106,6 +106,7 @@ public final class ReleaseWatch {
     if (!isRolledOut && release.check().filter(UrlCheck::isRunning).isPresent()) {
       isRolledOut = true;
       startedAt = now;
+      release.services().forEach(service -> countOldTasks(service, counters, now));
     }
     for (var service : release.services()) {
       var ready = new ArrayList<String>();
@@ -190,6 +191,16 @@ public final class ReleaseWatch {
             .toList();
     var result = new ReleaseResult(state, release, evidence, ReleaseJudge.decide(evidence));
     return new Step(probes, result.changes(counted, admitted, baselines));
+  }
+
+  private void countOldTasks(Service service, Map<Match, RouteOutcomes> counters, Instant now) {
+    var counts = sides.get(version(service));
+    for (var target : targets.values()) {
+      if (counts != null && target.service().equals(service.name())) {
+        var watch = requireNonNull(pacers.get(target.name())).watch();
+        watch.countOldTasks(counts.report().counts(), ofUrl(counters, target), now);
+      }
+    }
   }
 
   private ReleaseStage stage(ClusterState state, OpenRelease release) {

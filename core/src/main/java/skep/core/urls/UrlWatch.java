@@ -14,6 +14,7 @@ import skep.core.urls.Surroundings.ReleaseStage;
 import skep.core.urls.UrlTargets.UrlTarget;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.RouteOutcomes;
+import skep.model.CanaryCounts;
 import skep.model.UrlCheck.UrlBaseline;
 
 /// Gathers the evidence of one URL during one release: what the replies to the requests of its
@@ -253,6 +254,19 @@ public final class UrlWatch {
     if (!probes.isEmpty() && news.getFirst().time().isAfter(countsFrom)) {
       var sum = new UrlSample(news);
       visits = visits.with(countedUntil, sum.requests(), sum.failed());
+    }
+  }
+
+  /// Failures that the old tasks gave too, and that go on, belong to the baseline, so that the
+  /// release is not blamed for them later.
+  ///
+  /// @param sides the visitors of the URL's service while both versions served
+  public void countOldTasks(CanaryCounts sides, RouteOutcomes outcomes, Instant now) {
+    var ofOld = new RouteOutcomes.Outcome(now, sides.oldRequests(), sides.oldFailed());
+    var newest = UsualErrors.of(outcomes, now, now);
+    if (!baseline.isFailing() && UsualErrors.unlessEnded(ofOld, newest).equals(ofOld)) {
+      var usual = UsualErrors.either(UsualErrors.of(baseline), ofOld);
+      baseline = baseline.withRequests(usual.requests()).withFailed(usual.failed());
     }
   }
 

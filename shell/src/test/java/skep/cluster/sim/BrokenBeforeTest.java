@@ -144,6 +144,23 @@ class BrokenBeforeTest {
   }
 
   @Test
+  void errors_that_the_old_tasks_gave_too_are_not_blamed_on_the_release() {
+    play(
+        row("bot-mid-release"),
+        AppShape.ROUTE,
+        Traffic.MUCH,
+        Broken.NOTHING,
+        run -> {
+          output(run.up(2), 0);
+          run.pass(Duration.ofSeconds(20));
+
+          assertThat(status(run))
+              .contains("requests failed", "does not know why")
+              .doesNotContain("rollback");
+        });
+  }
+
+  @Test
   void a_visitor_who_reloads_a_broken_page_again_fails_no_release() {
     play(
         row("reloads-again"),
