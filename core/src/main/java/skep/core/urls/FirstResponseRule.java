@@ -23,10 +23,19 @@ record FirstResponseRule(ReleaseEvidence release, UrlEvidence url, Findings find
       var reply = url.lastBad().get();
       var from = release.isRolledOut() ? release.startedAt() : url.since();
       if (!findings.await(url, from.plus(timeout(reply)), url.waitingText())) {
-        var reason =
-            oldTasksWork() ? url.worseThanOldText(reply.text()) : url.timeoutText(timeout(reply));
-        findings.neverResponded(url, reason, oldTasksWork() || !url.baseline().isFailing());
+        fail(reply);
       }
+    }
+  }
+
+  private void fail(ProbeReply reply) {
+    var reason = url.timeoutText(timeout(reply));
+    if (oldTasksWork()) {
+      findings.neverResponded(url, url.worseThanOldText(reply.text()), true);
+    } else if (url.mayHaveBeenDown()) {
+      findings.neverResponded(url, reason + "; skep cannot tell whether it worked before", false);
+    } else {
+      findings.neverResponded(url, reason, !url.baseline().isFailing());
     }
   }
 

@@ -123,6 +123,8 @@ public record ReleaseEvidence(
   /// @param since when the leader began to ask the new version, or an interference ended
   /// @param wasDown whether it gave no good response before the release, and none from the old
   ///   tasks since
+  /// @param mayHaveBeenDown whether a request from before the release failed only after that had
+  ///   stopped a task, and none got a good response
   /// @param before the leader's requests before any new task started
   /// @param old those to the old tasks of the URL's service since then
   /// @param probes those to the new version, from its first good response on
@@ -140,6 +142,7 @@ public record ReleaseEvidence(
       Interference interference,
       Instant since,
       boolean wasDown,
+      boolean mayHaveBeenDown,
       UrlSample before,
       UrlSample old,
       UrlSample probes,

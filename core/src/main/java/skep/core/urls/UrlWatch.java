@@ -50,6 +50,7 @@ public final class UrlWatch {
   /// them has left, because a late failure may then come from that.
   private Optional<List<String>> servedBefore = Optional.empty();
 
+  private boolean hasLateFailure;
   private boolean hasVisitors;
 
   interface ReplyHandler {
@@ -120,6 +121,8 @@ public final class UrlWatch {
       boolean hasHung = reply instanceof ProbeReply.Silent && !leaving.contains(taskId);
       if (reply.isGood() || servedBefore.isPresent() || hasHung) {
         before = withOld(before, reply, at);
+      } else {
+        hasLateFailure = true;
       }
       if (reply.isGood() && baseline.wasDown()) {
         baseline = recovered(baseline);
@@ -306,6 +309,7 @@ public final class UrlWatch {
         interference,
         since.orElseThrow(),
         wasDown(),
+        hasLateFailure && !hasGoodResponse() && !baseline.hasWorked(),
         before,
         old,
         probes,

@@ -125,6 +125,7 @@ class EarlierFailuresTest {
         Interference.NONE,
         START,
         !before.hasGoodResponse(),
+        false,
         before,
         old,
         probes,

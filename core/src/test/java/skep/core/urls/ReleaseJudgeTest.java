@@ -90,6 +90,7 @@ class ReleaseJudgeTest {
             other,
             START,
             before.equals("down"),
+            false,
             sample(before.equals("down") ? "1" : "0", 1),
             UrlSample.NONE,
             sample(probes, seconds),
