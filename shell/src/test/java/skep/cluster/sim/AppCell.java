@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import skep.cluster.sim.Application.Flaw;
 import skep.cluster.sim.Application.Trait;
 
@@ -30,6 +31,9 @@ record AppCell(
 
   private static final int ENOUGH_REQUESTS = 15;
 
+  /// If both versions fail a page, the new one needs so many standard deviations more failures.
+  private static final int ENOUGH_DEVIATIONS = 3;
+
   enum Traffic {
     NONE(0),
     LITTLE(3),
@@ -43,17 +47,50 @@ record AppCell(
     }
   }
 
+  /// The verdict that a cell demands, or else the reason why the requests allow either one. The
+  /// words and the invariants are checked in every cell, and so is the exit code 1 for a URL that
+  /// is left down.
   enum Expected {
     SUCCEEDS,
     FAILS,
     /// `up` exits with 1, because a URL is still down, but the good version stays.
     STAYS,
-    /// The evidence allows either verdict. The words and the invariants are still checked.
-    EITHER
+    /// The task crashes only after the observation.
+    CRASHES_LATER,
+    /// The only page that the new version fails has failed before too.
+    FAILED_BEFORE_TOO,
+    /// The leader's requests do not show the flaw, and no visitor comes.
+    NO_VISITORS,
+    /// The leader's requests do not show the flaw, and nothing counts those of a published port.
+    PORT_HIDES_VISITORS,
+    /// The URL was down, so no good response ends the new version's start, and nobody knows which
+    /// version a request has reached.
+    START_HAS_NO_END,
+    /// The visitors still wait for their responses when the observation ends.
+    HANGS_LONGER,
+    /// The failures of the observation are few enough for chance.
+    TOO_FEW_FAILURES,
+    /// Each visitor stays with one version and counts once, and the old version fails every visitor
+    /// too.
+    ALL_VISITORS_FAIL,
+    /// A lasting fault begins with a good version, and nobody knows which version a request has
+    /// reached.
+    FAULT_BEGINS_WITH_IT;
+
+    boolean allowsEither() {
+      return compareTo(STAYS) > 0;
+    }
+  }
+
+  static List<AppCell> all() {
+    return Applications.ALL.stream()
+        .flatMap(row -> Stream.of(AppShape.values()).flatMap(shape -> of(row, shape).stream()))
+        .toList();
   }
 
   /// The possible cells of one row and column. They take turns through what is [Broken], which then
-  /// meets each value of every other dimension without multiplying the table.
+  /// meets each value of every other dimension without multiplying the table. If what is broken
+  /// hides a flaw, the cell also runs with nothing broken.
   static List<AppCell> of(Application row, AppShape shape) {
     var cells = new ArrayList<AppCell>();
     int turn = Applications.ALL.indexOf(row) + 3 * List.of(AppShape.values()).indexOf(shape);
@@ -65,6 +102,10 @@ record AppCell(
           if (cell.isPossible()) {
             cells.add(cell);
             turn++;
+            var sound = new AppCell(row, shape, replicas, traffic, hasCanary, Broken.NOTHING);
+            if (cell.expected().allowsEither() && sound.expected() == Expected.FAILS) {
+              cells.add(sound);
+            }
           }
         }
       }
@@ -92,10 +133,50 @@ record AppCell(
   }
 
   Expected expected() {
-    var ofGood = leavesOwnUrlDown() ? Expected.STAYS : Expected.SUCCEEDS;
-    return row.flaw()
-        .map(flaw -> canBeShown(flaw) ? Expected.FAILS : Expected.EITHER)
-        .orElse(looksBad() ? Expected.EITHER : ofGood);
+    if (row.flaw().isPresent()) {
+      return ofBad(broken.page().map(row.flaw().get()::except).orElse(row.flaw().get()));
+    }
+    if (row.has(Trait.FAULT_BEGINS_AND_LASTS) && shape.hasRoute() && !shape.dividesVisitors()) {
+      return Expected.FAULT_BEGINS_WITH_IT;
+    }
+    return leavesOwnUrlDown() || isDownUnseen() ? Expected.STAYS : Expected.SUCCEEDS;
+  }
+
+  /// @param flaw without what fails with both versions
+  private Expected ofBad(Flaw flaw) {
+    if (flaw.endsTask()) {
+      return flaw.delay().compareTo(observation()) < 0 ? Expected.FAILS : Expected.CRASHES_LATER;
+    } else if (probeShows(flaw)) {
+      return Expected.FAILS;
+    } else if (flaw.ofRequests() == 0) {
+      return Expected.FAILED_BEFORE_TOO;
+    } else if (traffic == Traffic.NONE) {
+      return Expected.NO_VISITORS;
+    } else if (!shape.hasRoute()) {
+      return Expected.PORT_HIDES_VISITORS;
+    } else if (flaw.delay().compareTo(observation()) >= 0) {
+      return Expected.HANGS_LONGER;
+    } else if (!visitorsShow(flaw)) {
+      return Expected.TOO_FEW_FAILURES;
+    } else if (isHomeDown() && !shape.dividesVisitors()) {
+      return Expected.START_HAS_NO_END;
+    }
+    boolean keepsVisitors = hasCanary || shape == AppShape.STICKY;
+    return keepsVisitors && broken.failsVisitors() ? Expected.ALL_VISITORS_FAIL : Expected.FAILS;
+  }
+
+  private Duration observation() {
+    return hasCanary ? CANARY_TIME : OBSERVATION;
+  }
+
+  /// Whether a URL is down, but the old task is stopped before it has failed the leader's first
+  /// request. The release may then have broken the URL, so `up` has to fail, and to say that it
+  /// cannot tell.
+  boolean isDownUnseen() {
+    return row.has(Trait.FAILS_SLOWLY)
+        && shape == AppShape.PROXY
+        && !startsFirst()
+        && (isHomeDown() || broken == Broken.OTHER_URL);
   }
 
   /// Whether a URL of a changed service is down before the release and after it, which no `up` may
@@ -108,18 +189,6 @@ record AppCell(
     return broken == Broken.THIS_URL || row.has(Trait.NOTHING_WORKS);
   }
 
-  /// A good version cannot be told from a bad one if a lasting fault begins with it, and nobody
-  /// knows which version a request has reached.
-  private boolean looksBad() {
-    return row.has(Trait.FAULT_BEGINS_AND_LASTS) && shape.hasRoute() && !shape.dividesVisitors();
-  }
-
-  private boolean canBeShown(Flaw flaw) {
-    return flaw.endsTask()
-        ? flaw.delay().compareTo(hasCanary ? CANARY_TIME : OBSERVATION) < 0
-        : (probeShows(flaw) && !isHomeDown()) || (visitorsShow(flaw) && !broken.failsVisitors());
-  }
-
   /// Behind the project's proxy, half of the probe's requests reach the old tasks while they run.
   private boolean probeShows(Flaw flaw) {
     return flaw.ofProbe() * (shape == AppShape.PROXY && startsFirst() ? 0.5 : 1) >= PROBE_SHARE;
@@ -127,9 +196,12 @@ record AppCell(
 
   private boolean visitorsShow(Flaw flaw) {
     double share = hasCanary ? CANARY_SHARE : startsFirst() ? 0.5 : 1;
-    long seconds = (hasCanary ? CANARY_TIME : OBSERVATION).minus(flaw.delay()).toSeconds();
-    double requests = shape.hasRoute() ? traffic.rate * seconds * share : 0;
-    return requests * flaw.ofRequests() >= ENOUGH_REQUESTS
+    long seconds = observation().minus(flaw.delay()).toSeconds();
+    double requests = traffic.rate * seconds * share;
+    double added = requests * flaw.ofRequests();
+    double shared = broken.failsVisitors() ? requests / Application.PAGES.size() : 0;
+    return added >= ENOUGH_REQUESTS
+        && added >= ENOUGH_DEVIATIONS * Math.sqrt(added + 2 * shared)
         && requests / Application.PAGES.size() * flaw.ofVisitors() >= ENOUGH_VISITORS;
   }
 
@@ -144,6 +216,14 @@ record AppCell(
   /// Whether chance alone can make the good version look worse than the old one.
   boolean isNoisy() {
     return mustStay() && hasSharedFault();
+  }
+
+  /// The kinds of cells to which this one belongs. A sample has a cell of each.
+  List<List<?>> kinds() {
+    return List.of(
+        List.of(expected(), broken, isNoisy()),
+        List.of(expected(), shape),
+        List.of(row.name(), broken));
   }
 
   /// Whether the new version has to run in the end, without advice against it.

@@ -169,9 +169,13 @@ final class AppRun {
     var expected = cell.expected();
     boolean isBad = cell.row().flaw().isPresent();
     checkAdvice(first);
+    require(
+        first.output().contains("cannot tell") == cell.isDownUnseen(),
+        Wrong.WORDS,
+        "up does not say rightly whether it can tell that the URL was down");
     if (first.hasSucceeded()) {
       require(
-          expected != Expected.FAILS && !cell.leavesOwnUrlDown(),
+          expected != Expected.FAILS && expected != Expected.STAYS && !cell.leavesOwnUrlDown(),
           Wrong.BAD_SUCCEEDS,
           "up exits with 0");
     } else {
@@ -179,7 +183,7 @@ final class AppRun {
     }
     if (first.hasSucceeded() && isBad) {
       // Later evidence may rightly change this verdict, so the command is not repeated.
-      if (expected == Expected.EITHER && cell.broken() != Broken.THIS_URL) {
+      if (expected.allowsEither() && cell.broken() != Broken.THIS_URL) {
         AppWords.omission(first.output(), cell).ifPresent(why -> wrongs.put(Wrong.WORDS, why));
       }
       return;
@@ -190,7 +194,7 @@ final class AppRun {
     checkTasks(first);
     boolean staysDeployed = tasks.versions(AppShape.WEB).contains(NEW);
     var second = up(line);
-    if (staysDeployed || expected != Expected.EITHER) {
+    if (staysDeployed || !expected.allowsEither()) {
       require(
           second.exit() == first.exit(),
           Wrong.REPEAT,

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -22,8 +24,10 @@ final class AppTable {
   private static final boolean IS_VERBOSE = Boolean.getBoolean("skep.verbose");
   private static final int REPORTS_MAX = Integer.getInteger("skep.reports", 0);
 
-  /// Fewer than one of so many good versions may fail.
-  private static final int GOOD_PER_FAILURE = 200;
+  /// The manual's rate: chance fails at most one of so many good versions.
+  private static final int GOOD_PER_FAILURE = 500;
+
+  private static final int SAMPLE_CELLS = 300;
 
   /// A row fails regularly if more than one of so many of its cells do, and more than two.
   private static final int CELLS_PER_FAILURE = 50;
@@ -82,6 +86,24 @@ final class AppTable {
     return cells;
   }
 
+  /// The first cell of each kind, in the order that the seed gives them, and others up to
+  /// [#SAMPLE_CELLS].
+  static List<AppCell> sample(List<AppCell> cells) {
+    var shuffled = new ArrayList<>(cells);
+    Collections.shuffle(shuffled, new Random(SEED));
+    var kinds = new HashSet<List<?>>();
+    var sample = new LinkedHashSet<AppCell>();
+    for (var cell : shuffled) {
+      if (kinds.addAll(cell.kinds())) {
+        sample.add(cell);
+      }
+    }
+    for (int i = 0; i < shuffled.size() && sample.size() < SAMPLE_CELLS; i++) {
+      sample.add(shuffled.get(i));
+    }
+    return List.copyOf(sample);
+  }
+
   private static boolean isSelected(String property, String name) {
     return List.of(System.getProperty(property, name).split(",")).contains(name);
   }
@@ -109,8 +131,7 @@ final class AppTable {
     assertThat(results).as("the selected cells").isNotEmpty();
     System.out.print(summary());
     boolean isRare =
-        count(Result::mayBeChance) * GOOD_PER_FAILURE
-            < count(it -> it.cell().expected() == Expected.SUCCEEDS);
+        count(Result::mayBeChance) * GOOD_PER_FAILURE <= count(it -> it.cell().isNoisy());
     var wrong =
         results.stream()
             .filter(Result::isWrong)
@@ -147,12 +168,13 @@ final class AppTable {
       text.append(cells == 0 ? "" : "%c %5d  %s\n".formatted(wrong.letter, cells, wrong.meaning));
     }
     return text
-        + "%d of %d cells are wrong; %d must succeed and %d must fail; %d ms for each\n"
+        + "%d of %d cells are wrong; %d must succeed, %d must fail and %d are noisy; %d ms for each\n"
             .formatted(
                 count(Result::isWrong),
                 results.size(),
                 count(it -> it.cell().expected() == Expected.SUCCEEDS),
                 count(it -> it.cell().expected() == Expected.FAILS),
+                count(it -> it.cell().isNoisy()),
                 (System.nanoTime() - startNanos) / 1_000_000 / results.size());
   }
 

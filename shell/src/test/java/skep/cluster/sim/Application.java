@@ -1,6 +1,7 @@
 package skep.cluster.sim;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -48,6 +49,8 @@ record Application(
     RELOADS,
     /// Between the releases, only about one request a second comes.
     QUIET_BEFORE,
+    /// The old version takes longer to fail a request than a release takes to stop it.
+    FAILS_SLOWLY,
     /// No visitor keeps any cookie but that of a sticky route.
     ONLY_STICKY_COOKIES,
     /// Visitors leave after 5 s without a response.
@@ -64,6 +67,13 @@ record Application(
   /// @param delay until anybody can notice the flaw
   /// @param endsTask whether the task ends or never gets ready, which fails any update
   record Flaw(List<Double> shares, Duration delay, boolean endsTask) {
+    /// The part of the flaw that is new, if this page fails with both versions.
+    Flaw except(String page) {
+      var rest = new ArrayList<>(shares);
+      rest.set(PAGES.indexOf(page), 0.0);
+      return new Flaw(rest, delay, endsTask);
+    }
+
     double ofProbe() {
       return shares.getFirst();
     }

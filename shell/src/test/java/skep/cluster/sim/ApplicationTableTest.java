@@ -1,12 +1,14 @@
 package skep.cluster.sim;
 
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.cluster.sim.AppCell.Expected;
@@ -30,7 +32,7 @@ class ApplicationTableTest {
           AppCell.of(row, shapes[turn % shapes.length]).stream()
               .filter(cell -> cell.replicas() == replicas)
               .toList();
-      var fixed = all.stream().filter(cell -> cell.expected() != Expected.EITHER).toList();
+      var fixed = all.stream().filter(cell -> !cell.expected().allowsEither()).toList();
       var choice = fixed.isEmpty() ? all : fixed;
       cells.add(choice.get(turn % choice.size()));
     }
@@ -42,14 +44,45 @@ class ApplicationTableTest {
     table.assertRight();
   }
 
+  /// A change that lowers the first three numbers makes the table demand less.
+  @Test
+  void the_table_demands_these_verdicts() {
+    var counts =
+        AppCell.all().stream().collect(groupingBy(AppCell::expected, TreeMap::new, counting()));
+
+    assertThat(counts.entrySet().stream().map(it -> it.getKey() + " " + it.getValue()))
+        .containsExactly(
+            "SUCCEEDS 1090",
+            "FAILS 991",
+            "STAYS 376",
+            "CRASHES_LATER 42",
+            "FAILED_BEFORE_TOO 8",
+            "NO_VISITORS 234",
+            "PORT_HIDES_VISITORS 45",
+            "START_HAS_NO_END 8",
+            "HANGS_LONGER 27",
+            "TOO_FEW_FAILURES 228",
+            "ALL_VISITORS_FAIL 19",
+            "FAULT_BEGINS_WITH_IT 8");
+  }
+
+  @Test
+  void the_sample_has_every_kind_of_cell() {
+    var all = AppCell.all();
+
+    var sample = AppTable.sample(all);
+
+    assertThat(sample).hasSize(300);
+    assertThat(sample).extracting(AppCell::expected).contains(Expected.values());
+    assertThat(sample).extracting(AppCell::broken).contains(Broken.values());
+    assertThat(sample).extracting(AppCell::isNoisy).contains(true, false);
+    assertThat(sample.stream().flatMap(it -> it.kinds().stream()))
+        .containsAll(all.stream().flatMap(it -> it.kinds().stream()).distinct().toList());
+  }
+
   @Test
   void what_was_broken_before_meets_each_value_of_every_other_dimension() {
-    var cells =
-        Applications.ALL.stream()
-            .flatMap(
-                row ->
-                    Stream.of(AppShape.values()).flatMap(shape -> AppCell.of(row, shape).stream()))
-            .toList();
+    var cells = AppCell.all();
     List<Function<AppCell, Object>> dimensions =
         List.of(
             it -> it.row().name(),

@@ -8,6 +8,7 @@ import static skep.cluster.sim.Application.Reply.OK;
 import static skep.cluster.sim.Application.Reply.status;
 import static skep.cluster.sim.Application.Trait.BLIND_HEALTH_CHECK;
 import static skep.cluster.sim.Application.Trait.BOT;
+import static skep.cluster.sim.Application.Trait.FAILS_SLOWLY;
 import static skep.cluster.sim.Application.Trait.FAULT_BEGINS_AND_LASTS;
 import static skep.cluster.sim.Application.Trait.NOTHING_WORKS;
 import static skep.cluster.sim.Application.Trait.ONLY_STICKY_COOKIES;
@@ -112,7 +113,7 @@ final class Applications {
                   when(
                       call -> call.isAfterFirstRelease() && !call.isToNewVersion(),
                       new Reply.Status(500, Duration.ofSeconds(3))))
-              .with(SHARED_FAULT));
+              .with(SHARED_FAULT, FAILS_SLOWLY));
 
   private static final List<Application> BAD =
       List.of(
@@ -149,7 +150,7 @@ final class Applications {
               .with(REPLICAS_DIFFER));
 
   /// The first release had failures that are over when the second one begins.
-  static final List<Application> AFTER_FAILURES =
+  private static final List<Application> AFTER_FAILURES =
       List.of(
           afterOutage("after-outage", 12, 68),
           afterOutage("just-after-outage", 12, 5),

@@ -1,5 +1,6 @@
 package skep.cluster.sim;
 
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// A dimension of the table of applications: what responds with 500 before the release, and goes on
@@ -33,6 +34,15 @@ enum Broken {
   }
 
   boolean failsVisitors() {
-    return this == ONE_PAGE || this == THIS_URL;
+    return page().isPresent();
+  }
+
+  /// The one of the visitors' pages that fails.
+  Optional<String> page() {
+    return switch (this) {
+      case ONE_PAGE -> Optional.of(Application.PAGE);
+      case THIS_URL -> Optional.of(Application.HOME);
+      case NOTHING, OTHER_URL, OTHER_SERVICE -> Optional.empty();
+    };
   }
 }

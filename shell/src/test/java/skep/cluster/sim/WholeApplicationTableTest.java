@@ -1,9 +1,6 @@
 package skep.cluster.sim;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,21 +15,15 @@ import org.junit.jupiter.api.io.TempDir;
 /// those of all cells. `many_seeds` runs `-Dskep.seeds=N` seeds.
 @Tag("slow")
 class WholeApplicationTableTest {
-  private static final int SAMPLE_CELLS = 600;
-
   @TempDir Path directory;
 
-  /// The seed also chooses the cells. Those that chance can fail are left to the whole table,
-  /// because a sample is too small to tell a rare failure from a regular one.
+  /// The seed also chooses the cells.
   @Test
   @Timeout(60 * 60)
   void a_sample_of_the_cells_is_right() {
-    var cells = new ArrayList<>(AppTable.selected());
-    cells.removeIf(AppCell::isNoisy);
-    Collections.shuffle(cells, new Random(AppTable.SEED));
     var table = new AppTable(directory);
 
-    table.run(cells.stream().limit(SAMPLE_CELLS).toList(), AppTable.SEED);
+    table.run(AppTable.sample(AppTable.selected()), AppTable.SEED);
 
     table.assertRight();
   }
