@@ -43,6 +43,7 @@ import skep.model.ClusterObject;
 import skep.model.Comparison;
 import skep.model.ComposeOrder;
 import skep.model.DeployHold;
+import skep.model.Node.NodeState;
 import skep.model.RolloutLabels;
 import skep.model.RouteSpec.Match;
 import skep.model.Service;
@@ -102,7 +103,7 @@ public final class ReleaseWatch {
     var counted = new TreeMap<String, SideCounts>();
     var oldTasks = new TreeSet<String>();
     var services = new ArrayList<ServiceEvidence>();
-    boolean hasGap = isDependencyDown(state, release, members);
+    boolean hasGap = isDependencyDown(state, release, members) || isHostMissing(state, members);
     if (!isRolledOut && release.check().filter(UrlCheck::isRunning).isPresent()) {
       isRolledOut = true;
       startedAt = now;
@@ -283,6 +284,15 @@ public final class ReleaseWatch {
         .anyMatch(
             it ->
                 !it.spec().runsToEnd() && !Rollouts.isStopped(it) && serving(state, it).isEmpty());
+  }
+
+  /// Whether a task serves on a node without a session. If that host has died, the task's requests
+  /// fail until the node counts as down.
+  private static boolean isHostMissing(ClusterState state, List<Service> members) {
+    return members.stream()
+        .flatMap(it -> serving(state, it).stream())
+        .flatMap(task -> task.nodeId().flatMap(state::node).stream())
+        .anyMatch(node -> node.status().state() == NodeState.DISCONNECTED);
   }
 
   /// The URLs of the project, of the services that the command has named, and the ports of those

@@ -110,7 +110,7 @@ public record ReleaseEvidence(
   /// What else can cause the failures of a URL.
   public enum Interference {
     NONE,
-    /// A dependency is down, or a part of the release is still starting.
+    /// A dependency is down, a host is missing, or a part of the release is still starting.
     OUTAGE,
     /// Old tasks that failed before the release still get requests.
     OLD_TASKS

@@ -36,7 +36,8 @@ public record Surroundings(
     READY,
     /// A service of the release awaits its first new task.
     STARTING,
-    /// A service of the release has no task yet, or a dependency is down.
+    /// A service of the release has no task yet, a dependency is down, or a host of the project is
+    /// missing.
     GAP
   }
 

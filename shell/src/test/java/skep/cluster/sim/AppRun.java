@@ -294,6 +294,18 @@ final class AppRun {
     return command(Kind.NODE, line);
   }
 
+  /// The worker's daemon and containers die. Its link closes, so the leader takes that for a
+  /// restart of the daemon, and keeps the node's tasks for a while.
+  void crashWorkerAfter(Duration delay) {
+    var worker = List.copyOf(cluster.hosts().values()).getLast();
+    world.schedule(
+        delay,
+        () -> {
+          worker.die(false);
+          worker.engine.hostDied();
+        });
+  }
+
   void pass(Duration time) {
     world.runFor(time);
   }

@@ -107,6 +107,9 @@ class UserSimulationTest {
       System.out.println("seed " + seed + " reaches " + run.seen());
     }
     var releases = run.releases();
+    if (!releases.falseAlarms.isEmpty()) {
+      System.out.println("seed " + seed + " takes " + releases.falseAlarms + " for bad");
+    }
     falseAlarms += releases.falseAlarms.size();
     releases.goodCompared.addAll(releases.falseAlarms);
     goodVersions += releases.goodCompared.size();
