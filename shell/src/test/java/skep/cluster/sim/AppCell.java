@@ -174,7 +174,6 @@ record AppCell(
   /// cannot tell.
   boolean isDownUnseen() {
     return row.has(Trait.FAILS_SLOWLY)
-        && shape == AppShape.PROXY
         && !startsFirst()
         && (isHomeDown() || broken == Broken.OTHER_URL);
   }
