@@ -25,8 +25,8 @@ import skep.core.urls.ReleaseEvidence.ServiceEvidence;
 import skep.core.urls.ReleaseEvidence.UrlEvidence;
 import skep.core.urls.ReleaseJudge;
 import skep.core.urls.Surroundings;
-import skep.core.urls.Surroundings.Readiness;
 import skep.core.urls.Surroundings.ReleaseStage;
+import skep.core.urls.Surroundings.TaskCoverage;
 import skep.core.urls.TaskPacer;
 import skep.core.urls.UrlPacer;
 import skep.core.urls.UrlPacer.UrlProbe;
@@ -139,7 +139,7 @@ public final class ReleaseWatch {
     var around =
         new Surroundings(
             stage(state, release),
-            hasGap ? Readiness.GAP : isStarting ? Readiness.STARTING : Readiness.READY,
+            hasGap ? TaskCoverage.GAP : isStarting ? TaskCoverage.STARTING : TaskCoverage.READY,
             release.services().stream().map(Service::name).toList(),
             members.stream()
                 .filter(it -> RolloutLabels.compares(it.labels()))

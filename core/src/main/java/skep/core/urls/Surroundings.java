@@ -15,7 +15,7 @@ import skep.ingress.table.IngressTable.Backend;
 /// @param observedAt until then the leader's requests keep their pace
 public record Surroundings(
     ReleaseStage stage,
-    Readiness readiness,
+    TaskCoverage coverage,
     List<String> changed,
     Collection<String> compared,
     Collection<String> requiredUrls,
@@ -32,7 +32,7 @@ public record Surroundings(
   }
 
   /// Whether the services of the release and their dependencies have tasks.
-  public enum Readiness {
+  public enum TaskCoverage {
     READY,
     /// A service of the release awaits its first new task.
     STARTING,

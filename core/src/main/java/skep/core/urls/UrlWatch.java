@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.core.urls.ReleaseEvidence.Interference;
 import skep.core.urls.ReleaseEvidence.UrlEvidence;
-import skep.core.urls.Surroundings.Readiness;
 import skep.core.urls.Surroundings.ReleaseStage;
+import skep.core.urls.Surroundings.TaskCoverage;
 import skep.core.urls.UrlTargets.UrlTarget;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.RouteOutcomes;
@@ -159,14 +159,14 @@ public final class UrlWatch {
     boolean areOldBad = baseline.isFailing() || (!around.changes(target) && before.failed() > 0);
     boolean admitsAll = around.oldTasksOf(target).isEmpty() || !oldServesWell();
     boolean hasGap =
-        around.readiness() == Readiness.GAP
+        around.coverage() == TaskCoverage.GAP
             || (admitsAll && lastBad.isPresent() && !silent.isEmpty());
     var last = interference;
     if (areOldBad && !around.oldTasks().isEmpty()) {
       interference = Interference.OLD_TASKS;
     } else {
       interference =
-          hasGap || around.readiness() == Readiness.STARTING
+          hasGap || around.coverage() == TaskCoverage.STARTING
               ? Interference.OUTAGE
               : Interference.NONE;
     }

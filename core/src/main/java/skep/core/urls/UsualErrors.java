@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.List;
 import skep.core.canary.CanaryJudge;
 import skep.ingress.table.RouteOutcomes;
-import skep.ingress.table.RouteOutcomes.Outcome;
 import skep.model.UrlCheck.UrlBaseline;
 
 /// The baseline of a route, for the verdict of a release and for blame.
@@ -29,7 +28,7 @@ public final class UsualErrors {
   /// of pages varies.
   private static final int RECOVERY_FACTOR = 2;
 
-  private static final Outcome NONE = new Outcome(Instant.EPOCH, 0, 0);
+  private static final RouteOutcomes.Outcome NONE = new RouteOutcomes.Outcome(Instant.EPOCH, 0, 0);
 
   private UsualErrors() {}
 
@@ -38,7 +37,7 @@ public final class UsualErrors {
   ///
   /// @param since when the release that serves got its verdict. A window that began earlier is left
   ///   out, because the errors of a start or of a failed release would dominate so few windows
-  public static Outcome of(RouteOutcomes counters, Instant since, Instant now) {
+  public static RouteOutcomes.Outcome of(RouteOutcomes counters, Instant since, Instant now) {
     if (counters.isExpired(now)) {
       return NONE;
     }
@@ -57,7 +56,7 @@ public final class UsualErrors {
   ///
   /// @param periods oldest first, each with the time of its beginning
   /// @param since when the good release began
-  public static Outcome of(List<Outcome> periods, Instant since) {
+  public static RouteOutcomes.Outcome of(List<RouteOutcomes.Outcome> periods, Instant since) {
     int earlier = (int) periods.stream().filter(it -> it.time().isBefore(since)).count();
     var own = periods.subList(Math.max(0, earlier - 1), periods.size());
     var median = median(own);
@@ -68,7 +67,8 @@ public final class UsualErrors {
 
   /// The worse of two results, which may have requests in common. Stray errors do not make a result
   /// worse than one of more requests.
-  public static Outcome either(Outcome one, Outcome other) {
+  public static RouteOutcomes.Outcome either(
+      RouteOutcomes.Outcome one, RouteOutcomes.Outcome other) {
     if (one.requests() < other.requests()) {
       return either(other, one);
     }
@@ -76,16 +76,17 @@ public final class UsualErrors {
   }
 
   /// Returns `later` if it shows that `earlier` was an outage that has ended, and else `earlier`.
-  public static Outcome unlessEnded(Outcome earlier, Outcome later) {
+  public static RouteOutcomes.Outcome unlessEnded(
+      RouteOutcomes.Outcome earlier, RouteOutcomes.Outcome later) {
     return recovery(earlier, later) > 0 ? later : earlier;
   }
 
-  public static Outcome of(UrlBaseline stored) {
-    return new Outcome(Instant.EPOCH, stored.requests(), stored.failed());
+  public static RouteOutcomes.Outcome of(UrlBaseline stored) {
+    return new RouteOutcomes.Outcome(Instant.EPOCH, stored.requests(), stored.failed());
   }
 
   /// Without enough requests on both sides, it is false.
-  public static boolean areExceeded(Outcome usual, Outcome now) {
+  public static boolean areExceeded(RouteOutcomes.Outcome usual, RouteOutcomes.Outcome now) {
     return CanaryJudge.fails(new UrlSample(List.of(now)).against(usual.requests(), usual.failed()));
   }
 
@@ -96,14 +97,14 @@ public final class UsualErrors {
 
   /// All requests, with the share of failures of the median period. Each period weighs as much as
   /// its requests.
-  private static Outcome median(List<Outcome> periods) {
+  private static RouteOutcomes.Outcome median(List<RouteOutcomes.Outcome> periods) {
     long all = sum(periods).requests();
     long seen = 0;
     for (var it :
         periods.stream().sorted(Comparator.comparingDouble(UsualErrors::share)).toList()) {
       seen += it.requests();
       if (2 * seen >= all) {
-        return new Outcome(it.time(), all, Math.round(all * share(it)));
+        return new RouteOutcomes.Outcome(it.time(), all, Math.round(all * share(it)));
       }
     }
     return NONE;
@@ -112,7 +113,8 @@ public final class UsualErrors {
   /// The sum of the periods after the last recovery, or of all.
   ///
   /// @param kept a recovery leaves out only more failures than these
-  private static Outcome sinceRecovery(List<Outcome> periods, int kept) {
+  private static RouteOutcomes.Outcome sinceRecovery(
+      List<RouteOutcomes.Outcome> periods, int kept) {
     var all = sum(periods);
     var before = NONE;
     double clearest = 0;
@@ -120,7 +122,7 @@ public final class UsualErrors {
     for (int i = 1; i < periods.size(); i++) {
       before = before.plus(periods.get(i - 1));
       var after =
-          new Outcome(
+          new RouteOutcomes.Outcome(
               all.time(), all.requests() - before.requests(), all.failed() - before.failed());
       if (before.failed() > kept && recovery(before, after) > clearest) {
         clearest = recovery(before, after);
@@ -132,12 +134,12 @@ public final class UsualErrors {
 
   /// Positive if failures have clearly become rarer: a likelihood-ratio test for a change point.
   /// [CanaryJudge] weighs only failures, so it cannot see that in a few good requests.
-  private static double recovery(Outcome before, Outcome after) {
+  private static double recovery(RouteOutcomes.Outcome before, RouteOutcomes.Outcome after) {
     double ratio = logLikelihood(before) + logLikelihood(after) - logLikelihood(before.plus(after));
     return RECOVERY_FACTOR * share(after) < share(before) ? ratio - Math.log(CanaryJudge.PROOF) : 0;
   }
 
-  private static double logLikelihood(Outcome period) {
+  private static double logLikelihood(RouteOutcomes.Outcome period) {
     double share = share(period);
     long good = period.requests() - period.failed();
     return share == 0 || good <= 0
@@ -145,18 +147,18 @@ public final class UsualErrors {
         : period.failed() * Math.log(share) + good * Math.log1p(-share);
   }
 
-  private static double share(Outcome period) {
+  private static double share(RouteOutcomes.Outcome period) {
     return (double) period.failed() / Math.max(1, period.requests());
   }
 
-  private static Outcome sum(List<Outcome> periods) {
-    return periods.stream().reduce(NONE, Outcome::plus);
+  private static RouteOutcomes.Outcome sum(List<RouteOutcomes.Outcome> periods) {
+    return periods.stream().reduce(NONE, RouteOutcomes.Outcome::plus);
   }
 
   /// A task may still respond to a client that has left, so `requests` may include the abandoned
   /// ones.
-  private static Outcome withAbandoned(Outcome period) {
+  private static RouteOutcomes.Outcome withAbandoned(RouteOutcomes.Outcome period) {
     long failed = period.failed() + period.abandoned();
-    return new Outcome(period.time(), Math.max(period.requests(), failed), failed);
+    return new RouteOutcomes.Outcome(period.time(), Math.max(period.requests(), failed), failed);
   }
 }

@@ -12,8 +12,8 @@ import skep.core.urls.ProbeRequest.ProbeProtocol;
 import skep.core.urls.ReleaseEvidence.Interference;
 import skep.core.urls.ReleaseEvidence.ReleaseKind;
 import skep.core.urls.ReleaseEvidence.UrlEvidence;
-import skep.core.urls.Surroundings.Readiness;
 import skep.core.urls.Surroundings.ReleaseStage;
+import skep.core.urls.Surroundings.TaskCoverage;
 import skep.core.urls.UrlTargets.UrlTarget;
 import skep.core.urls.WebPorts.Expectation;
 import skep.ingress.table.IngressTable.Backend;
@@ -98,7 +98,7 @@ class EarlierFailuresTest {
   private static Surroundings around(ReleaseStage stage, String... oldTasks) {
     return new Surroundings(
         stage,
-        Readiness.READY,
+        TaskCoverage.READY,
         List.of("worker"),
         List.of(),
         List.of(FRESH.url()),
