@@ -44,7 +44,7 @@ public record GoodRelease(String stack, Instant from, Instant until) {
             .findFirst()
             .flatMap(it -> DownUrls.baseline(it, url));
     var latest = baseline.map(UsualErrors::of).orElse(new RouteOutcomes.Outcome(until, 0, 0));
-    var usual = UsualErrors.either(latest, UsualErrors.of(recorded, from));
+    var usual = UsualErrors.of(recorded, from, latest);
     // A page that always fails may get only one visitor a day, so a burst of any age counts.
     var bursts =
         Stream.concat(Stream.of(latest), recorded.stream().filter(it -> !it.time().isBefore(from)));

@@ -48,7 +48,14 @@ public final class UsualErrors {
             .filter(it -> !it.time().isBefore(since))
             .map(UsualErrors::withAbandoned)
             .toList();
-    return either(newest, unlessEnded(of(windows, since), newest));
+    return of(windows, since, newest);
+  }
+
+  /// The baseline from longer periods and from the newest requests, which alone show a recovery or
+  /// an outage of the last seconds.
+  public static RouteOutcomes.Outcome of(
+      List<RouteOutcomes.Outcome> periods, Instant since, RouteOutcomes.Outcome newest) {
+    return either(newest, unlessEnded(usual(periods, since), newest));
   }
 
   /// The sum of the usual periods. The median period alone would have too few requests for a
@@ -56,7 +63,7 @@ public final class UsualErrors {
   ///
   /// @param periods oldest first, each with the time of its beginning
   /// @param since when the good release began
-  public static RouteOutcomes.Outcome of(List<RouteOutcomes.Outcome> periods, Instant since) {
+  private static RouteOutcomes.Outcome usual(List<RouteOutcomes.Outcome> periods, Instant since) {
     int earlier = (int) periods.stream().filter(it -> it.time().isBefore(since)).count();
     var own = periods.subList(Math.max(0, earlier - 1), periods.size());
     var median = median(own);
@@ -67,8 +74,7 @@ public final class UsualErrors {
 
   /// The worse of two results, which may have requests in common. Stray errors do not make a result
   /// worse than one of more requests.
-  public static RouteOutcomes.Outcome either(
-      RouteOutcomes.Outcome one, RouteOutcomes.Outcome other) {
+  static RouteOutcomes.Outcome either(RouteOutcomes.Outcome one, RouteOutcomes.Outcome other) {
     if (one.requests() < other.requests()) {
       return either(other, one);
     }

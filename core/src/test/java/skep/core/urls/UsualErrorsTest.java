@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.core.deployments.GoodRelease;
@@ -99,6 +100,23 @@ class UsualErrorsTest {
     assertThat(100.0 * usual.failed() / usual.requests())
         .as(name)
         .isBetween(1.0 * least, 1.0 * most);
+  }
+
+  /// The recorded minutes have an outage, and no whole minute after it.
+  @ParameterizedTest
+  @CsvSource({
+    "0/400 1200/1200, 0/153, 78/114, true",
+    "240/960, 16/603, 40/115, true",
+    "0/400 1200/1200, 110/110, 114/114, false",
+    "400/1200 400/1200, 35/111, 45/115, false"
+  })
+  void the_last_requests_before_a_release_show_whether_a_recorded_outage_has_ended(
+      String recorded, String last, String now, boolean isWorse) {
+    var periods = Stream.of(recorded.split(" ")).map(it -> outcome(Instant.EPOCH, it)).toList();
+
+    var usual = UsualErrors.of(periods, Instant.EPOCH, outcome(Instant.EPOCH, last));
+
+    assertThat(UsualErrors.areExceeded(usual, outcome(Instant.EPOCH, now))).isEqualTo(isWorse);
   }
 
   /// The route gets 20 requests a second, and all fail until the release's verdict.
