@@ -34,6 +34,16 @@ public final class SshOutput {
     return causes.subList(Math.max(0, causes.size() - LINES_MAX), causes.size());
   }
 
+  /// The lines that are no known warning or error of ssh: a banner, or a ProxyCommand's output.
+  public static String remarks(String stderr) {
+    var isOwn =
+        NOISE
+            .asMatchPredicate()
+            .or(AFTER_BANNER.asMatchPredicate())
+            .or(line -> line.startsWith("Disconnected from "));
+    return String.join("\n", stderr.lines().map(String::strip).filter(isOwn.negate()).toList());
+  }
+
   /// Whether ssh reports only that the server has closed the connection. Current versions do not
   /// say whether the server had greeted.
   public static boolean isOnlyClosed(String stderr) {

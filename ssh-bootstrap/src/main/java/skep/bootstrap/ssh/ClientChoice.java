@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /// Recognizes the setups that need the system's `ssh`. It decides before connecting, because
 /// servers ban addresses whose logins keep failing.
@@ -32,7 +31,32 @@ final class ClientChoice {
 
   private ClientChoice() {}
 
-  static boolean needsOpenSsh(SshTarget target) throws IOException {
+  static boolean needsOpenSsh(SshConfig config, SshTarget target, List<SshTarget> hops)
+      throws IOException {
+    if (!config.hasClient()) {
+      return false;
+    }
+    for (var hop : hops) {
+      if (!hop.jumps().isEmpty() || needsOpenSsh(hop)) {
+        return true;
+      }
+    }
+    var remembered = config.choices().stream().flatMap(file -> text(file).lines());
+    return remembered.anyMatch(target.display()::equals) || needsOpenSsh(target);
+  }
+
+  /// Selects `ssh` for later logins, after it has logged in where JSch could not.
+  static void rememberOpenSsh(SshConfig config, SshTarget target) {
+    try {
+      if (config.choices().isPresent()) {
+        KnownHosts.append(config.choices().get(), target.display() + "\n");
+      }
+    } catch (IOException _) {
+      // The next login tries both clients again.
+    }
+  }
+
+  private static boolean needsOpenSsh(SshTarget target) throws IOException {
     return KEYWORDS.stream().anyMatch(target.client()::isSet)
         || target.client().value("identityagent").startsWith("$")
         || target.identities().stream().anyMatch(ClientChoice::isSpecialIdentity)
@@ -43,36 +67,18 @@ final class ClientChoice {
             .anyMatch(type -> type.startsWith("sk-") || type.contains("-cert-"));
   }
 
-  /// The options with which ssh may log in after JSch was refused; empty if ssh would only fail
-  /// again. It is never given a password, which has already failed.
-  ///
-  /// @param refusal JSch's message, which lists the server's methods
-  static Optional<List<String>> secondTry(SshTarget target, Identities tried, String refusal) {
-    var options =
-        new ArrayList<>(List.of("PasswordAuthentication=no", "KbdInteractiveAuthentication=no"));
-    // OpenSSH before 8.5 has the second name.
-    var algorithms =
-        target.client().value("pubkeyacceptedalgorithms")
-            + target.client().value("pubkeyacceptedkeytypes");
-    if (tried.mayWorkWithOpenSsh(List.of(algorithms.split(",")))) {
-      return Optional.of(options);
-    }
-    options.add("PubkeyAuthentication=no");
-    return target.client().isSet("gssapiauthentication") && refusal.contains("gssapi")
-        ? Optional.of(options)
-        : Optional.empty();
-  }
-
   static boolean hasSecurityKey(SshTarget target) {
     return keyTypes(target).stream().anyMatch(type -> type.startsWith("sk-"));
   }
 
-  /// A path with tokens, a key with a certificate, or a public key that selects one of the agent's.
+  /// A path with tokens, a key with a certificate or in a format that JSch cannot offer, or a
+  /// public key that selects one of the agent's.
   private static boolean isSpecialIdentity(Path file) {
     return file.toString().contains("%")
         || file.toString().contains("${")
         || Files.exists(Path.of(file + "-cert.pub"))
         || firstWord(file).matches("(ssh|ecdsa|sk)-.*")
+        || (firstWord(file).equals("-----BEGIN") && !Identities.canOffer(file))
         || (!Files.exists(file) && Files.exists(Path.of(file + ".pub")));
   }
 
@@ -102,8 +108,12 @@ final class ClientChoice {
   }
 
   private static String firstWord(Path file) {
+    return text(file).split("\\s", 2)[0];
+  }
+
+  private static String text(Path file) {
     try {
-      return Files.isRegularFile(file) ? Files.readString(file, ISO_8859_1).split("\\s", 2)[0] : "";
+      return Files.isRegularFile(file) ? Files.readString(file, ISO_8859_1) : "";
     } catch (IOException _) {
       return ""; // ssh skips unreadable keys too
     }

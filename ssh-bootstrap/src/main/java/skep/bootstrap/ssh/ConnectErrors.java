@@ -45,6 +45,25 @@ final class ConnectErrors {
     return new HostException(Reason.UNREACHABLE, withPermissionAdvice(text, system), hint);
   }
 
+  /// @param why the words of the server or of the client
+  static HostException loginRefused(SshTarget target, String why) {
+    return new HostException(
+        Reason.AUTHENTICATION,
+        "no login was accepted for " + target.display() + ": " + OpenSshPrompts.printable(why),
+        "name the key with -i FILE or IdentityFile, or load it with ssh-add; try: "
+            + target.testCommand());
+  }
+
+  /// The error of `ssh`, unless JSch got further: a server may block the second connection.
+  static HostException ofBothClients(HostException jsch, HostException ssh) {
+    if (jsch.reason() == Reason.KEY_UNCONFIRMED && ssh.reason() != Reason.KEY_CHANGED) {
+      return jsch;
+    }
+    return jsch.reason() == Reason.AUTHENTICATION && ssh.reason() == Reason.UNREACHABLE
+        ? new HostException(jsch.reason(), jsch.text() + "; then ssh: " + ssh.text(), ssh.hint())
+        : ssh;
+  }
+
   static String cannotConnect(SshTarget target) {
     return "cannot connect to " + target.address() + ":" + target.port() + ": ";
   }

@@ -13,73 +13,49 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Vector;
+import org.jspecify.annotations.Nullable;
 
-/// Keys to try for a host, in order: the agent's, those that the configuration names first, then
-/// files.
+/// The keys to offer to a host, each once and in OpenSSH's order: the agent's keys that the
+/// configuration names, the agent's other keys, and then files.
 final class Identities implements IdentityRepository {
-  /// JSch gives up after this many signatures, as does sshd by default.
-  private static final int ATTEMPTS_MAX = 6;
+  private final List<Identity> all = new ArrayList<>();
 
-  /// Key types whose name is also that of a SHA-1 signature, which JSch does not offer.
-  private static final List<String> SHA1_TYPES = List.of("ssh-rsa", "ssh-dss");
-
-  private final List<Identity> all;
-  private final boolean hasUnusableFile;
-
-  private Identities(List<Identity> all, boolean hasUnusableFile) {
-    this.hasUnusableFile = hasUnusableFile;
-    this.all = List.copyOf(all);
-  }
+  private Identities() {}
 
   /// Missing and unreadable files are skipped, as in ssh.
   static Identities of(SshTarget target, Secrets secrets) {
-    var files = new ArrayList<Identity>();
-    boolean hasUnusableFile = false;
-    for (var path : new LinkedHashSet<>(target.identities())) {
-      if (Files.isReadable(path)) {
-        var file = file(path, secrets);
-        file.ifPresent(files::add);
-        hasUnusableFile |= file.map(Identity::getPublicKeyBlob).isEmpty();
-      }
+    var files =
+        target.identities().stream()
+            .filter(Files::isReadable)
+            .flatMap(path -> file(path, secrets).stream())
+            .toList();
+    var agent = agent(target.agent());
+    var identities = new Identities();
+    agent.stream().filter(key -> contains(files, key)).forEach(identities::offer);
+    if (!target.isOnlyThose()) {
+      agent.forEach(identities::offer);
     }
-    var agent = new ArrayList<Identity>();
-    for (var identity : agent(target.agent())) {
-      boolean isNamed =
-          files.stream()
-              .anyMatch(
-                  file -> Arrays.equals(file.getPublicKeyBlob(), identity.getPublicKeyBlob()));
-      if (isNamed) {
-        agent.addFirst(identity);
-      } else if (!target.isOnlyThose()) {
-        agent.add(identity);
-      }
-    }
-    // If the agent has an encrypted key, no passphrase is needed.
-    files.removeIf(
-        file ->
-            agent.stream()
-                .anyMatch(
-                    identity ->
-                        Arrays.equals(identity.getPublicKeyBlob(), file.getPublicKeyBlob())));
-    agent.addAll(files);
-    return new Identities(agent, hasUnusableFile);
+    files.forEach(identities::offer);
+    return identities;
   }
 
-  /// Whether JSch has left a key untried in a refused login: it could not read or unlock the key,
-  /// lacks the signature algorithm, or ran out of attempts, of which an RSA key takes two.
-  ///
-  /// @param algorithms the signatures that ssh offers
-  boolean mayWorkWithOpenSsh(List<String> algorithms) {
-    var types = all.stream().map(Identity::getAlgName).toList();
-    return hasUnusableFile
-        || all.stream().anyMatch(key -> key instanceof Locked locked && locked.hasStayedLocked())
-        || types.stream().filter(SHA1_TYPES::contains).anyMatch(algorithms::contains)
-        || types.size() + Collections.frequency(types, "ssh-rsa") > ATTEMPTS_MAX;
+  private void offer(Identity key) {
+    if (!contains(all, key)) {
+      all.add(key);
+    }
+  }
+
+  private static boolean contains(List<Identity> keys, Identity key) {
+    return keys.stream()
+        .anyMatch(other -> Arrays.equals(other.getPublicKeyBlob(), key.getPublicKeyBlob()));
+  }
+
+  /// Whether JSch can read the public key of a private key file without its passphrase.
+  static boolean canOffer(Path path) {
+    return file(path, Secrets.NONE).map(Identity::getPublicKeyBlob).isPresent();
   }
 
   /// Whether a key is encrypted, and not in the agent.
@@ -94,7 +70,8 @@ final class Identities implements IdentityRepository {
       jsch.addIdentity(path.toString());
       var identity = jsch.getIdentityRepository().getIdentities().getFirst();
       return Optional.of(key.isEncrypted() ? new Locked(identity, path, key, secrets) : identity);
-    } catch (JSchException _) {
+    } catch (JSchException | RuntimeException _) {
+      // JSch's parsers throw unchecked exceptions for some damaged files.
       return Optional.empty();
     }
   }
@@ -149,7 +126,6 @@ final class Identities implements IdentityRepository {
     private final KeyPair key;
     private final Secrets secrets;
     private boolean isOpen;
-    private boolean isAccepted;
 
     Locked(Identity identity, Path path, KeyPair key, Secrets secrets) {
       this.identity = identity;
@@ -158,13 +134,7 @@ final class Identities implements IdentityRepository {
       this.secrets = secrets;
     }
 
-    /// macOS's ssh may have the passphrase in its keychain.
-    synchronized boolean hasStayedLocked() {
-      return isAccepted && !isOpen;
-    }
-
     private synchronized void open() {
-      isAccepted = true;
       if (isOpen) {
         return;
       }
@@ -175,21 +145,21 @@ final class Identities implements IdentityRepository {
                 try {
                   isOpen = identity.setPassphrase(bytes(secret));
                 } catch (JSchException _) {
-                  // The key stays locked, and the missing signature is handled below.
+                  // The key stays locked, and JSch skips a key without a signature.
                 }
               });
     }
 
     @Override
-    public byte[] getSignature(byte[] data, String algorithm) {
+    public byte @Nullable [] getSignature(byte[] data, String algorithm) {
       open();
-      return isOpen ? identity.getSignature(data, algorithm) : new byte[0];
+      return isOpen ? identity.getSignature(data, algorithm) : null;
     }
 
     @Override
-    public byte[] getSignature(byte[] data) {
+    public byte @Nullable [] getSignature(byte[] data) {
       open();
-      return isOpen ? identity.getSignature(data) : new byte[0];
+      return isOpen ? identity.getSignature(data) : null;
     }
 
     /// Prevents JSch from asking for the passphrase itself, which it would do for each host.

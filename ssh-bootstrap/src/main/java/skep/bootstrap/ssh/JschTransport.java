@@ -13,8 +13,10 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import skep.base.Closeables;
 import skep.base.Failures;
 import skep.bootstrap.host.RemoteHost.Stream;
@@ -22,8 +24,12 @@ import skep.bootstrap.host.RemoteHost.Stream;
 /// A connection by the built-in client.
 ///
 /// @param hops the sessions with the jump hosts, which are shared, then that with the host
-record JschTransport(List<SshConnector.Opened> hops) implements Transport {
+record JschTransport(List<JschLogin.Opened> hops) implements Transport {
   private static final int CHANNEL_TIMEOUT_MS = 20_000;
+  private static final Duration SESSION_WAIT = Duration.ofSeconds(5);
+
+  /// JSch's text for a channel on which no command was sent.
+  private static final String NOT_OPENED = "channel is not opened.";
 
   /// As in OpenSSH. With JSch's 128 kB, a download would wait for a round trip that often.
   private static final int WINDOW_BYTES = 2 << 20;
@@ -34,20 +40,35 @@ record JschTransport(List<SshConnector.Opened> hops) implements Transport {
     return hops.getLast().session();
   }
 
+  /// A refused session is requested again, because sshd counts a closed one against `MaxSessions`
+  /// until its process has ended.
   @Override
   public Command exec(String line) throws IOException {
-    try {
-      var channel = (ChannelExec) session().openChannel("exec");
-      channel.setCommand(line);
-      // JSch's own pipe breaks when the last thread that read from it ends.
-      var pipe = Pipe.open();
-      channel.setOutputStream(Channels.newOutputStream(pipe.sink()));
-      var errors = new ByteArrayOutputStream();
-      channel.setErrStream(errors);
-      return connect(channel, Channels.newInputStream(pipe.source()), errors);
-    } catch (JSchException e) {
-      throw new IOException(Failures.message(e), e);
+    long end = System.nanoTime() + SESSION_WAIT.toNanos();
+    while (true) {
+      try {
+        return start(line);
+      } catch (JSchException e) {
+        if (!isConnected()
+            || System.nanoTime() - end > 0
+            || Thread.currentThread().isInterrupted()
+            || !Failures.message(e).equals(NOT_OPENED)) {
+          throw new IOException(Failures.message(e), e);
+        }
+        LockSupport.parkNanos(SESSION_WAIT.toNanos() / 25);
+      }
     }
+  }
+
+  private Command start(String line) throws IOException, JSchException {
+    var channel = (ChannelExec) session().openChannel("exec");
+    channel.setCommand(line);
+    // JSch's own pipe breaks when the last thread that read from it ends.
+    var pipe = Pipe.open();
+    channel.setOutputStream(Channels.newOutputStream(pipe.sink()));
+    var errors = new ByteArrayOutputStream();
+    channel.setErrStream(errors);
+    return connect(channel, Channels.newInputStream(pipe.source()), errors);
   }
 
   @Override
@@ -89,7 +110,7 @@ record JschTransport(List<SshConnector.Opened> hops) implements Transport {
     return hops.stream().map(JschTransport::key).toList();
   }
 
-  private static CheckedKey key(SshConnector.Opened hop) {
+  private static CheckedKey key(JschLogin.Opened hop) {
     var sight = hop.keys().sight().orElseThrow();
     return new CheckedKey(hop.target().keyName(), sight.standing(), sight.fingerprint());
   }

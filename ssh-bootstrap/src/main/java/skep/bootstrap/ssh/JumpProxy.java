@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// Connects to a host through another one.
 final class JumpProxy implements Proxy {
   private final Session through;
-  private @Nullable ChannelDirectTCPIP channel;
+  private final Duration timeout;
+  private volatile @Nullable ChannelDirectTCPIP channel;
   private InputStream in = InputStream.nullInputStream();
   private OutputStream out = OutputStream.nullOutputStream();
 
@@ -26,12 +27,13 @@ final class JumpProxy implements Proxy {
 
   private final AtomicInteger silentIntervals = new AtomicInteger();
 
-  JumpProxy(Session through) {
+  JumpProxy(Session through, Duration timeout) {
+    this.timeout = timeout;
     this.through = through;
   }
 
   @Override
-  public void connect(SocketFactory unused, String host, int port, int timeout)
+  public void connect(SocketFactory unused, String host, int port, int unusedTimeout)
       throws JSchException, IOException {
     var opened = (ChannelDirectTCPIP) through.openChannel("direct-tcpip");
     channel = opened;
@@ -39,7 +41,7 @@ final class JumpProxy implements Proxy {
     opened.setPort(port);
     in = new WatchedInput(opened.getInputStream());
     out = opened.getOutputStream();
-    opened.connect(timeout);
+    opened.connect((int) timeout.toMillis());
   }
 
   /// Ends the session once `count` keep-alive messages in a row have had no response. JSch does

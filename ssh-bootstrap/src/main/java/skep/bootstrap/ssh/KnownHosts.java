@@ -5,6 +5,7 @@ import com.jcraft.jsch.HostKeyRepository;
 import com.jcraft.jsch.JSch;
 import com.jcraft.jsch.JSchException;
 import com.jcraft.jsch.UserInfo;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import skep.base.Failures;
 import skep.base.Hashes;
 import skep.base.ProcessDirectory;
 import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
@@ -32,7 +32,7 @@ final class KnownHosts implements HostKeyRepository {
   private static final int SALT_BYTES = 20;
 
   private final SshTarget target;
-  private final List<HostKeyRepository> files = new ArrayList<>();
+  private final List<HostKeyRepository> entries = new ArrayList<>();
   private volatile Optional<Sight> sight = Optional.empty();
 
   /// Result of checking a host key.
@@ -53,8 +53,14 @@ final class KnownHosts implements HostKeyRepository {
 
   KnownHosts(SshTarget target) throws IOException {
     this.target = target;
-    for (var path : paths(target)) {
-      files.add(load(path));
+    for (var line : lines(target)) {
+      try {
+        var jsch = new JSch();
+        jsch.setKnownHosts(new ByteArrayInputStream(line.getBytes(StandardCharsets.ISO_8859_1)));
+        entries.add(jsch.getHostKeyRepository());
+      } catch (JSchException | RuntimeException _) {
+        // ssh skips a damaged line too.
+      }
     }
   }
 
@@ -75,22 +81,17 @@ final class KnownHosts implements HostKeyRepository {
     return lines;
   }
 
-  private static HostKeyRepository load(Path path) throws IOException {
-    var jsch = new JSch();
-    try {
-      jsch.setKnownHosts(path.toString());
-    } catch (JSchException e) {
-      throw new IOException("cannot read " + path + ": " + Failures.message(e), e);
-    }
-    return jsch.getHostKeyRepository();
-  }
-
   boolean hasKey() {
     return !stored(target.keyName()).isEmpty();
   }
 
   Optional<Sight> sight() {
     return sight;
+  }
+
+  /// The fingerprint of the key that the host has sent, if the operator must confirm it.
+  Optional<String> newKey() {
+    return sight.filter(shown -> shown.standing() == Standing.NEW).map(Sight::fingerprint);
   }
 
   @Override
@@ -120,8 +121,8 @@ final class KnownHosts implements HostKeyRepository {
     if (!pin.isEmpty()) {
       return pin.equals(fingerprint) ? Standing.PINNED : Standing.CHANGED;
     }
-    for (var file : files) {
-      if (file.check(host, blob) == OK) {
+    for (var entry : entries) {
+      if (entry.check(host, blob) == OK) {
         return Standing.KNOWN;
       }
     }
@@ -129,6 +130,11 @@ final class KnownHosts implements HostKeyRepository {
     // first, so the host no longer has it.
     if (!stored(host).isEmpty()) {
       return Standing.CHANGED;
+    }
+    // ssh also accepts a key that was stored without a port, before sshd moved to another one.
+    if (host.startsWith("[" + target.address() + "]:")
+        && standing(target.address(), key, blob, fingerprint) == Standing.KNOWN) {
+      return Standing.KNOWN;
     }
     return target.trust().policy() == HostKeyPolicy.ACCEPT_NEW ? Standing.NEW : Standing.REFUSED;
   }
@@ -139,8 +145,8 @@ final class KnownHosts implements HostKeyRepository {
 
   private List<HostKey> stored(String host) {
     var all = new ArrayList<HostKey>();
-    for (var file : files) {
-      var keys = file.getHostKey(host, null);
+    for (var entry : entries) {
+      var keys = entry.getHostKey(host, null);
       all.addAll(keys == null ? List.of() : List.of(keys));
     }
     return all;
@@ -168,8 +174,8 @@ final class KnownHosts implements HostKeyRepository {
           directory,
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
-    var text = Files.exists(file) ? Files.readString(file) : "";
-    if (text.contains(line)) {
+    var text = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+    if (("\n" + text).contains("\n" + line)) {
       return;
     }
     var separated = text.isEmpty() || text.endsWith("\n") ? line : "\n" + line;

@@ -21,9 +21,6 @@ import skep.bootstrap.ssh.OpenSshPrompts.UnknownKey;
 /// key gets an attempt with an empty, private `known_hosts` that accepts only that fingerprint. So
 /// the operator's file does not change until the key is confirmed.
 final class OpenSshLogin {
-  /// Added to the connect timeout: a proxy may start slowly, or a security key wait for a touch.
-  private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(25);
-
   /// These override the operator's configuration, for jump hosts too.
   private static final List<String> EVERY_HOP =
       List.of(
@@ -51,12 +48,22 @@ final class OpenSshLogin {
   private final SshConfig config;
   private final Secrets secrets;
   private final KeyConfirmations confirmations;
+  private final LoginBanner banner;
+
+  /// ssh has one timeout for the connection and the greeting.
+  private Duration connectTimeout;
 
   /// What the last attempt declined.
   private Optional<UnknownKey> declined = Optional.empty();
 
   OpenSshLogin(
-      SshTarget target, SshConfig config, Secrets secrets, KeyConfirmations confirmations) {
+      SshTarget target,
+      SshConfig config,
+      Secrets secrets,
+      KeyConfirmations confirmations,
+      LoginBanner banner) {
+    this.banner = banner;
+    this.connectTimeout = target.client().connectTimeout();
     this.target = target;
     this.config = config;
     this.secrets = secrets;
@@ -64,7 +71,35 @@ final class OpenSshLogin {
   }
 
   /// @param options more options of ssh, each `Name=value`
-  Transport open(List<String> options) throws HostException, IOException {
+  /// @param sight the key that JSch has accepted, which saves the connections that would find it
+  Transport open(List<String> options, Optional<KnownHosts.Sight> sight)
+      throws HostException, IOException {
+    if (sight.isPresent()) {
+      connectTimeout = target.client().greetingTimeout();
+      var seen = sight.get();
+      boolean isNew =
+          seen.standing() == KnownHosts.Standing.NEW && !confirmations.isLate(seen.fingerprint());
+      if (isNew || seen.standing() == KnownHosts.Standing.PINNED) {
+        var all = new ArrayList<>(options);
+        all.add(
+            "HostKeyAlgorithms="
+                + seen.key().getType().replace("ssh-rsa", SshConnector.KINDS.getLast()));
+        return attempt(seen.standing(), seen.fingerprint(), all);
+      }
+    }
+    try {
+      return open(options);
+    } catch (HostException e) {
+      if (target.client().isSet("connecttimeout")
+          || !e.text().contains("timed out during banner exchange")) {
+        throw e;
+      }
+      connectTimeout = target.client().greetingTimeout();
+      return open(options);
+    }
+  }
+
+  private Transport open(List<String> options) throws HostException, IOException {
     if (!target.trust().pin().isEmpty()) {
       return openPinned(options);
     }
@@ -103,7 +138,7 @@ final class OpenSshLogin {
   private Transport attempt(KnownHosts.Standing standing, String expectedKey, List<String> more)
       throws HostException, IOException {
     var everyHop = new ArrayList<>(EVERY_HOP);
-    everyHop.add("BatchMode=" + (config.clientHasAskpass() ? "no" : "yes"));
+    everyHop.add("BatchMode=" + (SshConfig.hasAskpass("ssh") ? "no" : "yes"));
     var options = new ArrayList<>(more);
     options.addAll(everyHop);
     options.addAll(LAST_HOP);
@@ -112,7 +147,7 @@ final class OpenSshLogin {
       options.add("ForkAfterAuthentication=no");
     }
     if (!client.isSet("proxycommand") && target.jumps().isEmpty()) {
-      options.add("ConnectTimeout=" + client.connectTimeout().toSeconds());
+      options.add("ConnectTimeout=" + connectTimeout.toSeconds());
     }
     var directory = OpenSshMaster.newDirectory();
     if (!expectedKey.isEmpty()) {
@@ -164,8 +199,8 @@ final class OpenSshLogin {
     var prompts = new OpenSshPrompts(target, secrets, confirmations, expectedKey);
     declined = Optional.empty();
     try {
-      var timeout = target.client().connectTimeout().plus(LOGIN_TIMEOUT);
-      if (master.awaitLogin(prompts, timeout) && prompts.isKeyVerified()) {
+      if (master.awaitLogin(prompts, banner, target.client().loginTimeout())
+          && prompts.isKeyVerified()) {
         return;
       }
     } catch (IOException e) {
@@ -226,10 +261,8 @@ final class OpenSshLogin {
         || log.contains("Permission denied (")
         || log.contains("authentication failures")) {
       var why = isCancelled ? "ssh asked for a password or PIN and got no valid one" : tail(log);
-      return new HostException(
-          Reason.AUTHENTICATION,
-          "no login was accepted for " + target.display() + ": " + why,
-          hint);
+      banner.add(SshOutput.remarks(log));
+      return ConnectErrors.loginRefused(target, why);
     }
     if (SshOutput.isOnlyClosed(log)) {
       return ConnectErrors.closed(target);

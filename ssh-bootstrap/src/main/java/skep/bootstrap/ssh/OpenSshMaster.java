@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import skep.base.AtomicFile;
+import skep.base.SshOutput;
 import skep.base.Subprocess;
 import skep.bootstrap.host.FactsScript;
 
@@ -79,14 +80,14 @@ final class OpenSshMaster implements AutoCloseable {
   /// Serves prompts until ssh has logged in. Each prompt restarts the timeout.
   ///
   /// @return false if ssh failed or a prompt was cancelled
-  boolean awaitLogin(OpenSshPrompts prompts, Duration timeout)
+  boolean awaitLogin(OpenSshPrompts prompts, LoginBanner banner, Duration timeout)
       throws IOException, InterruptedException {
     long since = System.nanoTime();
     for (int poll = 1; !Files.exists(directory.resolve("control")); poll++) {
       if (!isAlive() || prompts.isCancelled()) {
         return false;
       }
-      if (servePrompts(prompts)) {
+      if (servePrompts(prompts, banner)) {
         since = System.nanoTime();
       }
       if (System.nanoTime() - since > timeout.toNanos()) {
@@ -94,6 +95,7 @@ final class OpenSshMaster implements AutoCloseable {
       }
       if (poll % POLLS_PER_SCAN == 0) {
         recordChildren();
+        banner.add(SshOutput.remarks(log()));
       }
       Thread.sleep(POLL);
     }
@@ -105,13 +107,17 @@ final class OpenSshMaster implements AutoCloseable {
     ssh.ifPresent(process -> process.children().forEach(children::add));
   }
 
-  private boolean servePrompts(OpenSshPrompts prompts) throws IOException {
+  private boolean servePrompts(OpenSshPrompts prompts, LoginBanner banner) throws IOException {
     boolean hasServed = false;
     try (var files = Files.newDirectoryStream(directory, "prompt.*")) {
       for (var file : files) {
         var fields = new String(Files.readAllBytes(file), UTF_8).split("\n", 3);
         Files.delete(file);
         hasServed = true;
+        if (!fields[2].contains("(yes/no")) {
+          banner.add(SshOutput.remarks(log()));
+          banner.show();
+        }
         if (fields[1].equals("none")) {
           prompts.notice(fields[2]);
           continue;

@@ -105,7 +105,7 @@ final class OpenSshPrompts {
     secrets.notice(target.word() + ": " + printable(text));
   }
 
-  private static String printable(String text) {
+  static String printable(String text) {
     return text.replaceAll("\\p{Cc}", " ").strip();
   }
 

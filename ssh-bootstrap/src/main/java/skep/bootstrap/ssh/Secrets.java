@@ -56,6 +56,9 @@ public interface Secrets {
   /// Tells the operator what a login is waiting for.
   default void notice(String text) {}
 
+  /// Reports that the host is alive, although its login has not ended yet.
+  default void hostAnswered() {}
+
   /// Tests whether a secret is correct.
   @FunctionalInterface
   interface Check {

@@ -26,10 +26,16 @@ public final class SshConfig {
   private final Path home;
   private final Optional<Path> file;
   private final boolean hasClient;
+  private final Optional<Path> choices;
 
   /// @param file used instead of `~/.ssh/config`
   /// @param hasClient whether `ssh -G` is available
   public SshConfig(Path home, Optional<Path> file, boolean hasClient) {
+    this(home, file, hasClient, Optional.empty());
+  }
+
+  private SshConfig(Path home, Optional<Path> file, boolean hasClient, Optional<Path> choices) {
+    this.choices = choices;
     this.home = home;
     this.file = file;
     this.hasClient = hasClient;
@@ -41,6 +47,15 @@ public final class SshConfig {
         Arrays.stream(searchPath.split(":"))
             .anyMatch(directory -> Files.isExecutable(Path.of(directory, "ssh")));
     return new SshConfig(home, file, hasClient);
+  }
+
+  /// @param choices a file that lists the logins for which only `ssh` has worked
+  public SshConfig remembering(Path choices) {
+    return new SshConfig(home, file, hasClient, Optional.of(choices));
+  }
+
+  Optional<Path> choices() {
+    return choices;
   }
 
   /// @param host a name, an alias in the configuration, or an address
@@ -69,7 +84,7 @@ public final class SshConfig {
         identities,
         first(values, "identitiesonly", "no").equals("yes"),
         agent(values),
-        jump.equals("none") ? List.of() : List.of(jump.split(",")),
+        jump.equals("none") ? List.of() : List.of(jump.replace("ssh://", "").split(",")),
         keyFiles(values),
         trust(values, trust),
         client);
@@ -108,8 +123,10 @@ public final class SshConfig {
   }
 
   /// Whether ssh can hand its prompts to skep and marks those of the server: OpenSSH 8.5 or newer.
-  boolean clientHasAskpass() throws IOException {
-    return !output(List.of("ssh", "-V")).matches("(?s)OpenSSH_([1-7]\\.|8\\.[0-4]).*");
+  static boolean hasAskpass(String program) throws IOException {
+    var version =
+        Subprocess.of(program, "-V").mergeStderr().timeout(Duration.ofSeconds(TIMEOUT_SECONDS));
+    return !version.run().stdout().matches("(?s)OpenSSH_([1-7]\\.|8\\.[0-4]).*");
   }
 
   /// The files that ssh reads.

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
 import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
@@ -42,6 +43,10 @@ public final class SshHost implements RemoteHost {
   public static final String RELAY_ACCOUNT = "skep-access";
 
   private static final String NEEDS_PASSWORD = "skep-sudo-needs-password";
+
+  /// The refusals of sudo and sudo-rs that no other password would change.
+  private static final Pattern SUDO_DENIES =
+      Pattern.compile("not in the sudoers|not allowed to|may not run|must have a tty|I'm afraid");
 
   private final SshTarget target;
   private final Transport transport;
@@ -193,8 +198,9 @@ public final class SshHost implements RemoteHost {
   private Root findRoot() throws HostException {
     var probe =
         "if [ \"$(id -u)\" = 0 ]; then echo root; elif ! command -v sudo >/dev/null; then"
-            + " echo none; elif sudo -n true 2>/dev/null; then echo free; else echo password; fi";
-    return switch (run(Script.asUser(probe)).out().strip()) {
+            + " echo none; elif sudo -n true; then echo free; else echo password; fi";
+    var outcome = run(Script.asUser(probe));
+    return switch (outcome.out().strip()) {
       case "root" -> Root.AS_LOGIN;
       case "free" -> new Root("sudo -n ", "");
       case "none" ->
@@ -202,13 +208,21 @@ public final class SshHost implements RemoteHost {
               Reason.AUTHENTICATION,
               target.user() + " is not root, and there is no sudo",
               "log in as root, or install sudo");
-      default -> sudoWithPassword();
+      default -> sudoWithPassword(outcome);
     };
   }
 
-  private Root sudoWithPassword() throws HostException {
+  /// The last line of sudo, apart from the one that only says that it has reported the attempt.
+  private static String sudoMessage(Outcome outcome) {
+    var err = outcome.err().replaceAll("This incident .*", "");
+    return new Outcome(outcome.exit(), outcome.out(), err).complaint();
+  }
+
+  /// @param probe the result of sudo without a password
+  private Root sudoWithPassword(Outcome probe) throws HostException {
     var user = target.user();
-    for (int attempt = 0; attempt < SUDO_ATTEMPTS; attempt++) {
+    var why = sudoMessage(probe);
+    for (int attempt = 0; attempt < SUDO_ATTEMPTS && !SUDO_DENIES.matcher(why).find(); attempt++) {
       var secret =
           secrets.sudo(user, attempt == 0 ? "" : target.display()).map(String::new).orElse("");
       if (secret.isEmpty()) {
@@ -217,14 +231,16 @@ public final class SshHost implements RemoteHost {
       var become = new Root("sudo -S -k -p '' ", secret + "\n");
       try (var check = exec(become.command() + "true")) {
         send(check.out(), become.password());
-        if (within(CHECK_LIMIT, check, () -> outcome(check)).isOk()) {
+        var outcome = within(CHECK_LIMIT, check, () -> outcome(check));
+        if (outcome.isOk()) {
           return become;
         }
+        why = sudoMessage(outcome);
       }
     }
     throw new HostException(
         Reason.AUTHENTICATION,
-        "sudo refused " + user + ": a right password is needed",
+        "sudo refused " + user + ": " + why,
         "see whether `sudo -v` works on the host, or log in as root");
   }
 

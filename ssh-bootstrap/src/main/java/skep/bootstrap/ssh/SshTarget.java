@@ -68,6 +68,16 @@ public record SshTarget(
       int seconds = text.matches("\\d{1,6}") ? Integer.parseInt(text) : 0;
       return Duration.ofSeconds(Math.max(MIN_CONNECT_SECONDS, seconds));
     }
+
+    /// A host that has accepted the connection is alive, but may be slow to start sshd.
+    Duration greetingTimeout() {
+      return connectTimeout().plusSeconds(25);
+    }
+
+    /// With the default connect timeout, this equals sshd's default `LoginGraceTime`.
+    Duration loginTimeout() {
+      return connectTimeout().plusSeconds(115);
+    }
   }
 
   /// A command line with which the operator can try the same login.

@@ -103,7 +103,8 @@ class SshPenaltiesTest {
   }
 
   @Test
-  void a_wrong_key_costs_one_failed_login_and_a_banner_does_not_hide_the_cause() throws Exception {
+  void a_wrong_key_costs_one_failed_login_of_each_client_and_a_banner_does_not_hide_the_cause()
+      throws Exception {
     Sshd.generate("ed25519", "", directory.resolve("key"));
     var banner = Files.writeString(directory.resolve("banner"), "Authorized use only.\n");
     var settings = List.of("LogLevel VERBOSE", "PasswordAuthentication no", "Banner " + banner);
@@ -114,7 +115,9 @@ class SshPenaltiesTest {
               .formatted(sshd.port(), Files.readString(directory.resolve("host_ed25519.pub"))));
 
       assertThat(failure(sshd.port(), "0", "").reason()).isEqualTo(Reason.AUTHENTICATION);
-      assertThat(directory.resolve("sshd.log")).content().containsOnlyOnce("Failed publickey");
+      assertThat(Files.readAllLines(directory.resolve("sshd.log")))
+          .filteredOn(line -> line.contains("Failed publickey"))
+          .hasSize(2);
       assertThat(failure(sshd.port(), "1", "").text())
           .contains("Permission denied")
           .doesNotContain("Authorized");
