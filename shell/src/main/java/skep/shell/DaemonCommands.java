@@ -83,6 +83,11 @@ final class DaemonCommands implements CommandHandler {
         throw new ElsewhereException("this node is not a manager; try another one");
       }
       boolean isTab = call.words().getFirst().equals(Program.COMPLETE);
+      if (call.isFromAfar()
+          && !isTab
+          && swarm.copy().map(ReadAccess.LocalCopy::leader).orElse("").isEmpty()) {
+        throw new ElsewhereException("this manager has no leader; another one may have");
+      }
       if (!isTab && !Shell.isReading(table(), call.words())) {
         throw new ElsewhereException("the command does not only read");
       }

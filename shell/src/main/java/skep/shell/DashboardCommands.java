@@ -98,6 +98,7 @@ final class DashboardCommands implements Dashboard.CommandRunner {
         program.link().pin().switches(),
         quiet.api().title(),
         program.demo().map(it -> it),
+        program.link().remote()::progress,
         () -> DashCommand.projects(quiet));
   }
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.LoginProgress;
 import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.common.Exit;
@@ -317,6 +318,7 @@ final class DashRunTest {
         0,
         name,
         Optional.empty(),
+        () -> LoginProgress.NONE,
         () -> new LocalProjects(Optional.empty(), new TreeMap<>(), Optional.of(project.join())));
   }
 

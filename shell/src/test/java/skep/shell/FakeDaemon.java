@@ -38,6 +38,7 @@ public final class FakeDaemon implements AutoCloseable {
   private final CopyOnWriteArrayList<OutputStream> logStreams = new CopyOnWriteArrayList<>();
   private final AtomicLong revision = new AtomicLong(1);
   private volatile Duration delay = Duration.ZERO;
+  private volatile boolean hasQuorum = true;
   private volatile String epoch = "1";
 
   public FakeDaemon(Path socket) throws IOException {
@@ -51,8 +52,12 @@ public final class FakeDaemon implements AutoCloseable {
     this.delay = delay;
   }
 
+  public void setQuorum(boolean isHeld) {
+    hasQuorum = isHeld;
+  }
+
   /// Runs whenever this path is asked for.
-  void when(String path, Runnable action) {
+  public void when(String path, Runnable action) {
     actions.put(path, action);
   }
 
@@ -164,7 +169,7 @@ public final class FakeDaemon implements AutoCloseable {
 
   private String head(String length) {
     return "HTTP/1.1 200 OK\r\nSkep-Revision: %d\r\nSkep-Epoch: %s\r\nSkep-Linearizable: true\r\n%s\r\n\r\n"
-        .formatted(revision.get(), epoch, length);
+        .formatted(revision.get(), epoch, "Skep-Has-Quorum: " + hasQuorum + "\r\n" + length);
   }
 
   private static void chunk(OutputStream out, byte[] bytes) throws IOException {

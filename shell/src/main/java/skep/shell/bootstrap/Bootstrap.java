@@ -35,6 +35,7 @@ import skep.model.Node.NodeRole;
 import skep.shell.bootstrap.HostRoster.HostSource;
 import skep.shell.bootstrap.HostRoster.MatchedHost;
 import skep.shell.context.AskedSecrets;
+import skep.shell.context.Contexts;
 import skep.shell.context.DaemonApi;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
@@ -108,9 +109,10 @@ final class Bootstrap implements AutoCloseable {
     var places = places(context);
     var config =
         SshConfig.ofSystem(
-            places.home(),
-            configured(context, arguments, inventory),
-            context.console().environment().getOrDefault("PATH", ""));
+                places.home(),
+                configured(context, arguments, inventory),
+                context.console().environment().getOrDefault("PATH", ""))
+            .remembering(new Contexts(places).openSshLogins(inventory.cluster()));
     var probe =
         new HostProbe(
             inventory,

@@ -9,9 +9,9 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import skep.base.AtomicFile;
 import skep.base.Failures;
 import skep.bootstrap.inventory.HostEntry;
@@ -21,7 +21,6 @@ import skep.common.Exit;
 import skep.common.UserDirectories;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
-import skep.model.User;
 import skep.shell.context.Contexts;
 import skep.shell.kit.CommandContext;
 
@@ -59,13 +58,18 @@ final class SavedSwarm {
         Exit.CONFLICT, "another bootstrap of this swarm runs on this machine", "wait for it");
   }
 
-  /// Creates the directory of a run, with the inventory that `resume` applies.
+  /// Creates the directory of a run, with the inventory that `resume` applies. The context learns
+  /// new hosts now, because a host may finish joining after the run has failed.
   Path beginRun(Inventory inventory, Instant start) throws IOException {
     var name = STAMP.format(start) + "-" + inventory.cluster();
     var directory = Files.createDirectories(places.state().resolve("runs").resolve(name));
     AtomicFile.at(directory.resolve("inventory.yaml"))
         .permissionsByUmask()
         .write(InventoryText.of(inventory));
+    var before = contexts.read(inventory.cluster()).filter(saved -> saved.others().isPresent());
+    if (before.isPresent()) {
+      contexts.write(before.get().plus(context(inventory).hosts()));
+    }
     return directory;
   }
 
@@ -76,15 +80,19 @@ final class SavedSwarm {
     write(inventory);
   }
 
-  /// After a run without changes. The context is written only if it is missing, has another
+  /// After a run without changes. A hand-made context is written only if it has another
   /// `--ssh-config`, or lacks a manager.
   void refresh(Inventory inventory) {
     save(inventory);
     try {
-      var ways =
-          contexts.read(inventory.cluster()).map(Contexts.Context::managers).orElse(List.of());
+      var before = contexts.read(inventory.cluster());
+      var ways = before.map(Contexts.Context::managers).orElse(List.of());
       var hosts = ways.stream().map(Contexts.Way::host).toList();
-      if (ways.stream().noneMatch(way -> way.config().equals(bootstrap.sshConfig()))
+      boolean isOutdated =
+          before.flatMap(Contexts.Context::others).isPresent()
+              && !before.equals(Optional.of(context(inventory)));
+      if (isOutdated
+          || ways.stream().noneMatch(way -> way.config().equals(bootstrap.sshConfig()))
           || !inventory.managers().stream().allMatch(host -> hosts.contains(host.address()))) {
         saveContext(inventory);
       }
@@ -140,32 +148,24 @@ final class SavedSwarm {
 
   /// The context of a swarm that was just made.
   private Contexts.Context context(Inventory inventory) throws IOException {
-    var before = contexts.read(inventory.cluster());
-    var ways = new ArrayList<Contexts.Way>();
-    // A context of `skep user` keeps its account, so that changes keep that user's name.
-    var account = "ssh://" + User.ACCOUNT + "@";
-    var access =
-        before.stream()
-            .flatMap(saved -> saved.managers().stream())
-            .filter(way -> way.url().startsWith(account))
-            .findFirst();
-    for (var host : inventory.managers()) {
-      var login = inventory.login(host);
-      var url = url(host, login);
-      ways.add(
-          new Contexts.Way(
-              access.isPresent() ? url.replaceFirst("^ssh://(.*@)?", account) : url,
-              access.map(Contexts.Way::identity).orElse(login.identity()),
-              login.jump(),
-              pin(host, before),
-              bootstrap.sshConfig()));
-    }
+    var name = inventory.cluster();
+    var before = contexts.read(name).orElse(new Contexts.Context(name, List.of()));
+    Function<HostEntry, Contexts.Way> way =
+        host ->
+            before.wayTo(
+                host.address(),
+                login(host, inventory.login(host)),
+                pin(host, before),
+                bootstrap.sshConfig());
     return new Contexts.Context(
-        inventory.cluster(), ways, before.flatMap(Contexts.Context::keepsConnection));
+        name,
+        inventory.managers().stream().map(way).toList(),
+        Optional.of(inventory.workers().stream().map(way).toList()),
+        before.keepsConnection());
   }
 
   /// A context refuses unknown keys, so it pins a confirmed key that `known_hosts` cannot keep.
-  private String pin(HostEntry host, Optional<Contexts.Context> before) {
+  private String pin(HostEntry host, Contexts.Context before) {
     var probe = bootstrap.probe();
     if (!host.hostKey().isEmpty()) {
       return host.hostKey();
@@ -173,8 +173,7 @@ final class SavedSwarm {
     if (probe.hosts().containsKey(host.name())) {
       return probe.host(host.name()).unstorableKey().orElse("");
     }
-    return before.stream()
-        .flatMap(saved -> saved.managers().stream())
+    return before.hosts().stream()
         .filter(way -> way.host().equals(host.address()))
         .map(Contexts.Way::hostKey)
         .findFirst()
@@ -182,16 +181,12 @@ final class SavedSwarm {
   }
 
   /// With what ssh's configuration says, unless the host was away.
-  private String url(HostEntry host, HostEntry.Login login) {
-    var probe = bootstrap.probe();
-    var target = Optional.ofNullable(probe.hosts().get(host.name()));
-    var user = target.isPresent() ? probe.host(host.name()).target().user() : login.user();
-    int port = target.isPresent() ? probe.host(host.name()).target().port() : login.port();
-    var word = target.isPresent() ? probe.host(host.name()).target().word() : host.address();
-    return "ssh://"
-        + (user.isEmpty() ? "" : user + "@")
-        + (word.contains(":") ? "[" + word + "]" : word)
-        + (port == 0 ? "" : ":" + port);
+  private HostEntry.Login login(HostEntry host, HostEntry.Login listed) {
+    if (!bootstrap.probe().hosts().containsKey(host.name())) {
+      return listed;
+    }
+    var target = bootstrap.probe().host(host.name()).target();
+    return new HostEntry.Login(target.user(), target.port(), listed.identity(), listed.jump());
   }
 
   private void say(String text) {

@@ -185,7 +185,8 @@ public final class ContextCommands {
     if (ways.isEmpty()) {
       throw UserError.usage("no --host is given", "use --host ssh://user@host for each manager");
     }
-    contexts.write(new Contexts.Context(name, ways, keepsConnection(arguments, ways)));
+    contexts.write(
+        new Contexts.Context(name, ways, Optional.empty(), keepsConnection(arguments, ways)));
     if (arguments.isOn(KEEP.name())) {
       try {
         new RemoteDaemon(
@@ -222,7 +223,7 @@ public final class ContextCommands {
       throw UserError.usage(
           "nothing to change", "use --keep-connection or --keep-connection=false");
     }
-    contexts.write(new Contexts.Context(before.name(), before.managers(), keeps));
+    contexts.write(new Contexts.Context(before.name(), before.managers(), before.others(), keeps));
     if (!keeps.get()) {
       KeptConnection.end(contexts.places(), before);
     }

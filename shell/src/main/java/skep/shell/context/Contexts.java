@@ -7,8 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import skep.base.AtomicFile;
 import skep.bootstrap.inventory.HostEntry.Login;
+import skep.bootstrap.inventory.Inventory.InventoryException;
+import skep.bootstrap.inventory.InventoryReader;
 import skep.common.UserDirectories;
 import skep.common.UserError;
 import skep.model.User;
@@ -34,15 +37,46 @@ public record Contexts(UserDirectories places, ContextListener listener) {
 
   /// A swarm and its ways in.
   ///
-  /// @param managers tried in order
+  /// @param managers tried first, in order
+  /// @param others the other hosts that bootstrap has set up, which may have been promoted since;
+  ///   empty for a hand-made context
   /// @param keepsConnection whether an SSH login outlives a command; empty: the default
-  public record Context(String name, List<Way> managers, Optional<Boolean> keepsConnection) {
+  public record Context(
+      String name,
+      List<Way> managers,
+      Optional<List<Way>> others,
+      Optional<Boolean> keepsConnection) {
     public Context {
       managers = List.copyOf(managers);
     }
 
     public Context(String name, List<Way> managers) {
-      this(name, managers, Optional.empty());
+      this(name, managers, Optional.empty(), Optional.empty());
+    }
+
+    public List<Way> hosts() {
+      return Stream.concat(managers.stream(), others.orElse(List.of()).stream()).toList();
+    }
+
+    /// The same context with those of `ways` that it lacks, as other hosts.
+    public Context plus(List<Way> ways) {
+      var added = ways.stream().filter(way -> hosts().stream().noneMatch(way::isSameHost));
+      var all = Stream.concat(others.orElse(List.of()).stream(), added).toList();
+      return new Context(name, managers, Optional.of(all), keepsConnection);
+    }
+
+    /// The way to a host of this swarm. A context of `skep user` keeps its account and key, so that
+    /// changes keep that user's name.
+    public Way wayTo(String host, Login login, String hostKey, String config) {
+      var access = managers.stream().filter(Way::isOfUser).findFirst();
+      var user = access.isPresent() ? User.ACCOUNT : login.user();
+      var url =
+          "ssh://"
+              + (user.isEmpty() ? "" : user + "@")
+              + (host.contains(":") ? "[" + host + "]" : host)
+              + (login.port() == 0 ? "" : ":" + login.port());
+      return new Way(
+          url, access.map(Way::identity).orElse(login.identity()), login.jump(), hostKey, config);
     }
 
     boolean isKept() {
@@ -79,6 +113,13 @@ public record Contexts(UserDirectories places, ContextListener listener) {
       }
     }
 
+    /// A missing port is up to ssh's configuration, and so matches any.
+    private boolean isSameHost(Way other) {
+      int port = login().port();
+      int otherPort = other.login().port();
+      return host().equals(other.host()) && (port == otherPort || port == 0 || otherPort == 0);
+    }
+
     /// Whether it logs in to the account of the swarm's users.
     boolean isOfUser() {
       return url.startsWith("ssh://" + User.ACCOUNT + "@");
@@ -111,6 +152,16 @@ public record Contexts(UserDirectories places, ContextListener listener) {
 
   Path file(String name) {
     return directory().resolve(name + ".json");
+  }
+
+  /// The file that lists a context's logins for which only `ssh` has worked.
+  public Path openSshLogins(String name) {
+    return directory().resolve((name.isEmpty() ? DaemonEndpoint.DEFAULT : name) + ".openssh");
+  }
+
+  /// The file of a context's [LastManager].
+  Path lastManager(String name) {
+    return directory().resolve(name + ".last");
   }
 
   private Path current() {
@@ -149,25 +200,59 @@ public record Contexts(UserDirectories places, ContextListener listener) {
       return Optional.empty();
     }
     var json = JsonText.read(Files.readString(file(name)));
-    var ways =
-        json.get("Managers").items().stream()
-            .map(
-                way ->
-                    new Way(
-                        way.get("Url").text(),
-                        way.get("Identity").text(),
-                        way.get("Jump").text(),
-                        way.get("HostKey").text(),
-                        way.get("SshConfig").text()))
-            .toList();
     var keeps = Optional.of(json.get("KeepConnection")).filter(Value::isPresent).map(Value::isTrue);
-    return Optional.of(new Context(name, ways, keeps));
+    var others = Optional.of(json.get("OtherHosts")).filter(Value::isPresent).map(Contexts::ways);
+    var context = new Context(name, ways(json.get("Managers")), others, keeps);
+    return Optional.of(json.get("HandMade").isPresent() ? context : migrated(context));
+  }
+
+  private static List<Way> ways(Value list) {
+    return list.items().stream()
+        .map(
+            way ->
+                new Way(
+                    way.get("Url").text(),
+                    way.get("Identity").text(),
+                    way.get("Jump").text(),
+                    way.get("HostKey").text(),
+                    way.get("SshConfig").text()))
+        .toList();
+  }
+
+  /// Adds the hosts of the saved inventory to a context of a release before 0.9.0, if bootstrap has
+  /// written that context. Bootstrap listed only hosts of the inventory, with user and port.
+  private Context migrated(Context old) {
+    var context = old;
+    if (old.managers().stream().noneMatch(way -> way.url().matches("ssh://.+@.+:\\d+"))) {
+      return old;
+    }
+    try {
+      var file = places.config().resolve(old.name() + ".yaml");
+      var inventory = InventoryReader.read(file.toString(), Files.readAllBytes(file), _ -> "");
+      var config = old.managers().getFirst().config();
+      var listed =
+          inventory.hosts().stream()
+              .map(host -> old.wayTo(host.address(), inventory.login(host), host.hostKey(), config))
+              .toList();
+      if (old.managers().stream().allMatch(way -> listed.stream().anyMatch(way::isSameHost))) {
+        context = old.plus(listed);
+        store(context);
+      }
+    } catch (IOException | InventoryException _) {
+      // There is no usable inventory, or the directory is read-only.
+    }
+    return context;
   }
 
   public void write(Context context) throws IOException {
     Files.createDirectories(directory());
-    AtomicFile.atTargetOf(file(context.name())).write(JsonText.write(json(context)) + "\n");
+    store(context);
     listener.contextWritten(context.name());
+  }
+
+  private void store(Context context) throws IOException {
+    var json = json(context).with("HandMade", Value.of(context.others().isEmpty()));
+    AtomicFile.atTargetOf(file(context.name())).concurrent().write(JsonText.write(json) + "\n");
   }
 
   public void remove(String name) throws IOException {
@@ -175,7 +260,9 @@ public record Contexts(UserDirectories places, ContextListener listener) {
     if (saved.isPresent()) {
       KeptConnection.end(places, saved.get());
     }
-    Files.deleteIfExists(file(name));
+    for (var file : List.of(file(name), openSshLogins(name), lastManager(name))) {
+      Files.deleteIfExists(file);
+    }
     if (inUse().filter(name::equals).isPresent()) {
       Files.deleteIfExists(current());
     }
@@ -183,26 +270,24 @@ public record Contexts(UserDirectories places, ContextListener listener) {
   }
 
   static Value json(Context context) {
-    var json = managers(context);
-    return context
-        .keepsConnection()
-        .map(keeps -> json.with("KeepConnection", Value.of(keeps)))
-        .orElse(json);
+    var json =
+        Value.noFields().with("Name", context.name()).with("Managers", json(context.managers()));
+    if (context.others().isPresent()) {
+      json = json.with("OtherHosts", json(context.others().get()));
+    }
+    var keeps = context.keepsConnection();
+    return keeps.isPresent() ? json.with("KeepConnection", Value.of(keeps.get())) : json;
   }
 
-  private static Value managers(Context context) {
-    return Value.noFields()
-        .with("Name", context.name())
-        .with(
-            "Managers",
-            Value.list(
-                context.managers(),
-                way ->
-                    Value.noFields()
-                        .with("Url", way.url())
-                        .with("Identity", way.identity())
-                        .with("Jump", way.jump())
-                        .with("HostKey", way.hostKey())
-                        .with("SshConfig", way.config())));
+  private static Value json(List<Way> ways) {
+    return Value.list(
+        ways,
+        way ->
+            Value.noFields()
+                .with("Url", way.url())
+                .with("Identity", way.identity())
+                .with("Jump", way.jump())
+                .with("HostKey", way.hostKey())
+                .with("SshConfig", way.config()));
   }
 }

@@ -3,6 +3,7 @@ package skep.shell.context;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import skep.base.Closeables;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
@@ -12,6 +13,7 @@ import skep.client.ApiException;
 import skep.client.DaemonDialer;
 import skep.client.UnreachableException;
 import skep.text.JsonText;
+import skep.text.Value;
 
 /// An open way to one manager's daemon.
 ///
@@ -27,11 +29,34 @@ record DaemonChannel(
   /// As long as a new SSH channel and a process behind it may take.
   private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(60);
 
-  /// A channel whose daemon has responded.
+  /// How well a daemon can serve commands. The best comes first.
+  enum Fitness {
+    MANAGER("it is a manager"),
+    SILENT("its daemon did not answer in time"),
+    WITHOUT_QUORUM("it reaches no majority of the managers"),
+    NOT_READY("it is locked, or still starting"),
+    WORKER("it is not a manager"),
+    OUTSIDER("it is in no swarm, or cannot take part in its own");
+
+    final String text;
+
+    Fitness(String text) {
+      this.text = text;
+    }
+
+    boolean isBetterThan(Fitness other) {
+      return compareTo(other) < 0;
+    }
+
+    boolean isManager() {
+      return this == MANAGER || this == WITHOUT_QUORUM;
+    }
+  }
+
+  /// A channel that leads to a daemon.
   ///
-  /// @param isOutsider whether the daemon says that it is in no swarm, or cannot take part in its
-  ///   own, as after a recovery without it
-  record Probed(DaemonChannel channel, boolean isOutsider) {}
+  /// @param swarmId empty if the daemon has not told it
+  record Probed(DaemonChannel channel, Fitness fitness, String swarmId) {}
 
   /// A probe that has been started.
   interface PendingProbe {
@@ -51,7 +76,7 @@ record DaemonChannel(
     return dialer instanceof Multiplexer shared && (!shared.isOpen() || shared.hasRefusal());
   }
 
-  /// @param asksMembership false: the daemon never counts as an outsider
+  /// @param asksMembership false: any daemon counts as a manager
   PendingProbe probe(boolean asksMembership) throws HostException {
     var client =
         ApiClient.over("", "", this).withTimeout(PROBE_TIMEOUT).withConnectTimeout(DIAL_TIMEOUT);
@@ -61,8 +86,8 @@ record DaemonChannel(
       var response = client.begin(readsInfo ? "/info" : "/_ping");
       return () -> {
         try {
-          var body = response.get().body();
-          return new Probed(this, readsInfo && isOutsider(body));
+          var answer = response.get();
+          return asksMembership ? probed(answer) : unexamined();
         } catch (ApiException e) {
           if (isOfUser) {
             var reason = e.status() == UNAUTHORIZED ? Reason.AUTHENTICATION : Reason.FAILED;
@@ -72,17 +97,35 @@ record DaemonChannel(
           if (!e.isSlow()) {
             throw noDaemon();
           }
+          return asksMembership ? new Probed(this, Fitness.SILENT, "") : unexamined();
         }
-        return new Probed(this, false);
+        return unexamined();
       };
     } catch (UnreachableException _) {
       throw noDaemon();
     }
   }
 
-  private static boolean isOutsider(String info) {
-    var state = JsonText.read(info).at("Swarm.LocalNodeState").text();
-    return state.equals("inactive") || state.equals("error");
+  Probed unexamined() {
+    return new Probed(this, Fitness.MANAGER, "");
+  }
+
+  /// Managers before 0.9.0 send neither header.
+  private Probed probed(ApiClient.ApiAnswer answer) {
+    var swarm = isOfUser ? Value.noFields() : JsonText.read(answer.body()).get("Swarm");
+    var control = swarm.get("ControlAvailable");
+    var fitness =
+        switch (swarm.get("LocalNodeState").text()) {
+          case "inactive", "error" -> Fitness.OUTSIDER;
+          case "locked", "pending" -> Fitness.NOT_READY;
+          case String _ when control.isPresent() && !control.isTrue() -> Fitness.WORKER;
+          default ->
+              answer.header("Skep-Has-Quorum").equals(Optional.of("false"))
+                  ? Fitness.WITHOUT_QUORUM
+                  : Fitness.MANAGER;
+        };
+    return new Probed(
+        this, fitness, answer.header("Skep-Swarm-Id").orElse(swarm.at("Cluster.ID").text()));
   }
 
   private HostException noDaemon() {

@@ -24,7 +24,10 @@ public final class DirectHosts {
     var contexts = new Contexts(directories);
     var ways =
         contexts.names().contains(place)
-            ? contexts.read(place).map(Contexts.Context::managers).orElse(List.of())
+            ? contexts
+                .read(place)
+                .map(LastManager.read(contexts.lastManager(place))::knownManagers)
+                .orElse(List.of())
             : List.of(new Contexts.Way(SSH + place, "", "", "", ""));
     var addresses = new ArrayList<String>();
     for (var way : ways.stream().filter(each -> each.url().startsWith(SSH)).toList()) {

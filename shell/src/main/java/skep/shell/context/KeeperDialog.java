@@ -99,7 +99,8 @@ final class KeeperDialog implements Secrets {
             answer(secrets.remembered(message.word(0), message.word(1).toCharArray()));
         case ONCE -> answer(secrets.once(message.word(0)));
         case NOTICE -> secrets.notice(message.word(0));
-        case START, ALIVE, CHECK, ANSWER ->
+        case ALIVE -> secrets.hostAnswered();
+        case START, CHECK, ANSWER ->
             throw new IOException("protocol error: unexpected " + message.topic());
       }
     }
@@ -172,8 +173,17 @@ final class KeeperDialog implements Secrets {
 
   @Override
   public void notice(String text) {
+    tell(Topic.NOTICE, text);
+  }
+
+  @Override
+  public void hostAnswered() {
+    tell(Topic.ALIVE);
+  }
+
+  private void tell(Topic topic, String... words) {
     try {
-      send(Topic.NOTICE, text);
+      send(topic, words);
     } catch (IOException _) {
       // The command has ended.
     }

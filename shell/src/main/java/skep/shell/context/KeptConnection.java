@@ -99,7 +99,7 @@ final class KeptConnection {
   }
 
   /// Has a running keeper check its login now, while the command still reads its files.
-  void prepare() {
+  synchronized void prepare() {
     if (prepared.isPresent() || !exists()) {
       return;
     }
@@ -123,20 +123,31 @@ final class KeptConnection {
   /// @return empty if there is none, or its host is silent
   /// @throws HostException if its login works, but does not lead to a daemon
   Optional<Probed> join(Secrets secrets) throws HostException {
-    prepare();
-    if (prepared.isEmpty()) {
-      return Optional.empty();
+    DaemonDialer.Connection connection;
+    synchronized (this) {
+      prepare();
+      if (prepared.isEmpty()) {
+        return Optional.empty();
+      }
+      connection = prepared.get();
+      prepared = Optional.empty();
     }
-    var connection = prepared.get();
-    prepared = Optional.empty();
     Optional<Probed> joined = Optional.empty();
     try {
       var dialog = new KeeperDialog(connection.in(), connection.out());
       awaitAlive(dialog, connection);
-      var ready = dialog.awaitReady(secrets).words().stream().map(Boolean::valueOf).toList();
+      secrets.hostAnswered();
+      var ready = dialog.awaitReady(secrets);
       var multiplexer = Multiplexer.client(connection);
-      var channel = new DaemonChannel(multiplexer, ready.get(1), ready.get(2), multiplexer);
-      joined = Optional.of(new Probed(channel, ready.get(0)));
+      var channel =
+          new DaemonChannel(
+              multiplexer,
+              Boolean.parseBoolean(ready.word(1)),
+              Boolean.parseBoolean(ready.word(2)),
+              multiplexer);
+      joined =
+          Optional.of(
+              new Probed(channel, DaemonChannel.Fitness.valueOf(ready.word(0)), ready.word(3)));
     } catch (IOException _) {
       // No request has been sent, so a new login can take over.
     } finally {
@@ -221,7 +232,7 @@ final class KeptConnection {
 
   /// Retires the keepers of a context: one notices within a second that its socket is gone.
   static void end(UserDirectories places, Contexts.Context context) throws IOException {
-    for (var way : context.managers()) {
+    for (var way : context.hosts()) {
       delete(places.runtime(), prefix(way) + "*" + SOCKET, _ -> true);
     }
   }

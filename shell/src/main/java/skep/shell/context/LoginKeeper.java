@@ -250,9 +250,10 @@ final class LoginKeeper {
       var probed = (early.isPresent() ? early.get() : channel.probe(asksMembership)).result();
       dialog.send(
           Topic.READY,
-          String.valueOf(probed.isOutsider()),
+          probed.fitness().name(),
           String.valueOf(channel.isMultiplexed()),
-          String.valueOf(channel.isOfUser()));
+          String.valueOf(channel.isOfUser()),
+          probed.swarmId());
       try (var multiplexer = Multiplexer.server(client, channel)) {
         while (!multiplexer.awaitEnd(AGE_MAX)) {
           // A command may run for any time.

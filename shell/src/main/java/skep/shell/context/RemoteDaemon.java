@@ -4,14 +4,19 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import skep.base.Failures;
+import skep.base.LoginProgress;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.RemoteHost;
@@ -20,16 +25,20 @@ import skep.client.ApiClient;
 import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
 import skep.common.UserDirectories;
+import skep.shell.context.DaemonChannel.Fitness;
 import skep.shell.context.DaemonChannel.Probed;
+import skep.shell.context.ManagerSearch.ReachedHost;
 
-/// The daemon of the first manager of an endpoint that can be logged in to over SSH, whose daemon
-/// answers and belongs to a swarm. Connects when it is first asked something, and again when that
-/// link has broken or that host has left its swarm. It prefers a login that is kept. With an armed
-/// pin it passes over hosts of other swarms, and reads the context's hosts again before it
-/// connects.
+/// The daemon of one of an endpoint's managers. Connects when it is first asked something, and
+/// again when that link has broken. It looks for another manager once its own has lost its role or
+/// its quorum. With an armed pin it passes over hosts of other swarms, and reads the context's
+/// hosts again before it connects.
 public final class RemoteDaemon implements DaemonDialer {
-  /// The user may have to type a passphrase.
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(60);
+  /// The user may have to type a passphrase, and a server may hold a login for two minutes.
+  private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(3);
+
+  /// A person who waits this long is told which hosts are tried.
+  private static final Duration QUIET = Duration.ofSeconds(3);
 
   /// How long a host is taken to be in the swarm without being asked again.
   private static final Duration MEMBERSHIP_KNOWN = Duration.ofSeconds(1);
@@ -41,23 +50,36 @@ public final class RemoteDaemon implements DaemonDialer {
   private final Map<String, String> environment;
   private final ConnectionConsole console;
   private final SwarmPin pin;
-  private final Map<Contexts.Way, KeptConnection> kept = new HashMap<>();
+  private final HostLogins logins;
 
-  /// Begins with the one that answered last, because a dead host costs a timeout.
+  /// Held during a search. A search in the background does not hold this object's monitor.
+  private final ReentrantLock searching = new ReentrantLock();
+
+  private final AtomicReference<Optional<ReachedHost>> connected =
+      new AtomicReference<>(Optional.empty());
+
+  /// Begins with the one that answered last, because a dead host costs a delay.
   private volatile List<Contexts.Way> ways;
 
-  private Secrets secrets;
-  private boolean startsKeepers = true;
-  private volatile Optional<DaemonChannel> connected = Optional.empty();
+  private volatile Contexts.Context context;
+  private volatile LastManager last;
+  private volatile LoginProgress progress = LoginProgress.NONE;
+  private volatile Secrets secrets;
   private long askedNanos;
 
   RemoteDaemon(DaemonEndpoint endpoint, ConnectionConsole console, SwarmPin pin) {
     this.endpoint = endpoint;
     this.console = console;
     this.pin = pin;
-    this.ways = endpoint.ways();
     this.environment = console.get().environment();
+    this.logins = new HostLogins(endpoint.context(), environment, this::hasChoice);
     this.secrets = new AskedSecrets(console, Optional.empty());
+    this.context = saved();
+    this.last = lastManagerFile().map(LastManager::read).orElse(LastManager.NONE);
+    this.ways =
+        Stream.concat(last.knownManagers(context).stream(), context.hosts().stream())
+            .distinct()
+            .toList();
   }
 
   /// A client that connects when it is used.
@@ -77,55 +99,60 @@ public final class RemoteDaemon implements DaemonDialer {
     return ways.getFirst();
   }
 
-  /// The hosts that the context has now. If it is gone or cannot be read, those that were known.
-  List<Contexts.Way> savedWays() {
+  /// The hosts that are being tried now. Does not block.
+  public LoginProgress progress() {
+    return progress;
+  }
+
+  /// The context as it is now. If it is gone or cannot be read, the hosts that were known.
+  Contexts.Context saved() {
+    var known = new Contexts.Context(endpoint.context(), endpoint.ways());
     try {
-      return context()
-          .map(Contexts.Context::managers)
-          .filter(saved -> !saved.isEmpty())
-          .orElse(endpoint.ways());
+      return endpoint.context().isEmpty()
+          ? known
+          : contexts()
+              .read(endpoint.context())
+              .filter(saved -> !saved.managers().isEmpty())
+              .orElse(known);
     } catch (IOException _) {
-      return endpoint.ways();
+      return known;
     }
   }
 
   /// Takes the hosts that the context has now, and leaves a host that is no longer among them.
-  public synchronized void followContext() {
-    var saved = savedWays();
-    if (!saved.contains(way())) {
-      connected.ifPresent(this::forget);
-    }
-    ways = Stream.concat(ways.stream().filter(saved::contains), saved.stream()).distinct().toList();
+  public void followContext() {
+    context = saved();
+    var hosts = context.hosts();
+    current().filter(it -> !hosts.contains(it.way())).ifPresent(this::forget);
+    ways = Stream.concat(ways.stream().filter(hosts::contains), hosts.stream()).distinct().toList();
   }
 
   /// Has a kept login checked now, so that the first request need not wait for that. Does not
   /// block, and never logs in.
-  public synchronized void prepare() {
-    try {
-      if (connected.isEmpty() && keeps()) {
-        keptFirst().stream().findFirst().flatMap(this::kept).ifPresent(KeptConnection::prepare);
-      }
-    } catch (IOException _) {
-      // The first request reports it.
+  public void prepare() {
+    if (current().isEmpty() && keeps()) {
+      inOrder().stream().findFirst().flatMap(logins::running).ifPresent(KeptConnection::prepare);
     }
   }
 
   /// For a Tab: asks nobody for a secret, and uses up none of the logins that a firewall allows.
   /// Where no logins are kept, it still logs in.
-  public synchronized void stayInBackground() {
+  public void stayInBackground() {
     secrets = Secrets.NONE;
-    startsKeepers = false;
+    if (keeps()) {
+      logins.useOnlyKept();
+    }
   }
 
   @Override
   public Connection dial() throws IOException {
-    var channel = channel();
+    var manager = manager();
     try {
-      return channel.dial();
+      return manager.channel().dial();
     } catch (IOException e) {
       // A cancelled request says nothing about the connection, which other requests share.
       if (!Thread.currentThread().isInterrupted()) {
-        forget(channel);
+        forget(manager);
       }
       throw e;
     }
@@ -134,37 +161,54 @@ public final class RemoteDaemon implements DaemonDialer {
   /// Before the first connection it is assumed.
   @Override
   public boolean isMultiplexed() {
-    return connected.map(DaemonChannel::isMultiplexed).orElse(true);
+    return current().map(it -> it.channel().isMultiplexed()).orElse(true);
   }
 
-  private synchronized void forget(DaemonChannel channel) {
-    channel.close();
-    connected = connected.filter(current -> !current.equals(channel));
+  private Optional<ReachedHost> current() {
+    return Objects.requireNonNull(connected.get());
   }
 
-  private synchronized DaemonChannel channel() throws IOException {
-    connected.filter(DaemonChannel::isBroken).ifPresent(this::forget);
+  private void forget(ReachedHost manager) {
+    manager.channel().close();
+    leave(manager);
+  }
+
+  /// Sends no further request to this host.
+  private void leave(ReachedHost manager) {
+    connected.updateAndGet(now -> now.filter(it -> !it.equals(manager)));
+  }
+
+  private synchronized ReachedHost manager() throws IOException {
+    current().filter(it -> it.channel().isBroken()).ifPresent(this::forget);
     long known = System.nanoTime() - askedNanos;
-    if (connected.isPresent() && hasChoice() && known > MEMBERSHIP_KNOWN.toNanos()) {
+    var before = current();
+    if (before.isPresent() && hasChoice() && known > MEMBERSHIP_KNOWN.toNanos()) {
       askedNanos = System.nanoTime();
-      var channel = connected.get();
-      if (channel.isMultiplexed() && known < MEMBERSHIP_LIKELY.toNanos()) {
-        Thread.ofPlatform().daemon().name("skep-membership").start(() -> recheck(channel));
+      if (before.get().channel().isMultiplexed() && known < MEMBERSHIP_LIKELY.toNanos()) {
+        Thread.ofPlatform().daemon().name("skep-membership").start(() -> recheck(before.get()));
       } else {
-        recheck(channel);
+        recheck(before.get());
       }
     }
-    if (connected.isPresent() && !isPinned(connected.get())) {
-      forget(connected.get());
-    }
-    if (connected.isEmpty()) {
-      if (pin.isArmed()) {
-        followContext();
+    var checked = current();
+    if (checked.isPresent()) {
+      if (isPinned(checked.get().channel())) {
+        return checked.get();
       }
-      connected = Optional.of(connect());
+      forget(checked.get());
+    }
+    try {
+      searching.lockInterruptibly();
+    } catch (InterruptedException _) {
+      throw Failures.interrupted("interrupted");
+    }
+    try {
+      var found = current();
+      return found.isPresent() ? found.get() : connect(Optional.empty());
+    } finally {
       askedNanos = System.nanoTime();
+      searching.unlock();
     }
-    return connected.get();
   }
 
   /// If it is not, the next connection says why.
@@ -184,70 +228,150 @@ public final class RemoteDaemon implements DaemonDialer {
     return ways.size() > 1;
   }
 
-  private void recheck(DaemonChannel channel) {
+  /// Moves to a fitter manager, if there is one. Running requests keep their connection.
+  private void recheck(ReachedHost manager) {
     try {
-      if (channel.probe(true).result().isOutsider()) {
-        forget(channel);
+      var now = new ReachedHost(manager.way(), manager.channel().probe(true).result());
+      // A single command stays with a slow manager, because its own upload may be the cause.
+      boolean stays = isGoodEnough(now) || (now.fitness() == Fitness.SILENT && !pin.isArmed());
+      if (now.fitness() == Fitness.OUTSIDER) {
+        forget(manager);
+      } else if (now.fitness() == Fitness.WORKER && manager.fitness() != Fitness.WORKER) {
+        leave(manager);
+      } else if (!stays && searching.tryLock()) {
+        try {
+          if (current().equals(Optional.of(manager))) {
+            var _ = connect(Optional.of(now));
+          }
+        } finally {
+          searching.unlock();
+        }
       }
     } catch (HostException e) {
       // Another manager would refuse the key too, and the request itself says why.
       if (e.reason() != Reason.AUTHENTICATION && !Thread.currentThread().isInterrupted()) {
-        forget(channel);
+        forget(manager);
       }
+    } catch (IOException _) {
+      // The search was interrupted.
     }
   }
 
-  /// Tries one manager after the other; says so when it is not the first that answers. A host that
-  /// is in no swarm serves only if no other host answers.
-  private DaemonChannel connect() throws IOException {
-    boolean keeps = keeps();
-    var passed = new StringBuilder();
-    var outsider = Optional.<DaemonChannel>empty();
-    for (var way : keeps ? keptFirst() : ways) {
-      try {
-        var probed = open(way, keeps);
-        if (!probed.isOutsider()) {
-          requirePinned(probed.channel());
-          outsider.ifPresent(DaemonChannel::close);
-          if (!passed.isEmpty()) {
-            console.get().warn("note: " + way.url() + " answers, not" + passed);
-          }
-          if (keeps && !probed.channel().isOfUser()) {
-            linkForLauncher(way);
-          }
-          var rotated = new ArrayList<>(ways);
-          Collections.rotate(rotated, -ways.indexOf(way));
-          ways = List.copyOf(rotated);
-          return probed.channel();
-        }
-        passed
-            .append("\n      ")
-            .append(way.url())
-            .append(": it is in no swarm, or cannot take part in its own");
-        if (outsider.isEmpty()) {
-          outsider = Optional.of(probed.channel());
-        } else {
-          probed.channel().close();
-        }
-      } catch (HostException e) {
-        passed.append("\n      ").append(way.url()).append(": ").append(e.text());
-      }
+  private boolean isGoodEnough(ReachedHost host) {
+    return host.fitness() == Fitness.MANAGER
+        || (host.fitness() != Fitness.OUTSIDER && last.isRepeatedBy(host.way(), host.fitness()));
+  }
+
+  /// Searches for the fittest daemon, and says so if that is not the first host's.
+  ///
+  /// @param held the present connection, which stays unless another one is fitter
+  private ReachedHost connect(Optional<ReachedHost> held) throws IOException {
+    if (pin.isArmed()) {
+      followContext();
     }
-    if (outsider.isPresent()) {
+    var order = new ArrayList<>(inOrder());
+    held.ifPresent(it -> order.remove(it.way()));
+    var search = new ManagerSearch(order, this::open, secrets);
+    var found = run(search);
+    if (held.isPresent()
+        && found.filter(it -> it.fitness().isBetterThan(held.get().fitness())).isEmpty()) {
+      found.ifPresent(it -> it.channel().close());
+      remember(held.get());
+      return held.get();
+    }
+    var chosen =
+        found.orElseThrow(() -> new IOException("no manager can be reached" + search.report()));
+    var passed =
+        held.map(it -> ManagerSearch.line(it.way(), it.fitness().text)).orElse("")
+            + search.passedOver();
+    if (chosen.fitness() == Fitness.OUTSIDER) {
       console
           .get()
-          .warn("note: no host of " + endpoint.title() + " that answers is in a swarm" + passed);
-      return outsider.get();
+          .warn(
+              "note: no host of "
+                  + endpoint.title()
+                  + " that answers is in a swarm"
+                  + search.report());
+    } else {
+      if (!passed.isEmpty()) {
+        console.get().warn("note: " + chosen.way().url() + " answers, not" + passed);
+      }
+      remember(chosen);
     }
-    throw new IOException("no manager can be reached" + passed);
+    connected.set(found);
+    return chosen;
   }
 
-  private void requirePinned(DaemonChannel channel) throws HostException {
+  private Optional<ReachedHost> run(ManagerSearch search) throws IOException {
+    long start = System.nanoTime();
+    var named = new HashSet<String>();
     try {
-      pin.check(channel);
+      return search.run(
+          this::isGoodEnough,
+          now -> {
+            progress = now;
+            if (System.nanoTime() - start > QUIET.toNanos()
+                && console.get().keyboard().canAskSecret()
+                && now.hosts().size() > 1
+                && named.addAll(now.hosts())) {
+              console.get().warn(now.text() + " ...");
+            }
+          });
+    } finally {
+      progress = LoginProgress.NONE;
+    }
+  }
+
+  /// Kept logins come first, and then the other known managers.
+  private List<Contexts.Way> inOrder() {
+    var known = ways.stream().filter(last.knownManagers(context)::contains).toList();
+    var kept = known.stream().filter(way -> keeps() && logins.running(way).isPresent());
+    return Stream.concat(Stream.concat(kept, known.stream()), ways.stream()).distinct().toList();
+  }
+
+  private void remember(ReachedHost chosen) {
+    var way = chosen.way();
+    var rotated = new ArrayList<>(ways);
+    Collections.rotate(rotated, -rotated.indexOf(way));
+    ways = List.copyOf(rotated);
+    var id = chosen.probed().swarmId().isEmpty() ? last.swarmId() : chosen.probed().swarmId();
+    boolean isNews = !last.isRepeatedBy(way, chosen.fitness()) || !id.equals(last.swarmId());
+    if (isNews && hasChoice() && !secrets.equals(Secrets.NONE)) {
+      last = new LastManager(way.url(), chosen.fitness(), id, Instant.now());
+      lastManagerFile().ifPresent(last::write);
+    }
+    if (keeps() && !chosen.channel().isOfUser() && !endpoint.context().isEmpty()) {
+      linkForLauncher(way);
+    }
+  }
+
+  /// Only known managers get a kept login, because a search may pass a hundred workers.
+  private Probed open(Contexts.Way way, Secrets asked) throws HostException {
+    if (!console.get().keyboard().canAskSecret()) {
+      logins.requireNoRecentRefusal(way);
+    }
+    var probed = logins.open(way, keeps() && last.knownManagers(context).contains(way), asked);
+    try {
+      if (!context.managers().contains(way)) {
+        requirePromoted(way, probed);
+      }
+      if (probed.fitness() != Fitness.OUTSIDER) {
+        pin.check(probed.channel());
+      }
+      return probed;
     } catch (IOException e) {
-      channel.close();
+      probed.channel().close();
       throw new HostException(Reason.FAILED, Failures.message(e), "");
+    }
+  }
+
+  /// A former worker may have been reused for another swarm.
+  private void requirePromoted(Contexts.Way way, Probed probed) throws IOException {
+    boolean isOfSwarm = last.swarmId().isEmpty() || last.swarmId().equals(probed.swarmId());
+    if (!probed.fitness().isManager() || !isOfSwarm) {
+      var why = probed.fitness().isManager() ? "it is in another swarm" : probed.fitness().text;
+      logins.refused(way, why);
+      throw new IOException(why);
     }
   }
 
@@ -255,79 +379,22 @@ public final class RemoteDaemon implements DaemonDialer {
     return new Contexts(UserDirectories.of(environment));
   }
 
-  private Optional<Contexts.Context> context() throws IOException {
-    return endpoint.context().isEmpty() ? Optional.empty() : contexts().read(endpoint.context());
-  }
-
-  private boolean keeps() throws IOException {
-    return !environment.getOrDefault(KeptConnection.VARIABLE, "").equals("0")
-        && context().map(Contexts.Context::isKept).orElse(true);
-  }
-
-  private Optional<KeptConnection> kept(Contexts.Way way) {
-    return way.url().startsWith(DaemonEndpoint.UNIX)
+  private Optional<Path> lastManagerFile() {
+    return endpoint.context().isEmpty()
         ? Optional.empty()
-        : Optional.of(
-            kept.computeIfAbsent(way, _ -> new KeptConnection(way, environment, this::hasChoice)));
+        : Optional.of(contexts().lastManager(endpoint.context()));
   }
 
-  private List<Contexts.Way> keptFirst() {
-    var first = ways.stream().filter(way -> kept(way).filter(KeptConnection::exists).isPresent());
-    return Stream.concat(first, ways.stream()).distinct().toList();
+  private boolean keeps() {
+    return !environment.getOrDefault(KeptConnection.VARIABLE, "").equals("0") && context.isKept();
   }
 
   /// Not if the context has changed since this process read it, or a variable takes part in
   /// choosing the host.
-  private void linkForLauncher(Contexts.Way way) throws IOException {
-    boolean isCurrent = context().filter(saved -> saved.managers().contains(way)).isPresent();
-    if (isCurrent && way.configFile(environment).equals(way.configFile(Map.of()))) {
-      kept(way)
-          .filter(KeptConnection::exists)
-          .ifPresent(connection -> connection.link(contexts().file(endpoint.context())));
-    }
-  }
-
-  private Probed open(Contexts.Way way, boolean keeps) throws HostException {
-    var connection = kept(way);
-    if (connection.isEmpty()) {
-      return unix(way);
-    }
-    if (keeps) {
-      var probed = connection.get().join(secrets);
-      if (probed.isEmpty()) {
-        requireLoginWanted();
-        probed = connection.get().start(secrets);
-      }
-      if (probed.isPresent()) {
-        return probed.get();
-      }
-      requireLoginWanted();
-    }
-    var login = SshLogin.connect(way, environment, secrets);
-    try {
-      return login.open(secrets).closing(login).probe(hasChoice()).result();
-    } catch (HostException e) {
-      login.close();
-      throw e;
-    }
-  }
-
-  private void requireLoginWanted() throws HostException {
-    if (Thread.currentThread().isInterrupted()) {
-      throw new HostException(Reason.FAILED, "interrupted", "");
-    }
-    if (!startsKeepers) {
-      throw new HostException(Reason.UNREACHABLE, "no login is kept", "");
-    }
-  }
-
-  private Probed unix(Contexts.Way way) throws HostException {
-    var dialer = DaemonDialer.unix(Path.of(way.url().substring(DaemonEndpoint.UNIX.length())));
-    var channel = new DaemonChannel(dialer, false, false, () -> {});
-    try (var _ = dialer.dial()) {
-      return hasChoice() ? channel.probe(true).result() : new Probed(channel, false);
-    } catch (IOException e) {
-      throw new HostException(Reason.UNREACHABLE, Failures.message(e), "");
+  private void linkForLauncher(Contexts.Way way) {
+    if (saved().hosts().contains(way)
+        && way.configFile(environment).equals(way.configFile(Map.of()))) {
+      logins.running(way).ifPresent(kept -> kept.link(contexts().file(endpoint.context())));
     }
   }
 

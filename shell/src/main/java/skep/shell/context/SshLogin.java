@@ -21,11 +21,15 @@ record SshLogin(
     Contexts.Way way, Map<String, String> environment, SshConnector connector, SshHost host)
     implements ManagerLogin {
 
+  /// @param environment its `SKEP_CONTEXT` names the context that remembers the choice of client
   static SshLogin connect(Contexts.Way way, Map<String, String> environment, Secrets secrets)
       throws HostException {
     var home = UserDirectories.of(environment).home();
     var path = environment.getOrDefault("PATH", "");
-    var config = SshConfig.ofSystem(home, way.configFile(environment), path);
+    var choices =
+        new Contexts(UserDirectories.of(environment))
+            .openSshLogins(environment.getOrDefault("SKEP_CONTEXT", ""));
+    var config = SshConfig.ofSystem(home, way.configFile(environment), path).remembering(choices);
     var connector = new SshConnector(config, secrets, environment);
     return new SshLogin(way, environment, connector, connect(way, connector));
   }

@@ -68,15 +68,21 @@ public final class SwarmPin {
   /// A daemon that is in no swarm passes, because it changes none.
   ///
   /// @throws IOException if the daemon belongs to another swarm, or does not answer
-  synchronized void check(DaemonDialer daemon) throws IOException {
-    long now = System.nanoTime();
-    if (!isArmed
-        || (confirmed.equals(Optional.of(daemon))
-            && now - confirmedNanos < CONFIRMED_FOR.toNanos())) {
-      return;
+  void check(DaemonDialer daemon) throws IOException {
+    // The request holds no lock, so that a dead host does not delay the check of another one.
+    if (isArmed && !isConfirmed(daemon)) {
+      confirm(daemon, swarmOf(daemon));
     }
+  }
+
+  private synchronized boolean isConfirmed(DaemonDialer daemon) {
+    return confirmed.equals(Optional.of(daemon))
+        && System.nanoTime() - confirmedNanos < CONFIRMED_FOR.toNanos();
+  }
+
+  private synchronized void confirm(DaemonDialer daemon, Optional<String> found)
+      throws IOException {
     confirmed = Optional.empty();
-    var found = swarmOf(daemon);
     if (found.isEmpty()) {
       return;
     }

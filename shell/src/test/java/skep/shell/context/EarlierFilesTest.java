@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.bootstrap.inventory.HostEntry.Login;
 import skep.bootstrap.inventory.HostWords;
 import skep.bootstrap.inventory.Inventory;
@@ -53,6 +55,35 @@ final class EarlierFilesTest {
     var first = new Way("ssh://ops@m1:2222", "/keys/ops", "ann@gate", "", "");
     var second = new Way("ssh://root@m2", "/keys/ops", "ann@gate", "", "");
     assertThat(read).contains(new Context("prod", List.of(first, second)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ssh://ops@m1:2222, ssh://root@m2 ssh://root@m3 ssh://root@192.0.2.14",
+    "ssh://skep-access@m2:22, ssh://skep-access@m1:2222 ssh://skep-access@m3 ssh://skep-access@192.0.2.14",
+    "ssh://root@m2, ''",
+    "ssh://root@elsewhere:22, ''"
+  })
+  void only_a_context_of_bootstrap_gains_the_hosts_of_its_inventory(
+      String url, String gained, @TempDir Path home) throws IOException {
+    var directory = Files.createDirectories(home.resolve(".config/skep/contexts"));
+    Files.writeString(
+        directory.resolve("prod.json"),
+        "{\"Name\":\"prod\",\"Managers\":[{\"Url\":\"%s\",\"SshConfig\":\"/config\"}]}"
+            .formatted(url));
+    Files.writeString(directory.resolveSibling("prod.yaml"), INVENTORY);
+    var contexts = new Contexts(UserDirectories.of(Map.of("HOME", home.toString())));
+
+    var read = contexts.read("prod").orElseThrow();
+
+    assertThat(read.managers()).extracting(Way::url).containsExactly(url);
+    assertThat(read.hosts()).extracting(Way::url).containsExactly((url + " " + gained).split(" "));
+    assertThat(read.hosts()).extracting(Way::config).containsOnly("/config");
+    assertThat(contexts.read("prod")).contains(read);
+
+    var handMade = new Context("prod", read.managers());
+    contexts.write(handMade);
+    assertThat(contexts.read("prod")).contains(handMade);
   }
 
   @Test

@@ -331,7 +331,7 @@ final class KeptConnectionTest {
   @Test
   void a_context_that_does_not_say_is_kept() throws IOException {
     for (var keeps : Arrays.asList(null, true, false)) {
-      var context = new Context("prod", List.of(WAY), Optional.ofNullable(keeps));
+      var context = new Context("prod", List.of(WAY), Optional.empty(), Optional.ofNullable(keeps));
       contexts().write(context);
 
       assertThat(contexts().read("prod")).contains(context);

@@ -22,6 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import skep.base.Failures;
+import skep.base.LoginProgress;
 import skep.base.ProcessDirectory;
 import skep.client.ApiClient;
 import skep.tui.keys.KeyMap;
@@ -74,12 +75,14 @@ public final class Dashboard {
   /// @param switches how often the user has moved on to another swarm behind the same client
   /// @param context name of the swarm on this machine; empty: it has none
   /// @param demo the swarm's nodes, if it is the demo of this process
+  /// @param login must not block
   /// @param projects called on a thread that may block
   public record Connection(
       ApiClient client,
       int switches,
       String context,
       Optional<DemoNodes> demo,
+      Supplier<LoginProgress> login,
       Supplier<LocalProjects> projects) {
     boolean isSameAs(Connection other) {
       return client.equals(other.client) && switches == other.switches;
@@ -256,6 +259,7 @@ public final class Dashboard {
       while (!isOver) {
         long wait = isDue ? Math.max(0, PACE.toNanos() - (System.nanoTime() - drawn)) : untilTick();
         var event = Optional.ofNullable(events.poll(wait, TimeUnit.NANOSECONDS));
+        followLogin();
         update(new DashEvent.Ticked(Instant.now()));
         boolean isUrgent = event.isEmpty();
         isDue = true;
@@ -284,6 +288,14 @@ public final class Dashboard {
       // An interrupt would leave a node half stopped.
       demoKeys.shutdown();
     }
+  }
+
+  private void followLogin() throws IOException {
+    var login = feeds.connection.login().get();
+    if (login.notice().isPresent() && !login.notice().equals(model.login().notice())) {
+      update(new DashEvent.Noticed(login.notice().get()));
+    }
+    model = model.withLogin(login);
   }
 
   private static long untilTick() {

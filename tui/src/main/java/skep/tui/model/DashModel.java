@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.base.LoginProgress;
 import skep.tui.cells.Area.Size;
 import skep.tui.cells.Style;
 import skep.tui.keys.KeyMap;
@@ -55,7 +56,8 @@ public record DashModel(
     boolean hidesLogPane,
     CommandLines lines,
     SortedMap<String, List<String>> streams,
-    Optional<DemoTour.Step> tour)
+    Optional<DemoTour.Step> tour,
+    LoginProgress login)
     implements DashModelBuilder.With {
   /// A smaller window shows one line, and takes only the keys that leave.
   public static final Size SMALLEST = new Size(60, 15);
@@ -158,7 +160,8 @@ public record DashModel(
         false,
         CommandLines.UNKNOWN,
         Collections.emptySortedMap(),
-        Optional.empty());
+        Optional.empty(),
+        LoginProgress.NONE);
   }
 
   /// Keeps only what belongs to the user: the settings, and the command that has switched.

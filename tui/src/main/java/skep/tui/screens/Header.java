@@ -72,6 +72,10 @@ final class Header {
     if (state.style() == Style.GOOD && model.held().isPresent()) {
       state = abovePage(state(sight), model, sight);
     }
+    boolean isSearching = !model.login().hosts().isEmpty();
+    if (isSearching && model.swarm().connection() instanceof DaemonConnection.Lost) {
+      state = new Part("✖ OFFLINE", Style.ALARM, 0);
+    }
     parts.add(isSilent ? SILENT : state);
     boolean isCurrent = !isSilent && swarm.connection() instanceof DaemonConnection.Live;
     swarm
@@ -97,6 +101,9 @@ final class Header {
           .status()
           .filter(Header::isAtRisk)
           .ifPresent(status -> parts.add(new Part(leader(status), Style.PLAIN, 3)));
+    }
+    if (isSearching) {
+      parts.add(new Part(model.login().text(), Style.WARN, 0));
     }
     if (model.settings().isReadOnly() || swarm.isWithoutQuorum()) {
       parts.add(new Part("READ-ONLY", Style.WARN, 1));

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.base.LoginProgress;
 import skep.client.RouteInfo;
 import skep.client.SwarmStatus;
 import skep.model.ClusterObject;
@@ -329,6 +330,19 @@ final class MenusTest {
     small.happen(model -> SampleSwarm.withNews(model, new SwarmNews.Disconnected(lost)));
 
     assertThat(small.screen()).contains(refusal);
+  }
+
+  @Test
+  void a_small_header_names_the_hosts_that_are_tried() {
+    var lost = new DaemonConnection.Lost("gone", false, 1, SampleSwarm.NOW, SampleSwarm.NOW);
+    var login = new LoginProgress(List.of("192.0.2.11", "192.0.2.12"), Optional.empty());
+    var small = new Typist(SampleSwarm.dashboard(new Size(80, 24)).withLogin(login));
+
+    small.happen(model -> SampleSwarm.withNews(model, new SwarmNews.Disconnected(lost)));
+
+    assertThat(small.screen())
+        .contains("OFFLINE", "trying 192.0.2.11, 192.0.2.12")
+        .doesNotContain("in 0s");
   }
 
   @Test

@@ -29,6 +29,7 @@ import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
+import skep.view.LeaderStatus;
 
 /// Endpoints that every node answers for itself: its state, and joining and leaving a swarm.
 ///
@@ -75,7 +76,7 @@ public record MembershipEndpoints(NodeControl node, String version) {
     return node.info()
         .thenApply(
             info ->
-                response
+                withManagerHeaders(response)
                     .withHeader("Api-Version", ApiVersion.NEWEST)
                     .withHeader("Ostype", "linux")
                     .withHeader("Docker-Experimental", "false")
@@ -84,6 +85,22 @@ public record MembershipEndpoints(NodeControl node, String version) {
                     .withHeader("Server", "skep/" + version)
                     .withHeader("Cache-Control", "no-cache, no-store, must-revalidate")
                     .withHeader("Pragma", "no-cache"));
+  }
+
+  /// With these headers, a client chooses among the managers of its context. An election counts as
+  /// a quorum, because another manager would have to wait for it too.
+  private ApiResponse withManagerHeaders(ApiResponse response) {
+    var manager = node.manager();
+    if (manager.isEmpty()) {
+      return response;
+    }
+    var leader = LeaderStatus.of(manager.get().group());
+    boolean hasQuorum =
+        leader instanceof LeaderStatus.Led || leader instanceof LeaderStatus.Electing;
+    return response
+        .withHeader("Skep-Has-Quorum", String.valueOf(hasQuorum))
+        .withHeader(
+            "Skep-Swarm-Id", manager.get().knownState().cluster().map(Cluster::id).orElse(""));
   }
 
   private static String swarmHeader(NodeInfo info) {
@@ -108,7 +125,7 @@ public record MembershipEndpoints(NodeControl node, String version) {
   }
 
   private CompletableFuture<ApiResponse> info(Call call) {
-    return node.info().thenApply(info -> call.answer(daemonInfo(info)));
+    return node.info().thenApply(info -> withManagerHeaders(call.answer(daemonInfo(info))));
   }
 
   private CompletableFuture<ApiResponse> init(Call call) {

@@ -1,0 +1,118 @@
+package skep.shell.context;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import skep.base.Failures;
+import skep.bootstrap.host.HostException;
+import skep.bootstrap.host.HostException.Reason;
+import skep.bootstrap.ssh.Secrets;
+import skep.client.DaemonDialer;
+import skep.shell.context.Contexts.Way;
+import skep.shell.context.DaemonChannel.Probed;
+
+/// Opens channels to the daemons of a context's hosts. Thread-safe.
+final class HostLogins {
+  private final Map<String, String> environment;
+  private final BooleanSupplier hasChoice;
+  private final Map<Way, KeptConnection> kept = new ConcurrentHashMap<>();
+  private final Map<Way, RefusedLogin> refusals = new ConcurrentHashMap<>();
+  private volatile boolean usesOnlyKept;
+
+  private record RefusedLogin(String why, long nanos) {}
+
+  /// @param hasChoice whether the context has more than one host
+  HostLogins(String context, Map<String, String> environment, BooleanSupplier hasChoice) {
+    this.environment = new HashMap<>(environment);
+    this.environment.put("SKEP_CONTEXT", context);
+    this.hasChoice = hasChoice;
+  }
+
+  void useOnlyKept() {
+    usesOnlyKept = true;
+  }
+
+  /// The kept login of a host, if its keeper seems to run.
+  Optional<KeptConnection> running(Way way) {
+    return way.url().startsWith(DaemonEndpoint.UNIX)
+        ? Optional.empty()
+        : Optional.of(kept(way)).filter(KeptConnection::exists);
+  }
+
+  private KeptConnection kept(Way way) {
+    return kept.computeIfAbsent(way, _ -> new KeptConnection(way, environment, hasChoice));
+  }
+
+  void refused(Way way, String why) {
+    refusals.put(way, new RefusedLogin(why, System.nanoTime()));
+  }
+
+  /// A dashboard reconnects every few seconds, and a firewall would block it for that many logins.
+  void requireNoRecentRefusal(Way way) throws HostException {
+    var refusal = refusals.get(way);
+    if (refusal != null
+        && System.nanoTime() - refusal.nanos() < LastManager.SEARCH_PAUSE.toNanos()
+        && running(way).isEmpty()) {
+      throw new HostException(Reason.FAILED, refusal.why(), "");
+    }
+  }
+
+  /// @param keeps whether the login is shared with other commands
+  Probed open(Way way, boolean keeps, Secrets secrets) throws HostException {
+    try {
+      return way.url().startsWith(DaemonEndpoint.UNIX)
+          ? unix(way, secrets)
+          : ssh(way, keeps, secrets);
+    } catch (HostException e) {
+      if (e.reason() == Reason.AUTHENTICATION) {
+        refused(way, e.text());
+      }
+      throw e;
+    }
+  }
+
+  private Probed ssh(Way way, boolean keeps, Secrets secrets) throws HostException {
+    if (keeps) {
+      var probed = kept(way).join(secrets);
+      if (probed.isEmpty()) {
+        requireLoginWanted();
+        probed = kept(way).start(secrets);
+      }
+      if (probed.isPresent()) {
+        return probed.get();
+      }
+    }
+    requireLoginWanted();
+    var login = SshLogin.connect(way, environment, secrets);
+    try {
+      return login.open(secrets).closing(login).probe(hasChoice.getAsBoolean()).result();
+    } catch (HostException e) {
+      login.close();
+      throw e;
+    }
+  }
+
+  private void requireLoginWanted() throws HostException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new HostException(Reason.FAILED, "interrupted", "");
+    }
+    if (usesOnlyKept) {
+      throw new HostException(Reason.UNREACHABLE, "no login is kept", "");
+    }
+  }
+
+  private Probed unix(Way way, Secrets secrets) throws HostException {
+    var dialer = DaemonDialer.unix(Path.of(way.url().substring(DaemonEndpoint.UNIX.length())));
+    var channel = new DaemonChannel(dialer, false, false, () -> {});
+    try (var _ = dialer.dial()) {
+      secrets.hostAnswered();
+      return hasChoice.getAsBoolean() ? channel.probe(true).result() : channel.unexamined();
+    } catch (IOException e) {
+      throw new HostException(Reason.UNREACHABLE, Failures.message(e), "");
+    }
+  }
+}
