@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -44,6 +46,15 @@ final class ContextFailoverTest {
   @Test
   @Order(1)
   void commands_pass_over_a_manager_that_is_cut_off_from_the_quorum() {
+    operator.type("node ls").ok();
+    try (var events =
+        new Screen(200, 50, Map.of(), String.join(" ", operator.command("events -f --since 1h")))) {
+      events.shows(Skep.SOON, "docker-node03");
+      cutOffAndWrite(() -> events.shows(Skep.SOON, "after-the-cut"));
+    }
+  }
+
+  private void cutOffAndWrite(Runnable check) {
     var others = hosts.host(2).address() + "," + hosts.host(3).address();
     hosts.sh(
         1,
@@ -51,10 +62,10 @@ final class ContextFailoverTest {
     hosts.await(1, "skep swarm status 2>&1 | grep -q 'NO QUORUM'");
     hosts.await(2, "skep node update --label-add probe=1 docker-node02");
 
-    var write = operator.type("node update --label-add cut=yes docker-node03");
+    var write = operator.type("network create -d overlay after-the-cut");
 
     assertThat(write.exit()).as(write.stderr()).isZero();
-    assertThat(write.stderr()).contains("it reaches no majority");
+    check.run();
     hosts.sh(
         1,
         "iptables -D INPUT -s %1$s -j DROP; iptables -D OUTPUT -d %1$s -j DROP".formatted(others));
@@ -77,6 +88,26 @@ final class ContextFailoverTest {
     assertThat(hosts.sh(2, "cat /var/log/strict-sshd.log"))
         .as("the context remembers that JSch has failed")
         .containsOnlyOnce("no matching MAC");
+  }
+
+  @Test
+  @Order(3)
+  void a_dashboard_that_finds_no_daemon_stays_below_the_limit_of_ufw() {
+    var logins = "grep -c Accepted /var/log/strict-sshd.log";
+    hosts.sh(2, "rm /run/skep/skep.sock");
+    var dash =
+        operator.command(
+            List.of("SKEP_KEEP_CONNECTION=0", "SKEP_HOST=ssh://" + hosts.login(2) + ":2201"),
+            "dash");
+    int before = Integer.parseInt(hosts.sh(2, logins));
+    long start = System.nanoTime();
+
+    try (var screen = new Screen(160, 30, Map.of(), String.join(" ", dash))) {
+      screen.shows(Skep.SOON, "try [5-9] in");
+    }
+
+    long allowed = 1 + Duration.ofNanos(System.nanoTime() - start).toSeconds() / 12;
+    assertThat(Long.parseLong(hosts.sh(2, logins)) - before).isBetween(1L, allowed);
   }
 
   private void awaitThreeManagers() {

@@ -8,13 +8,16 @@ import java.util.SequencedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
+import skep.client.ApiPath;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.CommandHandler;
 import skep.cluster.api.ReadAccess;
 import skep.cluster.api.ReadAccess.LocalCopy;
+import skep.shell.context.DaemonApi;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.CommandContext.NodeEntry;
 import skep.shell.kit.CommandTable;
@@ -152,7 +155,14 @@ final class DaemonCommands implements CommandHandler {
             NOBODY_HERE,
             (to, command) -> onScreen(output, to, command));
     var words = call.words();
-    try (var api = new DaemonReads(swarm, console::warn, () -> follow(permit), output)) {
+    Consumer<ApiPath> onStream =
+        path -> {
+          if (call.isFromAfar() && DaemonApi.isEndless(path) && !output.hasBegun()) {
+            throw output.givenUp("only the operator's process can move on to another manager");
+          }
+          follow(permit);
+        };
+    try (var api = new DaemonReads(swarm, console::warn, onStream, output)) {
       if (words.getFirst().equals(Program.COMPLETE)) {
         Supplier<Names> names =
             () -> names(swarm, call.project()).withStored(wanted -> wanted.read(api::get));

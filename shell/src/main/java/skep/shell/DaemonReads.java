@@ -31,7 +31,7 @@ final class DaemonReads implements Api, AutoCloseable {
 
   private final ReadAccess swarm;
   private final Consumer<String> warnings;
-  private final Runnable onStream;
+  private final Consumer<ApiPath> onStream;
   private final CommandFrames output;
   private int taken;
   private boolean hasWarned;
@@ -40,7 +40,10 @@ final class DaemonReads implements Api, AutoCloseable {
   /// @param onStream called before a stream is opened
   /// @param output of the command, which is given up when it needs more
   DaemonReads(
-      ReadAccess swarm, Consumer<String> warnings, Runnable onStream, CommandFrames output) {
+      ReadAccess swarm,
+      Consumer<String> warnings,
+      Consumer<ApiPath> onStream,
+      CommandFrames output) {
     this.swarm = swarm;
     this.warnings = warnings;
     this.onStream = onStream;
@@ -98,7 +101,7 @@ final class DaemonReads implements Api, AutoCloseable {
 
   @Override
   public LineFeed stream(ApiPath path) {
-    onStream.run();
+    onStream.accept(path);
     return switch (answer(path).body()) {
       case Body.Lines(var source) -> {
         output.follow();

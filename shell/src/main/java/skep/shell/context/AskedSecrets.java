@@ -39,7 +39,10 @@ public final class AskedSecrets implements Secrets {
     }
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       var secret = keyboard().secret("Passphrase of " + key + ": ");
-      if (secret.length > 0 && check.isRight(secret)) {
+      if (secret.length == 0) {
+        break;
+      }
+      if (check.isRight(secret)) {
         known.put("key " + key, secret);
         return Optional.of(secret);
       }

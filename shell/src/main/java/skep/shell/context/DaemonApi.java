@@ -11,6 +11,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -47,11 +48,13 @@ public final class DaemonApi implements Api {
   private final SwarmPin pin;
   private final Map<String, Prefetched> prefetched = new ConcurrentHashMap<>();
   private final AtomicLong leaderResponses = new AtomicLong();
+  private Optional<RemoteDaemon> remote = Optional.empty();
   private boolean hasWarned;
 
   /// @param warnings receives the warnings that accompany a response
   public DaemonApi(DaemonLink link, Consumer<String> warnings) {
     this(link.client(), link.endpoint(), warnings, link.pin());
+    this.remote = Optional.of(link.remote());
   }
 
   private DaemonApi(
@@ -185,7 +188,16 @@ public final class DaemonApi implements Api {
 
   @Override
   public LineFeed stream(ApiPath path) {
-    return new QueuedLines(lines -> client.stream(path.toString(), lines));
+    var feed = new QueuedLines(lines -> client.stream(path.toString(), lines));
+    if (isEndless(path) && remote.isPresent()) {
+      feed.hasMovedOn = remote.get().movedOn();
+    }
+    return feed;
+  }
+
+  /// Whether the stream runs until its reader stops it. The reader opens it again if it breaks.
+  public static boolean isEndless(ApiPath path) {
+    return path.toString().matches(".*[?&]follow=1(&.*)?");
   }
 
   /// A daemon's stream with a queue between its thread and the command's. A command that is slow to
@@ -203,6 +215,7 @@ public final class DaemonApi implements Api {
     private final BlockingQueue<Item> waiting = new ArrayBlockingQueue<>(WAITING_MAX);
     private final LineStream stream;
     private Optional<String> ended = Optional.empty();
+    private BooleanSupplier hasMovedOn = () -> false;
     private volatile boolean isClosed;
 
     /// @param open opens the stream for a handler
@@ -216,7 +229,12 @@ public final class DaemonApi implements Api {
         return Optional.empty();
       }
       return switch (waiting.poll(atMost.toNanos(), TimeUnit.NANOSECONDS)) {
-        case null -> Optional.empty();
+        case null -> {
+          if (hasMovedOn.getAsBoolean()) {
+            ended = Optional.of("another manager takes over");
+          }
+          yield Optional.empty();
+        }
         case Line(var text) -> Optional.of(text);
         case End(var why) -> {
           ended = Optional.of(why);

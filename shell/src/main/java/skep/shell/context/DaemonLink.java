@@ -44,7 +44,7 @@ public record DaemonLink(
       pin.check(socket);
       return socket.dial();
     } catch (IOException e) {
-      if (remote.saved().managers().equals(endpoint.ways())) {
+      if (remote.savedWays().equals(endpoint.ways())) {
         throw e;
       }
       return remote.dial();

@@ -2,6 +2,7 @@ package skep.shell.context;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -17,13 +18,19 @@ import skep.shell.context.DaemonChannel.Probed;
 
 /// Opens channels to the daemons of a context's hosts. Thread-safe.
 final class HostLogins {
+  /// `ufw limit` blocks an address from its sixth connection in 30 s.
+  private static final Duration PAUSE = Duration.ofSeconds(12);
+
+  /// A refused login takes a connection of each client, and sshd adds penalties of its own.
+  private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofMinutes(1);
+
   private final Map<String, String> environment;
   private final BooleanSupplier hasChoice;
   private final Map<Way, KeptConnection> kept = new ConcurrentHashMap<>();
-  private final Map<Way, RefusedLogin> refusals = new ConcurrentHashMap<>();
+  private final Map<Way, FailedLogin> failures = new ConcurrentHashMap<>();
   private volatile boolean usesOnlyKept;
 
-  private record RefusedLogin(String why, long nanos) {}
+  private record FailedLogin(String why, long untilNanos) {}
 
   /// @param hasChoice whether the context has more than one host
   HostLogins(String context, Map<String, String> environment, BooleanSupplier hasChoice) {
@@ -47,31 +54,32 @@ final class HostLogins {
     return kept.computeIfAbsent(way, _ -> new KeptConnection(way, environment, hasChoice));
   }
 
-  void refused(Way way, String why) {
-    refusals.put(way, new RefusedLogin(why, System.nanoTime()));
+  /// Records that a login has led to no manager, and returns `failure`.
+  HostException failed(Way way, HostException failure) {
+    var pause = failure.reason() == Reason.AUTHENTICATION ? PAUSE_AFTER_REFUSAL : PAUSE;
+    failures.put(way, new FailedLogin(failure.text(), System.nanoTime() + pause.toNanos()));
+    return failure;
   }
 
   /// A dashboard reconnects every few seconds, and a firewall would block it for that many logins.
-  void requireNoRecentRefusal(Way way) throws HostException {
-    var refusal = refusals.get(way);
-    if (refusal != null
-        && System.nanoTime() - refusal.nanos() < LastManager.SEARCH_PAUSE.toNanos()
-        && running(way).isEmpty()) {
-      throw new HostException(Reason.FAILED, refusal.why(), "");
+  void requireNoRecentFailure(Way way) throws HostException {
+    var failure = failures.get(way);
+    if (failure != null && System.nanoTime() - failure.untilNanos() < 0 && running(way).isEmpty()) {
+      throw new HostException(Reason.FAILED, failure.why(), "");
     }
   }
 
   /// @param keeps whether the login is shared with other commands
   Probed open(Way way, boolean keeps, Secrets secrets) throws HostException {
+    if (way.url().startsWith(DaemonEndpoint.UNIX)) {
+      return unix(way, secrets);
+    }
     try {
-      return way.url().startsWith(DaemonEndpoint.UNIX)
-          ? unix(way, secrets)
-          : ssh(way, keeps, secrets);
+      var probed = ssh(way, keeps, secrets);
+      failures.remove(way);
+      return probed;
     } catch (HostException e) {
-      if (e.reason() == Reason.AUTHENTICATION) {
-        refused(way, e.text());
-      }
-      throw e;
+      throw Thread.currentThread().isInterrupted() ? e : failed(way, e);
     }
   }
 

@@ -19,7 +19,7 @@ record LastManager(String url, Fitness fitness, String swarmId, Instant at) {
   static final LastManager NONE = new LastManager("", Fitness.MANAGER, "", Instant.EPOCH);
 
   /// A search that found nothing better is not repeated sooner, because firewalls limit logins.
-  static final Duration SEARCH_PAUSE = Duration.ofSeconds(30);
+  private static final Duration SEARCH_PAUSE = Duration.ofSeconds(30);
 
   static LastManager read(Path file) {
     try {

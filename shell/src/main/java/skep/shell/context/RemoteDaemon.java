@@ -2,19 +2,15 @@ package skep.shell.context;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
+import java.util.function.BooleanSupplier;
 import skep.base.Failures;
 import skep.base.LoginProgress;
 import skep.bootstrap.host.HostException;
@@ -24,7 +20,6 @@ import skep.bootstrap.ssh.Secrets;
 import skep.client.ApiClient;
 import skep.client.DaemonDialer;
 import skep.client.StreamConnection;
-import skep.common.UserDirectories;
 import skep.shell.context.DaemonChannel.Fitness;
 import skep.shell.context.DaemonChannel.Probed;
 import skep.shell.context.ManagerSearch.ReachedHost;
@@ -47,10 +42,9 @@ public final class RemoteDaemon implements DaemonDialer {
   private static final Duration MEMBERSHIP_LIKELY = Duration.ofSeconds(10);
 
   private final DaemonEndpoint endpoint;
-  private final Map<String, String> environment;
   private final ConnectionConsole console;
   private final SwarmPin pin;
-  private final HostLogins logins;
+  private final ContextHosts hosts;
 
   /// Held during a search. A search in the background does not hold this object's monitor.
   private final ReentrantLock searching = new ReentrantLock();
@@ -58,11 +52,6 @@ public final class RemoteDaemon implements DaemonDialer {
   private final AtomicReference<Optional<ReachedHost>> connected =
       new AtomicReference<>(Optional.empty());
 
-  /// Begins with the one that answered last, because a dead host costs a delay.
-  private volatile List<Contexts.Way> ways;
-
-  private volatile Contexts.Context context;
-  private volatile LastManager last;
   private volatile LoginProgress progress = LoginProgress.NONE;
   private volatile Secrets secrets;
   private long askedNanos;
@@ -71,15 +60,8 @@ public final class RemoteDaemon implements DaemonDialer {
     this.endpoint = endpoint;
     this.console = console;
     this.pin = pin;
-    this.environment = console.get().environment();
-    this.logins = new HostLogins(endpoint.context(), environment, this::hasChoice);
+    this.hosts = new ContextHosts(endpoint, console.get().environment());
     this.secrets = new AskedSecrets(console, Optional.empty());
-    this.context = saved();
-    this.last = lastManagerFile().map(LastManager::read).orElse(LastManager.NONE);
-    this.ways =
-        Stream.concat(last.knownManagers(context).stream(), context.hosts().stream())
-            .distinct()
-            .toList();
   }
 
   /// A client that connects when it is used.
@@ -96,7 +78,7 @@ public final class RemoteDaemon implements DaemonDialer {
 
   /// The host that answered last, or else the first.
   public Contexts.Way way() {
-    return ways.getFirst();
+    return hosts.first();
   }
 
   /// The hosts that are being tried now. Does not block.
@@ -104,34 +86,22 @@ public final class RemoteDaemon implements DaemonDialer {
     return progress;
   }
 
-  /// The context as it is now. If it is gone or cannot be read, the hosts that were known.
-  Contexts.Context saved() {
-    var known = new Contexts.Context(endpoint.context(), endpoint.ways());
-    try {
-      return endpoint.context().isEmpty()
-          ? known
-          : contexts()
-              .read(endpoint.context())
-              .filter(saved -> !saved.managers().isEmpty())
-              .orElse(known);
-    } catch (IOException _) {
-      return known;
-    }
+  /// The managers that the context has now.
+  List<Contexts.Way> savedWays() {
+    return hosts.saved().managers();
   }
 
   /// Takes the hosts that the context has now, and leaves a host that is no longer among them.
   public void followContext() {
-    context = saved();
-    var hosts = context.hosts();
-    current().filter(it -> !hosts.contains(it.way())).ifPresent(this::forget);
-    ways = Stream.concat(ways.stream().filter(hosts::contains), hosts.stream()).distinct().toList();
+    var listed = hosts.reload();
+    current().filter(it -> !listed.contains(it.way())).ifPresent(this::forget);
   }
 
   /// Has a kept login checked now, so that the first request need not wait for that. Does not
   /// block, and never logs in.
   public void prepare() {
-    if (current().isEmpty() && keeps()) {
-      inOrder().stream().findFirst().flatMap(logins::running).ifPresent(KeptConnection::prepare);
+    if (current().isEmpty()) {
+      hosts.prepare();
     }
   }
 
@@ -139,9 +109,7 @@ public final class RemoteDaemon implements DaemonDialer {
   /// Where no logins are kept, it still logs in.
   public void stayInBackground() {
     secrets = Secrets.NONE;
-    if (keeps()) {
-      logins.useOnlyKept();
-    }
+    hosts.stayInBackground();
   }
 
   @Override
@@ -178,11 +146,22 @@ public final class RemoteDaemon implements DaemonDialer {
     connected.updateAndGet(now -> now.filter(it -> !it.equals(manager)));
   }
 
-  private synchronized ReachedHost manager() throws IOException {
-    current().filter(it -> it.channel().isBroken()).ifPresent(this::forget);
+  /// Returns a test of whether another host has taken the place of the present one. The test also
+  /// checks the present host, because a command that only follows a stream sends no requests.
+  BooleanSupplier movedOn() {
+    var before = way();
+    return () -> {
+      if (isMultiplexed()) {
+        recheckIfDue();
+      }
+      return !way().equals(before);
+    };
+  }
+
+  private synchronized void recheckIfDue() {
     long known = System.nanoTime() - askedNanos;
     var before = current();
-    if (before.isPresent() && hasChoice() && known > MEMBERSHIP_KNOWN.toNanos()) {
+    if (before.isPresent() && hosts.hasChoice() && known > MEMBERSHIP_KNOWN.toNanos()) {
       askedNanos = System.nanoTime();
       if (before.get().channel().isMultiplexed() && known < MEMBERSHIP_LIKELY.toNanos()) {
         Thread.ofPlatform().daemon().name("skep-membership").start(() -> recheck(before.get()));
@@ -190,6 +169,11 @@ public final class RemoteDaemon implements DaemonDialer {
         recheck(before.get());
       }
     }
+  }
+
+  private synchronized ReachedHost manager() throws IOException {
+    current().filter(it -> it.channel().isBroken()).ifPresent(this::forget);
+    recheckIfDue();
     var checked = current();
     if (checked.isPresent()) {
       if (isPinned(checked.get().channel())) {
@@ -224,16 +208,13 @@ public final class RemoteDaemon implements DaemonDialer {
     }
   }
 
-  private boolean hasChoice() {
-    return ways.size() > 1;
-  }
-
   /// Moves to a fitter manager, if there is one. Running requests keep their connection.
   private void recheck(ReachedHost manager) {
     try {
       var now = new ReachedHost(manager.way(), manager.channel().probe(true).result());
       // A single command stays with a slow manager, because its own upload may be the cause.
-      boolean stays = isGoodEnough(now) || (now.fitness() == Fitness.SILENT && !pin.isArmed());
+      boolean stays =
+          hosts.isGoodEnough(now) || (now.fitness() == Fitness.SILENT && !pin.isArmed());
       if (now.fitness() == Fitness.OUTSIDER) {
         forget(manager);
       } else if (now.fitness() == Fitness.WORKER && manager.fitness() != Fitness.WORKER) {
@@ -257,11 +238,6 @@ public final class RemoteDaemon implements DaemonDialer {
     }
   }
 
-  private boolean isGoodEnough(ReachedHost host) {
-    return host.fitness() == Fitness.MANAGER
-        || (host.fitness() != Fitness.OUTSIDER && last.isRepeatedBy(host.way(), host.fitness()));
-  }
-
   /// Searches for the fittest daemon, and says so if that is not the first host's.
   ///
   /// @param held the present connection, which stays unless another one is fitter
@@ -269,14 +245,14 @@ public final class RemoteDaemon implements DaemonDialer {
     if (pin.isArmed()) {
       followContext();
     }
-    var order = new ArrayList<>(inOrder());
+    var order = new ArrayList<>(hosts.inOrder());
     held.ifPresent(it -> order.remove(it.way()));
     var search = new ManagerSearch(order, this::open, secrets);
     var found = run(search);
     if (held.isPresent()
         && found.filter(it -> it.fitness().isBetterThan(held.get().fitness())).isEmpty()) {
       found.ifPresent(it -> it.channel().close());
-      remember(held.get());
+      hosts.remember(held.get());
       return held.get();
     }
     var chosen =
@@ -296,7 +272,7 @@ public final class RemoteDaemon implements DaemonDialer {
       if (!passed.isEmpty()) {
         console.get().warn("note: " + chosen.way().url() + " answers, not" + passed);
       }
-      remember(chosen);
+      hosts.remember(chosen);
     }
     connected.set(found);
     return chosen;
@@ -307,7 +283,7 @@ public final class RemoteDaemon implements DaemonDialer {
     var named = new HashSet<String>();
     try {
       return search.run(
-          this::isGoodEnough,
+          hosts::isGoodEnough,
           now -> {
             progress = now;
             if (System.nanoTime() - start > QUIET.toNanos()
@@ -322,39 +298,9 @@ public final class RemoteDaemon implements DaemonDialer {
     }
   }
 
-  /// Kept logins come first, and then the other known managers.
-  private List<Contexts.Way> inOrder() {
-    var known = ways.stream().filter(last.knownManagers(context)::contains).toList();
-    var kept = known.stream().filter(way -> keeps() && logins.running(way).isPresent());
-    return Stream.concat(Stream.concat(kept, known.stream()), ways.stream()).distinct().toList();
-  }
-
-  private void remember(ReachedHost chosen) {
-    var way = chosen.way();
-    var rotated = new ArrayList<>(ways);
-    Collections.rotate(rotated, -rotated.indexOf(way));
-    ways = List.copyOf(rotated);
-    var id = chosen.probed().swarmId().isEmpty() ? last.swarmId() : chosen.probed().swarmId();
-    boolean isNews = !last.isRepeatedBy(way, chosen.fitness()) || !id.equals(last.swarmId());
-    if (isNews && hasChoice() && !secrets.equals(Secrets.NONE)) {
-      last = new LastManager(way.url(), chosen.fitness(), id, Instant.now());
-      lastManagerFile().ifPresent(last::write);
-    }
-    if (keeps() && !chosen.channel().isOfUser() && !endpoint.context().isEmpty()) {
-      linkForLauncher(way);
-    }
-  }
-
-  /// Only known managers get a kept login, because a search may pass a hundred workers.
   private Probed open(Contexts.Way way, Secrets asked) throws HostException {
-    if (!console.get().keyboard().canAskSecret()) {
-      logins.requireNoRecentRefusal(way);
-    }
-    var probed = logins.open(way, keeps() && last.knownManagers(context).contains(way), asked);
+    var probed = hosts.open(way, asked, console.get().keyboard().canAskSecret());
     try {
-      if (!context.managers().contains(way)) {
-        requirePromoted(way, probed);
-      }
       if (probed.fitness() != Fitness.OUTSIDER) {
         pin.check(probed.channel());
       }
@@ -362,39 +308,6 @@ public final class RemoteDaemon implements DaemonDialer {
     } catch (IOException e) {
       probed.channel().close();
       throw new HostException(Reason.FAILED, Failures.message(e), "");
-    }
-  }
-
-  /// A former worker may have been reused for another swarm.
-  private void requirePromoted(Contexts.Way way, Probed probed) throws IOException {
-    boolean isOfSwarm = last.swarmId().isEmpty() || last.swarmId().equals(probed.swarmId());
-    if (!probed.fitness().isManager() || !isOfSwarm) {
-      var why = probed.fitness().isManager() ? "it is in another swarm" : probed.fitness().text;
-      logins.refused(way, why);
-      throw new IOException(why);
-    }
-  }
-
-  private Contexts contexts() {
-    return new Contexts(UserDirectories.of(environment));
-  }
-
-  private Optional<Path> lastManagerFile() {
-    return endpoint.context().isEmpty()
-        ? Optional.empty()
-        : Optional.of(contexts().lastManager(endpoint.context()));
-  }
-
-  private boolean keeps() {
-    return !environment.getOrDefault(KeptConnection.VARIABLE, "").equals("0") && context.isKept();
-  }
-
-  /// Not if the context has changed since this process read it, or a variable takes part in
-  /// choosing the host.
-  private void linkForLauncher(Contexts.Way way) {
-    if (saved().hosts().contains(way)
-        && way.configFile(environment).equals(way.configFile(Map.of()))) {
-      logins.running(way).ifPresent(kept -> kept.link(contexts().file(endpoint.context())));
     }
   }
 

@@ -59,6 +59,13 @@ final class ConnectErrors {
     if (jsch.reason() == Reason.KEY_UNCONFIRMED && ssh.reason() != Reason.KEY_CHANGED) {
       return jsch;
     }
+    // sshd closes the connection when PAM refuses an account, and gives the reason as a banner.
+    if (jsch.reason() == Reason.AUTHENTICATION && ssh.text().contains("Connection closed by")) {
+      return new HostException(
+          jsch.reason(),
+          ssh.text().replaceFirst("^cannot connect to", "no login was accepted for"),
+          ssh.hint());
+    }
     return jsch.reason() == Reason.AUTHENTICATION && ssh.reason() == Reason.UNREACHABLE
         ? new HostException(jsch.reason(), jsch.text() + "; then ssh: " + ssh.text(), ssh.hint())
         : ssh;

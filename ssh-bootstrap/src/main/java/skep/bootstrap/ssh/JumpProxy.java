@@ -41,7 +41,19 @@ final class JumpProxy implements Proxy {
     opened.setPort(port);
     in = new WatchedInput(opened.getInputStream());
     out = opened.getOutputStream();
-    opened.connect((int) timeout.toMillis());
+    try {
+      opened.connect((int) timeout.toMillis());
+    } catch (JSchException _) {
+      // JSch keeps only the number of the server's reason (RFC 4254, section 5.1).
+      var why =
+          switch (opened.getExitStatus()) {
+            case 1 ->
+                "says: administratively prohibited (see its AllowTcpForwarding and PermitOpen)";
+            case 2 -> "says: connect failed";
+            default -> "has opened no connection to it";
+          };
+      throw new IOException("the jump host " + through.getHost() + " " + why);
+    }
   }
 
   /// Ends the session once `count` keep-alive messages in a row have had no response. JSch does

@@ -216,7 +216,7 @@ final class OpenSshLogin {
     if (prompts.isWithheld()) {
       throw KeyErrors.passwordWithheld(expectedKey);
     }
-    throw failure(master.log(), prompts.isCancelled());
+    throw failure(master.log(), prompts);
   }
 
   private HostException keyFailure(UnknownKey key, String expectedKey) {
@@ -241,7 +241,8 @@ final class OpenSshLogin {
     }
   }
 
-  private HostException failure(String log, boolean isCancelled) {
+  private HostException failure(String log, OpenSshPrompts prompts) {
+    boolean isCancelled = prompts.isCancelled();
     var hint = "try: " + target.testCommand();
     if (log.contains("IDENTIFICATION HAS CHANGED")
         || log.contains("REVOKED HOST KEY")
@@ -260,7 +261,13 @@ final class OpenSshLogin {
     if (isCancelled
         || log.contains("Permission denied (")
         || log.contains("authentication failures")) {
-      var why = isCancelled ? "ssh asked for a password or PIN and got no valid one" : tail(log);
+      var why =
+          isCancelled
+              ? "ssh asked for a password or PIN and got no valid one"
+              : tail(log).replace(target.user() + "@" + target.address() + ": ", "");
+      if (prompts.lacksPassphrase()) {
+        why = "a key needs its passphrase: type a command on a terminal, or use ssh-add; " + why;
+      }
       banner.add(SshOutput.remarks(log));
       return ConnectErrors.loginRefused(target, why);
     }

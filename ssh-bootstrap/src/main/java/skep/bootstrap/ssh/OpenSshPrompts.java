@@ -28,6 +28,7 @@ final class OpenSshPrompts {
   private boolean hasSeenExpectedKey;
   private boolean isWithheld;
   private boolean isCancelled;
+  private boolean lacksPassphrase;
   private int passwords;
   private int prompts;
 
@@ -56,7 +57,9 @@ final class OpenSshPrompts {
       return Optional.of("no");
     }
     if (prompt.startsWith("Enter passphrase for key ")) {
-      return remembered(prompt);
+      var passphrase = remembered(prompt);
+      lacksPassphrase |= passphrase.isEmpty();
+      return passphrase;
     }
     if (prompt.startsWith("Enter PIN for ")) {
       // A wrong PIN that was repeated for each host would lock the token.
@@ -120,6 +123,10 @@ final class OpenSshPrompts {
   /// Whether a password was needed but not sent, because the host's key is not confirmed.
   boolean isWithheld() {
     return isWithheld;
+  }
+
+  boolean lacksPassphrase() {
+    return lacksPassphrase;
   }
 
   boolean isCancelled() {

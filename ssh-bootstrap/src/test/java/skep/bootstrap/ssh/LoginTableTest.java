@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -299,6 +300,30 @@ final class LoginTableTest implements Secrets {
     assertThatThrownBy(() -> connect(openSsh))
         .hasMessageContaining("Too many authentication failures");
     assertThat(notices).containsExactly("box: System is booting up.");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"yes, administratively prohibited", "no, connect failed"})
+  void a_jump_host_is_quoted(String isForbidden, String reason) throws Exception {
+    rightKey("ed25519");
+    server.add("DisableForwarding " + isForbidden);
+    try (var unused = new Socket()) {
+      unused.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
+      client.addAll(List.of("Host box", "ProxyJump gate", "Port " + unused.getLocalPort()));
+      start();
+
+      assertThatThrownBy(() -> connect("0"))
+          .hasMessageContaining("jump host 127.0.0.1 says: " + reason);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "1"})
+  void a_missing_passphrase_is_named(String openSsh) throws Exception {
+    Sshd.run("ssh-keygen", "-q", "-p", "-N", "locked", "-f", rightKey("ed25519").toString());
+    start();
+
+    assertThatThrownBy(() -> connect(openSsh)).hasMessageContaining("needs its passphrase");
   }
 
   @Test
