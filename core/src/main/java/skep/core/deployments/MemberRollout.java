@@ -66,7 +66,7 @@ record MemberRollout(ClusterState state, ServiceCluster cluster, Service service
             .withReason(
                 "not started: it is empty, and %s, which has the data, has failed".formatted(name))
             .withHint(
-                "make %1$s the primary in the Compose file; to fill another member instead, run `skep down`, delete the volumes of %1$s and restore again"
+                "make %1$s the primary in the Compose file; to fill another member instead, run `skep down`, delete the volumes of %1$s and restore again. They may hold the only or newest copy of the data, so first save each with `skep volume backup VOLUME FILE`"
                     .formatted(name)));
   }
 

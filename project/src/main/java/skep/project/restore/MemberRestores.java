@@ -126,7 +126,7 @@ record MemberRestores(
           Exit.CONFLICT,
           "%s cannot be filled, because %s of its cluster still has data%s"
               .formatted(name, best.get().service(), UNCHANGED),
-          "name that member and make it the primary, or delete the volumes of all members first");
+          "name that member and make it the primary, or delete the volumes of all members. They may hold the only or newest copy of the data, so first save each with `skep volume backup VOLUME FILE`");
     }
     if (chosen.isEmpty()) {
       throw new UserError(

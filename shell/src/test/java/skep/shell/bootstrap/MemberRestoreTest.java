@@ -1,5 +1,6 @@
 package skep.shell.bootstrap;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -57,6 +58,11 @@ final class MemberRestoreTest {
     db.skep("volume rm --yes db_pg1 db_pg2 db_pg3").exits(0);
   }
 
+  private void assertSaved(Path file) {
+    db.skep("volume backup db_pg3 " + file).exits(0);
+    assertThat(file).content(ISO_8859_1).contains("rows of db_pg3");
+  }
+
   private void assertFilled(String service) {
     assertThat(db.members()).hasSize(3).allMatch(ScriptedContainer::isHealthy);
     assertThat(db.members().stream().map(it -> it.file("/data/rows")).filter(Files::exists))
@@ -96,7 +102,7 @@ final class MemberRestoreTest {
   }
 
   @Test
-  void a_member_that_cannot_lead_fails_the_restore_and_the_advice_leads_out() {
+  void a_member_that_cannot_lead_fails_the_restore_and_the_advice_leads_out(@TempDir Path saved) {
     deleteData();
     var label = "skep.cluster: pg, skep.compose.start-timeout: 30s";
     db.write(
@@ -108,8 +114,10 @@ final class MemberRestoreTest {
                 + settings);
 
     assertThat(db.script("up --restore --restore-member pg3").exits(1).err())
-        .contains("make db_pg3 the primary", "`skep down`, delete the volumes of db_pg3");
+        .contains("make db_pg3 the primary", "`skep down`, delete the volumes of db_pg3")
+        .contains("only or newest copy", "`skep volume backup VOLUME FILE`");
 
+    assertSaved(saved.resolve("deployed.tar"));
     db.skep("down").exits(0);
     db.skep("volume rm --yes db_pg3").exits(0);
     db.write(1, "idle", label, text -> text + settings);
@@ -127,12 +135,15 @@ final class MemberRestoreTest {
   }
 
   @Test
-  void a_member_with_data_is_not_taken_for_the_primary_and_none_is_filled_beside_it() {
+  void a_member_with_data_is_not_taken_for_the_primary_and_none_is_filled_beside_it(
+      @TempDir Path saved) {
     db.skep("down").exits(0);
     db.skep("volume rm --yes db_pg1 db_pg2").exits(0);
 
     assertThat(db.script("up --restore --restore-member pg1").exits(4).err())
-        .contains("pg3 of its cluster still has data");
+        .contains("pg3 of its cluster still has data")
+        .contains("only or newest copy", "`skep volume backup VOLUME FILE`");
+    assertSaved(saved.resolve("down.tar"));
     assertThat(db.script("up --restore").exits(9).err()).contains("pg3  has data");
 
     db.script("up --restore --restore-member pg3").exits(0);
