@@ -6,6 +6,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
+import skep.bootstrap.inventory.HostEntry;
+import skep.bootstrap.inventory.HostWords;
 import skep.bootstrap.inventory.ShownNames;
 import skep.bootstrap.plan.HostReport;
 import skep.common.Exit;
@@ -17,10 +19,11 @@ import skep.shell.bootstrap.RemovalRules.Identity;
 final class HostNames {
   private HostNames() {}
 
-  /// By its name in the inventory or in `node ls`, or its node's ID; else by `[USER@]ADDRESS`.
+  /// By its name in the inventory or in `node ls`, or its node's ID; else by its address, as
+  /// [HostWords] reads it.
   static HostReport find(Bootstrap bootstrap, String word) {
     var all = bootstrap.sights();
-    var alias = word.substring(word.lastIndexOf('@') + 1);
+    int port = HostWords.parse(word).map(host -> host.login().port()).orElse(0);
     var found =
         where(
             all,
@@ -30,7 +33,8 @@ final class HostNames {
                             one.name(), nodeName(bootstrap, one), identity(bootstrap, one).nodeId())
                         .contains(word));
     if (found.isEmpty()) {
-      found = where(all, one -> identity(bootstrap, one).aliases().contains(alias));
+      found = where(all, one -> identity(bootstrap, one).aliases().contains(address(word)));
+      found = where(found, one -> port == 0 || port == sshPort(bootstrap, one.entry()));
     }
     // The successor of an interrupted replacement may have the same host name.
     var settled = where(found, one -> !isPending(bootstrap, one.name()));
@@ -48,6 +52,15 @@ final class HostNames {
             + (found.isEmpty()
                 ? "; a node that joined by hand needs skep bootstrap add USER@HOST first"
                 : "; use the address"));
+  }
+
+  /// The word without scheme, user and port. An IPv6 address may also come without brackets.
+  static String address(String word) {
+    return HostWords.parse(word).map(host -> host.address()).orElse(word.replaceFirst(".*@", ""));
+  }
+
+  private static int sshPort(Bootstrap bootstrap, HostEntry host) {
+    return bootstrap.probe().resolve(host.address(), bootstrap.inventory().login(host)).port();
   }
 
   private static List<HostReport> where(List<HostReport> all, Predicate<HostReport> test) {

@@ -46,7 +46,7 @@ final class SwarmHosts {
 
   /// Keeps the host that the operator calls `word` in the inventory, even if its node was removed.
   void keepRemoved(String word) {
-    named = word.substring(word.lastIndexOf('@') + 1);
+    named = HostNames.address(word);
   }
 
   /// Whether a running swarm has answered.

@@ -189,4 +189,11 @@ class SavedSwarmTest {
       assertThat(run("skep", command + " --runtime jre.tgz").exits(2).err()).contains("--runtime");
     }
   }
+
+  @Test
+  void a_url_selects_the_saved_host_with_its_port() {
+    assertThat(run("skep", "reset --host ssh://root@127.0.0.1:2").exits(9).out())
+        .contains("Resets skep-n2:");
+    assertThat(run("skep", "reset --host ssh://127.0.0.1:3").exits(3).err()).contains("no host");
+  }
 }

@@ -3,6 +3,7 @@ package skep.bootstrap.inventory;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -13,15 +14,34 @@ import skep.bootstrap.inventory.Inventory.InventoryException;
 import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.inventory.Inventory.SudoMode;
 
-/// Inventory from host arguments of the command line, `[user@]host[:port]`.
+/// Inventory from host arguments of the command line, `[ssh://][user@]host[:port]`.
 public final class HostWords {
   private static final Pattern WORD =
-      Pattern.compile("(?:([^@\\s]+)@)?(\\[[0-9a-fA-F:]+]|[^@:\\s\\[\\]]+)(?::(\\d{1,5}))?");
-  private static final Pattern NUMERIC = Pattern.compile("[0-9.]+|\\[.*]");
+      Pattern.compile("(?:(\\S+)@)?(\\[[\\w:.%-]+]|[^@:\\s\\[\\]]+)(?::(\\d{1,5}))?");
+  private static final Pattern NUMERIC = Pattern.compile("[0-9.]+");
   private static final int MAX_MANAGERS = 3;
   private static final int MAX_PORT = 65_535;
 
   private HostWords() {}
+
+  /// A host as the command line or a context names it.
+  ///
+  /// @param address without the brackets of an IPv6 address
+  /// @param login has only the user and the port, if they were given
+  public record HostWord(String address, HostEntry.Login login) {}
+
+  /// Returns empty if the word is not `[ssh://][user@]host[:port]`.
+  public static Optional<HostWord> parse(String word) {
+    var match = WORD.matcher(word.replaceFirst("^ssh://(.*?)/?$", "$1"));
+    if (!match.matches() || match.group().contains("://")) {
+      return Optional.empty();
+    }
+    var address = match.group(2).replace("[", "").replace("]", "");
+    int port = match.group(3) == null ? 0 : Integer.parseInt(match.group(3));
+    var login = new HostEntry.Login(match.group(1) == null ? "" : match.group(1), port, "", "");
+    boolean isValid = !address.startsWith("-") && port <= MAX_PORT;
+    return isValid ? Optional.of(new HostWord(address, login)) : Optional.empty();
+  }
 
   /// The first three hosts become managers; with fewer than three hosts, only the first.
   ///
@@ -33,31 +53,20 @@ public final class HostWords {
     var names = new LinkedHashSet<String>();
     int managers = words.size() < MAX_MANAGERS ? 1 : MAX_MANAGERS;
     for (var word : words) {
-      var match = WORD.matcher(word);
-      if (!match.matches()
-          || match.group(2).startsWith("-")
-          || (match.group(3) != null && Integer.parseInt(match.group(3)) > MAX_PORT)) {
+      var host = parse(word);
+      if (host.isEmpty()) {
         faults.add(
             new InventoryException.Fault(
                 "", "\"" + word + "\" names no host", "write [user@]host[:port]"));
         continue;
       }
-      int port = match.group(3) == null ? 0 : Integer.parseInt(match.group(3));
-      var address = match.group(2).replace("[", "").replace("]", "");
-      if (!seen.add(address + ":" + port)) {
+      var address = host.get().address();
+      if (!seen.add(address + ":" + host.get().login().port())) {
         faults.add(new InventoryException.Fault("", address + " is given twice", "leave one out"));
       }
       var role = hosts.size() < managers ? Role.MANAGER : Role.WORKER;
-      var user = match.group(1) == null ? "" : match.group(1);
-      hosts.add(
-          new HostEntry(
-              name(match.group(2), hosts.size() + 1, role, names),
-              address,
-              role,
-              new HostEntry.Login(user, port, "", ""),
-              "",
-              "",
-              new TreeMap<>()));
+      var name = name(address, hosts.size() + 1, role, names);
+      hosts.add(new HostEntry(name, address, role, host.get().login(), "", "", new TreeMap<>()));
     }
     if (!faults.isEmpty()) {
       throw new InventoryException(faults);
