@@ -105,6 +105,7 @@ final class Bootstrap implements AutoCloseable {
   /// @param inventory has no hosts if only the swarm knows them
   static Bootstrap of(
       CommandContext context, Arguments arguments, Inventory inventory, HostSource source) {
+    HostsOptions.requireKeyFile(context, arguments);
     var secrets = new AskedSecrets(context::console, HostsOptions.password(context, arguments));
     var places = places(context);
     var config =

@@ -82,6 +82,7 @@ public final class BootstrapCommands {
                         "If recoveries have split the swarm, keep the side of this manager")))
             .examples(
                 "skep bootstrap apply root@m1 root@m2 root@m3",
+                "skep bootstrap apply -i key.pem ubuntu@m1",
                 "skep bootstrap apply -f hosts.yaml --yes")
             .runs(ApplyCommand::run),
         Command.of("bootstrap check", "Check hosts and list all problems, each with its fix")
@@ -95,6 +96,7 @@ public final class BootstrapCommands {
             .takes(Positionals.some("USER@HOST[:PORT] [USER@HOST[:PORT]...]"))
             .flags(
                 HostsOptions.CLUSTER,
+                ContextCommands.IDENTITY,
                 HostsOptions.INSTALL,
                 HostsOptions.POOL,
                 HostsOptions.POOL_MASK)
@@ -121,6 +123,7 @@ public final class BootstrapCommands {
             .flags(
                 HostsOptions.CLUSTER,
                 ContextCommands.SSH_CONFIG,
+                ContextCommands.IDENTITY,
                 HostsOptions.HOST_KEYS,
                 HostsOptions.PASSWORD,
                 HostsOptions.YES,
@@ -179,6 +182,7 @@ public final class BootstrapCommands {
             .flags(
                 HostsOptions.CLUSTER,
                 ContextCommands.SSH_CONFIG,
+                ContextCommands.IDENTITY,
                 HostsOptions.HOST_KEYS,
                 HostsOptions.PASSWORD,
                 HostsOptions.YES,
@@ -374,7 +378,7 @@ public final class BootstrapCommands {
       var labels = labels(arguments);
       try (var bootstrap = open(context, arguments, arguments.positionals())) {
         bootstrap.see();
-        choose(bootstrap, arguments.positionals(), role, labels);
+        choose(bootstrap, arguments, arguments.positionals(), role, labels);
         return new ApplyCommand(context, bootstrap).run(arguments.isOn("--dry-run"));
       }
     }
@@ -383,27 +387,36 @@ public final class BootstrapCommands {
     ///
     /// @param words the new hosts, which are checked first
     private static Bootstrap open(CommandContext context, Arguments arguments, List<String> words) {
-      var known = HostsOptions.withFlags(KnownSwarms.of(context).target(arguments), arguments);
-      var _ = with(known, words, Role.WORKER, new TreeMap<>());
-      return Bootstrap.of(context, arguments, known, HostSource.SAVED);
+      var withoutKey = arguments.with(ContextCommands.IDENTITY.name(), List.of());
+      var known = HostsOptions.withFlags(KnownSwarms.of(context).target(arguments), withoutKey);
+      return Bootstrap.of(context, arguments, keyed(known, words, arguments), HostSource.SAVED);
     }
 
     /// Adds hosts to the inventory, as the only ones that may be changed.
     private static List<HostEntry> choose(
-        Bootstrap bootstrap, List<String> words, Role role, SortedMap<String, String> labels) {
+        Bootstrap bootstrap,
+        Arguments arguments,
+        List<String> words,
+        Role role,
+        SortedMap<String, String> labels) {
       var known = bootstrap.inventory();
-      var wanted = with(known, words, role, labels);
+      var wanted = keyed(KnownSwarms.added(known, words, role, labels), words, arguments);
       var chosen =
-          with(known.withHosts(List.of()), words, role, labels).hosts().stream()
-              .flatMap(host -> wanted.find(host).stream())
-              .toList();
+          named(known, words).hosts().stream().flatMap(host -> wanted.find(host).stream()).toList();
       bootstrap.choose(wanted, chosen.stream().map(HostEntry::name).collect(Collectors.toSet()));
       return chosen;
     }
 
-    private static Inventory with(
-        Inventory known, List<String> words, Role role, SortedMap<String, String> labels) {
-      return KnownSwarms.added(known, words, role, labels);
+    private static Inventory named(Inventory known, List<String> words) {
+      return KnownSwarms.added(known.withHosts(List.of()), words, Role.WORKER, new TreeMap<>());
+    }
+
+    /// Gives the key of `--identity` only to the named hosts.
+    private static Inventory keyed(Inventory all, List<String> words, Arguments arguments) {
+      var named = named(all, words);
+      var key = ContextCommands.identity(arguments);
+      return all.withHosts(
+          all.hosts().stream().map(it -> named.find(it).isEmpty() ? it : it.withKey(key)).toList());
     }
 
     private static Role role(Arguments arguments) {
@@ -432,7 +445,7 @@ public final class BootstrapCommands {
         bootstrap.swarmHosts().keepRemoved(arguments.positional(0));
         bootstrap.see();
         var old = HostNames.find(bootstrap, arguments.positional(0)).entry();
-        var newcomer = choose(bootstrap, word, old.role(), old.labels()).getFirst();
+        var newcomer = choose(bootstrap, arguments, word, old.role(), old.labels()).getFirst();
         return new Replacement(context, bootstrap, old, newcomer, arguments.isOn("--move-volumes"))
             .run(arguments.isOn("--dry-run"));
       }

@@ -61,6 +61,7 @@ final class HostsOptions {
           FILE,
           CLUSTER,
           ContextCommands.SSH_CONFIG,
+          ContextCommands.IDENTITY,
           HOST_KEYS,
           PASSWORD,
           EVEN,
@@ -77,6 +78,7 @@ final class HostsOptions {
   /// @throws UserError with every fault of it
   static Inventory inventory(CommandContext context, Arguments arguments) {
     try {
+      requireKeyFile(context, arguments);
       return withFlags(read(context, arguments), arguments);
     } catch (InventoryException e) {
       throw refused(e);
@@ -93,14 +95,36 @@ final class HostsOptions {
   /// What the flags say counts more than what the inventory does.
   static Inventory withFlags(Inventory inventory, Arguments arguments) {
     var docker = inventory.docker();
+    var keyed = withKey(inventory, ContextCommands.identity(arguments));
     return new Inventory(
         inventory.cluster(),
-        inventory.login(),
+        keyed.login(),
         policy(arguments, inventory.hostKeys()),
         inventory.sudo(),
         arguments.isOn("--install-docker") ? new Inventory.Docker(true, docker.minMajor()) : docker,
         inventory.network().withPool(pool(arguments, inventory.network().pool())),
-        inventory.hosts());
+        keyed.hosts());
+  }
+
+  /// A new key replaces the keys of all hosts. A key that a host already uses changes nothing, so
+  /// that hosts which were added with another key keep theirs.
+  private static Inventory withKey(Inventory all, String key) {
+    if (key.isEmpty()
+        || all.hosts().stream().anyMatch(it -> all.login(it).identity().equals(key))) {
+      return all;
+    }
+    var hosts = all.hosts().stream().map(it -> it.withLogin(it.login().withIdentity(""))).toList();
+    return all.withLogin(all.login().withIdentity(key)).withHosts(hosts);
+  }
+
+  /// SSH would pass over a missing key, and report only that no login was accepted.
+  static void requireKeyFile(CommandContext context, Arguments arguments) {
+    var key = ContextCommands.identity(arguments);
+    var home = UserDirectories.of(context.console().environment()).home();
+    var file = home.resolve(key.replaceFirst("^(~|%d)/", ""));
+    if (!key.isEmpty() && (!Files.isReadable(file) || Files.isDirectory(file))) {
+      throw UserError.usage("cannot read the key file " + file, "");
+    }
   }
 
   private static PoolSettings pool(Arguments arguments, PoolSettings listed) {

@@ -273,7 +273,7 @@ final class KnownSwarms {
                 host ->
                     asked
                         .find(host)
-                        .map(word -> host.withLogin(word.login().orElse(host.login())))
+                        .map(word -> host.withLogin(asked.login(word).orElse(host.login())))
                         .orElse(host))
             .toList());
   }
@@ -300,7 +300,8 @@ final class KnownSwarms {
     if (!arguments.isOn("--yes")
         && keyboard.isAttended()
         && keyboard.confirms(text + ". Add to it? [y/N] ")) {
-      return HostsOptions.withFlags(added(known, words, Role.WORKER, new TreeMap<>()), arguments);
+      var all = added(known, words, Role.WORKER, new TreeMap<>());
+      return HostsOptions.withFlags(withLogins(all, asked), arguments);
     }
     var hosts = String.join(" ", words);
     throw new UserError(

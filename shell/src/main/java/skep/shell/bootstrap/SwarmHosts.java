@@ -102,7 +102,9 @@ final class SwarmHosts {
   /// The logins that this operator uses already: those of the inventory, else of the context.
   private List<HostEntry> ownWays(Inventory inventory) {
     return inventory.hosts().isEmpty()
-        ? OwnLogins.of(HostStore.ways(context, inventory.cluster()))
+        ? OwnLogins.of(HostStore.ways(context, inventory.cluster())).stream()
+            .map(host -> host.withKey(inventory.login().identity()))
+            .toList()
         : inventory.hosts().stream().map(host -> host.withLogin(inventory.login(host))).toList();
   }
 

@@ -33,6 +33,9 @@ public final class ContextCommands {
 
   public static final Option SSH_CONFIG = value("--ssh-config", "path", "Instead of ~/.ssh/config");
 
+  public static final Option IDENTITY =
+      value("--identity", "-i", "path", "Private key to log in with");
+
   private static final Option KEEP =
       flag(
           "--keep-connection", "", "Let commands share one SSH login (the default); =false: don't");
@@ -45,7 +48,7 @@ public final class ContextCommands {
             .takes(Positionals.one("CONTEXT"))
             .flags(
                 Option.many("--host", "How to reach a manager, ssh://user@host or unix:///path"),
-                value("--identity", "path", "Private key to log in with"),
+                IDENTITY,
                 KEEP,
                 SSH_CONFIG,
                 value("--jump", "string", "Hosts to go through, user@host[:port],..."))
@@ -148,6 +151,12 @@ public final class ContextCommands {
         : ProcessDirectory.absolute(Path.of(text)).toString();
   }
 
+  /// Absolute path of the given key; empty if there is none. A leading `~/` is left for the login.
+  public static String identity(Arguments arguments) {
+    var text = arguments.text(IDENTITY.name());
+    return text.matches("|~/.*|%d/.*") ? text : ProcessDirectory.absolute(Path.of(text)).toString();
+  }
+
   private interface Action {
     Exit run(Contexts contexts) throws IOException;
   }
@@ -179,8 +188,7 @@ public final class ContextCommands {
     for (var host : arguments.texts("--host")) {
       var way = DaemonEndpoint.way(host);
       ways.add(
-          new Contexts.Way(
-              way.url(), arguments.text("--identity"), arguments.text("--jump"), "", config));
+          new Contexts.Way(way.url(), identity(arguments), arguments.text("--jump"), "", config));
     }
     if (ways.isEmpty()) {
       throw UserError.usage("no --host is given", "use --host ssh://user@host for each manager");

@@ -11,6 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.bootstrap.inventory.InventoryText;
 import skep.common.UserDirectories;
 import skep.shell.FakeApi;
 import skep.shell.Run;
@@ -195,5 +196,44 @@ class SavedSwarmTest {
     assertThat(run("skep", "reset --host ssh://root@127.0.0.1:2").exits(9).out())
         .contains("Resets skep-n2:");
     assertThat(run("skep", "reset --host ssh://127.0.0.1:3").exits(3).err()).contains("no host");
+  }
+
+  private List<String> keysOfApply(String key, String... words) throws IOException {
+    Files.writeString(home.resolve(key), "");
+    var context = Run.context(environment);
+    var flags = Map.of("--identity", List.of("~/" + key));
+    var arguments = new Arguments(BootstrapCommands.all().getFirst(), flags, List.of(words));
+    var wanted = KnownSwarms.of(context).wanted(context, arguments);
+    Files.writeString(HostsOptions.saved(contexts.places(), "skep"), InventoryText.of(wanted));
+    return wanted.hosts().stream().map(host -> wanted.login(host).identity()).toList();
+  }
+
+  @Test
+  void a_key_is_for_the_named_hosts_or_else_for_all_if_it_is_new() throws IOException {
+    assertThat(keysOfApply("a")).containsExactly("~/a", "~/a");
+    assertThat(keysOfApply("b", "ssh://127.0.0.1:2")).containsExactly("~/a", "~/b");
+    assertThat(keysOfApply("a")).containsExactly("~/a", "~/b");
+    assertThat(keysOfApply("c")).containsExactly("~/c", "~/c");
+  }
+
+  @Test
+  void every_command_refuses_a_missing_key() {
+    var lines =
+        "add 127.0.0.1:4,adopt,apply,check,init 127.0.0.1:4,plan,reboot,replace skep-n2 127.0.0.1:4,reset,resume,rm skep-n2,status";
+    for (var line : lines.split(",", -1)) {
+      assertThat(
+              Run.in(environment, new FakeApi(), "bootstrap " + line + " -i ~/no").exits(2).err())
+          .endsWith("error: cannot read the key file " + home.resolve("no") + "\n");
+    }
+  }
+
+  @Test
+  void a_key_is_stored_with_its_absolute_path() throws IOException {
+    assertThat(Run.in(environment, new FakeApi(), "bootstrap init -i pom.xml ssh://ops@m1").out())
+        .contains(Path.of("pom.xml").toAbsolutePath().toString());
+
+    Run.in(environment, new FakeApi(), "context create new -i later.pem --host ssh://m1").exits(0);
+    assertThat(contexts.read("new").orElseThrow().managers().getFirst().identity())
+        .isEqualTo(Path.of("later.pem").toAbsolutePath().toString());
   }
 }

@@ -27,12 +27,21 @@ public record HostEntry(
     labels = new TreeMap<>(labels);
   }
 
+  /// The same host with another private key. An empty path keeps the present one.
+  public HostEntry withKey(String path) {
+    return path.isEmpty() ? this : withLogin(login.withIdentity(path));
+  }
+
   /// Settings for logging in.
   ///
   /// @param identity path of a private key
   /// @param jump jump hosts, `user@host:port`, separated by commas
   public record Login(String user, int port, String identity, String jump) {
     public static final Login BY_CONFIGURATION = new Login("", 0, "", "");
+
+    public Login withIdentity(String path) {
+      return new Login(user, port, path, jump);
+    }
 
     /// The same settings, with missing values from `other`.
     public Login orElse(Login other) {
