@@ -85,8 +85,8 @@ elif have docker && [ -w /run/docker.sock ]; then
   timeout 5 docker info --format '{{.ServerVersion}} {{.Swarm.LocalNodeState}}' 2>/dev/null | {
     read -r version swarm && say docker.version "$version" && say docker.swarm "$swarm"
   }
-  timeout 5 docker ps --no-trunc --format '{{.ID}} {{.Label "com.docker.swarm.task.id"}}' 2>/dev/null | while read -r id task; do
-    if [ -n "$task" ]; then say docker.own "$id"; else say docker.foreign "$id"; fi
+  timeout 5 docker ps --no-trunc --format '{{.ID}} {{.Label "skep.swarm.id"}}' 2>/dev/null | while read -r id swarm; do
+    if [ -n "$swarm" ]; then say docker.own "$id"; else say docker.foreign "$id"; fi
   done
 elif [ -S /run/docker.sock ]; then say docker.hidden yes; fi
 

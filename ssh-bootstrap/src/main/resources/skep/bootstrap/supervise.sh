@@ -17,6 +17,8 @@ while [ -z "$stopping" ]; do
   started=$(date +%s)
   (
     set -a
+    # Without this, the daemon would follow root's Docker context, which may lead to skep itself.
+    export DOCKER_HOST=unix:///var/run/docker.sock
     # shellcheck source=/dev/null
     if [ -r /etc/default/skep ]; then . /etc/default/skep; fi
     exec /usr/local/bin/skep daemon

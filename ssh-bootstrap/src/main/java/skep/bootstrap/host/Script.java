@@ -52,10 +52,13 @@ public record Script(String text, boolean isRoot, Duration limit) {
   }
 
   /// The text as a function whose commands have an empty standard input, so none of them can read
-  /// the rest of the script.
+  /// the rest of the script. Its `docker` talks to the host's Engine, whichever context is
+  /// selected.
   public String wrapped() {
     return "PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin:/usr/local/bin; LC_ALL=C; export PATH"
         + " LC_ALL\n"
+        + "export DOCKER_HOST=unix:///var/run/docker.sock\n"
+        + "unset DOCKER_CONTEXT DOCKER_TLS DOCKER_TLS_VERIFY\n"
         + "skep_main() {\n"
         + text
         + "\n}\nskep_main </dev/null\n";

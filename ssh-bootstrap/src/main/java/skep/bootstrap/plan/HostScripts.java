@@ -130,6 +130,7 @@ final class HostScripts {
   private static final String REMOVE_CONTEXT =
       DOCKER_OF_EACH
           + """
+          unset DOCKER_HOST # Otherwise Docker would leave the removed context selected.
           for u in root ${SUDO_USER:-}; do
             command -v docker >/dev/null || break
             if [ "$(%s)" = unix:///run/skep/skep.sock ]; then docker_of "$u" context rm -f skep >/dev/null; fi

@@ -89,6 +89,14 @@ class FactsScriptTest {
     assertThat(sh(Script.asUser("cat\necho after").wrapped())).isEqualTo("after\n");
   }
 
+  @Test
+  void scripts_ignore_the_selected_docker_context() throws Exception {
+    var script = Script.asUser("env | grep ^DOCKER_[CH]O").wrapped();
+
+    assertThat(sh("export DOCKER_CONTEXT=skep DOCKER_HOST=unix:///other\n" + script))
+        .isEqualTo("DOCKER_HOST=unix:///var/run/docker.sock\n");
+  }
+
   private static String sh(String script) throws IOException, InterruptedException {
     return Subprocess.of("/bin/sh", "-s").input(script).noTimeout().run().requireExit().stdout();
   }
