@@ -20,6 +20,7 @@ import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.plan.Addressing;
 import skep.bootstrap.plan.BootstrapPlan;
+import skep.bootstrap.plan.Deletions;
 import skep.bootstrap.plan.HostReport;
 import skep.bootstrap.plan.Work;
 import skep.bootstrap.run.Bootstrapper;
@@ -151,7 +152,7 @@ final class ApplyCommand {
           Exit.CONFLICT,
           "no host that answers is in the swarm %s, but %s may be; nothing was changed"
               .formatted(bootstrap.inventory().cluster(), names),
-          "bring it back first, or forget that swarm: skep context rm "
+          "bring it back first, or delete this machine's context of that swarm: skep context rm "
               + bootstrap.inventory().cluster());
     }
     requireQuorum(names);
@@ -208,11 +209,8 @@ final class ApplyCommand {
       return Exit.OK;
     }
     context.warn(
-        "hint:  the other hosts are done; when it is back: skep bootstrap apply; if it never"
-            + " comes back: skep bootstrap replace "
-            + away.getFirst().shownName()
-            + " USER@HOST, or skep bootstrap rm "
-            + away.getFirst().shownName());
+        "hint:  the other hosts are done; when it is back: skep bootstrap apply; if it never comes back: skep bootstrap replace %1$s USER@HOST, or skep bootstrap rm %1$s%2$s"
+            .formatted(away.getFirst().shownName(), Deletions.NODE));
     return Exit.PARTLY_FAILED;
   }
 

@@ -20,6 +20,7 @@ import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.HostEntry.Login;
 import skep.bootstrap.inventory.Inventory;
 import skep.bootstrap.inventory.Inventory.SudoMode;
+import skep.bootstrap.plan.Deletions;
 import skep.bootstrap.plan.HostReport;
 import skep.bootstrap.plan.Preflight.PortTry;
 import skep.bootstrap.run.AddressProber;
@@ -205,8 +206,8 @@ final class HostProbe implements AutoCloseable, OwnLogins.SshResolver {
           e.reason(),
           e.text(),
           "the swarm has stored another key, so someone may be intercepting the connection. If the"
-              + " host was reinstalled: skep bootstrap replace %s USER@HOST. If only its key changed:"
-                  .formatted(entry.address())
+              + " host was reinstalled: skep bootstrap replace %s USER@HOST%s. If only its key changed:"
+                  .formatted(entry.address(), Deletions.NODE)
               + " confirm it with ssh");
     }
     try {

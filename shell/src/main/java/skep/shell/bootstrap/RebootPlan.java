@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import skep.bootstrap.host.RebootNeed;
+import skep.bootstrap.plan.Deletions;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.Feature;
@@ -152,7 +153,7 @@ record RebootPlan(List<Turn> turns, List<String> notes) {
     for (var copy : node.orElseThrow().status().copies()) {
       throw refusal(
           "cannot reboot %s: a second host, %s, has the identity of its node".formatted(name, copy),
-          "run `skep swarm leave --force` on %s first".formatted(copy));
+          "run `skep swarm leave --force` on %s first".formatted(copy) + Deletions.LEAVE);
     }
     if (isAutolocked && node.orElseThrow().isManagerOrToBe()) {
       throw refusal(

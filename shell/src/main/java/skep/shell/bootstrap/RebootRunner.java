@@ -15,6 +15,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import skep.base.Failures;
 import skep.bootstrap.host.HostException;
+import skep.bootstrap.plan.Deletions;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.UnreachableException;
@@ -90,7 +91,8 @@ final class RebootRunner {
   }
 
   static String notBackHint(String host) {
-    return "start it; if it never comes back: skep bootstrap replace %s USER@HOST".formatted(host);
+    return "start it; if it never comes back: skep bootstrap replace %s USER@HOST".formatted(host)
+        + Deletions.NODE;
   }
 
   /// What finishes the run if it stops now.

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import skep.bootstrap.inventory.HostEntry;
+import skep.bootstrap.plan.Deletions;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.Node.NodeState;
@@ -102,7 +103,7 @@ final class RemovalRules {
           Exit.CONFLICT,
           "%s shares the identity of its node with another host: %s serves, and %s is refused; nothing was changed"
               .formatted(shownName, node.address(), String.join(", ", node.copies())),
-          "run `skep swarm leave --force` on the refused host first");
+          "run `skep swarm leave --force` on the refused host first" + Deletions.LEAVE);
     }
     return true;
   }
@@ -168,7 +169,8 @@ final class RemovalRules {
           Exit.CONFLICT,
           "it is not clear which of the nodes that are down was %s; nothing was changed"
               .formatted(host.shownName()),
-          "find it with skep node ls, remove it with skep node rm, then type the same line again");
+          "find it with skep node ls, remove it with skep node rm%s, then type the same line again"
+              .formatted(Deletions.NODE));
     }
     return found;
   }
@@ -197,7 +199,7 @@ final class RemovalRules {
                       .anyMatch(
                           it -> it.name().equals(homes.getFirst()) && it.cluster().isPresent())
                   ? "to remove the old node, and start its cluster members empty: skep bootstrap replace %2$s %3$s"
-                  : "continue from a copy with `skep volume promote %1$s` or `skep volume restore --node NODE %1$s`, and run this again; to remove the old node anyway: skep bootstrap replace %2$s %3$s")
+                  : "continue from a copy with `skep volume promote %1$s` or `skep volume restore --node NODE %1$s`, and run this again; to remove the old node anyway, and give up its volumes: skep bootstrap replace %2$s %3$s")
               .formatted(homes.getFirst(), host.name(), host.address()));
     }
   }

@@ -136,7 +136,7 @@ final class RemoveCommand {
     throw new UserError(
         Exit.CONFLICT,
         host.shownName() + " is the last manager; nothing was changed",
-        "first promote another node (skep node promote), or remove the whole swarm:"
+        "first promote another node (skep node promote), or delete the whole swarm with its services and secrets:"
             + " skep bootstrap reset");
   }
 
@@ -238,7 +238,8 @@ final class RemoveCommand {
 
   private void printNotes(List<NodeRow> nodes) {
     if (host.trouble().isPresent()) {
-      say("note: to uninstall skep when the host is back: skep bootstrap reset USER@HOST");
+      say(
+          "note: to delete skep, its tasks and its state when the host is back: skep bootstrap reset USER@HOST");
     }
     RemovalRules.evenManagers(nodes).ifPresent(this::say);
   }

@@ -72,7 +72,7 @@ final class ResetCommand {
       context.line("reset " + PlanText.names(bootstrap, chosen));
       if (chosen.size() < bootstrap.inventory().hosts().size()) {
         context.warn(
-            "note: the next `bootstrap apply` installs skep there again; to forget a host:"
+            "note: the next `bootstrap apply` installs skep there again; to delete a host from the swarm's list:"
                 + " skep bootstrap rm "
                 + bootstrap.shown(chosen.getFirst().name()));
       }

@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.bootstrap.host.HostFacts.MemberStanding.Lapse;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
+import skep.bootstrap.plan.Deletions;
 import skep.bootstrap.plan.HostReport;
 import skep.bootstrap.plan.LeftBehind;
 import skep.common.Exit;
@@ -60,7 +61,7 @@ final class SideChoice {
       throw new UserError(
           Exit.CONFLICT,
           "the side that you keep has no node for %s; nothing was changed".formatted(unknown),
-          "there, save the state with `skep swarm backup FILE` and run `skep swarm leave --force`, which keeps the volumes; then this command again, and `skep bootstrap add USER@HOST`");
+          "there, save the state with `skep swarm backup FILE` and run `skep swarm leave --force`, which deletes that state and the tasks, and keeps the volumes; then this command again, and `skep bootstrap add USER@HOST`");
     }
   }
 
@@ -74,8 +75,8 @@ final class SideChoice {
             .map(host -> "`skep bootstrap apply --keep %s`".formatted(host.shownName()))
             .orElseGet(
                 () ->
-                    "`skep swarm backup FILE` and `skep swarm leave --force` on %s, then `skep bootstrap apply`"
-                        .formatted(names(others)));
+                    "`skep swarm backup FILE` and `skep swarm leave --force` on %s%s, then `skep bootstrap apply`"
+                        .formatted(names(others), Deletions.LEAVE));
     boolean hasManager = side.stream().anyMatch(host -> host.member().orElseThrow().isManager());
     return "to keep %s: %s"
         .formatted(names(side.stream()), hasManager ? way : "first start that side's manager");

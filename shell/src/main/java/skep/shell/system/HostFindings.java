@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import skep.base.Inodes;
+import skep.bootstrap.plan.Deletions;
 import skep.model.ResourceUse.ResourceKind;
 import skep.view.NodeHealth;
 
@@ -45,7 +46,7 @@ public final class HostFindings {
                   : Finding.fail(
                       DoctorCheck.SWARM_MODE,
                       "Docker's own is " + swarm + "; two swarms would run on this host",
-                      "docker swarm leave --force"));
+                      Deletions.SWARM_MODE));
     };
   }
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.Inodes;
+import skep.bootstrap.plan.Deletions;
 import skep.client.ApiClient;
 import skep.client.ApiPath;
 import skep.client.IngressPort;
@@ -327,7 +328,7 @@ class DoctorCommandTest {
             Finding.fail(
                 DoctorCheck.SWARM_MODE,
                 "Docker's own is active; two swarms would run on this host",
-                "docker swarm leave --force"));
+                Deletions.SWARM_MODE));
     assertThat(
             HostFindings.engine(
                 new HostFindings.Engine.Silent("no answer", "systemctl start docker")))

@@ -21,6 +21,7 @@ import skep.bootstrap.plan.BootstrapPlan.Release;
 
 /// Lists every problem on every host, with its fix, before anything is changed.
 public final class Preflight {
+
   static final Duration MAX_CLOCK_DIFFERENCE = Duration.ofSeconds(5);
   private static final long MIB = 1024L * 1024;
   private static final long MIN_MEMORY = 400 * MIB;
@@ -127,7 +128,8 @@ public final class Preflight {
       problem(
           "",
           "the hosts are in different swarms already: " + String.join(", ", swarms),
-          "take the ones that are not meant out of the inventory, or `skep swarm leave` there");
+          "take the ones that are not meant out of the inventory, or run `skep swarm leave` there"
+              + Deletions.LEAVE);
     }
   }
 
@@ -321,10 +323,7 @@ public final class Preflight {
           "upgrade it: containers stop while it restarts");
     }
     if (docker.isAnswering() && !docker.swarm().isEmpty() && !docker.swarm().equals("inactive")) {
-      problem(
-          name,
-          "its Docker Engine is in Docker's own swarm mode",
-          "fix on %s: docker swarm leave --force".formatted(shown(name)));
+      problem(name, "its Docker Engine is in Docker's own swarm mode", Deletions.SWARM_MODE);
     }
     if (!docker.foreign().isEmpty()) {
       faults.add(

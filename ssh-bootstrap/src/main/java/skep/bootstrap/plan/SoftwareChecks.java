@@ -75,7 +75,9 @@ final class SoftwareChecks {
           HostProblem.problem(
               name,
               "has Docker as a snap, which skep does not support",
-              fix + "back up its volumes and remove the snap, then: " + engineHint(platform));
+              fix
+                  + "back up its volumes and remove the snap, which deletes its containers, images and volumes, then: "
+                  + engineHint(platform));
     };
   }
 }

@@ -144,8 +144,7 @@ class PreflightTest {
                         facts,
                         new DockerFacts(true, "27.5", "active", List.of(), 0, "7", List.of()))))
         .containsExactly(
-            "X h2: its Docker Engine is in Docker's own swarm mode | fix on h2: docker swarm leave"
-                + " --force");
+            "X h2: its Docker Engine is in Docker's own swarm mode | leaving swarm mode stops its tasks, and on the last manager deletes all services, secrets and configs: follow docs/start/from-swarm.md");
     assertThat(
             faults(
                 facts ->
