@@ -70,6 +70,7 @@ for home in /usr/lib/jvm/* /usr/lib64/jvm/* /usr/java/* /opt/jdk* /opt/java/*; d
 done
 
 have dockerd && say docker.installed yes
+say docker.boot "$(docker_at_boot)"
 for f in /run/user/*/docker.sock; do [ -S "$f" ] && [ ! -L "$f" ] && say docker.unsupported ROOTLESS; done
 if ! have dockerd; then
   [ -e /snap/bin/docker ] && say docker.unsupported SNAP
@@ -86,7 +87,7 @@ elif have docker && [ -w /run/docker.sock ]; then
     read -r version swarm && say docker.version "$version" && say docker.swarm "$swarm"
   }
   timeout 5 docker ps --no-trunc --format '{{.ID}} {{.Label "skep.swarm.id"}}' 2>/dev/null | while read -r id swarm; do
-    if [ -n "$swarm" ]; then say docker.own "$id"; else say docker.foreign "$id"; fi
+    [ -n "$swarm" ] || say docker.foreign "$id"
   done
 elif [ -S /run/docker.sock ]; then say docker.hidden yes; fi
 

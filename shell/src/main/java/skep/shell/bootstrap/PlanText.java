@@ -34,6 +34,7 @@ final class PlanText {
         .filter(one -> !one.host().name().equals(leaving))
         .forEach(one -> parts.add("first remove the old node of " + one.host().shownName()));
     add(parts, bootstrap, plan, "docker.install", "install Docker on ");
+    add(parts, bootstrap, plan, "docker.enable", "let Docker start at boot on ");
     add(parts, bootstrap, plan, "programs.install", "install missing programs on ");
     add(parts, bootstrap, plan, BootstrapPlan.OPTIONAL_PROGRAMS, "install rsync or restic on ");
     var downloading =

@@ -122,6 +122,9 @@ record RebootCommand(CommandContext context, Arguments arguments, Bootstrap boot
     if (BootId.ofThisHost().equals(Optional.of(bootId))) {
       return Optional.of("this command runs on it, and would end with it");
     }
+    if (facts.docker().isDisabled()) {
+      return Optional.of("nothing starts Docker at boot (`skep bootstrap apply` enables it)");
+    }
     var start = facts.skep().file(facts.platform().isSystemd() ? "enabled" : "initscript");
     return start.isEmpty() || facts.platform().init().equals("none")
         ? Optional.of("nothing starts its daemon at boot")

@@ -140,7 +140,7 @@ public final class NodeCommands {
   }
 
   private static void warnOfNetworks(CommandContext context, Node node) {
-    if (node.description().level() > 0 && node.description().dataPath().isEmpty()) {
+    if (NodeHealth.lacksNetworks(node)) {
       var name = node.hostname();
       context.warn(
           "%s takes no tasks with networks: %s"

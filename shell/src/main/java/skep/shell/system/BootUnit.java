@@ -74,6 +74,12 @@ public record BootUnit(Path root, Systemctl systemctl) {
     }
   }
 
+  /// Whether this machine starts Docker at boot: `yes`, `no`, or empty if that is not known.
+  static String dockerAtBoot() {
+    var script = FactsScript.DOCKER_BOOT + "docker_at_boot";
+    return Subprocess.of("sh", "-c", script).timeout(TIMEOUT).run().stdout().strip();
+  }
+
   private static boolean startsDaemon(Path unit) {
     try {
       return Files.readString(unit)

@@ -195,6 +195,7 @@ final class DoctorCommand {
       if (DaemonService.isHosts(socket, context.console().environment())) {
         var unit = BootUnit.ofThisHost();
         findings.add(HostFindings.boot(unit.isEnabled(), unit.isSystemd()));
+        findings.add(HostFindings.dockerBoot(BootUnit.dockerAtBoot(), unit.isSystemd()));
       }
     } else if (exit == Exit.OK) {
       findings.add(HostFindings.ports(host.ports()));

@@ -82,6 +82,18 @@ public final class HostFindings {
         : Finding.note(DoctorCheck.BOOT, found, "have this host's init system run `skep daemon`");
   }
 
+  /// Whether the Engine comes back after a reboot.
+  ///
+  /// @param state `yes`, `no`, or empty if that is not known
+  static Finding dockerBoot(String state, boolean isSystemd) {
+    var fix = isSystemd ? "sudo systemctl enable docker" : "sudo rc-update add docker default";
+    return switch (state) {
+      case "yes" -> Finding.ok(DoctorCheck.BOOT, "Docker starts at boot");
+      case "no" -> Finding.fail(DoctorCheck.BOOT, "nothing starts Docker after a reboot", fix);
+      default -> Finding.unknown(DoctorCheck.BOOT, "cannot tell whether Docker starts at boot");
+    };
+  }
+
   /// A port that may be in use.
   ///
   /// @param isFree whether it is unused on this machine

@@ -22,12 +22,16 @@ import skep.bootstrap.host.HostFacts.Sudo;
 
 /// The script that inspects a host, and the parser of its output.
 public final class FactsScript {
+  /// Defines the shell function `docker_at_boot`.
+  public static final String DOCKER_BOOT = resource("docker-boot.sh");
+
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   private FactsScript() {}
 
   public static Script script(boolean isRoot) {
-    var text = resource("intact.sh") + resource("facts.sh") + resource("firewall-facts.sh");
+    var text =
+        DOCKER_BOOT + resource("intact.sh") + resource("facts.sh") + resource("firewall-facts.sh");
     return new Script(text, isRoot, LIMIT);
   }
 
@@ -150,7 +154,7 @@ public final class FactsScript {
           text("docker.version"),
           text("docker.swarm"),
           all("docker.foreign"),
-          all("docker.own").size(),
+          text("docker.boot").equals("no"),
           text("docker.process"),
           Stream.of(HostFacts.UnsupportedEngine.values())
               .filter(engine -> all("docker.unsupported").contains(engine.name()))

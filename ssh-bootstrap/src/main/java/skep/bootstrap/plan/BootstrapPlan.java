@@ -273,6 +273,10 @@ public record BootstrapPlan(List<Stage> stages) {
       if (!facts.docker().isAnswering() && facts.docker().process().isEmpty()) {
         step("docker.start", "start Docker", "it does not run", HostScripts.dockerStart());
       }
+      if (facts.docker().isDisabled()) {
+        var work = HostScripts.dockerEnable(facts.platform());
+        step("docker.enable", "let Docker start at boot", "its service is not enabled", work);
+      }
     }
 
     /// @param isRepaired whether its files are replaced, so that a daemon has the damaged ones open

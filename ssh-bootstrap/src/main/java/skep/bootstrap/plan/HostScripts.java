@@ -263,6 +263,13 @@ final class HostScripts {
         + ANSWERS;
   }
 
+  /// Neither starts nor restarts the Engine.
+  static Work.Shell dockerEnable(HostFacts.Platform platform) {
+    var isEnabled = FactsScript.DOCKER_BOOT + "[ \"$(docker_at_boot)\" = yes ]";
+    var enable = platform.isSystemd() ? "systemctl enable docker" : "rc-update add docker default";
+    return new Work.Shell(isEnabled, enable, isEnabled, SHORT_LIMIT);
+  }
+
   static Work.Shell dockerStart() {
     var answers = "docker info >/dev/null 2>&1";
     var start =

@@ -325,6 +325,9 @@ public final class Preflight {
     if (docker.isAnswering() && !docker.swarm().isEmpty() && !docker.swarm().equals("inactive")) {
       problem(name, "its Docker Engine is in Docker's own swarm mode", Deletions.SWARM_MODE);
     }
+    if (docker.isDisabled()) {
+      faults.add(HostProblem.note(name, "does not start Docker at boot: `apply` enables it"));
+    }
     if (!docker.foreign().isEmpty()) {
       faults.add(
           HostProblem.note(

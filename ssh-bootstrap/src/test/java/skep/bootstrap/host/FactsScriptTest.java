@@ -10,6 +10,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.Subprocess;
 
 class FactsScriptTest {
@@ -42,7 +45,7 @@ class FactsScriptTest {
             docker.version=27.5.1
             docker.swarm=inactive
             docker.foreign=abc
-            docker.own=def
+            docker.boot=no
             skep.current=versions/x
             skep.version=x
             skep.version=y
@@ -60,7 +63,7 @@ class FactsScriptTest {
     assertThat(facts.login()).isEqualTo(new HostFacts.Login("ops", HostFacts.Sudo.PASSWORD));
     assertThat(facts.clockOffset()).isEqualTo(Duration.ofMillis(-40_500));
     assertThat(facts.docker().foreign()).containsExactly("abc");
-    assertThat(facts.docker().own()).isEqualTo(1);
+    assertThat(facts.docker().isDisabled()).isTrue();
     assertThat(facts.skep().file("version")).isEqualTo("x y");
     assertThat(facts.listeners()).containsEntry(22, "sshd");
   }
@@ -95,6 +98,32 @@ class FactsScriptTest {
 
     assertThat(sh("export DOCKER_CONTEXT=skep DOCKER_HOST=unix:///other\n" + script))
         .isEqualTo("DOCKER_HOST=unix:///var/run/docker.sock\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "run/systemd/system, enabled,         disabled, yes",
+    "run/systemd/system, disabled,        enabled,  yes",
+    "run/systemd/system, disabled,        disabled, no",
+    "run/systemd/system, enabled-runtime, '',       no",
+    "run/systemd/system, masked,          enabled,  ''",
+    "run/systemd/system, not-found,       '',       ''",
+    "run/openrc/softlevel etc/init.d/docker,,, no",
+    "run/openrc/softlevel etc/init.d/docker etc/runlevels/default/docker,,, yes",
+    "etc/init.d/docker,,, ''"
+  })
+  void docker_starts_at_boot_by_its_service_or_socket(
+      String paths, String service, String socket, String expected, @TempDir Path root)
+      throws Exception {
+    var host =
+        """
+        cd %s && mkdir -p %s
+        systemctl() { if [ $2 = docker.service ]; then echo %s; else echo %s; fi; }
+        """
+            .formatted(root, paths, service, socket);
+
+    assertThat(sh(host + FactsScript.DOCKER_BOOT.replace(" /", " ./") + "docker_at_boot").strip())
+        .isEqualTo(expected);
   }
 
   private static String sh(String script) throws IOException, InterruptedException {

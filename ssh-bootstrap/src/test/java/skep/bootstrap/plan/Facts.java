@@ -25,7 +25,7 @@ import skep.bootstrap.plan.Preflight.HostProblem;
 final class Facts {
   static final long GIB = 1024L * 1024 * 1024;
   static final DockerFacts DOCKER =
-      new DockerFacts(true, "27.5.1", "inactive", List.of(), 0, "700", List.of());
+      new DockerFacts(true, "27.5.1", "inactive", List.of(), false, "700", List.of());
   static final SkepFacts NO_SKEP = new SkepFacts(new TreeMap<>(), false, Optional.empty());
 
   private Facts() {}

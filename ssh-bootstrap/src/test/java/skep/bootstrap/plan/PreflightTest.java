@@ -132,7 +132,7 @@ class PreflightTest {
     assertThat(
             faults(
                 facts ->
-                    docker(facts, new DockerFacts(false, "", "", List.of(), 0, "", List.of()))))
+                    docker(facts, new DockerFacts(false, "", "", List.of(), false, "", List.of()))))
         .singleElement()
         .asString()
         .startsWith("X h2: has no Docker Engine | set `docker: {install: if-missing}`")
@@ -142,7 +142,7 @@ class PreflightTest {
                 facts ->
                     docker(
                         facts,
-                        new DockerFacts(true, "27.5", "active", List.of(), 0, "7", List.of()))))
+                        new DockerFacts(true, "27.5", "active", List.of(), false, "7", List.of()))))
         .containsExactly(
             "X h2: its Docker Engine is in Docker's own swarm mode | leaving swarm mode stops its tasks, and on the last manager deletes all services, secrets and configs: follow docs/start/from-swarm.md");
     assertThat(
@@ -150,7 +150,8 @@ class PreflightTest {
                 facts ->
                     docker(
                         facts,
-                        new DockerFacts(true, "18.9", "inactive", List.of(), 0, "7", List.of()))))
+                        new DockerFacts(
+                            true, "18.9", "inactive", List.of(), false, "7", List.of()))))
         .singleElement()
         .asString()
         .contains("18.9 is older than 20");
@@ -164,7 +165,7 @@ class PreflightTest {
                     docker(
                         facts,
                         new DockerFacts(
-                            true, "27.5", "inactive", List.of("c1"), 0, "7", List.of()))))
+                            true, "27.5", "inactive", List.of("c1"), false, "7", List.of()))))
         .containsExactly("i h2: runs 1 container not managed by skep: they will not be touched | ");
   }
 
@@ -402,7 +403,7 @@ class PreflightTest {
   @Test
   void a_run_for_one_host_is_not_blocked_by_what_others_lack() {
     var inventory = inventory("h1", "h2", "h3");
-    var none = new HostFacts.DockerFacts(false, "", "", List.of(), 0, "", List.of());
+    var none = new HostFacts.DockerFacts(false, "", "", List.of(), false, "", List.of());
     var sights =
         inventory.hosts().stream()
             .map(
@@ -434,5 +435,23 @@ class PreflightTest {
             "- h1: cannot connect to h1:22: no route | is it up?",
             "X h2: its key is NOT the one that is stored | -R h2",
             "X h3: sudo refused ops | see `sudo -v`");
+  }
+
+  private static List<String> steps(String facts) {
+    var inventory = inventory("h1");
+    var report = Reports.of(inventory.hosts().getFirst(), Optional.of(Reports.facts(facts)));
+    return BootstrapPlan.of(inventory, List.of(report), RELEASE).steps().stream()
+        .map(BootstrapPlan.BootstrapStep::title)
+        .toList();
+  }
+
+  @Test
+  void a_running_docker_that_is_disabled_is_only_enabled() {
+    assertThat(faults(facts -> facts.withDocker(Reports.facts("docker.boot=no").docker())))
+        .containsExactly("i h2: does not start Docker at boot: `apply` enables it | ");
+    assertThat(steps("docker.boot=no"))
+        .contains("let Docker start at boot")
+        .doesNotContain("start Docker");
+    assertThat(steps("docker.boot=yes")).doesNotContain("let Docker start at boot");
   }
 }
