@@ -3,6 +3,8 @@ say() { printf '%s=%s\n' "$1" "$2"; }
 have() { command -v "$1" >/dev/null 2>&1; }
 
 say clock "$(date +%s.%N)"
+# cloud-init writes the result after its last stage. This comes first, so that the other facts are newer.
+[ -e /run/cloud-init/status.json ] && [ ! -e /run/cloud-init/result.json ] && say busy cloud-init
 say user "$(id -un)"
 say uid "$(id -u)"
 say hostname "$(uname -n)"

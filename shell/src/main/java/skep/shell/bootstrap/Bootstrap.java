@@ -45,6 +45,11 @@ import skep.text.Value;
 /// One call of a bootstrap command: the hosts it is about, what was found there, and the operator
 /// who is shown it and asked.
 final class Bootstrap implements AutoCloseable {
+  private static final Duration CLOUD_INIT_LIMIT = Duration.ofMinutes(5);
+
+  /// Logins to a host that reboots stay below the rate of `ufw limit`.
+  private static final Duration CLOUD_INIT_POLL = Duration.ofSeconds(10);
+
   private final CommandContext context;
   private final Arguments arguments;
   private Inventory inventory;
@@ -259,6 +264,7 @@ final class Bootstrap implements AutoCloseable {
       keep(probe.inspect());
       merge();
       confirmKeys();
+      awaitCloudInit();
       var withManagers = LeftBehind.withFormerManagers(inventory, sights, chosen);
       if (!withManagers.equals(inventory)) {
         use(withManagers, chosen);
@@ -269,6 +275,30 @@ final class Bootstrap implements AutoCloseable {
       throw failed(e);
     }
     judge(start);
+  }
+
+  /// A first boot may still install Docker, change the firewall or reboot. Members are past that,
+  /// so a cloud-init that never ends does not delay their upgrades.
+  private void awaitCloudInit() throws HostException {
+    Predicate<HostReport> isBusy =
+        host -> host.facts().filter(it -> it.runsCloudInit() && !it.isMember()).isPresent();
+    var names = changing(isBusy);
+    if (!names.isEmpty()) {
+      context.warn(
+          "waiting up to %d minutes for cloud-init to finish on %s"
+              .formatted(CLOUD_INIT_LIMIT.toMinutes(), shown(names.stream().sorted())));
+    }
+    var isAwaited = isBusy.or(HostReport::isAway).and(host -> names.contains(host.name()));
+    var deadline = context.pacer().now().plus(CLOUD_INIT_LIMIT);
+    while (sights.stream().anyMatch(isAwaited) && context.pacer().now().isBefore(deadline)) {
+      try {
+        context.pacer().pause(CLOUD_INIT_POLL);
+      } catch (InterruptedException _) {
+        throw UserError.interrupted("interrupted", "");
+      }
+      away().stream().filter(isAwaited).forEach(host -> probe.disconnect(host.name()));
+      keep(probe.again(sights, isAwaited));
+    }
   }
 
   /// Brings the inventory up to date as soon as a manager can be asked.

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
@@ -308,10 +309,15 @@ final class HostProbe implements AutoCloseable, OwnLogins.SshResolver {
 
   /// Inspects again the hosts whose reports are incomplete.
   List<HostReport> completed(List<HostReport> sights) throws HostException {
+    return again(sights, sight -> !isComplete(sight));
+  }
+
+  /// Inspects some of the hosts again.
+  List<HostReport> again(List<HostReport> sights, Predicate<HostReport> isStale)
+      throws HostException {
     return HostProber.each(
         sights.stream()
-            .<Callable<HostReport>>map(
-                sight -> () -> isComplete(sight) ? sight : inspect(sight.entry()))
+            .<Callable<HostReport>>map(it -> () -> isStale.test(it) ? inspect(it.entry()) : it)
             .toList());
   }
 

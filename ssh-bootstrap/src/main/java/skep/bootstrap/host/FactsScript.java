@@ -145,6 +145,7 @@ public final class FactsScript {
           text("packages"),
           text("java"),
           all("missing"),
+          all("busy"),
           text("ipv6").equals("yes"));
     }
 

@@ -41,6 +41,7 @@ public record HostFacts(
   /// @param packages package manager: `apt`, `dnf`, ...; empty if unknown
   /// @param java home of an installed Java 25.x; empty if there is none
   /// @param missingPrograms programs that a node needs and the host lacks
+  /// @param busyPrograms those of `cloud-init` and `apt` that are changing the host now
   /// @param hasIpv6 whether it has a global IPv6 address
   public record Platform(
       String hostname,
@@ -51,9 +52,11 @@ public record HostFacts(
       String packages,
       String java,
       List<String> missingPrograms,
+      List<String> busyPrograms,
       boolean hasIpv6) {
     public Platform {
       missingPrograms = List.copyOf(missingPrograms);
+      busyPrograms = List.copyOf(busyPrograms);
     }
 
     /// What a runtime must be built for: `amd64/glibc`.
@@ -146,6 +149,10 @@ public record HostFacts(
 
   /// @param networkInterface name of the interface
   public record Address(String networkInterface, String address) {}
+
+  public boolean runsCloudInit() {
+    return platform.busyPrograms().contains("cloud-init");
+  }
 
   /// Whether the host is known to be in a swarm.
   public boolean isMember() {

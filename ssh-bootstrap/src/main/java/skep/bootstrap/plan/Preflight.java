@@ -216,6 +216,10 @@ public final class Preflight {
       problem(name, "runs " + platform.os() + ": nodes run Linux", "take it out of the inventory");
       return;
     }
+    if (facts.runsCloudInit()) {
+      var text = "still runs cloud-init, which may change or reboot it: see `cloud-init status`";
+      faults.add(HostProblem.note(name, text));
+    }
     if (release.runtime(name, facts).isEmpty()) {
       var target = platform.archAndLibc();
       problem(

@@ -51,7 +51,7 @@ final class Facts {
 
   static HostFacts.Platform platform(String hostname, String arch, String java) {
     return new HostFacts.Platform(
-        hostname, "debian12", arch, "glibc", "none", "apt", java, List.of(), false);
+        hostname, "debian12", arch, "glibc", "none", "apt", java, List.of(), List.of(), false);
   }
 
   static String address(String hostname) {

@@ -121,7 +121,7 @@ final class FakeHost implements RemoteHost {
             : Optional.<skep.bootstrap.host.HostFacts.SwarmMembership>empty();
     var platform =
         new HostFacts.Platform(
-            name, "debian12", "amd64", "glibc", "none", "apt", "", unavailable, false);
+            name, "debian12", "amd64", "glibc", "none", "apt", "", unavailable, List.of(), false);
     return Facts.of(platform, Facts.DOCKER, new SkepFacts(files, isRunning(), membership));
   }
 

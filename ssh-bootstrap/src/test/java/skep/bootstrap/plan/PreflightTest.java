@@ -454,4 +454,12 @@ class PreflightTest {
         .doesNotContain("start Docker");
     assertThat(steps("docker.boot=yes")).doesNotContain("let Docker start at boot");
   }
+
+  @Test
+  void a_cloud_init_that_still_runs_does_not_block() {
+    assertThat(faults(facts -> facts.withPlatform(Reports.facts("busy=cloud-init").platform())))
+        .singleElement()
+        .asString()
+        .startsWith("i h2: still runs cloud-init");
+  }
 }
