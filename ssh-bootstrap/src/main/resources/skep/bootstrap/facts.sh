@@ -19,6 +19,9 @@ elif have openrc-run; then say init openrc
 elif have update-rc.d || have chkconfig; then say init sysv
 else say init none; fi
 for p in apt-get dnf yum zypper apk pacman; do if have $p; then say packages ${p%-get}; break; fi; done
+for inode in $(stat -c %i /var/lib/dpkg/lock-frontend /var/lib/apt/lists/lock 2>/dev/null); do
+  grep -qs ":$inode " /proc/locks && say busy apt
+done
 for p in docker ip bridge nft nsenter sysctl tar gzip rsync restic; do have $p || say missing $p; done
 
 if [ "$(id -u)" = 0 ]; then sudo=root

@@ -90,6 +90,12 @@ final class ApplyCommand {
       PlanText.print(context.console(), bootstrap, plan, former, leaving);
       return Exit.OK;
     }
+    if (!plan.isRequired() && !bootstrap.canConfirm()) {
+      for (var step : plan.steps()) {
+        context.warn("note: use --yes to " + step.title() + " on " + bootstrap.shown(step.host()));
+      }
+      plan = new BootstrapPlan(List.of());
+    }
     boolean isNewKey = !HostProbe.newKeys(bootstrap.sights()).isEmpty();
     if (!plan.isEmpty() || !former.isEmpty() || isNewKey) {
       say(PlanText.summary(plan, bootstrap, former, leaving));

@@ -512,6 +512,10 @@ final class Bootstrap implements AutoCloseable {
     return keyboard.confirms(question);
   }
 
+  boolean canConfirm() {
+    return arguments.isOn("--yes") || context.console().keyboard().isAttended();
+  }
+
   boolean isBlocked() {
     return faults.stream().anyMatch(HostProblem::isBlocking);
   }

@@ -262,7 +262,7 @@ public final class BootstrapCommands {
       var plan = bootstrap.plan();
       var former = FormerNodes.of(bootstrap, "");
       PlanText.print(context.console(), bootstrap, plan, former, "");
-      boolean hasWork = !plan.isEmpty() || !former.isEmpty();
+      boolean hasWork = plan.isRequired() || !former.isEmpty();
       return hasWork && arguments.isOn("--exit-code") ? Exit.CHANGES_PENDING : Exit.OK;
     }
   }

@@ -35,6 +35,11 @@ public record BootstrapPlan(List<Stage> stages) {
     return stages.isEmpty();
   }
 
+  /// Whether a step has to succeed. A host may fail the optional steps in every run.
+  public boolean isRequired() {
+    return steps().stream().anyMatch(step -> !step.id().equals(OPTIONAL_PROGRAMS));
+  }
+
   public List<BootstrapStep> steps() {
     return stages.stream().flatMap(stage -> stage.steps().stream()).toList();
   }
@@ -204,7 +209,7 @@ public record BootstrapPlan(List<Stage> stages) {
           && !facts.platform().packages().isEmpty()) {
         step(
             "programs.install",
-            "install " + String.join(", ", missing),
+            installTitle(missing),
             "a node needs them",
             HostPackages.installation(facts.platform(), missing));
       }
@@ -223,8 +228,8 @@ public record BootstrapPlan(List<Stage> stages) {
             absence(runtime.id()),
             UploadScripts.runtime(runtime.id()));
       }
+      copyPrograms();
       if (!has("version", directory)) {
-        copyPrograms();
         var home = facts.platform().java();
         boolean isHostJava = Runtimes.Source.HOST.provides(runtime);
         step(
@@ -250,23 +255,27 @@ public record BootstrapPlan(List<Stage> stages) {
       return has("damaged", name) ? "is damaged" : "is not there";
     }
 
-    /// Only with a new version, so that a host that cannot get them does not change in every run.
     private void copyPrograms() {
       var missing = HostPackages.missingOptional(facts);
       if (!missing.isEmpty() && !facts.platform().packages().isEmpty()) {
         step(
             OPTIONAL_PROGRAMS,
-            "install " + String.join(", ", missing),
+            installTitle(missing),
             "copies and backups of volumes need them",
             HostPackages.attempt(facts.platform(), missing));
       }
+    }
+
+    private String installTitle(List<String> programs) {
+      boolean isLocked = facts.platform().busyPrograms().contains("apt");
+      return "install " + String.join(", ", programs) + (isLocked ? " (waits for apt's lock)" : "");
     }
 
     private void docker() {
       if (!facts.docker().isInstalled()) {
         step(
             "docker.install",
-            "install Docker",
+            installTitle(List.of("Docker")),
             "there is none",
             HostPackages.installation(facts.platform(), List.of("dockerd")));
       }

@@ -108,16 +108,26 @@ final class HostPackages {
     return new Work.Shell(check, action, check, TIMEOUT);
   }
 
-  /// Installs one program after the other, because a distribution may lack one.
+  /// Installs one program after the other, because a distribution may lack one. A failure ends with
+  /// one line that quotes the package manager's errors, or else its last line.
   static Work.Shell attempt(HostFacts.Platform platform, List<String> programs) {
     var all = installation(platform, programs);
-    var action =
-        programs.stream()
-            .map(
-                program ->
-                    "(%s\n) || true".formatted(installation(platform, List.of(program)).action()))
-            .collect(Collectors.joining("\n"));
-    return new Work.Shell(all.probe(), action, all.verify(), all.limit());
+    var action = new StringBuilder("errors=\n");
+    for (var program : programs) {
+      action.append(
+          """
+          p=%s
+          output=$( (%s) 2>&1) || errors="${errors:+$errors; }%s: $(printf '%%s\\n' "$output" |
+            awk '/^(E:|Error|ERROR|error|No match|apt-get update:)/ && n++ < 3 { text = text (text ? " | " : "") $0 }
+              END { print text ? text : $0 }')"
+          """
+              .formatted(
+                  program,
+                  installation(platform, List.of(program)).action(),
+                  missingText(platform, List.of(program))));
+    }
+    action.append("[ -z \"$errors\" ] || { printf '%s\\n' \"$errors\"; exit 1; }");
+    return new Work.Shell(all.probe(), action.toString(), all.verify(), all.limit());
   }
 
   private static String command(HostFacts.Platform platform, List<String> programs) {

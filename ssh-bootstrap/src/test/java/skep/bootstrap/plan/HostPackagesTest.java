@@ -55,4 +55,32 @@ final class HostPackagesTest {
     assertThat(result.stdout()).endsWith(lastLine + "\n");
     assertThat(Files.readAllLines(directory.resolve("updates"))).hasSize(updates);
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "apt,    apt-get, Reading lists\\nE: Unable to locate it, E: Unable to locate it",
+    "dnf,    dnf,     No match for it\\nError: none\\nTry this, No match for it | Error: none",
+    "zypper, zypper,  Loading\\nNo provider found,            No provider found"
+  })
+  void an_optional_program_that_fails_quotes_the_package_manager_and_spares_the_next(
+      String manager, String command, String output, String quoted) throws Exception {
+    var script =
+        "#!/bin/sh\ncase $* in *first*) printf '%s'; exit 1 ;; *second*) touch second ;; esac";
+    Files.setPosixFilePermissions(
+        Files.writeString(directory.resolve(command), script.formatted(output)),
+        PosixFilePermissions.fromString("rwx------"));
+    var work =
+        HostPackages.attempt(
+            Reports.facts("packages=" + manager).platform(), List.of("first", "second"));
+
+    var result =
+        Subprocess.of("sh", "-ec", "PATH=$PWD:$PATH\n" + work.action())
+            .in(directory)
+            .timeout(Duration.ofSeconds(60))
+            .run();
+
+    assertThat(result.stdout()).isEqualTo("first is still missing: " + quoted + "\n");
+    assertThat(result.code()).isEqualTo(1);
+    assertThat(directory.resolve("second")).exists();
+  }
 }

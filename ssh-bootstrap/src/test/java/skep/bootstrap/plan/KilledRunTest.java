@@ -245,7 +245,10 @@ class KilledRunTest {
 
     world.run(OLD, -1, End.KILLED_BEFORE, "first");
 
-    assertThat(world.plan(OLD).steps()).isEmpty();
+    assertThat(world.plan(OLD).steps())
+        .extracting(step -> step.title())
+        .containsOnly("install restic");
+    assertThat(world.plan(OLD).isRequired()).isFalse();
   }
 
   @Test

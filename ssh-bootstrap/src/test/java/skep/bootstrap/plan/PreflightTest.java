@@ -462,4 +462,9 @@ class PreflightTest {
         .asString()
         .startsWith("i h2: still runs cloud-init");
   }
+
+  @Test
+  void an_installation_says_that_it_waits_for_another_apt() {
+    assertThat(steps("missing=restic busy=apt")).contains("install restic (waits for apt's lock)");
+  }
 }
