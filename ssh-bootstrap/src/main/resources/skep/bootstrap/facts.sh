@@ -84,17 +84,21 @@ fi
 pid=
 for f in /run/docker.pid /var/run/docker.pid; do [ -s $f ] && pid=$(cat $f) && break; done
 [ -n "$pid" ] && [ -d "/proc/$pid" ] && say docker.process "$pid"
+engine() {
+  if [ -w /run/docker.sock ]; then timeout 5 docker "$@"
+  elif [ -n "$pid" ]; then as_root timeout 5 docker -H "$DOCKER_HOST" "$@"; fi
+}
 # A connection would start a Docker that somebody has stopped, through docker.socket.
 if [ -z "$pid" ] && [ -d /run/systemd/system ] && ! systemctl is-active --quiet docker.service &&
   systemctl show -p ActiveExitTimestampMonotonic docker.service 2>/dev/null | grep -q '=[1-9]'; then :
-elif have docker && [ -w /run/docker.sock ]; then
-  timeout 5 docker info --format '{{.ServerVersion}} {{.Swarm.LocalNodeState}}' 2>/dev/null | {
+elif have docker && [ -S /run/docker.sock ]; then
+  engine info --format '{{.ServerVersion}} {{.Swarm.LocalNodeState}}' 2>/dev/null | {
     read -r version swarm && say docker.version "$version" && say docker.swarm "$swarm"
   }
-  timeout 5 docker ps --no-trunc --format '{{.ID}} {{.Label "skep.swarm.id"}}' 2>/dev/null | while read -r id swarm; do
+  engine ps --no-trunc --format '{{.ID}} {{.Label "skep.swarm.id"}}' 2>/dev/null | while read -r id swarm; do
     [ -n "$swarm" ] || say docker.foreign "$id"
   done
-elif [ -S /run/docker.sock ]; then say docker.hidden yes; fi
+fi
 
 hash() { [ -r "$1" ] && sha256sum "$1" | cut -d' ' -f1; }
 say skep.current "$(readlink /opt/skep/current 2>/dev/null)"

@@ -120,13 +120,16 @@ final class PreflightText {
     }
     long notes = faults.stream().filter(fault -> fault.grade() == HostProblem.Grade.NOTE).count();
     long away = faults.stream().filter(fault -> fault.grade() == HostProblem.Grade.AWAY).count();
-    long problems = faults.size() - notes - away;
+    long problems = faults.stream().filter(HostProblem::isBlocking).count();
+    long unchecked = faults.size() - problems - notes - away;
     var out = new StringBuilder();
     out.append(count(problems, "problem"));
     out.append(away == 0 ? "" : ", " + count(away, "host") + " away");
+    out.append(unchecked == 0 ? "" : ", " + count(unchecked, "host") + " not fully checked");
     out.append(notes == 0 ? "" : ", " + count(notes, "note")).append('\n');
     for (var fault : faults) {
-      out.append(fault.grade() == HostProblem.Grade.NOTE ? " i " : " X ")
+      var mark = fault.grade() == HostProblem.Grade.UNCHECKED ? " ? " : " X ";
+      out.append(fault.grade() == HostProblem.Grade.NOTE ? " i " : mark)
           .append(fault.host().isEmpty() ? "" : HostReport.shownName(hosts, fault.host()) + " ")
           .append(fault.text())
           .append('\n');

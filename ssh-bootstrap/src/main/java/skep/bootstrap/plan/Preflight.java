@@ -160,6 +160,7 @@ public final class Preflight {
         .ifPresent(
             facts -> {
               login(sight, facts);
+              unchecked(sight, facts);
               platform(name, facts);
               room(name, facts);
               docker(name, facts);
@@ -207,6 +208,24 @@ public final class Preflight {
       case IS_ROOT -> {
         // The user is already root.
       }
+    }
+  }
+
+  /// Reports what the login could not see without becoming root.
+  private void unchecked(HostReport sight, HostFacts facts) {
+    boolean needsPassword = facts.login().sudo() == HostFacts.Sudo.PASSWORD;
+    boolean isEngineHidden = !facts.docker().process().isEmpty() && !facts.docker().isAnswering();
+    boolean isKeyNew = !sight.newKeys().isEmpty();
+    if (!facts.isComplete()
+        && (needsPassword || (isKeyNew && (isEngineHidden || facts.skep().isRunning())))) {
+      var text =
+          "was not checked as root: %sDocker and swarm membership are not verified"
+              .formatted(needsPassword ? "sudo rights, " : "");
+      var fix =
+          isKeyNew
+              ? "to check them, first confirm its host key, with `ssh` or when `apply` asks"
+              : "to check them, give sudo's password in a terminal or with --password-stdin";
+      faults.add(new HostProblem(sight.name(), HostProblem.Grade.UNCHECKED, text, fix));
     }
   }
 
@@ -497,6 +516,8 @@ public final class Preflight {
       PROBLEM,
       /// The host is skipped; the others are changed.
       AWAY,
+      /// `check` does not pass. A run checks the host again after the operator has confirmed.
+      UNCHECKED,
       NOTE
     }
 

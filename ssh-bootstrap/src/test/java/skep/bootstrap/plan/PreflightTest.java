@@ -91,6 +91,7 @@ class PreflightTest {
                         switch (fault.grade()) {
                           case PROBLEM -> "X ";
                           case AWAY -> "- ";
+                          case UNCHECKED -> "? ";
                           case NOTE -> "i ";
                         },
                         fault.host(),
@@ -466,5 +467,17 @@ class PreflightTest {
   @Test
   void an_installation_says_that_it_waits_for_another_apt() {
     assertThat(steps("missing=restic busy=apt")).contains("install restic (waits for apt's lock)");
+  }
+
+  @Test
+  void a_sudo_whose_password_was_not_tried_is_reported_as_unchecked() {
+    var login = new HostFacts.Login("ops", HostFacts.Sudo.PASSWORD);
+
+    assertThat(faults(facts -> facts.withLogin(login))).isEmpty();
+    assertThat(faults(facts -> facts.withLogin(login).withIsComplete(false)))
+        .singleElement()
+        .asString()
+        .startsWith("? h2: was not checked as root: sudo rights, Docker")
+        .endsWith("--password-stdin");
   }
 }
