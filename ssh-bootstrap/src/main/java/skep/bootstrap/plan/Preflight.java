@@ -402,13 +402,18 @@ public final class Preflight {
     if (offsets.isEmpty()) {
       return;
     }
-    var median = offsets.get((offsets.size() - 1) / 2);
+    // If the hosts are split in half, this machine's clock decides. The wrong half is then reported
+    // even if the run does not change it, because a new host would not agree with it.
+    var lower = offsets.get((offsets.size() - 1) / 2);
+    var upper = offsets.get(offsets.size() / 2);
+    var median = lower.abs().compareTo(upper.abs()) <= 0 ? lower : upper;
+    boolean isSplit = upper.minus(lower).compareTo(MAX_CLOCK_DIFFERENCE) > 0;
     for (var sight : sights) {
       sight
           .facts()
           .map(facts -> facts.clockOffset().minus(median))
           .filter(offset -> offset.abs().compareTo(MAX_CLOCK_DIFFERENCE) > 0)
-          .filter(_ -> chosen.contains(sight.name()))
+          .filter(_ -> isSplit || chosen.contains(sight.name()))
           .ifPresent(
               offset ->
                   problem(

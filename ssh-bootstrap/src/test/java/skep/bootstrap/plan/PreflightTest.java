@@ -3,13 +3,17 @@ package skep.bootstrap.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.HostFacts;
@@ -479,5 +483,25 @@ class PreflightTest {
         .asString()
         .startsWith("? h2: was not checked as root: sudo rights, Docker")
         .endsWith("--password-stdin");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"h1, -600", "h1, 600", "h2, -600", "h2, 600"})
+  void this_machine_decides_between_two_clocks_also_when_a_host_is_added(
+      String wrong, int seconds) {
+    var inventory = inventory("h1", "h2");
+    var sights = new ArrayList<HostReport>();
+    for (var host : inventory.hosts()) {
+      var offset = Duration.ofSeconds(host.name().equals(wrong) ? seconds : 0);
+      var facts = Facts.of(host.name(), Facts.DOCKER, Facts.NO_SKEP).withClockOffset(offset);
+      sights.add(Reports.of(host, Optional.of(facts)));
+    }
+
+    for (var chosen : List.of(Set.of("h1", "h2"), Set.of("h2"))) {
+      assertThat(texts(Preflight.faults(inventory, sights, List.of(), RELEASE, false, chosen)))
+          .singleElement()
+          .asString()
+          .startsWith("X %s: clock %d s".formatted(wrong, seconds));
+    }
   }
 }
