@@ -189,13 +189,18 @@ final class HostScripts {
     return new Work.Shell(isWritten, write(path, mode, text), isWritten, SHORT_LIMIT);
   }
 
+  /// On RHEL and its relatives, sudo does not search `/usr/local/bin`.
+  private static final String LINK_FOR_SUDO =
+      "if sudo -n printenv PATH | grep -qv /usr/local/bin; then ln -s ../local/bin/skep /usr/bin/skep || true; fi\n";
+
   /// An existing command of the same name is kept, and restored by `reset`.
   static Work.Shell launcherFile() {
     var keep =
         "if [ -s %1$s ] && [ ! -e /opt/skep/skep.before ] && ! grep -q skep.Main %1$s; then cp -p %1$s /opt/skep/skep.before; sync -f /opt/skep; fi\n"
             .formatted(LAUNCHER);
     var plain = file(LAUNCHER, "0755", launcher());
-    return new Work.Shell(plain.probe(), keep + plain.action(), plain.verify(), plain.limit());
+    return new Work.Shell(
+        plain.probe(), LINK_FOR_SUDO + keep + plain.action(), plain.verify(), plain.limit());
   }
 
   static Work.Shell service(HostFacts.Platform platform) {
@@ -315,8 +320,9 @@ final class HostScripts {
           "rm -f %s && { rmdir /etc/needrestart/conf.d /etc/needrestart 2>/dev/null || true; }"
               .formatted(NEEDRESTART);
       case "launcher.install" ->
-          "rm -f %1$s; if [ -e /opt/skep/skep.before ]; then mv /opt/skep/skep.before %1$s; fi"
-              .formatted(LAUNCHER);
+          "[ \"$(readlink /usr/bin/skep)\" != ../local/bin/skep ] || rm /usr/bin/skep\n"
+              + "rm -f %1$s; if [ -e /opt/skep/skep.before ]; then mv /opt/skep/skep.before %1$s; fi"
+                  .formatted(LAUNCHER);
       case FirewallPlan.ALLOW -> FirewallPlan.undo();
       case "docker.context" -> REMOVE_CONTEXT;
       case "version.activate" -> "rm -f /opt/skep/current";
