@@ -296,4 +296,27 @@ final class SetUpScriptsTest {
     assertThat(start("sh", "skep", "--version").exits(0))
         .endsWith("/shell/target/skep.jar skep.Main --version\n");
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "openjdk full version \"25+36\",     true",
+    "openjdk full version \"31.0.1+8\",  true",
+    "openjdk full version \"17.0.2+8\",  false",
+    "java full version \"1.8.0_251\",    false",
+    "Unable to locate a Java Runtime., false"
+  })
+  void a_wrapper_is_used_only_if_its_java_is_new_enough(String version, boolean isUsed)
+      throws Exception {
+    script(
+        "bin/java",
+        "if [ $1 = -fullversion ]; then echo '%s' >&2; else echo ran; fi".formatted(version));
+    // The copy does not search this machine's own installations.
+    script(
+        "launch.sh",
+        Files.readString(ROOT.resolve("launch.sh")).replaceAll("\\*25\\*|@25", "none"));
+    environment.putAll(Map.of("JAVA_HOME", "", "SKEP_JAR", home + "/skep.jar", "SKEP_AOT", "0"));
+
+    assertThat(start("sh", "launch.sh", "version").exits(isUsed ? 0 : 1))
+        .contains(isUsed ? "ran" : "skep needs Java 25");
+  }
 }

@@ -81,9 +81,16 @@ fi
 # --- 2. Find Java
 
 # is_usable JAVA succeeds if JAVA is executable, and its `release` file names no version below 25.
+# A wrapper has no such file, so it is asked. -fullversion starts no JVM.
 is_usable() {
   [ -x "$1" ] || return 1
-  [ -r "${1%/bin/java}/release" ] || return 0
+  if [ ! -r "${1%/bin/java}/release" ]; then
+    case $("$1" -fullversion 2>&1 </dev/null) in
+    *'version "'[1-9][!0-9]* | *'version "1'[0-9][!0-9]* | *'version "2'[0-4][!0-9]*) return 1 ;;
+    *'Unable to locate a Java Runtime'*) return 1 ;; # This is the stub of macOS.
+    esac
+    return 0
+  fi
   while IFS= read -r line; do
     case $line in JAVA_VERSION=\"[1-9][.\"]* | JAVA_VERSION=\"1[0-9][!0-9]* | JAVA_VERSION=\"2[0-4][!0-9]*) return 1 ;; esac
   done <"${1%/bin/java}/release" || :
