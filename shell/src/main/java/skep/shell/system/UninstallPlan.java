@@ -130,7 +130,7 @@ record UninstallPlan(
           Exit.CONFLICT,
           "this machine is a node, and its daemon needs " + launcher + "; nothing was removed",
           "use `skep bootstrap rm` or `skep bootstrap reset`; for a node that was set up by hand,"
-              + " `skep swarm leave`, then stop and disable the daemon");
+              + " `skep swarm leave`, then stop and disable the daemon. Each deletes the node's tasks and state, and on the last manager all services and secrets");
     }
     if (!Files.exists(prefix.resolve(InstallCommand.JAR))) {
       notes.add("`skep install` has put no program under " + prefix);
