@@ -2,15 +2,16 @@ package skep.cluster.node;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import skep.base.ProgressWait;
 import skep.cluster.agent.AgentSession.SessionState;
 import skep.cluster.api.NodeControl.NodeInfo.LocalState;
 import skep.cluster.api.SwarmTexts;
@@ -50,7 +51,7 @@ import skep.model.Node.NodeRole;
 final class Membership {
   private static final System.Logger LOG = System.getLogger(Membership.class.getName());
   private static final Condition OUTSIDE = new Condition(LocalState.INACTIVE, "");
-  private static final int ACTIVE_SECONDS = 20;
+  private static final Duration ACTIVE_TIMEOUT = Duration.ofSeconds(20);
 
   private final NodeSettings settings;
   private final StateDirectory directory;
@@ -275,14 +276,19 @@ final class Membership {
   void awaitActive() {
     setCondition(LocalState.ACTIVE, "");
     try {
-      if (!connected.await(ACTIVE_SECONDS, TimeUnit.SECONDS)) {
-        throw new ControlException(
-            Kind.NOT_IN_SWARM,
-            "Timeout was reached before node joined. The attempt to join the swarm will continue in"
-                + " the background. Use the \"skep info\" command to see the current swarm status"
-                + " of your node.");
+      var wait = new ProgressWait(ACTIVE_TIMEOUT);
+      while (connected.getCount() > 0) {
+        if (!wait.pause()) {
+          throw new ControlException(
+              Kind.NOT_IN_SWARM,
+              "Timeout was reached before node joined. The attempt to join the swarm will continue in"
+                  + " the background. Use the \"skep info\" command to see the current swarm status"
+                  + " of your node.");
+        }
       }
-      manager().ifPresent(own -> own.awaitVote(ACTIVE_SECONDS, this::obstacleToVote));
+      if (manager().isPresent()) {
+        manager().orElseThrow().awaitVote(wait, this::obstacleToVote);
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -147,7 +147,11 @@ final class SwarmNode implements NodeControl, AutoCloseable {
           try {
             founding.writeFirstEntry(manager().orElseThrow());
             member.finish();
-          } catch (IOException | RuntimeException e) {
+          } catch (ControlException e) {
+            var reason = founding.whyUnconnected();
+            member.forgetSwarm();
+            throw new IOException(reason, e);
+          } catch (IOException | InterruptedException | RuntimeException e) {
             member.forgetSwarm();
             throw e;
           }

@@ -6,11 +6,14 @@ import static skep.shell.kit.Command.Option.value;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.DaemonInfo;
 import skep.client.DaemonInfo.SwarmInfo;
+import skep.cluster.node.join.Founding;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.AddressPool;
@@ -55,8 +58,10 @@ public final class SwarmCommands {
 
   private static final Value DEFAULT_SPEC = Value.noFields().with("Name", "default");
 
-  /// How a daemon says that its own agent did not reach its own manager.
+  /// How a daemon up to version 0.8.0 says that its own agent did not reach its own manager.
   private static final String NOT_JOINED = "Timeout was reached before node joined.";
+
+  private static final int NOTE_AFTER_SECONDS = 20;
 
   private SwarmCommands() {}
 
@@ -188,24 +193,38 @@ public final class SwarmCommands {
 
   /// A swarm whose first node does not reach itself is taken back by the daemon.
   private static String founded(CommandContext context, Arguments arguments, String request) {
-    Supplier<String> init = () -> context.api().post(ApiPath.of("swarm", "init"), request);
+    Supplier<String> init = () -> enter(context, "init", request, "this node leads the new swarm");
     try {
       return arguments.isOn("--force-new-cluster") && !arguments.isOn("--dry-run")
           ? RecoveryCommands.forced(context, init)
           : init.get();
     } catch (ApiException e) {
-      boolean isAlone = String.valueOf(e.getMessage()).startsWith(NOT_JOINED);
-      if (!isAlone || arguments.isOn("--force-new-cluster")) {
-        throw e;
+      var message = String.valueOf(e.getMessage());
+      if (message.startsWith(Founding.WRONG_ADDRESS)) {
+        throw new UserError(
+            Exit.FAILED,
+            message,
+            "name an address of this host, as in: skep swarm init --advertise-addr 192.0.2.11;"
+                + " behind NAT, add --listen-addr with the private address");
       }
-      var given = arguments.text("--advertise-addr");
-      throw new UserError(
-          Exit.FAILED,
-          "no swarm was made: this host does not reach itself at the address that other nodes are"
-              + " to dial"
-              + (given.isEmpty() ? "" : ": " + given),
-          "name an address of this host, as in: skep swarm init --advertise-addr 192.0.2.11;"
-              + " behind NAT, add --listen-addr with the private address");
+      if (message.equals(Founding.UNCONNECTED)
+          || (message.startsWith(NOT_JOINED) && !arguments.isOn("--force-new-cluster"))) {
+        throw new UserError(
+            Exit.FAILED, Founding.UNCONNECTED, "see the host's load and the daemon's log");
+      }
+      throw e;
+    }
+  }
+
+  /// Sends an init or a join, and names its goal if the daemon takes long.
+  private static String enter(CommandContext context, String verb, String request, String goal) {
+    var text = "note: waiting until %s; a slow host gets up to 10 minutes".formatted(goal);
+    var later = CompletableFuture.delayedExecutor(NOTE_AFTER_SECONDS, TimeUnit.SECONDS);
+    var note = CompletableFuture.runAsync(() -> context.warn(text), later);
+    try {
+      return context.api().post(ApiPath.of("swarm", verb), request);
+    } finally {
+      note.cancel(false);
     }
   }
 
@@ -216,7 +235,12 @@ public final class SwarmCommands {
             .with("JoinToken", joinToken(context, arguments));
     var starter = starter(context, arguments);
     starter.enterSwarm(
-        () -> context.api().post(ApiPath.of("swarm", "join"), JsonText.write(request)));
+        () ->
+            enter(
+                context,
+                "join",
+                JsonText.write(request),
+                "this node has caught up with the swarm"));
     var role = context.api().swarm().membership().controlAvailable() ? "manager" : "worker";
     context.line("This node joined a swarm as a " + role + ".");
     starter.startAtBoot(true);

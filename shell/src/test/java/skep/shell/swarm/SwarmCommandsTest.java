@@ -3,6 +3,7 @@ package skep.shell.swarm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import skep.cluster.node.join.Founding;
 import skep.model.ModelJson;
 import skep.shell.FakeApi;
 import skep.shell.Run;
@@ -190,10 +191,24 @@ class SwarmCommandsTest {
   }
 
   @Test
-  void an_address_that_is_not_this_hosts_is_named() {
+  void a_mere_timeout_of_an_older_daemon_does_not_blame_the_address() {
     var api =
         new FakeApi()
             .refuse("POST /swarm/init", 503, "Timeout was reached before node joined. ...");
+
+    Run.of(api, "swarm init --advertise-addr 198.51.100.7")
+        .exits(1)
+        .complains(
+            """
+            error: no swarm was made: this node did not connect to its own manager in time
+            hint:  see the host's load and the daemon's log
+            """);
+  }
+
+  @Test
+  void an_address_that_is_not_this_hosts_is_named() {
+    var api =
+        new FakeApi().refuse("POST /swarm/init", 503, Founding.WRONG_ADDRESS + ": 198.51.100.7");
 
     Run.of(api, "swarm init --advertise-addr 198.51.100.7")
         .exits(1)

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.Fields;
+import skep.base.ProgressWait;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiRequest.Origin;
 import skep.cluster.api.ApiResponse;
@@ -17,7 +18,7 @@ import skep.cluster.api.services.StackEndpoints;
 
 /// Serves the API over HTTP, with a virtual thread for each request.
 final class ApiHandler extends ResponseHandler {
-  /// Longer than any time limit inside the API.
+  /// Longer than any time limit inside the API, except those of entering a swarm.
   private static final long TIMEOUT_SECONDS = 60;
 
   private final Function<ApiRequest, CompletableFuture<ApiResponse>> api;
@@ -80,11 +81,12 @@ final class ApiHandler extends ResponseHandler {
         isBackup
             ? BodyLimit.BACKUP
             : path.startsWith(StackEndpoints.PATH) ? BodyLimit.STACK : BodyLimit.MEMBER;
+    boolean isEntering = path.endsWith("/swarm/init") || path.endsWith("/swarm/join");
     try (var body = limit.read(request)) {
       return await(
           api.apply(
               new ApiRequest(request.getMethod(), path, query, headers, body.text(), from.get())),
-          TIMEOUT_SECONDS);
+          isEntering ? ProgressWait.LONGEST.toSeconds() : TIMEOUT_SECONDS);
     }
   }
 }

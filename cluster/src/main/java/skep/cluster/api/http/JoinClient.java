@@ -23,14 +23,16 @@ public final class JoinClient implements AutoCloseable {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
 
   private final PeerHttp client;
+  private final Duration timeout;
 
   public JoinClient(SSLContext tls) {
     this(tls, CONNECT_TIMEOUT);
   }
 
-  /// @param connectTimeout includes the TLS handshake
+  /// @param connectTimeout includes the TLS handshake; a whole request gets at least as long
   public JoinClient(SSLContext tls, Duration connectTimeout) {
     client = new PeerHttp(() -> tls, connectTimeout);
+    timeout = connectTimeout.compareTo(RESPONSE_TIMEOUT) > 0 ? connectTimeout : RESPONSE_TIMEOUT;
   }
 
   /// PEM of the root certificates, from the manager at `address` (`host:port`).
@@ -68,9 +70,8 @@ public final class JoinClient implements AutoCloseable {
         .thenApply(json -> ModelJson.read(JoinResponse.class, json));
   }
 
-  private static HttpRequest.Builder request(String address, String path) {
-    return HttpRequest.newBuilder(URI.create("https://" + address + path))
-        .timeout(RESPONSE_TIMEOUT);
+  private HttpRequest.Builder request(String address, String path) {
+    return HttpRequest.newBuilder(URI.create("https://" + address + path)).timeout(timeout);
   }
 
   private CompletableFuture<String> send(HttpRequest.Builder request) {

@@ -1,6 +1,8 @@
 package skep.cluster.node.join;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -9,10 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import skep.base.Failures;
+import skep.base.ProgressWait;
 import skep.client.SwarmRequests.InitRequest;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.ca.JoinToken;
@@ -54,7 +55,13 @@ import skep.model.RootKey;
 /// @param saved the first manager's own notes
 public record Founding(
     NodeIdentity identity, SavedNode saved, ControlRequest.InitCluster firstEntry) {
-  private static final Duration LEADING_LIMIT = Duration.ofSeconds(20);
+  private static final Duration LEADING_TIMEOUT = Duration.ofSeconds(20);
+  private static final int CONNECT_TIMEOUT_MS = 3_000;
+
+  public static final String WRONG_ADDRESS =
+      "no swarm was made: this host does not reach itself at the address that other nodes are to dial";
+  public static final String UNCONNECTED =
+      "no swarm was made: this node did not connect to its own manager in time";
 
   /// @param minExpiry the shortest certificate validity that may be requested
   /// @throws ControlException when an address or a setting is invalid
@@ -172,28 +179,41 @@ public record Founding(
   /// Waits until the new group of one leads itself, and makes the swarm exist.
   ///
   /// @throws IOException when that takes too long
-  public void writeFirstEntry(ManagerAccess manager) throws IOException {
-    long deadline = System.nanoTime() + LEADING_LIMIT.toNanos();
-    while (true) {
+  public void writeFirstEntry(ManagerAccess manager) throws IOException, InterruptedException {
+    var wait = new ProgressWait(LEADING_TIMEOUT);
+    do {
+      var written = manager.submit("init-" + firstEntry.cluster().id(), firstEntry);
       try {
-        manager
-            .submit("init-" + firstEntry.cluster().id(), firstEntry)
-            .get(LEADING_LIMIT.toSeconds(), TimeUnit.SECONDS);
+        wait.get(written);
         return;
-      } catch (ExecutionException e) {
-        boolean isTooEarly =
-            e.getCause() instanceof ControlException refusal && refusal.kind() == Kind.NO_LEADER;
-        if (!isTooEarly || System.nanoTime() - deadline > 0) {
+      } catch (ExecutionException | TimeoutException e) {
+        // A repeated request is written only once, because it keeps its id.
+        if (!isTemporary(e.getCause() == null ? e : e.getCause())) {
           throw new IOException("the swarm could not be formed: " + Failures.message(e), e);
         }
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-      } catch (TimeoutException e) {
-        throw new IOException(
-            "the swarm could not be formed within %d s".formatted(LEADING_LIMIT.toSeconds()), e);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new IOException("interrupted while forming the swarm", e);
       }
+    } while (wait.pause());
+    throw new IOException("the swarm could not be formed: its log was not written in time");
+  }
+
+  private static boolean isTemporary(Throwable failure) {
+    return failure instanceof ControlException refusal
+        ? refusal.kind() == Kind.NO_LEADER || refusal.kind() == Kind.OUTCOME_UNKNOWN
+        : failure instanceof TimeoutException;
+  }
+
+  /// Explains why the first node has no session with its own manager, which must still listen. The
+  /// kernel accepts a connection however slow the daemon is, so only a failed one blames the
+  /// address.
+  public String whyUnconnected() {
+    var address = saved.advertiseAddress();
+    try (var socket = new Socket()) {
+      if (saved.listenAddress().isAny()) {
+        socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_TIMEOUT_MS);
+      }
+      return UNCONNECTED;
+    } catch (IOException e) {
+      return "%s: %s (%s)".formatted(WRONG_ADDRESS, address, Failures.message(e));
     }
   }
 }

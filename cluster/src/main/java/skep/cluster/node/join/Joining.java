@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import skep.base.Failures;
+import skep.base.ProgressWait;
 import skep.client.SwarmRequests.JoinRequest;
 import skep.cluster.api.Admission.JoinAsk;
 import skep.cluster.api.Admission.JoinResponse;
@@ -41,10 +41,8 @@ import skep.model.Node.NodeRole;
 /// @param saved the new member's own notes
 /// @param epoch of the swarm that was joined
 public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
-  private static final int RESPONSE_SECONDS = 20;
-
-  /// The first TLS handshake of a JVM takes seconds on a slow host.
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+  /// Includes the connection and its TLS handshake.
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
 
   /// Tries the managers in order.
   ///
@@ -99,11 +97,11 @@ public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
   }
 
   private static JoinResponse ask(String address, JoinToken token, JoinAsk ask) throws IOException {
-    try (var unauthenticated = new JoinClient(SwarmTls.fetchingRoot(), CONNECT_TIMEOUT)) {
+    try (var unauthenticated = new JoinClient(SwarmTls.fetchingRoot(), ProgressWait.LONGEST)) {
       var root = token.verifiedRoot(await(unauthenticated.rootPem(address)));
       refuseWrongClock(address, await(unauthenticated.standing(address, "")));
       try (var trusting =
-          new JoinClient(SwarmTls.trusting(root, InstantSource.system()), CONNECT_TIMEOUT)) {
+          new JoinClient(SwarmTls.trusting(root, InstantSource.system()), ProgressWait.LONGEST)) {
         return await(trusting.join(address, ask));
       }
     } catch (CaException e) {
@@ -123,8 +121,8 @@ public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
 
   private static <T> T await(CompletableFuture<T> response) throws IOException {
     try {
-      return response.get(RESPONSE_SECONDS, TimeUnit.SECONDS);
-    } catch (ExecutionException e) {
+      return new ProgressWait(RESPONSE_TIMEOUT).get(response);
+    } catch (ExecutionException | TimeoutException e) {
       if (e.getCause() instanceof ControlException refusal) {
         throw refusal;
       }
@@ -132,9 +130,6 @@ public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
           reason(e)
               + "; check the address, that the manager runs, and that firewalls allow its port",
           e);
-    } catch (TimeoutException e) {
-      throw new IOException(
-          "the manager did not answer within %d s".formatted(RESPONSE_SECONDS), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while joining", e);
@@ -142,8 +137,9 @@ public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
   }
 
   /// The innermost cause. The JDK's HTTP client gives most connection errors no message.
-  private static String reason(ExecutionException failure) {
-    var reason = "the connection failed";
+  private static String reason(Exception failure) {
+    var reason =
+        failure instanceof TimeoutException ? "no response in time" : "the connection failed";
     for (var cause = failure.getCause(); cause != null; cause = cause.getCause()) {
       if (cause instanceof UnresolvedAddressException) {
         reason = "unknown host";

@@ -22,12 +22,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
+import skep.base.ProgressWait;
 import skep.client.ManagerReport.HeardNodes;
 import skep.client.ReportedProblem;
 import skep.cluster.acme.AcmeWorker;
@@ -501,13 +501,11 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   /// @param obstacle the leader's last error in dialling this manager; empty: none. It counts only
   ///   at the timeout, since it may be from before this node listened or opened its firewall.
   /// @throws ControlException when that takes longer
-  public void awaitVote(int seconds, Supplier<String> obstacle) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+  public void awaitVote(ProgressWait wait, Supplier<String> obstacle) throws InterruptedException {
     while (!isVoter()) {
-      if (System.nanoTime() - deadline > 0) {
+      if (!wait.observe(group().lastIndex()).pause()) {
         throw new ControlException(Kind.NOT_IN_SWARM, withoutVote(obstacle.get()));
       }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
     }
   }
 
