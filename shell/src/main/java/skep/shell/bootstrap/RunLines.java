@@ -162,6 +162,11 @@ final class RunLines implements RunListener {
     printResult(host);
   }
 
+  @Override
+  public synchronized void waiting(String host, String goal) {
+    hosts.begin(host, "waiting until " + goal, pacer.now());
+  }
+
   /// How long bringing things took.
   synchronized Duration uploading() {
     return uploading;

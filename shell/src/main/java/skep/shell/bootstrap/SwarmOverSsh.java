@@ -9,6 +9,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import skep.base.ProgressWait;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.HostFacts.MemberStanding;
@@ -18,6 +19,7 @@ import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.inventory.PoolSettings;
 import skep.bootstrap.plan.BootstrapPlan;
 import skep.bootstrap.plan.Work;
+import skep.bootstrap.run.RunContext.WaitLimits;
 import skep.bootstrap.run.SwarmAdmin;
 import skep.client.ApiClient;
 import skep.client.ApiException;
@@ -43,16 +45,11 @@ import skep.text.Value;
 /// The swarm of hosts that are reached over SSH, through their daemons' API. Tokens go from one
 /// daemon to the other through it and are seen nowhere else.
 final class SwarmOverSsh implements SwarmAdmin {
-  /// A join has several steps of up to 20 s each, and a slow host needs that long.
-  private static final Duration MEMBERSHIP_TIMEOUT = Duration.ofMinutes(2);
+  /// An init or a join gets longer, because the daemon ends one that makes no progress.
+  private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(2);
 
   /// On a slow host, a daemon that has just started needs long for its first responses.
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(45);
-
-  /// For tasks to move and roles to change.
-  private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(2);
-
-  private static final Duration POLL = Duration.ofMillis(250);
 
   private static ApiClient api(RemoteHost host) {
     return ApiOverSsh.client("its socket", host);
@@ -135,12 +132,17 @@ final class SwarmOverSsh implements SwarmAdmin {
     var id = membership(host).node();
     var ticket = answer(() -> write(manager, ApiPath.of("skep", "nodes", id, "rejoin-ticket"), ""));
     post(host, ApiPath.of("skep", "rejoin"), ticket);
-    await(
+    awaitReady(manager, id);
+  }
+
+  private static void awaitReady(RemoteHost manager, String id) throws HostException {
+    WaitLimits.USUAL.await(
+        "it has joined the swarm",
         () -> {
           var node = ask(manager, swarm -> swarm.node(id));
-          return isReady(node) && node.description().outdatedManager().isEmpty();
-        },
-        "its node is not ready");
+          boolean isOutdated = !node.description().outdatedManager().isEmpty();
+          return pending(!isReady(node) || isOutdated, "its node is not ready");
+        });
   }
 
   List<VolumeInfo> volumes(RemoteHost manager) throws HostException {
@@ -181,7 +183,15 @@ final class SwarmOverSsh implements SwarmAdmin {
             .with("AdvertiseAddr", work.advertise() + ":" + work.port())
             .with("RemoteAddrs", Value.ofTexts(List.of(address)))
             .with("JoinToken", token);
-    post(host, ApiPath.of("swarm", "join"), JsonText.write(request));
+    try {
+      post(host, ApiPath.of("swarm", "join"), JsonText.write(request));
+    } catch (HostException e) {
+      // The host was admitted and knows no obstacle, but it cannot see that the managers are slow.
+      if (!e.text().contains("in the background")) {
+        throw e;
+      }
+      awaitReady(manager, membership(host).node());
+    }
   }
 
   @Override
@@ -285,7 +295,8 @@ final class SwarmOverSsh implements SwarmAdmin {
     // a manager gives up its part before it leaves, so that the others do not miss it
     if (membership.isManager() && !others.isEmpty()) {
       update(others.getFirst(), membership.node(), spec -> spec.with("Role", "worker"));
-      await(() -> !membership(host).isManager(), "it is still a manager");
+      WaitLimits.USUAL.await(
+          "it is a worker", () -> pending(membership(host).isManager(), "it is still a manager"));
     }
     post(host, ApiPath.of("swarm", "leave").with("force", "true"), "");
     if (!others.isEmpty()) {
@@ -333,9 +344,12 @@ final class SwarmOverSsh implements SwarmAdmin {
   void remove(RemoteHost manager, NodeRow node) throws HostException {
     if (node.isManager()) {
       update(manager, node.id(), spec -> spec.with("Role", "worker"));
-      await(
-          () -> !hasManagerAddress(ask(manager, swarm -> swarm.node(node.id()))),
-          node.hostname() + " is still a manager");
+      WaitLimits.USUAL.await(
+          node.hostname() + " is a worker",
+          () ->
+              pending(
+                  hasManagerAddress(ask(manager, swarm -> swarm.node(node.id()))),
+                  "it is still a manager"));
     }
     delete(manager, node.id());
   }
@@ -344,15 +358,18 @@ final class SwarmOverSsh implements SwarmAdmin {
   /// and so cannot report that.
   void drain(RemoteHost manager, String node) throws HostException {
     update(manager, node, SwarmOverSsh::drained);
-    await(
-        () ->
-            nodes(manager).stream().noneMatch(row -> row.id().equals(node) && row.isReady())
-                || ask(manager, SwarmReads::tasks).stream()
-                    .filter(
-                        task ->
-                            task.state() == TaskState.RUNNING || task.state() == TaskState.STARTING)
-                    .noneMatch(task -> task.nodeId().equals(Optional.of(node))),
-        "tasks still run there");
+    WaitLimits.USUAL.await("its tasks have moved", () -> runningTasks(manager, node));
+  }
+
+  private Optional<String> runningTasks(RemoteHost manager, String node) throws HostException {
+    boolean isReady =
+        nodes(manager).stream().anyMatch(row -> row.id().equals(node) && row.isReady());
+    long count =
+        ask(manager, SwarmReads::tasks).stream()
+            .filter(task -> task.state() == TaskState.RUNNING || task.state() == TaskState.STARTING)
+            .filter(task -> task.nodeId().equals(Optional.of(node)))
+            .count();
+    return pending(isReady && count > 0, count + " still running there");
   }
 
   /// The label tells this drain from an operator's, in case the command is interrupted.
@@ -367,25 +384,8 @@ final class SwarmOverSsh implements SwarmAdmin {
     answer(() -> api(manager).delete(row.toString(), UUID.randomUUID().toString()).body());
   }
 
-  /// Something that comes true by itself.
-  private interface Condition {
-    boolean isMet() throws HostException;
-  }
-
-  private static void await(Condition condition, String complaint) throws HostException {
-    long end = System.nanoTime() + CHANGE_TIMEOUT.toNanos();
-    while (!condition.isMet()) {
-      if (System.nanoTime() > end) {
-        throw new HostException(
-            Reason.TIMED_OUT, complaint, "see skep node ls, then type the same line again");
-      }
-      try {
-        Thread.sleep(POLL);
-      } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
-        throw new HostException(Reason.FAILED, "interrupted", "");
-      }
-    }
+  private static Optional<String> pending(boolean isPending, String state) {
+    return isPending ? Optional.of(state) : Optional.empty();
   }
 
   private static <T> T ask(RemoteHost host, Function<SwarmReads, T> query) throws HostException {
@@ -401,8 +401,9 @@ final class SwarmOverSsh implements SwarmAdmin {
   }
 
   private static String write(RemoteHost host, ApiPath path, String json) {
+    boolean isEntering = List.of("/swarm/init", "/swarm/join").contains(path.toString());
     return api(host)
-        .withTimeout(MEMBERSHIP_TIMEOUT)
+        .withTimeout(isEntering ? ProgressWait.LONGEST : WRITE_TIMEOUT)
         .post(path.toString(), json, UUID.randomUUID().toString())
         .body();
   }

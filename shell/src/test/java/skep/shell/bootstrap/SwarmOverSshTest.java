@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.host.Script;
+import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.inventory.PoolSettings;
 import skep.bootstrap.plan.Work;
 
@@ -153,6 +154,43 @@ class SwarmOverSshTest {
     } finally {
       server.stop(0);
     }
+  }
+
+  @Test
+  void a_join_that_goes_on_in_the_background_is_followed_through_failed_polls()
+      throws IOException, HostException {
+    var polls = new AtomicInteger();
+    var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          var json =
+              switch (exchange.getRequestURI().getPath()) {
+                case "/swarm" -> "{'ID':'c1','Spec':{}}";
+                case "/swarm/join" -> "{'message':'It goes on in the background'}";
+                case "/info" -> "{'Swarm':{'NodeID':'n2','LocalNodeState':'active'}}";
+                case "/version" -> "{'Version':'0.8.0'}";
+                case "/nodes/n2" ->
+                    polls.incrementAndGet() < 3
+                        ? "{'message':'no leader'}"
+                        : "{'ID':'n2','Spec':{},'Status':{'State':'ready'}}";
+                default -> "{'message':'unavailable'}";
+              };
+          try (exchange) {
+            exchange.sendResponseHeaders(json.contains("message") ? 503 : 200, json.length());
+            exchange.getResponseBody().write(json.replace('\'', '"').getBytes(UTF_8));
+          }
+        });
+    server.start();
+    try {
+      var host = new ApiOnlyHost(server.getAddress());
+      new SwarmOverSsh()
+          .join(host, new Work.Join(Role.WORKER, "192.0.2.2", 2377), host, "192.0.2.1:2377");
+    } finally {
+      server.stop(0);
+    }
+
+    assertThat(polls).hasValue(3);
   }
 
   private record LoopbackStream(InputStream in, OutputStream out) implements RemoteHost.Stream {

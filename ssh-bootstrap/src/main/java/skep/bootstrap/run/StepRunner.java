@@ -168,8 +168,9 @@ final class StepRunner {
       return false;
     }
     note(host, step, "begin");
+    context.listener().waiting(step.host(), "it leads the new swarm");
     context.admin().found(host, work);
-    await(host, "it leads", SwarmAdmin.Health::isWritable);
+    await(step, host, "the swarm takes writes", SwarmAdmin.Health::isWritable);
     note(host, step, "done");
     return true;
   }
@@ -180,8 +181,10 @@ final class StepRunner {
     }
     var manager = manager(step.host());
     note(host, step, "begin");
+    context.listener().waiting(step.host(), "it has joined the swarm");
     context.admin().join(host, work, manager.host(), manager.address());
     await(
+        step,
         manager.host(),
         "it has caught up",
         work.role() == skep.bootstrap.inventory.Inventory.Role.MANAGER
@@ -204,7 +207,7 @@ final class StepRunner {
     var manager = manager(step.host());
     note(host, step, "begin");
     context.admin().promote(manager.host(), membership.node());
-    await(manager.host(), "it has a vote", hasVote(membership.node()));
+    await(step, manager.host(), "it has a vote", hasVote(membership.node()));
     note(host, step, "done");
     return true;
   }
@@ -228,6 +231,7 @@ final class StepRunner {
     // A worker may be allowed to see only its own node.
     var manager = isManager(host) ? host : manager("").host();
     await(
+        step,
         manager,
         "all nodes are healthy before it restarts",
         health -> health.isWholeBut(context.away()));
@@ -245,8 +249,9 @@ final class StepRunner {
           "its daemon did not start again: " + outcome.complaint(),
           "see /var/log/skep.log or `journalctl -u skep` there");
     }
-    await(host, "it is healthy again", health -> health.isWholeBut(context.away()));
-    await(manager, "all nodes are healthy again", health -> health.isWholeBut(context.away()));
+    await(step, host, "it is healthy again", health -> health.isWholeBut(context.away()));
+    await(
+        step, manager, "all nodes are healthy again", health -> health.isWholeBut(context.away()));
     note(host, step, "done");
     return true;
   }
@@ -272,7 +277,7 @@ final class StepRunner {
           return;
         }
       }
-      pause();
+      limits.pause();
     }
   }
 
@@ -301,38 +306,15 @@ final class StepRunner {
   }
 
   /// Waits until the swarm is healthy, as seen by a host.
-  private void await(RemoteHost host, String what, Predicate<SwarmAdmin.Health> isGood)
+  private void await(
+      BootstrapStep step, RemoteHost host, String goal, Predicate<SwarmAdmin.Health> isGood)
       throws HostException {
-    long end = System.nanoTime() + limits.limit().toNanos();
-    long silentUntil = System.nanoTime() + limits.grace().toNanos();
-    var last = "no answer";
-    while (System.nanoTime() < end) {
-      try {
-        var health = context.admin().health(host);
-        if (isGood.test(health)) {
-          return;
-        }
-        last = health.text();
-      } catch (HostException e) {
-        if (e.reason() == Reason.UNREACHABLE && System.nanoTime() > silentUntil) {
-          throw e;
-        }
-        last = e.text();
-      }
-      pause();
-    }
-    throw new HostException(
-        Reason.TIMED_OUT,
-        "waited %d s until %s: %s".formatted(limits.limit().toSeconds(), what, last),
-        "see `skep swarm status` there, then resume");
-  }
-
-  private void pause() throws HostException {
-    try {
-      Thread.sleep(limits.poll());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new HostException(Reason.FAILED, "interrupted", "");
-    }
+    context.listener().waiting(step.host(), goal);
+    limits.await(
+        goal,
+        () ->
+            Optional.of(context.admin().health(host))
+                .filter(isGood.negate())
+                .map(SwarmAdmin.Health::text));
   }
 }

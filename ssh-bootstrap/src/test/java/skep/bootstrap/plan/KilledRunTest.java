@@ -235,6 +235,9 @@ class KilledRunTest {
 
     @Override
     public void say(String text) {}
+
+    @Override
+    public void waiting(String host, String goal) {}
   }
 
   @Test
