@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import skep.base.ProgressWait;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
@@ -36,6 +37,8 @@ public final class RoleChange {
   /// Whether something is in the way of a change.
   private boolean isStuck;
 
+  private boolean hasNotedWait;
+
   /// @param name as the user calls the node
   private record Asked(String name, boolean isPromotion) {}
 
@@ -64,7 +67,8 @@ public final class RoleChange {
     asked.put(node.id(), new Asked(name, role.equals(MANAGER)));
   }
 
-  /// Waits until all changes are carried out or something is in the way, for 30 s at most.
+  /// Waits until all changes are carried out or something is in the way, or none has made progress
+  /// for 30 s.
   Exit await() {
     if (asked.isEmpty()) {
       return Exit.OK;
@@ -72,12 +76,14 @@ public final class RoleChange {
     var changed = List.copyOf(asked.keySet());
     var demoted =
         asked.values().stream().filter(each -> !each.isPromotion()).map(Asked::name).toList();
+    var progress = new ProgressWait(LIMIT, context.pacer()::now, context.pacer()::pause);
     var waited =
         new Wait(context.pacer(), LIMIT, POLL)
+            .extendedWhile(() -> isExtended(progress))
             .until(
                 context,
                 "the change goes on in the background; see `skep node ls`",
-                this::isDone,
+                () -> isDone(progress),
                 () -> {
                   asked.forEach(
                       (id, change) -> context.warn(late(change, dialErrors.getOrDefault(id, ""))));
@@ -90,6 +96,14 @@ public final class RoleChange {
       warnOfTrust(demoted);
     }
     return waited == Exit.OK && isStuck ? Exit.TIMED_OUT : waited;
+  }
+
+  private boolean isExtended(ProgressWait progress) {
+    if (progress.hasTimeLeft() && !hasNotedWait) {
+      hasNotedWait = true;
+      context.warn("note: waiting until the managers have carried out the change of role");
+    }
+    return progress.hasTimeLeft();
   }
 
   /// The managers refuse a demoted node's certificate, but the CA's key can issue any other.
@@ -121,10 +135,11 @@ public final class RoleChange {
   }
 
   /// Whether all changes are carried out, or cannot be.
-  private boolean isDone() {
+  private boolean isDone(ProgressWait progress) {
     for (var node : found()) {
       dialErrors.put(node.id(), node.managerStatus().map(ManagerStatus::message).orElse(""));
       var open = Optional.ofNullable(asked.get(node.id()));
+      open.ifPresent(_ -> progress.observe(node.managerStatus()));
       if (open.filter(change -> isDone(change, node)).isPresent()) {
         asked.remove(node.id());
       }

@@ -9,11 +9,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import skep.base.Failures;
 import skep.base.ProcessDirectory;
+import skep.base.ProgressWait;
 import skep.base.Subprocess;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -22,7 +22,6 @@ import skep.common.Api;
 import skep.common.Exit;
 import skep.common.Pacer;
 import skep.common.UserError;
-import skep.common.Wait;
 import skep.shell.kit.CommandContext.DaemonStarter;
 
 /// Starts `skep daemon` through the launcher, with the same Java and jar. It gets a session of its
@@ -31,7 +30,6 @@ public final class DetachedDaemon implements DaemonStarter {
   /// At 15 % of a core a daemon takes up to a minute to answer.
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
-  private static final Duration POLL = Duration.ofMillis(100);
   private static final Path SETSID = Path.of("/usr/bin/setsid");
   private static final int LOG_LINES_SHOWN = 5;
 
@@ -132,13 +130,12 @@ public final class DetachedDaemon implements DaemonStarter {
 
   private void await(BooleanSupplier condition, Supplier<UserError> late)
       throws InterruptedException {
-    var _ =
-        new Wait(pacer, START_TIMEOUT, POLL)
-            .found(
-                () -> Optional.of(condition.getAsBoolean()).filter(Boolean::booleanValue),
-                () -> {
-                  throw late.get();
-                });
+    var wait = new ProgressWait(START_TIMEOUT, pacer::now, pacer::pause);
+    while (!condition.getAsBoolean()) {
+      if (!wait.pause()) {
+        throw late.get();
+      }
+    }
   }
 
   private static String tail(Path log) {

@@ -2,6 +2,8 @@ package skep.shell.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import skep.client.ApiException;
@@ -173,6 +175,25 @@ class RoleChangeTest {
             """
             Error response from daemon: attempting to demote the last manager of the swarm
             hint:  managers 1 -> 0, can lose 0 -> 0
+            """);
+  }
+
+  @Test
+  void a_promotion_is_waited_for_while_it_makes_progress() {
+    var lists = new ArrayList<>(List.of(nodes(voter("n1"), voter("n2"), worker("n3"))));
+    // Each stage lasts 100 polls, which are 20 s.
+    for (var stage :
+        List.of("", manager("\"Message\":\"refused\""), manager("\"Voter\":false"), MANAGER)) {
+      lists.addAll(
+          Collections.nCopies(100, nodes(voter("n1"), voter("n2"), node("n3", "manager", stage))));
+    }
+
+    Run.of(swarm(lists), "node promote n3")
+        .exits(0)
+        .complains(
+            """
+            managers 2 -> 3, can lose 0 -> 1
+            note: waiting until the managers have carried out the change of role
             """);
   }
 
