@@ -11,6 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import skep.base.Failures;
 import skep.base.ProgressWait;
 import skep.client.SwarmRequests.JoinRequest;
@@ -43,6 +45,8 @@ import skep.model.Node.NodeRole;
 public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
   /// Includes the connection and its TLS handshake.
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
+
+  private static final Duration RETRY = Duration.ofMillis(500);
 
   /// Tries the managers in order.
   ///
@@ -102,10 +106,25 @@ public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
       refuseWrongClock(address, await(unauthenticated.standing(address, "")));
       try (var trusting =
           new JoinClient(SwarmTls.trusting(root, InstantSource.system()), ProgressWait.LONGEST)) {
-        return await(trusting.join(address, ask));
+        return admitted(() -> trusting.join(address, ask));
       }
     } catch (CaException e) {
       throw new ControlException(Kind.INVALID, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /// Repeats the request during an election, which slow managers often hold after an earlier join.
+  static <T> T admitted(Supplier<CompletableFuture<T>> request) throws IOException {
+    var wait = new ProgressWait(RESPONSE_TIMEOUT);
+    while (true) {
+      try {
+        return await(request.get());
+      } catch (ControlException e) {
+        if (e.kind() != Kind.NO_LEADER || !wait.observe(e.kind()).hasTimeLeft()) {
+          throw e;
+        }
+        LockSupport.parkNanos(RETRY.toNanos());
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package skep.cluster.node.manager;
 
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
@@ -49,6 +50,9 @@ import skep.model.RootKey;
 public final class SwarmAdmission implements Admission {
   private static final int SUBMIT_SECONDS = 10;
   private static final SecureRandom RANDOM = new SecureRandom();
+
+  /// A TLS handshake between two slow managers takes many seconds.
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
 
   private final ManagerRuntime manager;
   private final SwarmTls tls;
@@ -283,7 +287,7 @@ public final class SwarmAdmission implements Admission {
 
   private CompletableFuture<JoinResponse> atLeader(
       Function<JoinClient, CompletableFuture<JoinResponse>> ask) {
-    var client = new JoinClient(tls.mutual(Set.of(NodeRole.MANAGER)));
+    var client = new JoinClient(tls.mutual(Set.of(NodeRole.MANAGER)), CONNECT_TIMEOUT);
     try {
       return ask.apply(client).whenComplete((_, _) -> Thread.startVirtualThread(client::close));
     } catch (ControlException e) {
