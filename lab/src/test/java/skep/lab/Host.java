@@ -120,6 +120,11 @@ record Host(String name, String address) {
     }
   }
 
+  /// Limits a host with systemd to this share of one core.
+  void limitCpu(int percent) {
+    lab(EXEC_LIMIT, "cpu", String.valueOf(percent)).ok();
+  }
+
   /// Unplugs its network cable.
   void cut() {
     lab(EXEC_LIMIT, "cut").ok();
