@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import skep.base.Failures;
+import skep.base.ProgressWait;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.inventory.HostEntry;
@@ -411,8 +412,10 @@ final class ApplyCommand {
   /// Every host's own daemon is asked, from here.
   private SwarmAdmin.Health verified() {
     var unwell = new TreeMap<String, String>();
+    var progress = new ProgressWait(WELL_LIMIT, context.pacer()::now, context.pacer()::pause);
     try {
       return new Wait(context.pacer(), WELL_LIMIT, POLL)
+          .extendedWhile(() -> progress.observe(unwell.toString()).hasTimeLeft())
           .found(
               () -> healthy(unwell),
               () -> {

@@ -15,6 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import skep.base.ProgressWait;
 import skep.client.ApiClient;
 import skep.client.ApiClient.ApiAnswer;
 import skep.client.ApiClient.LineHandler;
@@ -29,8 +30,7 @@ import skep.common.Api.LineFeed;
 /// The API of a daemon. Each change carries an id of its own. The first response that is not the
 /// newest there is comes with a word of warning.
 public final class DaemonApi implements Api {
-  /// A daemon takes up to 20 s to join a swarm before it says that it continues in the background,
-  /// and may have to stop its manager before that. A registry gets 30 s.
+  /// A daemon may have to stop its manager and start another one. A registry gets 30 s.
   private static final Duration MEMBERSHIP_TIMEOUT = Duration.ofSeconds(45);
 
   /// Keeps a response from outlasting a question to the user.
@@ -161,7 +161,9 @@ public final class DaemonApi implements Api {
         text.startsWith("/swarm/")
             || text.startsWith("/skep/re")
             || text.startsWith("/skep/images/");
-    var timed = isLong ? client.withTimeout(MEMBERSHIP_TIMEOUT) : client;
+    // The daemon itself ends an init or a join that makes no progress.
+    var timeout = ENTERING_A_SWARM.contains(text) ? ProgressWait.LONGEST : MEMBERSHIP_TIMEOUT;
+    var timed = isLong ? client.withTimeout(timeout) : client;
     var response = timed.post(text, json, requestId).body();
     if (ENTERING_A_SWARM.contains(text)) {
       pin.release();
