@@ -90,13 +90,15 @@ final class FirstContactTest {
   @Test
   @Order(3)
   void apply_keeps_the_key_enables_docker_and_warns_of_optional_steps() {
-    hosts.sh(1, DISABLE_DOCKER + "; rm -f /usr/bin/restic");
+    hosts.sh(1, DISABLE_DOCKER + "; rm -f /usr/bin/restic; mkdir -m 700 /home/ops/.docker");
     var engine = hosts.sh(1, "cat /run/docker.pid");
 
     var apply = ann.type("bootstrap apply --yes" + login(1));
 
     assertThat(apply.ok()).contains("let Docker start at boot", "1 of 1 nodes ready");
-    assertThat(apply.stderr()).contains("restic is still missing: E: No such package");
+    assertThat(apply.stderr())
+        .contains("restic is still missing: E: No such package")
+        .containsPattern("warning: .*make the Docker context skep: .*/home/ops/.docker");
     assertThat(hosts.sh(1, "systemctl is-enabled docker")).isEqualTo("enabled");
     assertThat(hosts.sh(1, "cat /run/docker.pid")).isEqualTo(engine);
     assertThat(ann.type("node ls").ok()).contains("docker-node01");
@@ -121,6 +123,8 @@ final class FirstContactTest {
     var unconfirmed = ann.type("bootstrap apply");
     assertThat(unconfirmed.ok()).contains("0 changes");
     assertThat(unconfirmed.stderr()).contains("use --yes to install restic on docker-node01");
+
+    hosts.sh(1, "chown ops /home/ops/.docker");
 
     hosts.sh(1, "printf '#!/bin/sh\\ncp /bin/true /usr/bin/restic' >/usr/bin/apt-get");
     ann.type("bootstrap apply --yes").ok();

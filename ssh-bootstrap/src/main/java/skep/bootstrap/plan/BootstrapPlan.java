@@ -37,7 +37,7 @@ public record BootstrapPlan(List<Stage> stages) {
 
   /// Whether a step has to succeed. A host may fail the optional steps in every run.
   public boolean isRequired() {
-    return steps().stream().anyMatch(step -> !step.id().equals(OPTIONAL_PROGRAMS));
+    return steps().stream().anyMatch(step -> step.costOfSkipping().isEmpty());
   }
 
   public List<BootstrapStep> steps() {
@@ -407,7 +407,17 @@ public record BootstrapPlan(List<Stage> stages) {
   /// @param cause reason why it is needed
   /// @param undo script that undoes it; empty if there is nothing to undo
   public record BootstrapStep(
-      String host, String id, String title, String cause, Work work, String undo) {}
+      String host, String id, String title, String cause, Work work, String undo) {
+    /// What a host lacks if this optional step fails; empty if its failure stops the run.
+    public Optional<String> costOfSkipping() {
+      return switch (id) {
+        case OPTIONAL_PROGRAMS ->
+            Optional.of("moves, standby copies or backups of its volumes will fail");
+        case "docker.context" -> Optional.of("only `docker --context skep` needs it");
+        default -> Optional.empty();
+      };
+    }
+  }
 
   /// Steps between two safe points. If one fails, the other hosts finish the stage, and no further
   /// stage begins.

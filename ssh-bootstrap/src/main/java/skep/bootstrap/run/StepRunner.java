@@ -11,7 +11,6 @@ import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.host.Script;
-import skep.bootstrap.plan.BootstrapPlan;
 import skep.bootstrap.plan.BootstrapPlan.BootstrapStep;
 import skep.bootstrap.plan.Work;
 import skep.bootstrap.run.RunContext.WaitLimits;
@@ -43,8 +42,7 @@ final class StepRunner {
     var host = context.host(step.host());
     write(step, "begin");
     context.listener().step(step.host(), step.id(), step.title(), "begin", "");
-    if (step.id().equals(BootstrapPlan.OPTIONAL_PROGRAMS)
-        && step.work() instanceof Work.Shell shell) {
+    if (step.costOfSkipping().isPresent() && step.work() instanceof Work.Shell shell) {
       return attempt(host, step, shell);
     }
     return finished(
@@ -67,11 +65,7 @@ final class StepRunner {
     } catch (HostException e) {
       write(step, "skipped");
       context.listener().step(step.host(), step.id(), step.title(), "skipped", "");
-      context
-          .listener()
-          .warn(
-              step.host(),
-              e.text() + "; moves, standby copies or backups of its volumes will fail");
+      context.listener().warn(step.host(), e.text() + "; " + step.costOfSkipping().orElseThrow());
       return false;
     }
   }
