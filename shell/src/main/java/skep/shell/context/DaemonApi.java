@@ -191,13 +191,14 @@ public final class DaemonApi implements Api {
   @Override
   public LineFeed stream(ApiPath path) {
     var feed = new QueuedLines(lines -> client.stream(path.toString(), lines));
-    if (isEndless(path) && remote.isPresent()) {
+    // `run` does not open the log of its task again, so that stream stays where it is.
+    if (isEndless(path) && !path.toString().startsWith("/tasks/") && remote.isPresent()) {
       feed.hasMovedOn = remote.get().movedOn();
     }
     return feed;
   }
 
-  /// Whether the stream runs until its reader stops it. The reader opens it again if it breaks.
+  /// Whether the stream runs until its reader stops it.
   public static boolean isEndless(ApiPath path) {
     return path.toString().matches(".*[?&]follow=1(&.*)?");
   }
