@@ -34,7 +34,7 @@ final class KeyErrors {
                 pin.isEmpty() ? "stored" : "pinned",
                 shown,
                 pin.isEmpty() ? "" : ", pinned is " + pin),
-        "someone may be intercepting the connection. If the host was reinstalled: ssh-keygen -R %s"
+        "someone may be intercepting the connection. If the host was reinstalled, delete its old keys from known_hosts: ssh-keygen -R %s"
             .formatted(target.port() == 22 ? target.keyName() : "'" + target.keyName() + "'"));
   }
 }
