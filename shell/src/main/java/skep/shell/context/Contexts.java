@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import skep.base.AtomicFile;
 import skep.bootstrap.inventory.HostEntry.Login;
+import skep.bootstrap.inventory.HostWords;
 import skep.bootstrap.inventory.Inventory.InventoryException;
 import skep.bootstrap.inventory.InventoryReader;
 import skep.common.UserDirectories;
@@ -92,32 +93,30 @@ public record Contexts(UserDirectories places, ContextListener listener) {
   public record Way(String url, String identity, String jump, String hostKey, String config) {
     /// The host of an SSH URL, without user, port and brackets.
     public String host() {
-      return url.replaceFirst("^ssh://(.*@)?", "")
-          .replaceFirst(":[^:\\]]*$", "")
-          .replaceAll("[\\[\\]]", "");
+      return HostWords.parse(url).map(HostWords.HostWord::address).orElse(url);
     }
 
     /// The login of an SSH URL.
     ///
-    /// @throws UserError if its port is not a number
+    /// @throws UserError if the URL is not valid
     public Login login() {
-      var address = url.substring("ssh://".length());
-      int at = address.lastIndexOf('@');
-      int colon = address.lastIndexOf(':');
-      try {
-        boolean hasPort = colon > Math.max(at, address.lastIndexOf(']'));
-        int port = hasPort ? Integer.parseInt(address.substring(colon + 1)) : 0;
-        return new Login(address.substring(0, Math.max(at, 0)), port, identity, jump);
-      } catch (NumberFormatException _) {
-        throw UserError.usage("no port in " + url, "write it as ssh://user@host:22");
-      }
+      var word =
+          HostWords.parse(url)
+              .orElseThrow(
+                  () ->
+                      UserError.usage(
+                          "no valid host and port in " + url, "write it as ssh://user@host:22"));
+      return word.login().orElse(new Login("", 0, identity, jump));
     }
 
     /// A missing port is up to ssh's configuration, and so matches any.
     private boolean isSameHost(Way other) {
+      if (!host().equals(other.host())) {
+        return false;
+      }
       int port = login().port();
       int otherPort = other.login().port();
-      return host().equals(other.host()) && (port == otherPort || port == 0 || otherPort == 0);
+      return port == otherPort || port == 0 || otherPort == 0;
     }
 
     /// Whether it logs in to the account of the swarm's users.
