@@ -65,9 +65,10 @@ final class HostPackagesTest {
   void an_optional_program_that_fails_quotes_the_package_manager_and_spares_the_next(
       String manager, String command, String output, String quoted) throws Exception {
     var script =
-        "#!/bin/sh\ncase $* in *first*) printf '%s'; exit 1 ;; *second*) touch second ;; esac";
+        "#!/bin/sh\ncase $* in *first*) printf '%s'; exit 1 ;; *second*) touch second ;; esac"
+            .formatted(output);
     Files.setPosixFilePermissions(
-        Files.writeString(directory.resolve(command), script.formatted(output)),
+        Files.writeString(directory.resolve(command), script),
         PosixFilePermissions.fromString("rwx------"));
     var work =
         HostPackages.attempt(

@@ -54,7 +54,7 @@ final class LoginTableTest implements Secrets {
   private Duration greetingDelay = Duration.ZERO;
   private Optional<char[]> password = Optional.empty();
   private int sudoQuestions;
-  private SshConfig config;
+  private Optional<SshConfig> config = Optional.empty();
 
   interface Arrangement {
     void make(LoginTableTest test) throws Exception;
@@ -443,7 +443,8 @@ final class LoginTableTest implements Secrets {
             .formatted(relay.getLocalPort(), Files.readString(path("host_ed25519.pub")));
     Files.writeString(sshd.knownHosts(), knownHosts.apply(line), ISO_8859_1);
     client.addAll(List.of("Host *", "HostName 127.0.0.1", "Port " + relay.getLocalPort()));
-    config = sshd.config(true, client.toArray(String[]::new)).remembering(path("choices"));
+    config =
+        Optional.of(sshd.config(true, client.toArray(String[]::new)).remembering(path("choices")));
   }
 
   private void accept(ServerSocket relay, int port) {
@@ -474,7 +475,7 @@ final class LoginTableTest implements Secrets {
   }
 
   private SshHost connect(String openSsh, SshTarget.Trust trust) throws HostException {
-    var connector = new SshConnector(config, this, Map.of("SKEP_OPENSSH", openSsh));
+    var connector = new SshConnector(config.orElseThrow(), this, Map.of("SKEP_OPENSSH", openSsh));
     running.add(connector);
     var host = connector.connect("box", Login.BY_CONFIGURATION, trust);
     running.add(host);
