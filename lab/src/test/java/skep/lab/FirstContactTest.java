@@ -174,6 +174,27 @@ final class FirstContactTest {
 
   @Test
   @Order(8)
+  void a_refusal_of_sudo_is_no_dead_host_and_a_corrected_login_counts() {
+    hosts.sh(1, "mv /etc/sudoers.d/ops /root/");
+    var apply = ann.type("bootstrap apply --yes");
+    hosts.sh(1, "mv /root/ops /etc/sudoers.d/");
+    assertThat(apply.stdout() + apply.stderr())
+        .contains("sudo refused ops", "--password-stdin")
+        .doesNotContain("host away", "bootstrap rm");
+
+    hosts.sh(2, "useradd -m -p '*' plain; cp -r /home/ops/.ssh /home/plain/");
+    assertThat(ann.type("bootstrap add --yes" + login(2).replace("ops@", "plain@")).stderr())
+        .contains("sudo refused plain");
+    assertThat(ann.type("bootstrap add --yes" + login(2).replace("2.pem", ".cache/../2.pem")).ok())
+        .contains("2 of 2 nodes ready");
+    assertThat(ann.type("context show").ok()).contains(key(2)).doesNotContain("plain@");
+    assertThat(ann.type("bootstrap rm docker-node02 -i " + key(2) + ".pub").stderr())
+        .contains("no login was accepted");
+    ann.type("bootstrap rm --yes docker-node02").ok();
+  }
+
+  @Test
+  @Order(9)
   void a_disabled_docker_is_named_before_and_during_the_outage() {
     hosts.sh(1, DISABLE_DOCKER);
     assertThat(hosts.host(1).exec("skep", "doctor").stdout())

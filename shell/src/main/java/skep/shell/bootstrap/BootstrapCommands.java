@@ -411,12 +411,13 @@ public final class BootstrapCommands {
       return KnownSwarms.added(known.withHosts(List.of()), words, Role.WORKER, new TreeMap<>());
     }
 
-    /// Gives the key of `--identity` only to the named hosts.
+    /// Gives the named hosts their typed users and the key of `--identity`. A failed run may have
+    /// stored another login for them.
     private static Inventory keyed(Inventory all, List<String> words, Arguments arguments) {
       var named = named(all, words);
       var key = ContextCommands.identity(arguments);
-      return all.withHosts(
-          all.hosts().stream().map(it -> named.find(it).isEmpty() ? it : it.withKey(key)).toList());
+      return KnownSwarms.withLogins(
+          all, named.withLogin(HostEntry.Login.BY_CONFIGURATION.withIdentity(key)));
     }
 
     private static Role role(Arguments arguments) {

@@ -42,6 +42,11 @@ final class HostNames {
       return (found.size() == 1 ? found : settled).getFirst();
     }
     var names = (found.isEmpty() ? all : found).stream().map(HostNames::text).toList();
+    var unseen =
+        all.stream()
+            .flatMap(one -> one.trouble().stream())
+            .findFirst()
+            .map(trouble -> "; a host did not tell its name: " + trouble.text());
     throw new UserError(
         found.isEmpty() ? Exit.NOT_FOUND : Exit.CONFLICT,
         "%s host %s in the swarm %s"
@@ -51,6 +56,7 @@ final class HostNames {
             + String.join(", ", names)
             + (found.isEmpty()
                 ? "; a node that joined by hand needs skep bootstrap add USER@HOST first"
+                    + unseen.orElse("")
                 : "; use the address"));
   }
 

@@ -90,7 +90,8 @@ final class HostProbe implements AutoCloseable, OwnLogins.SshResolver {
             .toList());
   }
 
-  /// Continues with another inventory, and inspects the hosts that are new in it.
+  /// Continues with another inventory, and inspects the hosts that are new in it or have another
+  /// login.
   List<HostReport> use(Inventory other, List<HostReport> sights) throws HostException {
     var before = new HashMap<>(hosts);
     var reports = new ArrayList<Callable<HostReport>>();
@@ -99,6 +100,7 @@ final class HostProbe implements AutoCloseable, OwnLogins.SshResolver {
       var sight =
           inventory
               .find(entry)
+              .filter(old -> isSameAccount(inventory.login(old), other.login(entry)))
               .flatMap(
                   old -> sights.stream().filter(one -> one.name().equals(old.name())).findAny())
               .filter(one -> !one.key().equals("NEW") || !expectedKeys.containsKey(entry.name()));
@@ -108,6 +110,10 @@ final class HostProbe implements AutoCloseable, OwnLogins.SshResolver {
     before.values().forEach(SshHost::close);
     inventory = other;
     return HostProber.each(reports);
+  }
+
+  private static boolean isSameAccount(Login one, Login other) {
+    return one.user().equals(other.user()) && one.identity().equals(other.identity());
   }
 
   /// @param fingerprint required of the host unless `known_hosts` has a key of it; empty: none

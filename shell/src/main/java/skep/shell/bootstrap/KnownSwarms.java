@@ -266,7 +266,7 @@ final class KnownSwarms {
   }
 
   /// A login on the command line counts more than the one that was kept.
-  private static Inventory withLogins(Inventory known, Inventory asked) {
+  static Inventory withLogins(Inventory known, Inventory asked) {
     return known.withHosts(
         known.hosts().stream()
             .map(

@@ -1,5 +1,6 @@
 package skep.shell.bootstrap;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -412,6 +413,12 @@ final class SwarmOverSsh implements SwarmAdmin {
     try {
       return call.get();
     } catch (UnreachableException e) {
+      // A host whose sudo refuses is not away, and must get no advice to replace it.
+      if (e.getCause() instanceof IOException dial
+          && dial.getCause() instanceof HostException refusal
+          && refusal.reason() == Reason.AUTHENTICATION) {
+        throw refusal;
+      }
       throw new HostException(Reason.UNREACHABLE, String.valueOf(e.getMessage()), e.hint());
     } catch (ApiException e) {
       throw new HostException(Reason.FAILED, ApiException.reason(e), e.hint().orElse(""));

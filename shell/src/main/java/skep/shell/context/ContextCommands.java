@@ -154,7 +154,9 @@ public final class ContextCommands {
   /// Absolute path of the given key; empty if there is none. A leading `~/` is left for the login.
   public static String identity(Arguments arguments) {
     var text = arguments.text(IDENTITY.name());
-    return text.matches("|~/.*|%d/.*") ? text : ProcessDirectory.absolute(Path.of(text)).toString();
+    return text.matches("|~/.*|%d/.*")
+        ? text
+        : ProcessDirectory.absolute(Path.of(text)).normalize().toString();
   }
 
   private interface Action {

@@ -241,7 +241,7 @@ public final class SshHost implements RemoteHost {
     throw new HostException(
         Reason.AUTHENTICATION,
         "sudo refused " + user + ": " + why,
-        "see whether `sudo -v` works on the host, or log in as root");
+        "give the password on a terminal or with --password-stdin, see whether `sudo -v` works on the host, or log in as root");
   }
 
   /// Uses `cat`, because not every server has SFTP.
