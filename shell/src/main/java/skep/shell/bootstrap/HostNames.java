@@ -44,6 +44,7 @@ final class HostNames {
     var names = (found.isEmpty() ? all : found).stream().map(HostNames::text).toList();
     var unseen =
         all.stream()
+            .filter(one -> !one.isAway())
             .flatMap(one -> one.trouble().stream())
             .findFirst()
             .map(trouble -> "; a host did not tell its name: " + trouble.text());
