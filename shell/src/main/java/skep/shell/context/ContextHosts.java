@@ -28,7 +28,7 @@ final class ContextHosts {
   private volatile List<Contexts.Way> ways;
 
   private volatile Contexts.Context context;
-  private volatile LastManager last;
+  private volatile ChosenManager last;
   private volatile boolean isInBackground;
 
   ContextHosts(DaemonEndpoint endpoint, Map<String, String> environment) {
@@ -36,7 +36,7 @@ final class ContextHosts {
     this.environment = environment;
     this.logins = new HostLogins(endpoint.context(), environment, this::hasChoice);
     this.context = saved();
-    this.last = lastManagerFile().map(LastManager::read).orElse(LastManager.NONE);
+    this.last = lastManagerFile().map(ChosenManager::read).orElse(ChosenManager.NONE);
     this.ways =
         Stream.concat(last.knownManagers(context).stream(), context.hosts().stream())
             .distinct()
@@ -108,7 +108,7 @@ final class ContextHosts {
     var id = chosen.probed().swarmId().isEmpty() ? last.swarmId() : chosen.probed().swarmId();
     boolean isNews = !last.isRepeatedBy(way, chosen.fitness()) || !id.equals(last.swarmId());
     if (isNews && hasChoice() && !isInBackground) {
-      last = new LastManager(way.url(), chosen.fitness(), id, Instant.now());
+      last = new ChosenManager(way.url(), chosen.fitness(), id, Instant.now());
       lastManagerFile().ifPresent(last::write);
     }
     if (keeps() && !chosen.channel().isOfUser() && !endpoint.context().isEmpty()) {

@@ -158,7 +158,7 @@ public record Contexts(UserDirectories places, ContextListener listener) {
     return directory().resolve((name.isEmpty() ? DaemonEndpoint.DEFAULT : name) + ".openssh");
   }
 
-  /// The file of a context's [LastManager].
+  /// The file of a context's [ChosenManager].
   Path lastManager(String name) {
     return directory().resolve(name + ".last");
   }

@@ -26,7 +26,7 @@ public final class DirectHosts {
         contexts.names().contains(place)
             ? contexts
                 .read(place)
-                .map(LastManager.read(contexts.lastManager(place))::knownManagers)
+                .map(ChosenManager.read(contexts.lastManager(place))::knownManagers)
                 .orElse(List.of())
             : List.of(new Contexts.Way(SSH + place, "", "", "", ""));
     var addresses = new ArrayList<String>();

@@ -15,18 +15,18 @@ import skep.shell.context.DaemonChannel.Fitness;
 /// so that no command overwrites a change that bootstrap makes to the context meanwhile.
 ///
 /// @param swarmId empty until a manager has told it
-record LastManager(String url, Fitness fitness, String swarmId, Instant at) {
-  static final LastManager NONE = new LastManager("", Fitness.MANAGER, "", Instant.EPOCH);
+record ChosenManager(String url, Fitness fitness, String swarmId, Instant at) {
+  static final ChosenManager NONE = new ChosenManager("", Fitness.MANAGER, "", Instant.EPOCH);
 
   /// A search that found nothing better is not repeated sooner, because firewalls limit logins.
   private static final Duration SEARCH_PAUSE = Duration.ofSeconds(30);
 
-  static LastManager read(Path file) {
+  static ChosenManager read(Path file) {
     try {
       var lines = Files.readAllLines(file);
       return lines.size() < 3
           ? NONE
-          : new LastManager(
+          : new ChosenManager(
               lines.get(0),
               Fitness.valueOf(lines.get(1)),
               lines.get(2),
