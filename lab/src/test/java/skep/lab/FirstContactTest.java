@@ -20,17 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @OrderedSteps
 final class FirstContactTest {
-  private static final String LOGIN =
-      """
-      useradd --create-home --skel /dev/null --password '*' ops
-      mkdir /home/ops/.ssh
-      echo '%s' >/home/ops/.ssh/authorized_keys
-      echo 'Defaults secure_path=/sbin:/bin:/usr/sbin:/usr/bin' >/etc/sudoers.d/path
-      echo 'ops ALL=(ALL) NOPASSWD:ALL' >/etc/sudoers.d/ops
-      printf '#!/bin/sh\\n[ $2 = update ] || { echo E: No such package; exit 100; }' >/usr/bin/apt-get
-      sync -f /
-      """;
-
   private static final String DISABLE_DOCKER =
       "systemctl disable docker.service docker.socket; sync -f /";
 
@@ -45,7 +34,18 @@ final class FirstContactTest {
     for (int host = 1; host <= 2; host++) {
       Result.of(Operator.LIMIT, List.of("ssh-keygen", "-t", "ed25519", "-N", "", "-f", key(host)))
           .ok();
-      hosts.sh(host, LOGIN.formatted(Files.readString(Path.of(key(host) + ".pub"))));
+      hosts.sh(
+          host,
+          """
+      useradd --create-home --skel /dev/null --password '*' ops
+      mkdir /home/ops/.ssh
+      echo '%s' >/home/ops/.ssh/authorized_keys
+      echo 'Defaults secure_path=/sbin:/bin:/usr/sbin:/usr/bin' >/etc/sudoers.d/path
+      echo 'ops ALL=(ALL) NOPASSWD:ALL' >/etc/sudoers.d/ops
+      printf '#!/bin/sh\\n[ $2 = update ] || { echo E: No such package; exit 100; }' >/usr/bin/apt-get
+      sync -f /
+      """
+              .formatted(Files.readString(Path.of(key(host) + ".pub"))));
     }
   }
 
