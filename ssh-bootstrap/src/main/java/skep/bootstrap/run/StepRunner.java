@@ -162,7 +162,6 @@ final class StepRunner {
       return false;
     }
     note(host, step, "begin");
-    context.listener().waiting(step.host(), "it leads the new swarm");
     context.admin().found(host, work);
     await(step, host, "the swarm takes writes", SwarmAdmin.Health::isWritable);
     note(host, step, "done");
