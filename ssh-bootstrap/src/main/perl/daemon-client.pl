@@ -78,7 +78,7 @@ sub content_identity {
 # Returns the settings that decide how the daemon formats its output, each as NAME=VALUE.
 sub terminal_settings {
   my %values = map { $_ => $ENV{$_} }
-    qw(COLUMNS LINES TERM SKEP_PAGER PAGER NO_COLOR COLORFGBG LANG LC_ALL LC_CTYPE TZ);
+    qw(COLUMNS LINES TERM SKEP_PAGER PAGER NO_COLOR COLORFGBG LANG LC_ALL LC_CTYPE TZ SKEP_REQUIRE_QUORUM);
   if (-t STDOUT) {
     $values{terminal} = 1;
     my $TIOCGWINSZ = $^O eq "linux" ? 0x5413 : 0x40087468;

@@ -27,6 +27,7 @@ import skep.shell.Utf8Arguments;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.context.KeeperProcess;
 import skep.shell.kit.Console;
+import skep.shell.kit.QuorumFlag;
 import skep.shell.kit.Terminals;
 import skep.shell.system.BuildVersion;
 import skep.view.SafeText;
@@ -73,8 +74,9 @@ public final class Main {
       System.exit(trainingRun(console, environment));
     }
     Thread.setDefaultUncaughtExceptionHandler((_, bug) -> report(bug));
-    var endpoint = endpoint(Utf8Arguments.words(List.of(words)), console);
-    int exit = new Program(console, endpoint, Main::version).run(endpoint.words());
+    var line = QuorumFlag.leading(Utf8Arguments.words(List.of(words)), console);
+    var endpoint = endpoint(line.words(), console);
+    int exit = new Program(line.console(), endpoint, Main::version).run(endpoint.words());
     console.out().flush();
     exit = isLost(out, console) && exit == Exit.OK.code() ? Exit.FAILED.code() : exit;
     console.err().flush();

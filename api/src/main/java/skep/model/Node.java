@@ -142,6 +142,16 @@ public record Node(
     return number == 0 ? Optional.empty() : Optional.of(tunnelAddress(number));
   }
 
+  /// This node as far as a manager without a leader can tell. Nodes report only to the leader, so a
+  /// ready node becomes unknown, unless it is a manager that can be reached.
+  public Node withoutLeader() {
+    boolean isReached =
+        managerStatus.filter(it -> it.reachability() == Reachability.REACHABLE).isPresent();
+    return isReached || status.state() != NodeState.READY
+        ? this
+        : withStatus(status.withState(NodeState.UNKNOWN));
+  }
+
   /// The address in the tunnel of the node with this number.
   public static String tunnelAddress(int number) {
     return "%s%d.%d".formatted(IN_TUNNEL, number >> 8, number & 0xff);

@@ -7,6 +7,7 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.MountSources;
 import skep.client.SwarmReads;
+import skep.client.SwarmStatus.Freshness;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.tree.TreeExchange;
@@ -45,6 +46,11 @@ public interface Api {
   /// How many reads a leader has confirmed so far.
   default long leaderResponses() {
     return 0;
+  }
+
+  /// See [StaleReads#last].
+  default Optional<Freshness> staleness() {
+    return Optional.empty();
   }
 
   /// Whether a request that is not a GET changes nothing.

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -14,6 +15,7 @@ import java.util.regex.Pattern;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.MountSources.NodeSources;
+import skep.client.SwarmStatus.Freshness;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.common.Retries.SlowNode;
@@ -195,6 +197,11 @@ public final class RetryingApi implements Api {
   @Override
   public LineFeed stream(ApiPath path) {
     return retries.send(false, _ -> api.stream(path));
+  }
+
+  @Override
+  public Optional<Freshness> staleness() {
+    return api.staleness();
   }
 
   @Override

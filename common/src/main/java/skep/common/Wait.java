@@ -8,7 +8,7 @@ import skep.client.ApiException;
 import skep.client.UnreachableException;
 
 /// A wait with a time limit. It checks repeatedly, and continues while a daemon restarts or
-/// managers elect a leader.
+/// managers elect a leader. A check never sees state that no leader has confirmed.
 ///
 /// @param limit longest wait
 /// @param pause between two checks
@@ -60,7 +60,7 @@ public record Wait(Pacer pacer, Duration limit, Duration pause, BooleanSupplier 
 
   private static <T> Optional<T> attempt(Supplier<Optional<T>> check) {
     try {
-      return Retries.off(check);
+      return Retries.off(() -> StaleReads.refused(check));
     } catch (ApiException | UnreachableException e) {
       if (Retries.isOutage(e)) {
         return Optional.empty();

@@ -17,6 +17,7 @@ import skep.shell.ingress.RouteCommands;
 import skep.shell.kit.Command;
 import skep.shell.kit.CommandTable;
 import skep.shell.kit.NounGrammar;
+import skep.shell.kit.ProjectScope;
 import skep.shell.network.NetworkCommands;
 import skep.shell.node.NodeCommands;
 import skep.shell.node.NodeTools;
@@ -73,6 +74,7 @@ public final class Commands {
     others.add(TaskCopy.command());
     others.add(UpCommand.command());
     others.add(DownCommand.command());
+    others.replaceAll(ProjectScope::offered);
     return both(others, SystemCommands.all(Commands::table));
   }
 
@@ -143,7 +145,7 @@ public final class Commands {
       case "env" -> EnvCommands.all();
       case "image" -> ImageCommands.all();
       case "ingress" -> IngressCommands.all();
-      case "job" -> JobCommands.all();
+      case "job" -> JobCommands.all().stream().map(ProjectScope::offered).toList();
       case "maintenance" -> MaintenanceCommands.all();
       case "middleware" -> MiddlewareCommands.all();
       case "registry" -> RegistryCommands.all();

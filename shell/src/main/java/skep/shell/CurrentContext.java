@@ -21,6 +21,7 @@ import skep.shell.context.ConnectionConsole;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.context.DockerOverSsh;
 import skep.shell.kit.Console;
+import skep.shell.kit.QuorumFlag;
 import skep.shell.line.Builtins.Builtin;
 import skep.shell.line.LastKnown;
 import skep.shell.line.LineShell.CommandRunner;
@@ -147,7 +148,8 @@ final class CurrentContext implements CommandRunner, Swarms {
     int weight = isJob ? 1 : 0;
     inJobs.addAndGet(weight);
     try {
-      return runInContext(line, here(console));
+      var call = QuorumFlag.leading(line, here(console));
+      return runInContext(call.words(), call.console());
     } finally {
       inJobs.addAndGet(-weight);
     }

@@ -19,6 +19,7 @@ import skep.cluster.api.ApiResponse.Body;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.cluster.api.ReadAccess;
 import skep.common.Api;
+import skep.common.StaleReads;
 
 /// The API for a command that runs in the daemon itself. It cannot change anything.
 final class DaemonReads implements Api, AutoCloseable {
@@ -30,11 +31,10 @@ final class DaemonReads implements Api, AutoCloseable {
   private static final Semaphore ROOM = new Semaphore(6_000_000);
 
   private final ReadAccess swarm;
-  private final Consumer<String> warnings;
+  private final StaleReads staleReads;
   private final Consumer<ApiPath> onStream;
   private final CommandFrames output;
   private int taken;
-  private boolean hasWarned;
 
   /// @param warnings receives the warnings that accompany a response
   /// @param onStream called before a stream is opened
@@ -45,7 +45,7 @@ final class DaemonReads implements Api, AutoCloseable {
       Consumer<ApiPath> onStream,
       CommandFrames output) {
     this.swarm = swarm;
-    this.warnings = warnings;
+    this.staleReads = new StaleReads(text -> output.defer(() -> warnings.accept(text)));
     this.onStream = onStream;
     this.output = output;
   }
@@ -62,14 +62,7 @@ final class DaemonReads implements Api, AutoCloseable {
       throw output.givenUp("a response is too long to be read here");
     }
     taken += text.length();
-    if (!hasWarned) {
-      Freshness.of(new ApiAnswer(response.status(), response.headers(), new byte[0]))
-          .ifPresent(
-              stale -> {
-                hasWarned = true;
-                output.defer(() -> warnings.accept("warning: " + stale.text()));
-              });
-    }
+    staleReads.check(new ApiAnswer(response.status(), response.headers(), new byte[0]));
     return text;
   }
 
@@ -87,6 +80,11 @@ final class DaemonReads implements Api, AutoCloseable {
     } catch (ExecutionException | TimeoutException e) {
       throw output.givenUp("no answer: " + Failures.message(e));
     }
+  }
+
+  @Override
+  public Optional<Freshness> staleness() {
+    return staleReads.last();
   }
 
   @Override

@@ -15,7 +15,8 @@ import skep.shell.DaemonCommands.ElsewhereException;
 /// @param isFromAfar whether it comes over a connection of a context
 /// @param isTerminal whether standard output is one
 /// @param project of the operator's directory
-/// @param environment variables that say how the terminal is to be written to
+/// @param environment variables that say how the terminal is to be written to, and whether a quorum
+///   is required
 /// @param words of the command
 record LauncherLine(
     String program,

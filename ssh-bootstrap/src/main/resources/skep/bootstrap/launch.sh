@@ -29,7 +29,7 @@ sub kept_login { my ($directory, $context_file) = @_; return "$directory/" . joi
 sub connect_to { my ($path) = @_; my ($AF_UNIX, $SOCK_STREAM, $is_linux) = (1, 1, $^O eq "linux"); return if length $path >= ($is_linux ? 108 : 104); my $address = $is_linux ? pack("Sa108", $AF_UNIX, $path) : eval { require Socket; Socket::pack_sockaddr_un($path) }; socket(my $connection, $AF_UNIX, $SOCK_STREAM, 0) or return; return connect($connection, $address) ? $connection : (); }
 sub file_identity { my ($jar) = @_; return join "-", (stat $jar)[1, 7, 9]; }
 sub content_identity { my ($jar) = @_; my ($END_BYTES, $SEEK_END) = (22, 2); open(my $file, "<", $jar) or return; seek($file, -$END_BYTES, $SEEK_END) and read($file, my $end, $END_BYTES) or return; my $length = unpack "x12V", $end; seek($file, -$END_BYTES - $length, $SEEK_END) and read($file, my $entries, $length) or return; return "zip-$length-" . unpack("%32N*", $entries); }
-sub terminal_settings { my %values = map { $_ => $ENV{$_} } qw(COLUMNS LINES TERM SKEP_PAGER PAGER NO_COLOR COLORFGBG LANG LC_ALL LC_CTYPE TZ); if (-t STDOUT) { $values{terminal} = 1; my $TIOCGWINSZ = $^O eq "linux" ? 0x5413 : 0x40087468; ioctl STDOUT, $TIOCGWINSZ, my $size = "\0" x 8; if ($values{TERM} && ($values{COLUMNS} // "") !~ /^\d+$/) { @values{"LINES", "COLUMNS"} = unpack "SS", $size; } } return map "$_=$values{$_}", grep defined $values{$_}, sort keys %values; }
+sub terminal_settings { my %values = map { $_ => $ENV{$_} } qw(COLUMNS LINES TERM SKEP_PAGER PAGER NO_COLOR COLORFGBG LANG LC_ALL LC_CTYPE TZ SKEP_REQUIRE_QUORUM); if (-t STDOUT) { $values{terminal} = 1; my $TIOCGWINSZ = $^O eq "linux" ? 0x5413 : 0x40087468; ioctl STDOUT, $TIOCGWINSZ, my $size = "\0" x 8; if ($values{TERM} && ($values{COLUMNS} // "") !~ /^\d+$/) { @values{"LINES", "COLUMNS"} = unpack "SS", $size; } } return map "$_=$values{$_}", grep defined $values{$_}, sort keys %values; }
 sub project_name { my $overrides = qr/COMPOSE_(PROJECT_NAME|FILE|ENV_FILES)/; return "?" if grep(/^$overrides/, keys %ENV) || file_text(".env") =~ $overrides; my ($relative, $absolute, @files) = find_compose_files(); return "" unless @files; return "?" if @files > 1 || has_symlink($ENV{PWD}) || file_text("$relative/.env") =~ $overrides; push @files, map { ("$relative/$_.override.yaml", "$relative/$_.override.yml") } "compose", "docker-compose"; return name_in_yaml(join("\n", map file_text($_), @files), $absolute); }
 sub find_compose_files { my ($relative, $absolute) = (".", $ENV{PWD}); while (1) { my @files = grep -e, map "$relative/$_", qw(compose.yaml compose.yml docker-compose.yml docker-compose.yaml); return ($relative, $absolute, @files) if @files; return if join(":", (stat $relative)[0, 1]) eq join(":", (stat "$relative/..")[0, 1]); $relative .= "/.."; $absolute =~ s{/[^/]*\z}{}; } }
 sub name_in_yaml { my ($yaml, $directory) = @_; my @keys = $yaml =~ /^["\x27]?name\b/mg; my @names = $yaml =~ /^name: +([a-z][a-z0-9_-]*) *$/mg; return "?" if @names > 1 || @names != @keys || $yaml =~ /^<</m || $yaml !~ /^services:/m; return $names[0] // ($directory =~ m{/([a-z0-9][a-z0-9_-]*)\z} ? $1 : "?"); }
@@ -264,7 +264,7 @@ esac
 # share one. `training` names the training run that fills the cache.
 case "${1--f} ${2-} ${3-}" in
 "node ls " | "node ls -q") training=nodes ;;
---context* | --help* | "-h "* | "--version "* | "-v "*) training= ;;
+--context* | --require-quorum* | --help* | "-h "* | "--version "* | "-v "*) training= ;;
 -* | "repl "*) training=shell ;;
 "dash "* | "top "*) training=dash ;;
 "daemon "*) training=daemon ;;

@@ -14,7 +14,8 @@ import skep.view.GroupView;
 ///
 /// @param group for leadership and reachability, which are not in the state
 /// @param now time at which the state is known to be current
-public record ClusterReads(ClusterState state, GroupView group, Instant now) {
+public record ClusterReads(
+    ClusterState state, GroupView group, Instant now, boolean isLinearizable) {
 
   /// Lists the objects of a kind that match the request's filters.
   public <T extends ClusterObject> ApiResponse list(ObjectKind<T> kind, Call call) {

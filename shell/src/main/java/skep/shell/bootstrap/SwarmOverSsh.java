@@ -231,7 +231,11 @@ final class SwarmOverSsh implements SwarmAdmin {
   public Health health(RemoteHost host) throws HostException {
     var status = ask(host, SwarmReads::status);
     var nodes = visibleNodes(host);
-    var unready = nodes.stream().filter(node -> !isReady(node)).map(Node::hostname).toList();
+    var unready =
+        nodes.stream()
+            .filter(node -> !isReady(status.writable() ? node : node.withoutLeader()))
+            .map(Node::hostname)
+            .toList();
     return new Health(
         status.voters(),
         status.reachable(),

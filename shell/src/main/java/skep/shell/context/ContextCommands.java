@@ -181,10 +181,6 @@ public final class ContextCommands {
       throw UserError.usage(
           "\"" + name + "\" cannot be a context's name", "use letters and digits");
     }
-    if (contexts.read(name).isPresent()) {
-      throw new UserError(
-          Exit.CONFLICT, "context \"" + name + "\" already exists", "skep context rm " + name);
-    }
     var config = arguments.has("--ssh-config") ? sshConfig(arguments) : "";
     var ways = new ArrayList<Contexts.Way>();
     for (var host : arguments.texts("--host")) {
@@ -195,8 +191,17 @@ public final class ContextCommands {
     if (ways.isEmpty()) {
       throw UserError.usage("no --host is given", "use --host ssh://user@host for each manager");
     }
-    contexts.write(
-        new Contexts.Context(name, ways, Optional.empty(), keepsConnection(arguments, ways)));
+    var wanted =
+        new Contexts.Context(name, ways, Optional.empty(), keepsConnection(arguments, ways));
+    var existing = contexts.read(name);
+    if (existing.isEmpty()) {
+      contexts.write(wanted);
+    } else if (!existing.get().equals(wanted)) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "context \"" + name + "\" already exists with other settings",
+          "skep context rm " + name);
+    }
     if (arguments.isOn(KEEP.name())) {
       try {
         new RemoteDaemon(
@@ -206,7 +211,9 @@ public final class ContextCommands {
             .dial()
             .close();
       } catch (IOException e) {
-        contexts.remove(name);
+        if (existing.isEmpty()) {
+          contexts.remove(name);
+        }
         throw new UserError(
             Exit.UNREACHABLE,
             "cannot keep a connection: " + Failures.message(e),
@@ -264,16 +271,19 @@ public final class ContextCommands {
               .toList();
       managers.put(name, String.join(",", urls));
     }
+    boolean isTable = Listing.isTable(arguments.text("--format")) && !arguments.isOn("--quiet");
     var listing =
         Listing.of(managers.entrySet())
-            .column("Name", each -> each.getKey() + (each.getKey().equals(used) ? " *" : ""))
-            .column("Managers", each -> each.getValue());
+            .column(
+                "Name", each -> each.getKey() + (isTable && each.getKey().equals(used) ? " *" : ""))
+            .column("Managers", each -> each.getValue())
+            .bool("Current", each -> each.getKey().equals(used));
     context
         .console()
         .out()
         .print(
             arguments.isOn("--quiet")
-                ? listing.renderQuiet().replace(" *", "")
+                ? listing.renderQuiet()
                 : listing.render(arguments.text("--format")));
     return Exit.OK;
   }

@@ -26,9 +26,9 @@ import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.common.Api;
 import skep.common.Api.LineFeed;
+import skep.common.StaleReads;
 
-/// The API of a daemon. Each change carries an id of its own. The first response that is not the
-/// newest there is comes with a word of warning.
+/// The API of a daemon. Each change carries an id of its own.
 public final class DaemonApi implements Api {
   /// A daemon may have to stop its manager and start another one. A registry gets 30 s.
   private static final Duration MEMBERSHIP_TIMEOUT = Duration.ofSeconds(45);
@@ -44,12 +44,11 @@ public final class DaemonApi implements Api {
   private final boolean isLocal;
   private final String place;
   private final String title;
-  private final Consumer<String> warnings;
+  private final StaleReads staleReads;
   private final SwarmPin pin;
   private final Map<String, Prefetched> prefetched = new ConcurrentHashMap<>();
   private final AtomicLong leaderResponses = new AtomicLong();
   private Optional<RemoteDaemon> remote = Optional.empty();
-  private boolean hasWarned;
 
   /// @param warnings receives the warnings that accompany a response
   public DaemonApi(DaemonLink link, Consumer<String> warnings) {
@@ -85,7 +84,7 @@ public final class DaemonApi implements Api {
     this.isLocal = isLocal;
     this.place = place;
     this.title = title;
-    this.warnings = warnings;
+    this.staleReads = new StaleReads(warnings);
   }
 
   public SwarmPin pin() {
@@ -132,15 +131,13 @@ public final class DaemonApi implements Api {
     if (response.header("Skep-Linearizable").isPresent() && response.isLinearizable()) {
       leaderResponses.incrementAndGet();
     }
-    if (!hasWarned) {
-      Freshness.of(response)
-          .ifPresent(
-              stale -> {
-                hasWarned = true;
-                warnings.accept("warning: " + stale.text());
-              });
-    }
+    staleReads.check(response);
     return response.body();
+  }
+
+  @Override
+  public Optional<Freshness> staleness() {
+    return staleReads.last();
   }
 
   @Override

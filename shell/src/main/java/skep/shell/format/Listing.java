@@ -1,11 +1,16 @@
 package skep.shell.format;
 
+import static java.time.temporal.ChronoUnit.SECONDS;
+
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import skep.shell.format.TextTable.Spacing;
 import skep.template.Template;
 import skep.text.JsonText;
@@ -55,11 +60,37 @@ public final class Listing<T> {
     return this;
   }
 
+  /// A number that no table shows.
+  public Listing<T> number(String field, ToLongFunction<T> number) {
+    return field(field, object -> Value.of(number.applyAsLong(object)));
+  }
+
+  /// A size that no table shows; null in JSON if it is unknown.
+  public Listing<T> bytes(String field, Function<T, Optional<Long>> size) {
+    return field(
+        field, size.andThen(it -> it.map(n -> Value.of(n.longValue())).orElse(Value.nothing())));
+  }
+
+  /// A time in UTC that no table shows; null in JSON if there is none. It has whole seconds,
+  /// because jq's `fromdate` takes no fraction.
+  public Listing<T> time(String field, Function<T, Optional<Instant>> time) {
+    return field(
+        field,
+        time.andThen(
+            it ->
+                it.map(at -> Value.of(at.truncatedTo(SECONDS).toString()))
+                    .orElse(Value.nothing())));
+  }
+
+  /// A boolean that no table shows.
+  public Listing<T> bool(String field, Predicate<T> isTrue) {
+    return field(field, object -> Value.of(isTrue.test(object)));
+  }
+
   /// A field that is true or false. Tables show it as `*` in their first column.
   public Listing<T> marked(String field, Predicate<T> isMarked) {
-    columns.add(new Column<>(field, "", true, object -> Value.of(isMarked.test(object))));
     mark = object -> isMarked.test(object) ? " *" : "  ";
-    return this;
+    return bool(field, isMarked);
   }
 
   private static String header(String field) {

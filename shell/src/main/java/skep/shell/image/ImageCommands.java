@@ -146,19 +146,20 @@ public final class ImageCommands {
         Listing.of(rows)
             .column("Name", ImageRow::name)
             .column("ID", row -> row.use().image().id())
-            .column("Size", row -> size(row.use().image().variants()))
+            .column("Size", row -> ByteSize.format(size(row.use().image().variants())))
             .column("Platforms", row -> platforms(row.use().image().variants()))
             .column("Nodes", row -> nodes(swarm, row.use()))
             .column("UsedBy", row -> usedBy(row.use()))
-            .wide("Digest", row -> digest(row.use().image())));
+            .wide("Digest", row -> digest(row.use().image()))
+            .number("SizeBytes", row -> size(row.use().image().variants())));
     if (!arguments.isOn("--quiet") && !arguments.has("--format")) {
       rows.forEach(row -> warnOfCopies(context, swarm, row));
     }
     return Exit.OK;
   }
 
-  private static String size(List<ImageVariant> variants) {
-    return ByteSize.format(variants.stream().mapToLong(ImageVariant::size).max().orElse(0));
+  private static long size(List<ImageVariant> variants) {
+    return variants.stream().mapToLong(ImageVariant::size).max().orElse(0);
   }
 
   private static String platforms(List<ImageVariant> variants) {

@@ -3,6 +3,7 @@ package skep.shell.image;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import skep.client.ApiPath;
 import skep.common.Exit;
 import skep.common.NewerManagers;
@@ -98,8 +99,8 @@ public final class RegistryCommands {
             .column("Registry", RegistryLogin::id)
             .column("Username", RegistryLogin::username)
             .column(
-                "Updated",
-                login -> HumanTime.of(Duration.between(login.updatedAt(), now)) + " ago"));
+                "Updated", login -> HumanTime.of(Duration.between(login.updatedAt(), now)) + " ago")
+            .time("UpdatedAt", login -> Optional.of(login.updatedAt())));
     return Exit.OK;
   }
 }

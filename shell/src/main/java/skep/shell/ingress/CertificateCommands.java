@@ -170,7 +170,8 @@ public final class CertificateCommands {
             .column("Issuer", certificate -> certificate.issuer())
             .column("Expires", certificate -> expires(certificate, now))
             .column("Status", certificate -> certificate.status(now))
-            .wide("ID", certificate -> certificate.id());
+            .wide("ID", certificate -> certificate.id())
+            .time("ExpiresAt", Certificate::notAfter);
     OutputFlags.list(context, arguments, listing);
     return Exit.OK;
   }

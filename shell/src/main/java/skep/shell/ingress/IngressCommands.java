@@ -85,7 +85,14 @@ public final class IngressCommands {
             port -> String.format(Locale.ROOT, "%.1f", port.connectionsPerSecond()))
         .column("Active", port -> String.valueOf(port.active()))
         .column("Options", port -> String.join(",", port.options()))
-        .column("Note", port -> String.join("; ", notes(port)));
+        .column("Note", port -> String.join("; ", notes(port)))
+        .number("PublishedPort", port -> port.publishedPort())
+        .number("TargetPort", port -> port.targetPort())
+        .number("TaskCount", port -> port.backends().size())
+        .number("NodeCount", port -> port.nodes().size())
+        .number("ServingNodes", port -> serving(port))
+        .number("ActiveConnections", port -> port.active())
+        .field("ConnectionsPerSecond", port -> Value.of(port.connectionsPerSecond()));
   }
 
   private static long serving(IngressPort port) {

@@ -57,7 +57,10 @@ public final class RouteCommands {
         .column("Errors", "ERR/S", route -> number(route.errorsPerSecond()))
         .column("P95", route -> p95(route.p95Millis()))
         .column("Options", route -> String.join(",", route.options()))
-        .column("Note", route -> String.join("; ", notes(route)));
+        .column("Note", route -> String.join("; ", notes(route)))
+        .number("TaskCount", route -> route.tasks().size())
+        .field("RequestsPerSecond", route -> Value.of(route.requestsPerSecond()))
+        .field("ErrorsPerSecond", route -> Value.of(route.errorsPerSecond()));
   }
 
   private static List<String> notes(RouteInfo route) {

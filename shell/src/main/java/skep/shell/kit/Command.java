@@ -247,9 +247,31 @@ public record Command(
               projectUse,
               new Safety(effect, secretFlags, hasSecretWords),
               handler);
-      var offered = hasDryRun ? DryRunFlag.offered(command, isEachWordOne) : command;
+      var common = command.withCommonFlags();
+      var offered = hasDryRun ? DryRunFlag.offered(common, isEachWordOne) : common;
       return isRetrying ? offered.retrying() : offered;
     }
+  }
+
+  /// Whether the command takes Docker Compose's flags, with the meaning that they have there.
+  boolean followsCompose() {
+    return path.getFirst().equals("compose");
+  }
+
+  /// Adds `-y` for the question of the origin check, and `--no-wait` as a name for `--detach`.
+  private Command withCommonFlags() {
+    if (followsCompose()) {
+      return this;
+    }
+    var flags = options;
+    for (var option : options) {
+      if (option.name().equals("--detach")) {
+        flags = withOption(flags, CommandLineReader.NO_WAIT);
+      } else if (option.equals(Confirmation.ORIGIN)) {
+        flags = withOption(flags, Confirmation.ORIGIN_YES);
+      }
+    }
+    return with(flags, handler);
   }
 
   private Command retrying() {

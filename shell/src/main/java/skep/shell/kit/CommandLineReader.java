@@ -18,6 +18,8 @@ import skep.text.ClosestWord;
 
 /// Makes arguments of words, by a picocli model of the one command that was asked for.
 public final class CommandLineReader {
+  static final Option NO_WAIT = Option.flag("--no-wait", "", "The same as --detach");
+
   private CommandLineReader() {}
 
   /// @param words those after the command's own
@@ -51,6 +53,7 @@ public final class CommandLineReader {
     for (var option : command.options()) {
       spec.addOption(option.isSwitch() ? flag(names(option)) : value(names(option)));
     }
+    spec.addOption(flag(QuorumFlag.NAME));
     for (var name : command.lacking().values()) {
       spec.addOption(value(name));
     }
@@ -96,7 +99,9 @@ public final class CommandLineReader {
       for (var text : option.stringValues()) {
         texts.add(option.type() == Boolean.class && text.isEmpty() ? "true" : text);
       }
-      values.put(option.longestName(), List.copyOf(texts));
+      boolean isAlias =
+          option.longestName().equals(NO_WAIT.name()) && command.options().contains(NO_WAIT);
+      values.put(isAlias ? "--detach" : option.longestName(), List.copyOf(texts));
     }
     var positionals = new ArrayList<String>();
     for (var positional : parsed.matchedPositionalsSet()) {
@@ -113,6 +118,11 @@ public final class CommandLineReader {
           command.positionals().complaint(command.fullName()), "usage: " + HelpText.usage(command));
     }
     var arguments = new Arguments(command, values, List.copyOf(positionals));
+    if (!command.followsCompose() && arguments.texts(ProjectScope.NAME.name()).contains("")) {
+      throw UserError.usage(
+          "the project's name after -p is empty",
+          "give a name, or leave -p out for the project of this directory");
+    }
     for (var option : command.options()) {
       if (option.type().equals("duration")) {
         // a wait is often read only when the change it is for has been made

@@ -21,7 +21,11 @@ public final class Confirmation {
           "NAME",
           "Go on with the stack of this name although its origin or swarm is another");
 
-  public static final Option YES = flag("--yes", "", "Do not ask for confirmation");
+  /// For a command whose only question is that of the origin check.
+  static final Option ORIGIN_YES =
+      flag("--yes", "-y", "Do not ask, unless the project came from another repository");
+
+  public static final Option YES = flag("--yes", "-y", "Do not ask for confirmation");
 
   private Confirmation() {}
 

@@ -48,6 +48,9 @@ public final class OutputFlags {
 
   public static void list(CommandContext context, Arguments arguments, Listing<?> listing) {
     var format = arguments.text("--format");
+    for (var field : withAge(context, Value.noFields()).fields().entrySet()) {
+      listing.field(field.getKey(), _ -> field.getValue());
+    }
     if (arguments.isOn("--quiet")) {
       context.console().data(listing.renderQuiet());
     } else if (Listing.isTable(format)) {
@@ -56,6 +59,16 @@ public final class OutputFlags {
     } else {
       context.console().data(listing.render(format));
     }
+  }
+
+  /// Adds `Stale` and `StaleSeconds` to an object if the command has read stale state.
+  public static Value withAge(CommandContext context, Value object) {
+    var stale = context.api().staleness();
+    if (stale.isEmpty()) {
+      return object;
+    }
+    var seconds = stale.get().age().map(age -> Value.of(age.toSeconds())).orElse(Value.nothing());
+    return object.with("Stale", true).with("StaleSeconds", seconds);
   }
 
   /// Whether a person reads the default format, which leaves out digests and ids.
@@ -151,6 +164,7 @@ public final class OutputFlags {
     if (arguments.isOn("--pretty")) {
       context.console().out().print(String.join("\n", found.stream().map(pretty).toList()));
     } else {
+      found.replaceAll(document -> withAge(context, document));
       context.console().data(documents(format, type, found));
     }
     boolean isJson = format.equals("json");

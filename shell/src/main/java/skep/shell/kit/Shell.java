@@ -17,6 +17,7 @@ public final class Shell {
   public static final List<Option> GLOBALS =
       List.of(
           Option.value("--context", "string", "Swarm to ask (see skep context ls)"),
+          QuorumFlag.OPTION,
           Option.flag("--help", "-h", "Show help"),
           Option.flag("--version", "-v", "Print version information and quit"),
           Option.value("--command", "-c", "string", "Run the lines given and quit"),
@@ -142,6 +143,18 @@ public final class Shell {
   }
 
   private int execute(Arguments arguments) {
+    int exit;
+    try {
+      exit = paged(arguments);
+    } catch (UserError e) {
+      QuorumFlag.check(context, arguments);
+      throw e;
+    }
+    QuorumFlag.check(context, arguments);
+    return exit;
+  }
+
+  private int paged(Arguments arguments) {
     var command = arguments.command();
     if (!command.isReading() || arguments.isOn("--follow")) {
       return command.handler().run(context, arguments).code();

@@ -28,6 +28,7 @@ import skep.shell.format.HumanTime;
 import skep.shell.format.Listing;
 import skep.shell.kit.Command.Option;
 import skep.text.ImageName;
+import skep.text.Value;
 import skep.view.NaturalOrder;
 import skep.view.OomText;
 import skep.view.SafeText;
@@ -181,7 +182,10 @@ public final class TaskRows {
         .column("DesiredState", task -> OutputFlags.capital(task.desiredState().wire()))
         .column("CurrentState", task -> currentState(task, now))
         .column("Error", TaskRows::error)
-        .column("Ports", TaskRows::ports);
+        .column("Ports", TaskRows::ports)
+        .field("State", task -> Value.of(state(task)))
+        .time("StateAt", task -> Optional.of(task.status().timestamp()))
+        .bool("Unhealthy", task -> task.unhealthy().isPresent());
   }
 
   /// @param services those for which an updater's image is shown
@@ -191,13 +195,20 @@ public final class TaskRows {
     return replaced.findFirst().orElse(cuts ? ImageName.withoutDigest(image) : image);
   }
 
+  /// Whether the task's node is Down, and the task cannot move.
+  private static boolean isLost(Task task) {
+    return task.state() == TaskState.RUNNING && task.isLive() && !task.status().err().isEmpty();
+  }
+
+  private static String state(Task task) {
+    return isLost(task) ? "lost" : task.isStopped() ? "stopped" : task.containerState().wire();
+  }
+
   private static String currentState(Task task, Instant now) {
-    if (task.state() == TaskState.RUNNING && task.isLive() && !task.status().err().isEmpty()) {
-      // Its node is Down, and it cannot move.
+    if (isLost(task)) {
       return "Lost (started " + since(task.status().timestamp(), now) + ")";
     }
-    var word = task.isStopped() ? "stopped" : task.containerState().wire();
-    var state = OutputFlags.capital(word) + " " + since(task.status().timestamp(), now);
+    var state = OutputFlags.capital(state(task)) + " " + since(task.status().timestamp(), now);
     if (task.isPaused()) {
       return state + " (paused)";
     }

@@ -31,6 +31,8 @@ import skep.view.NaturalOrder;
 /// command that changes the project by a short name passes the origin check here. Used for one
 /// command.
 public final class ShortNames {
+  private static final String NAME = "\\w[\\w.-]*";
+
   private final ProjectFinder finder;
   private final CommandContext context;
   private final Arguments arguments;
@@ -51,6 +53,10 @@ public final class ShortNames {
   public static NameResolver resolver(ProjectFinder finder) {
     return (context, arguments) -> {
       var names = new ShortNames(finder, context, arguments);
+      if (arguments.has(ProjectScope.NAME.name())
+          && arguments.command().options().contains(ProjectScope.NAME)) {
+        return new Resolved(names.inNamedProject(), names::hint);
+      }
       return new Resolved(
           names.withProject(names.checked(NameSlots.map(arguments, names::full))), names::hint);
     };
@@ -58,6 +64,42 @@ public final class ShortNames {
 
   public static boolean isDeployed(CommandContext context, String stack) {
     return NameKind.STACK.exists(context, stack);
+  }
+
+  /// With `-p`, a name never stands for an object outside that project, and the directory plays no
+  /// part.
+  private Arguments inNamedProject() {
+    stack = Stacks.checked(arguments.text(ProjectScope.NAME.name()));
+    if (!arguments.positionals().isEmpty()) {
+      return NameSlots.map(arguments, this::inNamedProject);
+    }
+    var command = arguments.command();
+    if (!command.options().contains(ProjectScope.ALL)) {
+      return new Arguments(command, arguments.values(), List.of(stack));
+    }
+    if (arguments.isOn(ProjectScope.ALL.name())) {
+      throw UserError.usage("give only one of -p and --all", "");
+    }
+    // The saved logs of a project outlast it.
+    if (!command.path().contains("logs") && !isDeployed(context, stack)) {
+      throw new UserError(
+          Exit.NOT_FOUND, "project %s is not deployed".formatted(stack), "see `skep stack ls`");
+    }
+    return NameSlots.map(arguments, this::inNamedProject);
+  }
+
+  private String inNamedProject(String word, List<NameKind> kinds) {
+    if (!word.matches(NAME)) {
+      return word;
+    }
+    unknown.add(kinds.getFirst());
+    var services = NameKind.servicesOf(context, stack);
+    var full = StackSpecs.serviceName(stack, word);
+    if (services.contains(full)) {
+      return full;
+    }
+    // What follows a dot is the slot of a task.
+    return services.contains(word.split("\\.", 2)[0]) ? word : stack + "_" + word;
   }
 
   /// A daemon may run a command that only reads, so its handler cannot look for the directory's
@@ -124,7 +166,7 @@ public final class ShortNames {
     if (mayHaveProject == null) {
       mayHaveProject = finder.mayExist(context);
     }
-    if (!mayHaveProject || !word.matches("\\w[\\w.-]*")) {
+    if (!mayHaveProject || !word.matches(NAME)) {
       return word;
     }
     finder.likelyStack(context).ifPresent(likely -> prefetch(likely, word, kinds));

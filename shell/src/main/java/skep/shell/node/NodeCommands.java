@@ -21,6 +21,7 @@ import skep.model.GenericResource;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
+import skep.model.Node.NodeState;
 import skep.model.NodeAbility;
 import skep.model.NodeDescription.Plugin;
 import skep.model.NodeDescription.TlsInfo;
@@ -116,6 +117,9 @@ public final class NodeCommands {
   private static Exit runLs(CommandContext context, Arguments arguments) {
     var path = OutputFlags.filtered(ApiPath.of("nodes"), arguments, FILTERS);
     var nodes = new ArrayList<>(context.list(Node.class, path));
+    if (context.api().staleness().isPresent()) {
+      nodes.replaceAll(Node::withoutLeader);
+    }
     nodes.sort(NodeCommands::byName);
     boolean needsInfo = !nodes.isEmpty() && !arguments.isOn("--quiet");
     var self =
@@ -274,7 +278,12 @@ public final class NodeCommands {
   }
 
   private static Value document(CommandContext context, String name) {
-    return context.get("nodes", resolved(context, name));
+    var document = context.get("nodes", resolved(context, name));
+    if (context.api().staleness().isEmpty()) {
+      return document;
+    }
+    var node = ModelJson.read(Node.class, JsonText.write(document)).withoutLeader();
+    return document.with("Status.State", node.status().state().wire());
   }
 
   /// Replaces `self` by the id of the node whose daemon answers.
@@ -379,7 +388,10 @@ public final class NodeCommands {
           .column("EngineVersion", node -> node.description().engine().engineVersion())
           .wide("TLSStatus", node -> tlsStatus(root(node.description().tlsInfo()), trusted))
           .wide("SkepVersion", node -> node.description().skepVersion().orElse(""))
-          .marked("Self", node -> node.id().equals(selfId));
+          .marked("Self", node -> node.id().equals(selfId))
+          .bool("Ready", node -> node.status().state() == NodeState.READY)
+          .bool("Manager", node -> node.managerStatus().isPresent())
+          .bool("Leader", node -> node.managerStatus().filter(ManagerStatus::leader).isPresent());
     }
 
     private static String manager(ManagerStatus status) {

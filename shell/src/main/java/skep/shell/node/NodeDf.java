@@ -55,7 +55,16 @@ final class NodeDf {
             .wide("StateSize", node -> size(node.state().map(DiskSpace::size)))
             .wide("BuildCache", node -> size(node.usage().map(EngineUsage::buildCache)))
             .wide("DockerDirectory", node -> node.docker().map(DiskSpace::directory).orElse("-"))
-            .wide("StateDirectory", node -> node.state().map(DiskSpace::directory).orElse("-")));
+            .wide("StateDirectory", node -> node.state().map(DiskSpace::directory).orElse("-"))
+            .bytes("SizeBytes", node -> node.docker().map(DiskSpace::size))
+            .bytes("FreeBytes", node -> node.docker().map(DiskSpace::free))
+            .bytes("ImagesBytes", node -> node.usage().map(EngineUsage::images))
+            .bytes("VolumesBytes", node -> node.usage().map(EngineUsage::volumes))
+            .bytes("ContainersBytes", node -> node.usage().map(EngineUsage::containers))
+            .bytes("LogsBytes", node -> node.usage().flatMap(EngineUsage::logs))
+            .bytes("StateFreeBytes", node -> node.state().map(DiskSpace::free))
+            .bytes("StateSizeBytes", node -> node.state().map(DiskSpace::size))
+            .bytes("BuildCacheBytes", node -> node.usage().map(EngineUsage::buildCache)));
     var incomplete =
         nodes.stream().filter(node -> node.isMeasuring() || !node.error().isEmpty()).toList();
     for (var node : incomplete) {

@@ -280,7 +280,8 @@ public final class NodeTools {
     var limit = arguments.duration("--timeout").orElse(TIMEOUT);
     var open = new ArrayList<>(arguments.positionals());
     var drains = new TreeMap<String, DrainProgress>();
-    open.removeIf(name -> isSo(context, name, what, drains)); // do not wait for an unknown name
+    // An unknown name or an absent daemon is not waited for.
+    open.forEach(name -> NodeCommands.fetch(context, name));
     return new Wait(context.pacer(), limit, Duration.ofMillis(500))
         .until(
             context,
@@ -294,7 +295,10 @@ public final class NodeTools {
                   new UserError(
                       Exit.TIMED_OUT,
                       "not %s within %s: %s"
-                          .formatted(what, GoDuration.format(limit), String.join(", ", open)),
+                          .formatted(
+                              context.api().staleness().isPresent() ? "known to be " + what : what,
+                              GoDuration.format(limit),
+                              String.join(", ", open)),
                       "`skep node ls` shows how they are");
               if (!what.equals("empty")) {
                 throw late;

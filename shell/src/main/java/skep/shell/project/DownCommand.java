@@ -43,14 +43,14 @@ public final class DownCommand {
             flag("--dry-run", "", "Show what would be removed, and change nothing"),
             ComposeFlags.ENV_FILE,
             ProjectFlags.FILE,
+            flag("--no-wait", "", "Exit without waiting for the tasks to end"),
             ComposeFlags.PROFILE,
             ProjectFlags.DIRECTORY,
             ProjectFlags.NAME,
             flag("--remove-orphans", "", "Remove services that are in no file too (the default)"),
             STOP_TIMEOUT,
             ConvergenceWait.TIMEOUT,
-            flag("--volumes", "-v", "Refused: only `skep volume rm` deletes data"),
-            flag("--yes", "-y", "Do not ask, unless the project came from another repository"))
+            flag("--volumes", "-v", "Refused: delete data with `skep volume rm`"))
         .lacks("--rmi")
         .examples("skep down", "skep down -p shop")
         .deploysProject()
@@ -111,7 +111,10 @@ public final class DownCommand {
       context.warn("%s is not deployed; see `skep stack ls`".formatted(name));
       return Exit.OK;
     }
-    var exit = StackRemoval.await(context, arguments, List.of(name), staying, Exit.OK);
+    var exit =
+        arguments.isOn("--no-wait")
+            ? Exit.OK
+            : StackRemoval.await(context, arguments, List.of(name), staying, Exit.OK);
     if (!arguments.isOn("--purge")) {
       warnOfCopies(context, services);
     }

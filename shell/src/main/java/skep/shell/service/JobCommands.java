@@ -1,12 +1,15 @@
 package skep.shell.service;
 
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import skep.client.ApiPath;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.core.deployments.RolloutJudge.RolloutGoal;
 import skep.model.JobSchedule;
+import skep.model.ScheduleStatus;
 import skep.model.Service;
 import skep.model.Service.ServiceStatus;
 import skep.shell.format.Listing;
@@ -57,19 +60,23 @@ public final class JobCommands {
             .column("LastRun", JobCommands::lastRun)
             .column("Result", JobCommands::result)
             .column("NextRun", job -> job.scheduleStatus().map(ScheduleText::next).orElse(""))
-            .wide("ID", job -> OutputFlags.shortId(job.id()));
+            .wide("ID", job -> OutputFlags.shortId(job.id()))
+            .time("LastRunAt", JobCommands::lastRunAt)
+            .time("NextRunAt", job -> job.scheduleStatus().flatMap(ScheduleStatus::nextRun));
     OutputFlags.list(context, arguments, listing);
     return Exit.OK;
+  }
+
+  private static Optional<Instant> lastRunAt(Service job) {
+    return job.scheduleStatus().isPresent()
+        ? job.scheduleStatus().get().lastRun()
+        : job.jobStatus().flatMap(Service.JobStatus::lastExecution);
   }
 
   private static String lastRun(Service job) {
     return job.scheduleStatus()
         .map(ScheduleText::last)
-        .or(
-            () ->
-                job.jobStatus()
-                    .flatMap(Service.JobStatus::lastExecution)
-                    .map(at -> ScheduleText.time("UTC", at)))
+        .or(() -> lastRunAt(job).map(at -> ScheduleText.time("UTC", at)))
         .orElse("never");
   }
 

@@ -317,6 +317,7 @@ public final class ServiceCommands {
       TaskRows.print(context, arguments, own);
       ProjectScope.noteLeftOut(
           context.console(),
+          arguments,
           ProjectScope.counted(tasks.size() - own.size(), "task", " outside project " + stack));
       return Exit.OK;
     }
@@ -391,7 +392,10 @@ public final class ServiceCommands {
               .column("Image", service -> image(service))
               .column("Ports", service -> PortRanges.of(service.ports()))
               // The names of a stack's services begin with its own.
-              .wide("Stack", service -> service.stack());
+              .wide("Stack", service -> service.stack())
+              .number("RunningTasks", ServiceRows::running)
+              .number("DesiredTasks", ServiceRows::desired)
+              .bool("Failing", ServiceRows::isFailing);
       OutputFlags.list(context, arguments, listing);
     }
 
@@ -405,19 +409,27 @@ public final class ServiceCommands {
     }
 
     private static String replicas(Service service) {
-      boolean isFailing =
-          service.serviceStatus().filter(status -> status.state().equals("failing")).isPresent();
-      return counts(service) + (isFailing ? " (failing)" : "");
+      return counts(service) + (isFailing(service) ? " (failing)" : "");
+    }
+
+    private static boolean isFailing(Service service) {
+      return service.serviceStatus().filter(status -> status.state().equals("failing")).isPresent();
+    }
+
+    private static long running(Service service) {
+      return service.serviceStatus().map(status -> status.runningTasks()).orElse(0L);
+    }
+
+    private static long desired(Service service) {
+      return service
+          .serviceStatus()
+          .map(status -> status.desiredTasks())
+          .orElse(service.spec().mode().replicas());
     }
 
     private static String counts(Service service) {
-      long running = service.serviceStatus().map(status -> status.runningTasks()).orElse(0L);
-      long desired =
-          service
-              .serviceStatus()
-              .map(status -> status.desiredTasks())
-              .orElse(service.spec().mode().replicas());
-      var counts = running + "/" + desired;
+      long desired = desired(service);
+      var counts = running(service) + "/" + desired;
       if (service.scheduleStatus().isPresent()) {
         return "%s (%s)".formatted(counts, ScheduleText.summary(service.scheduleStatus().get()));
       }

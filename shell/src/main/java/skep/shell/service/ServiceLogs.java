@@ -182,7 +182,7 @@ public final class ServiceLogs implements MergedLog.Lines {
               .count();
       parts.addAll(ProjectScope.counted(others, "service", " outside project " + stack.get()));
     }
-    ProjectScope.noteLeftOut(context.console(), parts);
+    ProjectScope.noteLeftOut(context.console(), arguments, parts);
   }
 
   @Override

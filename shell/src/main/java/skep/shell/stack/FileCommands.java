@@ -12,6 +12,7 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.client.ApiPath;
@@ -134,7 +135,9 @@ public record FileCommands(String noun) {
             .column("ID", StoredFile::id)
             .column("Name", StoredFile::name)
             .column("Created", file -> ago(createdAt(file), now))
-            .column("Updated", file -> ago(file.updatedAt(), now));
+            .column("Updated", file -> ago(file.updatedAt(), now))
+            .time("CreatedAt", file -> Optional.of(createdAt(file)))
+            .time("UpdatedAt", file -> Optional.of(file.updatedAt()));
     OutputFlags.list(context, arguments, listing);
     return Exit.OK;
   }

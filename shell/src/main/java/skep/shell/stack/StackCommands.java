@@ -163,7 +163,8 @@ public final class StackCommands {
     var listing =
         Listing.of(stacks.entrySet())
             .column("Name", stack -> stack.getKey())
-            .column("Services", stack -> stack.getValue().toString());
+            .column("Services", stack -> stack.getValue().toString())
+            .number("ServiceCount", stack -> stack.getValue());
     OutputFlags.list(
         context,
         arguments,

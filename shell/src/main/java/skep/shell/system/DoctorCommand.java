@@ -223,7 +223,10 @@ final class DoctorCommand {
         DoctorCheck.NODES,
         () -> {
           listedNodes = list(Node.class, ApiPath.of("nodes"));
-          return SwarmFindings.nodes(listedNodes);
+          return context.api().staleness().isPresent()
+              ? List.of(
+                  Finding.unknown(DoctorCheck.NODES, "only a leader knows which nodes are ready"))
+              : SwarmFindings.nodes(listedNodes);
         });
     asked(
         DoctorCheck.TUNNELS,

@@ -153,7 +153,7 @@ public record StatsCommand(CommandContext context, Arguments arguments) {
   private void show(StatsHistory history, String name) {
     var format = arguments.text("--format");
     if (!Listing.isTable(format) && !format.equals("name")) {
-      var document = JsonText.read(ModelJson.write(history));
+      var document = OutputFlags.withAge(context, JsonText.read(ModelJson.write(history)));
       context.console().data(OutputFlags.document(format, StatsHistory.class, document));
       return;
     }

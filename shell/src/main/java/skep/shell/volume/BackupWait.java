@@ -8,6 +8,7 @@ import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.client.VolumeBackups.BackupStarted;
 import skep.common.Exit;
+import skep.common.StaleReads;
 import skep.common.UserError;
 import skep.model.BackupResult;
 import skep.model.ModelJson;
@@ -57,7 +58,7 @@ record BackupWait(BackupClient client, String noun, Optional<String> ifInterrupt
     var answered = context.pacer().now();
     while (true) {
       try {
-        VolumeBackup stored = client.stored();
+        VolumeBackup stored = StaleReads.refused(client::stored);
         var result = lastResult.apply(stored).filter(last -> last.runId().equals(runId));
         if (result.isPresent()) {
           return result.get();

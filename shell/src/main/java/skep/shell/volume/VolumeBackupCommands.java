@@ -310,7 +310,8 @@ public final class VolumeBackupCommands {
             .column("Content", each -> each.isDump() ? "dump" : "files")
             .column("Volumes", each -> String.join(", ", each.volumes()))
             .column("Retention", each -> each.isPlanned() ? "plan" : "none")
-            .column("Swarm", each -> BackupSnapshot.shortId(each.swarm())));
+            .column("Swarm", each -> BackupSnapshot.shortId(each.swarm()))
+            .time("TakenAt", each -> Optional.of(each.takenAt())));
     return Exit.OK;
   }
 }

@@ -171,7 +171,16 @@ public final class VolumeCommands {
             .column("Verified", volume -> BackupText.verified(volume, context.pacer().now()))
             .wide("Driver", VolumeInfo::driver)
             .wide("Labels", volume -> VolumeText.pairs(volume.labels()))
-            .wide("Problem", VolumeInfo::problem);
+            .wide("Problem", VolumeInfo::problem)
+            .bytes("SizeBytes", VolumeText::sizeBytes)
+            .time("StandbyAt", volume -> volume.standby().flatMap(it -> it.asOf()))
+            .time(
+                "LastBackupAt",
+                volume -> volume.backup().flatMap(it -> it.last()).flatMap(it -> it.takenAt()))
+            .time(
+                "VerifiedAt",
+                volume ->
+                    volume.backup().flatMap(it -> it.verification()).flatMap(it -> it.passedAt()));
     OutputFlags.list(context, arguments, listing);
     if (!isQuiet && !arguments.has("--format")) {
       client.warn(volumes.stream().flatMap(volume -> VolumeText.warning(volume).stream()).toList());

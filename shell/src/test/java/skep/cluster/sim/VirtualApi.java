@@ -8,6 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.client.SwarmStatus.Freshness;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.cluster.api.ApiResponse.Body;
@@ -102,6 +103,11 @@ record VirtualApi(Api socket, Supplier<VirtualNode> leader) implements Api {
   @Override
   public String delete(ApiPath path, String requestId) {
     return socket.delete(path, requestId);
+  }
+
+  @Override
+  public Optional<Freshness> staleness() {
+    return socket.staleness();
   }
 
   @Override

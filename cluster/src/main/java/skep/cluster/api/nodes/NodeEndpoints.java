@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import skep.client.ReportedProblem;
 import skep.cluster.api.ApiResponse;
+import skep.cluster.api.ApiVersion;
 import skep.cluster.api.Call;
 import skep.cluster.api.ClusterReads;
 import skep.cluster.api.ClusterWrites;
@@ -36,7 +37,7 @@ public final class NodeEndpoints {
         Route.read("/nodes", NodeEndpoints::list),
         Route.read(
                 "/nodes/{id}",
-                (reads, call) -> reads.one(Node.KIND, call, node -> seen(reads.group(), node)))
+                (reads, call) -> reads.one(Node.KIND, call, node -> seen(reads, call, node)))
             .freeForOwnNode(),
         Route.write("POST", "/nodes/{id}/update", NodeEndpoints::updateNode),
         Route.write("DELETE", "/nodes/{id}", NodeEndpoints::removeNode),
@@ -51,15 +52,20 @@ public final class NodeEndpoints {
         reads.state().nodes().values().stream()
             .filter(node -> filters.match(Node.KIND, node, node.labels()))
             .filter(node -> filters.labels(NODE_LABEL, node.spec().labels()))
-            .map(node -> seen(reads.group(), ClusterReads.redacted(Node.KIND, node)))
+            .map(node -> seen(reads, call, ClusterReads.redacted(Node.KIND, node)))
             .toList());
   }
 
-  /// Adds the current leadership and reachability.
-  private static Node seen(GroupView group, Node node) {
-    return node.managerStatus()
-        .map(status -> node.withManagerStatus(Optional.of(seen(group, node, status))))
-        .orElse(node);
+  /// Adds the current leadership and reachability. Docker's clients, which name an API version,
+  /// ignore the headers that mark stale state. skep's clients get the last known state, so that an
+  /// election does not change a plan.
+  private static Node seen(ClusterReads reads, Call call, Node node) {
+    var seen =
+        node.withManagerStatus(node.managerStatus().map(it -> seen(reads.group(), node, it)));
+    var path = call.request().path();
+    return reads.isLinearizable() || ApiVersion.stripped(path).equals(path)
+        ? seen
+        : seen.withoutLeader();
   }
 
   private static ManagerStatus seen(GroupView group, Node node, ManagerStatus status) {

@@ -291,7 +291,12 @@ public final class SwarmApi {
       Answerer answerer, Call call, NodeInfo info, ManagerAccess here) {
     return switch (answerer) {
       case Answerer.Node(var handler) -> handler.answer(call);
-      case Answerer.AnyManager(var handler) -> handler.answer(here, call);
+      case Answerer.AnyManager(var handler) ->
+          LeaderStatus.of(here.group()) instanceof LeaderStatus.Led
+              ? handler.answer(here, call)
+              : handler
+                  .answer(here, call)
+                  .thenApply(it -> Managers.marked(it, here, here.knownState(), false, clock));
       case Answerer.Status(var handler) -> handler.answer(here, call);
       case Answerer.Read(var handler) -> read(handler, here, call);
       case Answerer.Leader(var handler) -> {
@@ -413,7 +418,8 @@ public final class SwarmApi {
       boolean linearizable) {
     readsAtWork.acquireUninterruptibly();
     try {
-      var response = handler.answer(new ClusterReads(state, here.group(), here.asOf()), call);
+      var response =
+          handler.answer(new ClusterReads(state, here.group(), here.asOf(), linearizable), call);
       return Managers.marked(response, here, state, linearizable, clock);
     } catch (ControlException refusal) {
       boolean isIgnorance =
