@@ -1,6 +1,7 @@
 package skep.shell;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import skep.base.Failures;
 import skep.common.Exit;
@@ -91,6 +92,11 @@ final class ScriptsAndPrompt {
     @Override
     public boolean canAskSecret() {
       return keyboard.canAskSecret();
+    }
+
+    @Override
+    public InputStream input() {
+      return isAttended() ? keyboard.input() : Keyboard.super.input();
     }
 
     @Override

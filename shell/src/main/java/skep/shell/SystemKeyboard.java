@@ -4,8 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import skep.shell.kit.Console.Keyboard;
 import skep.shell.kit.RawTerminal;
@@ -21,6 +24,17 @@ public final class SystemKeyboard implements Keyboard {
   @Override
   public boolean isAttended() {
     return console().isPresent();
+  }
+
+  @Override
+  public InputStream input() {
+    try {
+      // If standard input was closed, the JVM's first file has taken its descriptor.
+      var modules = Path.of(System.getProperty("java.home"), "lib", "modules");
+      return Files.isSameFile(Path.of("/dev/stdin"), modules) ? Keyboard.super.input() : System.in;
+    } catch (IOException _) {
+      return System.in;
+    }
   }
 
   @Override

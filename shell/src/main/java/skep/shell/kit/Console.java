@@ -2,6 +2,7 @@ package skep.shell.kit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.Map;
 import java.util.Optional;
@@ -194,6 +195,11 @@ public record Console(
     /// All lines of it, up to 64 KiB.
     default String pipedText() {
       return piped();
+    }
+
+    /// The standard input for a command in a container. The caller does not close it.
+    default InputStream input() {
+      return InputStream.nullInputStream();
     }
   }
 

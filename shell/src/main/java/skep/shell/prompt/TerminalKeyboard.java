@@ -1,6 +1,7 @@
 package skep.shell.prompt;
 
 import java.io.IOException;
+import java.io.InputStream;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
 import org.jline.reader.UserInterruptException;
@@ -20,6 +21,11 @@ final class TerminalKeyboard implements Keyboard {
   @Override
   public boolean isAttended() {
     return true;
+  }
+
+  @Override
+  public InputStream input() {
+    return System.in;
   }
 
   @Override
