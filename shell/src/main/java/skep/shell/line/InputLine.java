@@ -11,7 +11,7 @@ import java.util.Optional;
 /// line continues after a backslash, in open quotes and after a final `|`, `&&` or `||`.
 ///
 /// @param words of the command; empty for `!COMMAND`
-/// @param answers `< FILE`: its first line answers what the command asks
+/// @param answers `< FILE`: the input of `exec` and `run`; its first line answers any question
 /// @param shell the part for `/bin/sh`, as it was written; for `!COMMAND` the whole command
 /// @param problem why this line cannot run; the words before it are kept, for completion
 /// @param number of its first line, from 1
@@ -266,6 +266,12 @@ public record InputLine(
         incomplete("a command must follow |", number);
       }
       shell = Optional.of(new Word(source.substring(start, at).strip(), start, at));
+      var input = ShellRest.input(source.substring(start, at));
+      if (input.isPresent() && !words.isEmpty() && problem.isEmpty()) {
+        at = start + input.get();
+        answers();
+        at = shell.orElseThrow().end();
+      }
     }
 
     private boolean isFinalAmpersand() {

@@ -177,11 +177,13 @@ public final class LineShell {
       if (docker.isPresent()) {
         return local.run(engineCommand(docker.get()), console);
       }
-      var answered = line.answers().map(file -> answeredBy(file.text(), console)).orElse(console);
       var command = words.expanded(line.words().stream().map(InputLine.Word::text).toList());
-      return shell.isEmpty()
-          ? command(command, answered)
-          : local.run(to -> command(command, to), shell.get(), answered);
+      try (var in = line.answers().map(file -> open(file.text())).orElse(null)) {
+        var answered = in == null ? console : console.with(new FileKeyboard(firstLine(in), in));
+        return shell.isEmpty()
+            ? command(command, answered)
+            : local.run(to -> command(command, to), shell.get(), answered);
+      }
     } catch (UserError e) {
       return show(e, console);
     } catch (IOException e) {
@@ -223,17 +225,21 @@ public final class LineShell {
     }
   }
 
-  /// `< FILE`
-  private static Console answeredBy(String file, Console console) {
-    try (var lines = Files.newBufferedReader(path(file))) {
-      var answer = Optional.ofNullable(lines.readLine()).orElse("");
-      return console.with(new FileKeyboard(answer));
-    } catch (IOException e) {
-      throw UserError.unreadable(file, e, "");
+  /// Leaves the line in the stream, because a named pipe cannot be read twice.
+  private static String firstLine(InputStream in) throws IOException {
+    var line = new ByteArrayOutputStream();
+    in.mark(ScriptRunner.LONGEST_LINE + 1);
+    for (int b = in.read();
+        b >= 0 && b != '\n' && b != '\r' && line.size() < ScriptRunner.LONGEST_LINE;
+        b = in.read()) {
+      line.write(b);
     }
+    in.reset();
+    return line.toString(StandardCharsets.UTF_8);
   }
 
-  private record FileKeyboard(String answer) implements Keyboard {
+  /// `< FILE`
+  private record FileKeyboard(String answer, @Override InputStream input) implements Keyboard {
     @Override
     public String line(String prompt) {
       return answer;
@@ -273,7 +279,7 @@ public final class LineShell {
     }
   }
 
-  /// A script's bytes.
+  /// The bytes of a script or of `< FILE`.
   ///
   /// @throws UserError when it cannot be read
   public static InputStream open(String file) {
@@ -387,7 +393,8 @@ public final class LineShell {
     /// Nothing is run when the shell cannot read `rest` or cannot open a file it names.
     ///
     /// @param rest pipes and redirections
-    /// @return the exit code of the command if it failed, else of the shell
+    /// @return the exit code of the command if it failed and no `||` handles that, else of the
+    ///   shell
     int run(Command command, String rest, Console console) throws IOException, InterruptedException;
 
     /// A command of skep that still needs a console.

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import skep.base.Directories;
 import skep.base.Subprocess;
+import skep.common.Exit;
 import skep.shell.kit.Command;
 import skep.shell.kit.Console;
 import skep.shell.kit.TerminalProgram;
@@ -23,12 +24,19 @@ import skep.shell.line.LineShell.LocalShell;
 /// `/bin/sh`, with this process's own terminal where a command prints to it.
 public final class ProcessShell implements LocalShell {
 
+  /// Exits with the code of the command of skep, or with 1 if skep ended without leaving one. The
+  /// code is the target of a link, which appears at once and needs no block of a full disk.
+  private static final String STATUS = "(exit \"$(readlink \"$1/status\" || echo 1)\") ";
+
   /// Stands for the command of skep in the shell: prints what comes through two named pipes in the
   /// directory `$1`. It runs, and removes the file `waiting`, only once the shell has read the
   /// whole line and opened its files. The trap keeps the shell alive if the line puts it in the
-  /// background.
+  /// background. It fails if the command does, or if the output cannot be written.
   private static final String STAND_IN =
-      "trap wait EXIT; { rm \"$1/waiting\"; cat \"$1/errors\" >&2 & cat \"$1/output\"; wait; } ";
+      "trap wait EXIT; { rm \"$1/waiting\"; cat \"$1/errors\" >&2 & cat \"$1/output\";"
+          + " skep_written=$?; wait; "
+          + STATUS
+          + "&& (exit $skep_written); } ";
 
   @Override
   public int run(String command, Console console) throws IOException, InterruptedException {
@@ -48,7 +56,10 @@ public final class ProcessShell implements LocalShell {
           .inheritStreams()
           .run()
           .requireExit();
-      var program = TerminalProgram.shell(STAND_IN + rest, directory.toString());
+      // A pipe hides the stand-in's failure, and not every /bin/sh has `pipefail`.
+      var line = new StringBuilder(rest);
+      ShellRest.condition(rest).ifPresent(at -> line.insert(at, " && " + STATUS));
+      var program = TerminalProgram.shell(STAND_IN + line, directory.toString());
       // `less` behind a command: it leaves at once if all fits, and keeps the screen
       program.environmentDefault("LESS", "FIRX");
       var shell = new Running(program, console);
@@ -61,13 +72,17 @@ public final class ProcessShell implements LocalShell {
             command.run(
                 new Console(
                     pipes.output, pipes.errors, false, console.environment(), console.keyboard()));
+        pipes.output.flush();
+        int status = Thread.currentThread().isInterrupted() ? Exit.INTERRUPTED.code() : exit;
+        Files.createSymbolicLink(directory.resolve("status"), Path.of(String.valueOf(status)));
       }
       boolean isInterrupted = Thread.interrupted();
       int code = shell.await();
       if (isInterrupted) {
         Thread.currentThread().interrupt();
       }
-      return exit == 0 ? code : exit;
+      boolean isHandled = exit != Exit.INTERRUPTED.code() && ShellRest.handlesFailure(rest);
+      return exit == 0 || isHandled ? code : exit;
     } finally {
       Directories.deleteTree(directory);
     }

@@ -91,6 +91,39 @@ class LineShellTest {
     new Lined().script("fail 3; lines a", true).prints("a\n");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      quoteCharacter = '~',
+      textBlock =
+          """
+          fail 3 > /dev/null && echo moved, ~~, 3
+          lines a > /dev/null && echo moved, moved, 0
+          fail 3 > /dev/null || echo $?, 3, 0
+          fail 3 > /dev/null 2>&1 || exit 7, ~~, 7
+          fail 3 > /dev/null && echo moved || echo kept, kept, 0
+          fail 3 > /dev/null; echo $?, 3, 3
+          fail 3 > /dev/null; false || true, ~~, 3
+          fail 3 > /dev/null # || true, ~~, 3
+          fail 130 > /dev/null || true, ~~, 130
+          lines a > /dev/full && echo moved, ~~, 1
+          endless > /dev/full && echo moved, ~~, 1
+          fail 3 | gzip > /dev/null && echo moved, ~~, 3
+          fail 3 | cat > $(echo /dev/null | cat) && echo moved, ~~, 3
+          fail 3 | cat > "$(echo "/dev/null")" && echo moved, ~~, 3
+          fail 3 | cat | cat || echo $?, 3, 0
+          fail 3 | echo \\|\\| "&&" '||', || && ||, 3
+          lines a | echo "$(echo "a && b")", a && b, 0
+          lines a | echo ${unset:-a && b}, a && b, 0
+          lines a | grep b || echo $?, 1, 0
+          endless | head -1 > /dev/null && echo enough, enough, 0
+          endless | { read x && echo $x; }, y, 0
+          endless | (read x && echo $x), y, 0
+          endless | while read x && true; do echo $x; break; done, y, 0
+          """)
+  void the_rest_of_a_line_sees_the_exit_code(String line, String printed, int exit) {
+    new Lined().line(line).exits(exit).prints(printed.isEmpty() ? "" : printed + "\n");
+  }
+
   @Test
   void a_script_waits_for_its_jobs() throws Exception {
     new Lined()
