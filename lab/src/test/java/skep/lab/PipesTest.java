@@ -72,6 +72,7 @@ final class PipesTest {
         sh(
             """
             skep exec -i web cat < random | cmp - random
+            skep run -T web cat < random | cmp - random
             skep exec -i web head -c 3 < random | wc -c
             skep exec web yes | head -n 1
             skep exec -t web tty | cut -c 1-9

@@ -3,6 +3,7 @@ package skep.shell.kit;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.commons.io.input.CloseShieldInputStream;
 import skep.base.Subprocess;
 
 /// Checks whether standard input and output are terminals.
@@ -30,6 +32,24 @@ public final class Terminals {
     }
   }
 
+  /// Whether `in` is this process's standard input, and that is a terminal.
+  public static boolean isTyped(InputStream in) {
+    return in.equals(System.in) && isTerminal(0);
+  }
+
+  /// A view of `in` whose `close` leaves `in` open. On a terminal it also ends a waiting read,
+  /// which would otherwise take the next line that is typed.
+  public static InputStream borrow(InputStream in) {
+    for (var device : isTyped(in) ? List.of("/dev/stdin", "/dev/tty") : List.<String>of()) {
+      try {
+        return Files.newInputStream(Path.of(device));
+      } catch (IOException _) {
+        // After `su`, the terminal's own device belongs to another user.
+      }
+    }
+    return CloseShieldInputStream.wrap(in);
+  }
+
   /// Whether this process may use its terminal: false for a background job of a shell. True where
   /// that is unknown.
   public static boolean isForeground() {
@@ -39,7 +59,9 @@ public final class Terminals {
       var fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
       return fields[2].equals(fields[5]);
     } catch (IOException _) {
-      return true;
+      var state =
+          Subprocess.system("ps", "-o", "stat=", "-p", "" + ProcessHandle.current().pid()).run();
+      return !state.isOk() || state.stdout().contains("+");
     }
   }
 

@@ -1,5 +1,6 @@
 package skep.shell.line;
 
+import java.io.InputStream;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -8,10 +9,13 @@ import java.util.function.ToIntFunction;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.shell.kit.Console;
+import skep.shell.kit.Terminals;
 
 /// The commands that a shell started with `&`. A finished job keeps its exit code for `fg`.
 public final class BackgroundJobs {
   private record Job(int number, String text, Thread thread, AtomicInteger exit) {}
+
+  private record JobKeyboard(@Override InputStream input) implements Console.Keyboard {}
 
   private final TreeMap<Integer, Job> jobs = new TreeMap<>();
   private BiFunction<String, Console, Console> output = (_, console) -> console;
@@ -25,9 +29,9 @@ public final class BackgroundJobs {
   synchronized void start(String text, Console caller, ToIntFunction<Console> work) {
     int number = jobs.isEmpty() ? 1 : jobs.lastKey() + 1;
     var prefix = "[" + number + "] ";
-    var detached =
-        new Console(
-            caller.out(), caller.err(), false, caller.environment(), Console.Keyboard.NOBODY);
+    var in = caller.keyboard().input();
+    var keyboard = Terminals.isTyped(in) ? Console.Keyboard.NOBODY : new JobKeyboard(in);
+    var detached = new Console(caller.out(), caller.err(), false, caller.environment(), keyboard);
     var console = output.apply(prefix, detached);
     var notices = output.apply("", detached);
     var exit = new AtomicInteger(Exit.FAILED.code());

@@ -52,6 +52,7 @@ final class ExecTransfer {
     try (stream;
         var input =
             new ExecInput(
+                context.console().keyboard().input(),
                 (bytes, _, isEnd) ->
                     send(
                         channel,
@@ -69,7 +70,7 @@ final class ExecTransfer {
         stream.writeText(opening);
       }
       input.start(hasInput, isTty);
-      return print(context, channel);
+      return print(context, channel, input);
     } catch (IOException e) {
       return Optional.of(failed(context, e));
     } finally {
@@ -99,7 +100,7 @@ final class ExecTransfer {
     }
   }
 
-  private static Optional<Exit> print(CommandContext context, ExecChannel channel)
+  private static Optional<Exit> print(CommandContext context, ExecChannel channel, ExecInput input)
       throws IOException {
     var console = context.console();
     // An error means that the reader has gone, as with `| head`.
@@ -120,7 +121,7 @@ final class ExecTransfer {
         default -> {} // of a later version
       }
     }
-    return Optional.of(Exit.OK);
+    return Optional.of(input.exitWithoutReader());
   }
 
   private static void write(PrintStream to, Packet packet) {

@@ -1,6 +1,5 @@
 package skep.shell.service;
 
-import static skep.shell.kit.Command.Option.flag;
 import static skep.shell.kit.Command.Option.many;
 import static skep.shell.kit.Command.Option.value;
 
@@ -16,6 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.commons.io.input.CloseShieldInputStream;
+import skep.base.Closeables;
 import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.ApiPath;
@@ -36,6 +37,7 @@ import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Failure;
 import skep.shell.kit.RawTerminal;
+import skep.shell.kit.Terminals;
 
 /// `skep service exec`: runs a command in a task's container, wherever that is, and ends with the
 /// command's own exit code.
@@ -48,6 +50,7 @@ public final class ServiceExec {
   private final CommandContext context;
   private final String taskId;
   private final String execId;
+  private volatile String inputFailure = "";
 
   private ServiceExec(CommandContext context, String taskId, String execId) {
     this.context = context;
@@ -60,13 +63,17 @@ public final class ServiceExec {
         .takes(new Positionals("TASK|SERVICE COMMAND [ARG...]", 2, Integer.MAX_VALUE, true))
         .flags(
             many("--env", "-e", "Set environment variables"),
-            flag("--interactive", "-i", "Send standard input to the command"),
-            flag("--tty", "-t", "Give the command a terminal"),
+            ExecStreams.INTERACTIVE,
+            ExecStreams.NO_TTY,
+            ExecStreams.TTY,
             value(
                 "--user", "-u", "string", "Username or UID (format: \"<name|uid>[:<group|gid>]\")"),
             value("--workdir", "-w", "string", "Working directory inside the container"))
         .lacks("--detach! --privileged! --env-file --detach-keys")
-        .examples("skep service exec -it web.1 sh", "skep service exec web.2 cat /etc/hostname")
+        .examples(
+            "skep service exec web.1 sh",
+            "skep service exec web.2 cat /etc/hostname",
+            "skep service exec -T db psql -U postgres < dump.sql")
         .changesProject()
         .secrets("--env")
         .runs(ServiceExec::run);
@@ -77,17 +84,17 @@ public final class ServiceExec {
     if (words.get(1).startsWith("-") && !words.get(1).equals("--")) {
       throw misplacedOption("exec", words);
     }
-    checkTerminal(context, arguments);
+    var streams = ExecStreams.of(arguments, context.console());
     var task = TaskTarget.find(context, words.getFirst());
     var spec =
         new ExecSpec(
             command(words),
-            arguments.isOn("--tty"),
-            arguments.isOn("--interactive"),
+            streams.isTty(),
+            streams.hasInput(),
             arguments.texts("--env"),
             arguments.text("--user"),
             arguments.text("--workdir"));
-    return run(context, task, spec);
+    return streams.watching(context.console(), () -> run(context, task, spec));
   }
 
   /// For an option that stands after the name of the service.
@@ -95,15 +102,6 @@ public final class ServiceExec {
     return UserError.usage(
         "options go first: %s would be taken for the command".formatted(words.get(1)),
         "write `skep %s [OPTIONS] %s COMMAND`".formatted(verb, words.getFirst()));
-  }
-
-  /// @throws UserError when the command is to have a terminal, and there is none
-  static void checkTerminal(CommandContext context, Arguments arguments) {
-    boolean isTyped = arguments.isOn("--tty") && arguments.isOn("--interactive");
-    if (isTyped && !context.console().isTerminal()) {
-      throw UserError.usage(
-          "the input device is not a TTY", "leave out --tty, or run it in a terminal");
-    }
   }
 
   /// The command after the name of a service or task. As for kubectl, `--` may stand before it.
@@ -135,11 +133,18 @@ public final class ServiceExec {
   private Exit attach(boolean isTty, boolean hasInput) {
     var terminal = isTty && hasInput ? RawTerminal.open() : Optional.<RawTerminal>empty();
     try (var feed = context.api().stream(path("exec"));
-        var input = new ExecInput(this::send, this::resize, terminal.isPresent(), CHUNK, _ -> {})) {
+        var input =
+            new ExecInput(
+                context.console().keyboard().input(),
+                this::send,
+                this::resize,
+                terminal.isPresent(),
+                CHUNK,
+                why -> inputFailure = why)) {
       if (hasInput || isTty) {
         input.start(hasInput, isTty);
       }
-      return output(feed);
+      return output(feed, input);
     } catch (InterruptedException _) {
       return Exit.INTERRUPTED;
     } finally {
@@ -153,11 +158,14 @@ public final class ServiceExec {
     return ApiPath.of(segments.toArray(String[]::new)).with("exec", execId);
   }
 
-  private Exit output(LineFeed feed) throws InterruptedException {
+  private Exit output(LineFeed feed, ExecInput input) throws InterruptedException {
     var console = context.console();
     // An error means that the reader has gone, as with `| head`.
     while (!console.out().checkError()) {
       var json = feed.next(POLL);
+      if (!inputFailure.isEmpty()) {
+        throw lost(inputFailure);
+      }
       if (json.isEmpty()) {
         if (feed.ended().isPresent()) {
           throw lost(feed.ended().get());
@@ -177,7 +185,7 @@ public final class ServiceExec {
         default -> throw lost(line.text());
       }
     }
-    return Exit.OK;
+    return input.exitWithoutReader();
   }
 
   static UserError lost(String why) {
@@ -206,6 +214,7 @@ public final class ServiceExec {
           return false; // it has ended, and its output says how
         }
       } catch (UnreachableException e) {
+        inputFailure = "cannot send standard input: " + Failures.message(e);
         return false;
       }
       context.pacer().pause(Duration.ofMillis(20));
@@ -232,12 +241,14 @@ public final class ServiceExec {
     private static final long POLL_MS = 10;
     private static final long SIZE_MS = 500;
 
+    private final InputStream in;
     private final Sender sender;
     private final Consumer<RawTerminal.Size> sizes;
     private final boolean isTerminal;
     private final int chunk;
     private final Consumer<String> onFailure;
     private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile boolean isPartlySent;
 
     /// Takes input.
     @FunctionalInterface
@@ -250,11 +261,13 @@ public final class ServiceExec {
     /// @param chunk most bytes to send at once
     /// @param onFailure receives the reason why the input cannot be read
     ExecInput(
+        InputStream in,
         Sender sender,
         Consumer<RawTerminal.Size> sizes,
         boolean isTerminal,
         int chunk,
         Consumer<String> onFailure) {
+      this.in = isTerminal ? CloseShieldInputStream.wrap(in) : Terminals.borrow(in);
       this.chunk = chunk;
       this.onFailure = onFailure;
       this.sender = sender;
@@ -271,19 +284,30 @@ public final class ServiceExec {
       }
     }
 
+    /// A reader that has had enough, such as `head`, is a failure only if it cuts the input short.
+    Exit exitWithoutReader() {
+      if (isPartlySent) {
+        throw lost("its output was closed before all input was sent");
+      }
+      return Exit.OK;
+    }
+
     private void copy() {
       var buffer = new byte[chunk];
       long at = 0;
       try {
-        for (int n = read(System.in, buffer); closed.getCount() > 0; n = read(System.in, buffer)) {
+        for (int n = read(buffer); closed.getCount() > 0; n = read(buffer)) {
           boolean isEnd = n < 0;
+          isPartlySent = !isEnd;
           if (!sender.send(Arrays.copyOf(buffer, Math.max(0, n)), at, isEnd) || isEnd) {
             return;
           }
           at += n;
         }
       } catch (IOException e) {
-        onFailure.accept("cannot read standard input: " + Failures.message(e));
+        if (closed.getCount() > 0) {
+          onFailure.accept("cannot read standard input: " + Failures.message(e));
+        }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
@@ -291,7 +315,7 @@ public final class ServiceExec {
 
     /// From a terminal only what is there: a read that waits would take the first key that is typed
     /// after the command has ended.
-    private int read(InputStream in, byte[] buffer) throws IOException, InterruptedException {
+    private int read(byte[] buffer) throws IOException, InterruptedException {
       while (isTerminal && in.available() == 0) {
         if (closed.await(POLL_MS, TimeUnit.MILLISECONDS)) {
           return -1;
@@ -318,6 +342,7 @@ public final class ServiceExec {
     @Override
     public void close() {
       closed.countDown();
+      Closeables.closeQuietly(in);
     }
   }
 }

@@ -98,9 +98,10 @@ public final class ServiceRun {
         .flags(
             ENTRYPOINT,
             many("--env", "-e", "Set environment variables"),
-            flag("--interactive", "-i", "Send standard input to the command"),
+            ExecStreams.INTERACTIVE,
+            ExecStreams.NO_TTY,
             flag("--rm", "", "Remove the container afterwards (the default)"),
-            flag("--tty", "-t", "Give the command a terminal"),
+            ExecStreams.TTY,
             value(
                 "--timeout",
                 "duration",
@@ -121,10 +122,12 @@ public final class ServiceRun {
     if (List.of("-it", "-ti").contains(words.get(1))) {
       throw ServiceExec.misplacedOption("run", words);
     }
-    boolean isAttached = arguments.isOn("--interactive") || arguments.isOn("--tty");
-    if (isAttached) {
-      ServiceExec.checkTerminal(context, arguments);
-    }
+    var streams = ExecStreams.of(arguments, context.console());
+    return streams.watching(context.console(), () -> run(context, arguments, streams));
+  }
+
+  private static Exit run(CommandContext context, Arguments arguments, ExecStreams streams) {
+    var words = arguments.positionals();
     var service = withServingSpec(context, context.get("services", words.getFirst()));
     var command = ServiceExec.command(words);
     var spec = spec(RunVolumes.spec(context, service), command, arguments.texts("--env"));
@@ -136,14 +139,18 @@ public final class ServiceRun {
               CONTAINER + ".PullOptions.RegistryAuth",
               RegistryAuth.of(image, context.console().environment()));
     }
-    boolean hasInput = arguments.isOn("--interactive");
-    boolean isTty = arguments.isOn("--tty");
+    boolean hasInput = streams.hasInput();
+    boolean isTty = streams.isTty();
     var limit = ConvergenceWait.timeout(arguments);
-    var older = isAttached ? nodesWithoutInput(context) : List.<Node>of();
+    var older = hasInput || isTty ? nodesWithoutInput(context) : List.<Node>of();
     if (older.isEmpty()) {
       return attached(context, spec, limit, hasInput, isTty, false);
     }
     if (!older.stream().allMatch(ServiceRun::isSimulated)) {
+      if (streams.isDefault()) {
+        // A terminal that nobody asked for must not cost the entrypoint.
+        return attached(context, spec, limit, false, false, false);
+      }
       context.warn(
           "warning: with the skep on %s, -i and -t skip the entrypoint; `skep bootstrap apply` upgrades it"
               .formatted(older.getFirst().name()));
