@@ -18,6 +18,7 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.WorkingDirectory;
 import skep.ingress.proxy.ProxyMain;
+import skep.shell.Commands;
 import skep.shell.ContextFlag;
 import skep.shell.NodeEntries;
 import skep.shell.ProcessOutput;
@@ -28,6 +29,7 @@ import skep.shell.context.DaemonEndpoint;
 import skep.shell.context.KeeperProcess;
 import skep.shell.kit.Console;
 import skep.shell.kit.QuorumFlag;
+import skep.shell.kit.Shell;
 import skep.shell.kit.Terminals;
 import skep.shell.system.BuildVersion;
 import skep.view.SafeText;
@@ -104,6 +106,7 @@ public final class Main {
     } catch (UserError e) {
       console.warn("error: " + e.getMessage());
       console.warn("hint:  " + e.hint());
+      Shell.printRefusal(Commands.table(), ContextFlag.without(words), console, e);
       System.exit(e.exit().code());
       throw e;
     }

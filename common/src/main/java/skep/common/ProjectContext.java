@@ -2,7 +2,9 @@ package skep.common;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.Supplier;
 import skep.client.ApiPath;
+import skep.client.StackDocument.StackChanges;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.text.JsonText;
@@ -90,6 +92,11 @@ public interface ProjectContext extends PlanContext {
   @Override
   default <T> T answer(Question<T> question) {
     return question.ask(this);
+  }
+
+  /// Sends the request that makes a release. A caller that reports the release observes it here.
+  default StackChanges deploying(Supplier<StackChanges> write) {
+    return write.get();
   }
 
   /// @return the response; nothing when it is empty

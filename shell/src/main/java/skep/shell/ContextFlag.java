@@ -45,7 +45,7 @@ public final class ContextFlag {
   }
 
   /// The line without the flag and its value.
-  static List<String> without(List<String> typed) {
+  public static List<String> without(List<String> typed) {
     var line = first(typed);
     var word = line.isEmpty() ? "" : line.getFirst();
     int length = word.equals(FLAG) ? 2 : word.startsWith(FLAG + "=") ? 1 : 0;

@@ -22,6 +22,7 @@ import skep.shell.context.DaemonEndpoint;
 import skep.shell.context.DockerOverSsh;
 import skep.shell.kit.Console;
 import skep.shell.kit.QuorumFlag;
+import skep.shell.kit.Shell;
 import skep.shell.line.Builtins.Builtin;
 import skep.shell.line.LastKnown;
 import skep.shell.line.LineShell.CommandRunner;
@@ -150,6 +151,9 @@ final class CurrentContext implements CommandRunner, Swarms {
     try {
       var call = QuorumFlag.leading(line, here(console));
       return runInContext(call.words(), call.console());
+    } catch (UserError e) {
+      Shell.printRefusal(Commands.table(), ContextFlag.without(line), console, e);
+      throw e;
     } finally {
       inJobs.addAndGet(-weight);
     }

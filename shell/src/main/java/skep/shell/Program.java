@@ -41,6 +41,7 @@ import skep.shell.context.DaemonLink;
 import skep.shell.context.TrainingLogin;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.CommandContext.DaemonStarter;
+import skep.shell.kit.CommandResult;
 import skep.shell.kit.CommandTable;
 import skep.shell.kit.Console;
 import skep.shell.kit.Console.Keyboard;
@@ -207,7 +208,8 @@ public final class Program {
         starter(api, pacer, own),
         new NodeEntries(own, own.environment(), version, demo),
         version,
-        new Caller(this, shell));
+        new Caller(this, shell),
+        new CommandResult());
   }
 
   /// The program that runs a command, and the shell in which it does, if any.

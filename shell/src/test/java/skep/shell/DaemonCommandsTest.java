@@ -63,6 +63,31 @@ class DaemonCommandsTest {
   }
 
   @Test
+  void why_prints_one_object_or_nothing_if_the_launcher_has_to_run_it() throws Exception {
+    var found = ran("why web --format json");
+    assertThat(found.out).hasLineCount(1).contains("\"Healthy\":", "\"ExitCode\":0");
+    assertThat(found.err).contains("tasks run");
+    assertThat(ran("why nosuch --format json").out).hasLineCount(1).contains("\"ExitCode\":3");
+
+    // The sample swarm ignores filters, so every name would be that of a stack.
+    reads =
+        new ReadAccess() {
+          @Override
+          public CompletableFuture<ApiResponse> get(String pathAndQuery) {
+            return CompletableFuture.completedFuture(ApiResponse.rawJson(200, "[]"));
+          }
+
+          @Override
+          public Optional<LocalCopy> copy() {
+            return swarm.reads().copy();
+          }
+        };
+    var shortName = printed("why db --format json", Map.of("project", "?"));
+    assertThat(shortName.isElsewhere).isTrue();
+    assertThat(shortName.out).isEmpty();
+  }
+
+  @Test
   void tab_offers_names() throws Exception {
     assertThat(ran("__complete -- service rm w").out).startsWith("web\t");
   }

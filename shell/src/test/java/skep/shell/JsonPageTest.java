@@ -26,6 +26,9 @@ final class JsonPageTest {
   /// From `StatusCommandTest`, because the transcripts' swarm has no project.
   private static final Path STATUS = Path.of("src/test/resources/status/status-json.txt");
 
+  /// `JsonResultsTest` holds these to what the commands print.
+  private static final Path RESULTS = Path.of("src/test/resources/results");
+
   private static final Pattern PRINTED =
       Pattern.compile("(?m)^\\$ (skep .* --format json)\n((?:[\\[{].*\n)+)(?:! .*\n)*exit 0$");
 
@@ -50,8 +53,9 @@ final class JsonPageTest {
         unknown values are absent or empty. `inspect` prints Docker's objects without unset fields, so its lists show an example.
         `[]` stands for each element of a list, and `*` for your own keys. This page is generated from the commands' output.
         """);
-    try (var files = Files.list(TRANSCRIPTS)) {
-      var all = Stream.concat(files, Stream.of(STATUS));
+    try (var files = Files.list(TRANSCRIPTS);
+        var results = Files.list(RESULTS)) {
+      var all = Stream.concat(files, Stream.concat(Stream.of(STATUS), results));
       for (var file : all.sorted(Comparator.comparing(Path::getFileName)).toList()) {
         var printed = PRINTED.matcher(Files.readString(file, UTF_8));
         while (printed.find()) {

@@ -99,7 +99,8 @@ public final class StepExecutor {
         references.forEach(reference -> swarm.tag(context, reference));
       }
       case UpStep.Deploy(var write) -> {
-        var sent = write.send(up.map(it -> it.target().caller()).orElse(context));
+        var caller = up.map(it -> it.target().caller()).orElse(context);
+        var sent = caller.deploying(() -> write.send(caller));
         up.ifPresent(it -> it.target().afterWrite(sent));
         changes = Optional.of(sent);
       }

@@ -25,12 +25,14 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
+import skep.shell.kit.CommandResult;
 import skep.shell.kit.Confirmation;
 import skep.shell.project.CommandProject;
 import skep.shell.project.ProjectFlags;
 import skep.shell.volume.BackupFlags;
 import skep.shell.volume.BackupRound;
 import skep.spec.ProjectBackup;
+import skep.text.Value;
 
 /// `skep backup`: `volume backup` and `volume verify` for all volumes of a project.
 public final class ProjectBackupCommand {
@@ -50,6 +52,8 @@ public final class ProjectBackupCommand {
             ProjectFlags.FILE,
             ProjectFlags.DIRECTORY,
             ProjectFlags.NAME,
+            CommandResult.OF_BACKUP,
+            flag("--no-wait", "", "Exit when the last volume's backup has begun"),
             flag("--setup", "", "Ask for a repository, try it, and print the Compose file's lines"),
             flag(
                 "--write", "", "Setup: add the lines to the Compose file instead of printing them"),
@@ -75,7 +79,11 @@ public final class ProjectBackupCommand {
       BackupFlags.refuse(arguments, names, "without --setup");
       BackupFlags.refuse(arguments, List.of("write"), "without --setup");
     }
+    if (arguments.isOn("--no-wait")) {
+      BackupFlags.refuse(arguments, List.of("setup", "verify"), "with --no-wait");
+    }
     var project = open(context, arguments);
+    context.result().put("Project", Value.of(project.stack()));
     var user = DeployRights.deployer(context);
     if (user.isPresent()) {
       throw new UserError(
@@ -110,9 +118,10 @@ public final class ProjectBackupCommand {
           "");
     }
     var round = new BackupRound(context, new TreeMap<>());
-    for (var volume : planned.named(arguments.positionals())) {
-      round.backUp(volume.name(), () -> planOwner(context, volume), true);
-    }
+    round.backUpAll(
+        planned.named(arguments.positionals()),
+        volume -> planOwner(context, volume),
+        !arguments.isOn("--no-wait"));
     if (arguments.isOn("--verify")) {
       round.verify();
     }

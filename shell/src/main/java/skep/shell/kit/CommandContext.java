@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import skep.client.StackDocument.StackChanges;
 import skep.common.Api;
 import skep.common.Pacer;
 import skep.common.ProjectContext;
@@ -20,7 +21,8 @@ public record CommandContext(
     DaemonStarter daemonStarter,
     NodeEntry nodeEntry,
     Supplier<String> release,
-    ContextListener listener)
+    ContextListener listener,
+    CommandResult result)
     implements ProjectContext {
   private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(5);
 
@@ -32,17 +34,40 @@ public record CommandContext(
       DaemonStarter daemonStarter,
       NodeEntry nodeEntry,
       Supplier<String> release) {
-    this(console, api, pacer, daemonStarter, nodeEntry, release, ContextListener.NONE);
+    this(
+        console,
+        api,
+        pacer,
+        daemonStarter,
+        nodeEntry,
+        release,
+        ContextListener.NONE,
+        new CommandResult());
   }
 
   /// The same command with another place for its output.
   public CommandContext with(Console other) {
-    return new CommandContext(other, api, pacer, daemonStarter, nodeEntry, release, listener);
+    return new CommandContext(
+        other, api, pacer, daemonStarter, nodeEntry, release, listener, result);
   }
 
   /// The same command with another way to the swarm.
   public CommandContext with(Api other) {
-    return new CommandContext(console, other, pacer, daemonStarter, nodeEntry, release, listener);
+    return new CommandContext(
+        console, other, pacer, daemonStarter, nodeEntry, release, listener, result);
+  }
+
+  /// The same command with `wanted` as its only output; its text goes to stderr.
+  CommandContext with(CommandResult wanted) {
+    var err = console.err();
+    var text = new Console(err, err, false, environment(), console.keyboard()).forPerson();
+    return new CommandContext(
+        text, api, pacer, daemonStarter, nodeEntry, release, listener, wanted);
+  }
+
+  @Override
+  public StackChanges deploying(Supplier<StackChanges> write) {
+    return result.isWanted() ? new ReleaseReport(this).send(write) : write.get();
   }
 
   /// The same command with requests that are repeated within its timeout. Compose's `--timeout` is
@@ -70,7 +95,7 @@ public record CommandContext(
   /// The same command with the requests and pauses of `other`.
   public CommandContext through(ProjectContext other) {
     return new CommandContext(
-        console, other.api(), other.pacer(), daemonStarter, nodeEntry, release, listener);
+        console, other.api(), other.pacer(), daemonStarter, nodeEntry, release, listener, result);
   }
 
   @Override

@@ -73,7 +73,9 @@ public final class DryRunFlag {
             context.pacer(),
             () -> {},
             context.nodeEntry(),
-            context.release());
+            context.release(),
+            ContextListener.NONE,
+            context.result());
     try {
       return command.handler().run(dry, arguments);
     } catch (PassedOnExit _) {

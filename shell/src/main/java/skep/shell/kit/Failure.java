@@ -71,7 +71,7 @@ public record Failure(Exit exit, String text, String hint, boolean fromDaemon) {
     return hint.isEmpty() ? first : first + "hint:  " + hint + "\n";
   }
 
-  private String fullMessage() {
+  public String fullMessage() {
     return ApiException.withoutRpcPrefix(text);
   }
 

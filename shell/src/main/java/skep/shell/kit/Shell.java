@@ -3,6 +3,7 @@ package skep.shell.kit;
 import java.nio.file.InvalidPathException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
@@ -50,6 +51,42 @@ public final class Shell {
 
   /// Runs one command line and returns its exit code.
   public int run(List<String> words) {
+    var wanted = resultOf(table, words);
+    if (wanted.isEmpty()) {
+      return exitCode(words);
+    }
+    var result = wanted.get();
+    var console = context.console();
+    try (var _ = context.pacer().onExit(() -> result.print(console, SystemPacer.signalExit()))) {
+      int exit = new Shell(table, context.with(result), names, role).exitCode(words);
+      result.print(console, exit);
+      return exit;
+    } catch (RuntimeException bug) {
+      // A daemon hands a reading command back in this way, and the launcher runs it again.
+      if (!isReading(table, words)) {
+        result.fail(new Failure(Exit.FAILED, "this is a bug in skep: " + bug, "", false));
+        result.print(console, Exit.FAILED.code());
+      }
+      throw bug;
+    }
+  }
+
+  /// Prints the result that a line asks for, if any, when its swarm cannot be chosen.
+  public static void printRefusal(
+      CommandTable table, List<String> words, Console console, UserError error) {
+    var result = resultOf(table, words).orElseGet(CommandResult::new);
+    result.fail(Failure.of(error));
+    result.print(console, error.exit().code());
+  }
+
+  /// The words are not parsed, since a line with a mistake has a result too.
+  private static Optional<CommandResult> resultOf(CommandTable table, List<String> words) {
+    return wantsJson(words)
+        ? table.commandOf(words).filter(it -> !asksForHelp(it, words)).flatMap(CommandResult::of)
+        : Optional.empty();
+  }
+
+  private int exitCode(List<String> words) {
     try {
       return dispatch(table.verbFirst(words));
     } catch (PassedOnExit e) {
@@ -143,6 +180,7 @@ public final class Shell {
   }
 
   private int execute(Arguments arguments) {
+    CommandResult.refuseOtherFormats(arguments);
     int exit;
     try {
       exit = paged(arguments);
@@ -256,6 +294,7 @@ public final class Shell {
   }
 
   private int show(List<String> words, Failure failure) {
+    context.result().fail(failure);
     failure.show(context.console(), wantsJson(words));
     return failure.exit().code();
   }

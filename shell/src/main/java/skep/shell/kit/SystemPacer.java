@@ -43,9 +43,17 @@ public sealed class SystemPacer implements Pacer {
   /// names ever change, nothing is stopped and `SignalsTest` fails. systemd ends a login with
   /// SIGTERM and SIGHUP together.
   private static boolean isInterrupted() {
-    var threads = Thread.getAllStackTraces().keySet().stream().map(Thread::getName).toList();
-    return (threads.contains("SIGINT handler") || threads.contains("SIGTERM handler"))
-        && !threads.contains("SIGHUP handler");
+    return (isHandling("SIGINT") || isHandling("SIGTERM")) && !isHandling("SIGHUP");
+  }
+
+  /// The code with which a signal is ending the process.
+  static int signalExit() {
+    return isHandling("SIGTERM") ? 143 : isHandling("SIGHUP") ? 129 : 130;
+  }
+
+  private static boolean isHandling(String signal) {
+    return Thread.getAllStackTraces().keySet().stream()
+        .anyMatch(thread -> thread.getName().equals(signal + " handler"));
   }
 
   /// Closing waits for an action that has begun, so that the command's end does not cut it short.

@@ -32,6 +32,7 @@ import skep.shell.kit.Arguments;
 import skep.shell.kit.CommandContext;
 import skep.shell.project.CheckedAddresses.Published;
 import skep.shell.project.ProjectAddresses.ProjectAddress;
+import skep.text.Value;
 
 /// Waits for the certificates of a project's routes, and prints where the project is reached. The
 /// last line is the application's URL, if it has one.
@@ -68,6 +69,8 @@ final class ProjectUrls {
             new CheckedAddresses(
                     context, answerLimit, () -> hasPassed(context, specs.stack(), deployment))
                 .of(services, served, ports));
+    var urls = addresses.reversed().stream().filter(ProjectAddress::isUrl).toList();
+    context.result().put("URLs", Value.list(urls, url -> Value.of(url.address())));
     if (!addresses.isEmpty() && nodes.stream().filter(ProjectUrls::isReady).count() > 1) {
       otherHosts(ports, addresses.getLast()).ifPresent(context::warn);
     }

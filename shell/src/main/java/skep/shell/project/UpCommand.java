@@ -2,6 +2,7 @@ package skep.shell.project;
 
 import static skep.shell.kit.Command.Option.flag;
 
+import java.util.ArrayList;
 import java.util.List;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
@@ -13,6 +14,8 @@ import skep.model.Service;
 import skep.project.stack.FileFaults;
 import skep.project.stack.Stacks;
 import skep.project.up.UpOptions.ServiceOverrides;
+import skep.project.up.UpPlan;
+import skep.project.up.UpStep;
 import skep.project.up.UpTarget;
 import skep.shell.kit.Arguments;
 import skep.shell.kit.ClusterWaits;
@@ -20,12 +23,15 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
+import skep.shell.kit.CommandResult;
 import skep.shell.kit.LiveTable;
+import skep.shell.kit.ReleaseReport;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.service.KeptContainers;
 import skep.shell.stack.ComposeFlags;
 import skep.shell.stack.StackDeploy;
 import skep.shell.stack.WaitGoal;
+import skep.text.Value;
 
 /// `skep up`: builds a Compose project, sends its images and files, deploys it and prints its URLs.
 public final class UpCommand {
@@ -38,8 +44,11 @@ public final class UpCommand {
             UpFlags.CANARY,
             flag("--dry-run", "", "Show the plan, and build and change nothing"),
             ComposeFlags.ENV_FILE,
+            flag(
+                "--exit-code", "", "With --dry-run: exit with 10 if something would or may change"),
             ProjectFlags.FILE,
             flag("--force-recreate", "", "Replace the tasks of unchanged services too"),
+            CommandResult.OF_UP,
             flag("--no-build", "", "Build nothing, and use the existing images"),
             flag("--no-deps", "", "Leave out the dependencies of the named services"),
             flag("--no-wait", "", "Exit without waiting for the services"),
@@ -120,6 +129,9 @@ public final class UpCommand {
   }
 
   private static Exit run(CommandContext context, Arguments arguments) {
+    if (arguments.isOn("--exit-code") && !arguments.isOn("--dry-run")) {
+      throw UserError.usage("--exit-code needs --dry-run", "add --dry-run; nothing was changed");
+    }
     var style = arguments.text("--progress");
     return switch (style) {
       case "", "auto" -> LiveTable.around(context, arguments, live -> deploy(live, arguments));
@@ -143,19 +155,23 @@ public final class UpCommand {
             UpFlags.strictly(arguments));
     var run = new UpRun(context, flags);
     var target = open(context, arguments);
+    context.result().put("Project", Value.of(target.name().stack()));
     new KeptContainers(context)
         .requireReports(
             target
                 .context()
                 .list(Service.class, Stacks.servicesOf(CommandProject.of(target).stack())));
-    var result = run.deploy(target, options);
+    var plans = new ArrayList<UpPlan>();
+    var result = run.deploy(target, options, plans::add);
     // The rows of the builds end here. The rollout has rows only for services that change.
     context.console().table().ifPresent(table -> table.show(List.of()));
     result.ifPresent(
         it ->
             ClusterWaits.ofServices(context.api(), it.specs().services().keySet())
                 .ignoreIfAsked(arguments));
-    if (result.isEmpty() || arguments.isOn("--no-wait")) {
+    if (result.isEmpty()) {
+      return endDryRun(context, arguments, plans.getLast());
+    } else if (arguments.isOn("--no-wait")) {
       return Exit.OK;
     }
     var exit = run.await(result.get(), WaitGoal.verdict());
@@ -169,6 +185,28 @@ public final class UpCommand {
         result.get().specs(),
         result.get().changes().deployment(),
         options.visitors().urlTimeout());
+  }
+
+  /// A dry run builds, pulls and restores nothing, so such a step counts as a change.
+  private static Exit endDryRun(CommandContext context, Arguments arguments, UpPlan plan) {
+    var changes = plan.stack().map(stack -> stack.changes().changes());
+    var services = new ArrayList<>(changes.stream().flatMap(ReleaseReport::services).toList());
+    boolean mayChange = changes.map(ReleaseReport::hasChanges).orElse(true);
+    for (var step : plan.steps()) {
+      switch (step) {
+        case UpStep.Restart(var restarts, _) -> services.addAll(restarts.services().keySet());
+        case UpStep.TakeDown down -> down.services().forEach(it -> services.add(it.name()));
+        case UpStep.BuildImages _,
+            UpStep.FetchImages _,
+            UpStep.ChangeSite _,
+            UpStep.RemoveNetwork _ ->
+            mayChange = true;
+        default -> {}
+      }
+    }
+    new ReleaseReport(context).dryRun(services.stream());
+    boolean isPending = mayChange || !services.isEmpty();
+    return isPending && arguments.isOn("--exit-code") ? Exit.CHANGES_PENDING : Exit.OK;
   }
 
   private static UpTarget open(CommandContext context, Arguments arguments) {

@@ -23,16 +23,17 @@ import skep.shell.service.InPlacePorts;
 import skep.shell.stack.StackDeploy;
 import skep.shell.stack.WaitGoal;
 import skep.text.GoDuration;
+import skep.text.Value;
 
 /// The shell's part of a project's deployment: it prints the plan, has it applied, and waits.
 public record UpRun(CommandContext context, UpFlags flags) {
 
   /// @return empty for a dry run
-  public Optional<UpResult> deploy(UpTarget target, UpOptions options) {
+  public Optional<UpResult> deploy(UpTarget target, UpOptions options, Consumer<UpPlan> observer) {
     return deploy(
         target,
         options,
-        _ -> {},
+        observer,
         _ -> {
           throw new IllegalStateException("only `compose create` removes containers");
         });
@@ -47,7 +48,9 @@ public record UpRun(CommandContext context, UpFlags flags) {
       Consumer<List<Service>> removal) {
     var shared = context.through(target.context());
     var printer = new PlanPrinter(shared, options.isDry());
-    var result = new ProjectUp(target, options, removal).run(observer, printer::print);
+    var result =
+        new ProjectUp(target, options, removal)
+            .run(observer.andThen(this::noteProject), printer::print);
     if (result.isPresent()) {
       var specs = result.get().specs();
       FirewallWarnings.print(shared, specs.services().keySet());
@@ -55,6 +58,11 @@ public record UpRun(CommandContext context, UpFlags flags) {
           shared, specs.services().keySet(), Stacks.servicesOf(specs.stack()));
     }
     return result;
+  }
+
+  /// A renamed project may go on under its earlier name, which only the plan knows.
+  private void noteProject(UpPlan plan) {
+    plan.stack().ifPresent(it -> context.result().put("Project", Value.of(it.specs().stack())));
   }
 
   public Exit await(UpResult result, WaitGoal goal) {

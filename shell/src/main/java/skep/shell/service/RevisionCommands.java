@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import skep.client.ApiPath;
 import skep.client.RevisionInfo;
 import skep.client.StackDocument.StackChanges;
@@ -31,6 +32,7 @@ import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.OutputFlags;
+import skep.shell.kit.ReleaseReport;
 import skep.text.GoDuration;
 import skep.text.Value;
 import skep.view.DifferenceText;
@@ -160,7 +162,7 @@ public record RevisionCommands(String noun) {
       context.line(
           "To go further back, choose a release from `skep releases -p %s` with --to."
               .formatted(name));
-      return new StackChanges(List.of(), 0, List.of()).settled();
+      return unchanged(context, arguments, revisions);
     }
     long number = arguments.count(TO.name()).orElseGet(() -> lastGood(context, name, revisions));
     boolean isRelease = noun.equals("stack") && context.isForPerson();
@@ -176,7 +178,7 @@ public record RevisionCommands(String noun) {
     var word = isRelease ? "release" : "revision";
     if (preview.changes().isEmpty()) {
       context.line("nothing to change for %s %d of %s".formatted(word, number, name));
-      return preview.settled();
+      return unchanged(context, arguments, revisions);
     }
     context.line(heading);
     for (var change : preview.changes()) {
@@ -185,6 +187,9 @@ public record RevisionCommands(String noun) {
           .forEach(detail -> context.line("  " + change.name() + "  " + detail));
     }
     boolean asks = !arguments.isOn("--dry-run");
+    if (!asks) {
+      new ReleaseReport(context).dryRun(ReleaseReport.services(preview));
+    }
     revisions.stream()
         // A release that was taken back has the services of the one before it.
         .filter(revision -> revision.number() == number && !restoresSuccess(revision, revisions))
@@ -196,6 +201,19 @@ public record RevisionCommands(String noun) {
         .filter(it -> !preview.warnings().contains(it))
         .forEach(it -> context.warn("warning: " + it));
     return changes;
+  }
+
+  private static StackChanges unchanged(
+      CommandContext context, Arguments arguments, List<RevisionInfo> releases) {
+    var nothing = new StackChanges(List.of(), 0, List.of()).settled();
+    var result = new ReleaseReport(context);
+    if (arguments.isOn("--dry-run")) {
+      result.dryRun(Stream.empty());
+    } else if (!releases.isEmpty()) {
+      result.settled(nothing);
+      result.release(releases.getLast().number());
+    }
+    return nothing;
   }
 
   /// `Returning shop to release 5 (7db39fe "New banner"), 7m ago:`

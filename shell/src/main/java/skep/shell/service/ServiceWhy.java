@@ -13,8 +13,10 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.LogLine;
 import skep.client.NetworkProblem;
+import skep.client.SwarmStatus;
 import skep.client.UnreachableException;
 import skep.common.Exit;
+import skep.common.UserError;
 import skep.core.deployments.RolloutJudge;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
@@ -38,7 +40,9 @@ import skep.shell.kit.Arguments;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
+import skep.shell.kit.CommandResult;
 import skep.shell.system.ProblemReader;
+import skep.text.Value;
 import skep.view.CauseText;
 import skep.view.DivergedText;
 import skep.view.NetworkHealth;
@@ -54,6 +58,7 @@ import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 import skep.view.StandbyText;
 import skep.view.TaskHealth;
+import skep.view.Tone;
 import skep.view.VolumeText;
 import skep.watch.Diagnosis;
 import skep.watch.ProblemList;
@@ -80,6 +85,7 @@ public final class ServiceWhy {
   public static Command command() {
     return Command.of("service why", "Explain why tasks of a service are not running")
         .takes(Positionals.one("SERVICE|STACK"))
+        .flags(CommandResult.OF_WHY)
         .examples("skep service why web")
         .reads()
         .runs(ServiceWhy::run);
@@ -87,14 +93,26 @@ public final class ServiceWhy {
 
   private static Exit run(CommandContext context, Arguments arguments) {
     var shown = new TreeSet<String>();
+    var result = context.result().put("Service", Value.of(arguments.positional(0)));
+    var reasons = new ArrayList<Value>();
     for (var service : StackServices.find(context, arguments.positional(0))) {
-      explain(context, service, shown);
+      reasons.addAll(explain(context, service, shown));
     }
+    if (result.isWanted()
+        && !context.get(SwarmStatus.class, ApiPath.of("skep", "status")).writable()) {
+      throw new UserError(
+          Exit.NO_LEADER,
+          "the swarm has no working leader, so the service's health is not known",
+          "see `skep swarm status`");
+    }
+    result.put("Healthy", Value.of(reasons.stream().allMatch(it -> it.get("Warning").isTrue())));
+    result.put("Reasons", new Value.Items(reasons));
     return Exit.OK;
   }
 
   /// @param shown the causes that were printed for other services
-  private static Exit explain(CommandContext context, Service service, Set<String> shown) {
+  /// @return the reasons for the command's result
+  private static List<Value> explain(CommandContext context, Service service, Set<String> shown) {
     var own = ApiPath.of("tasks").filter("service", service.id());
     context.api().prefetch(own);
     ProblemReader.prefetch(context);
@@ -102,11 +120,37 @@ public final class ServiceWhy {
     var nodes = context.api().swarm().nodes();
     var tasks = context.list(Task.class, own);
     var health = ServiceHealth.of(service, tasks, nodes, context.pacer().now());
-    return new ServiceWhy(context, health, nodes).explain(shown);
+    var findings = new ProblemReader(context, (_, _) -> {}).of(health, nodes);
+    var why = new ServiceWhy(context, health, nodes);
+    why.explain(findings, shown);
+    return why.reasons(findings);
   }
 
-  private Exit explain(Set<String> shown) {
-    var findings = new ProblemReader(context, (_, _) -> {}).of(health, nodes);
+  private List<Value> reasons(ProblemReader.ServiceFindings findings) {
+    var all = new ArrayList<Value>();
+    findings.incidents().forEach(it -> all.add(reason(it.cause(), it.command(), false)));
+    findings.problems().forEach(it -> all.add(reason(it.text(), it.fix(), it.tone() != Tone.BAD)));
+    if (!health.state().isSettled()
+        || health.state() == ServiceState.STOPPED
+        || !health.stoppedByHand().isEmpty()) {
+      var state =
+          "%s is %s (%s)"
+              .formatted(health.name(), health.word().toLowerCase(Locale.ROOT), health.count());
+      all.add(
+          reason(health.reason().isEmpty() ? state : state + ": " + health.reason(), "", false));
+    }
+    return all;
+  }
+
+  private Value reason(String text, String fix, boolean isWarning) {
+    return Value.noFields()
+        .with("Service", health.name())
+        .with("Text", text)
+        .with("Fix", fix)
+        .with("Warning", isWarning);
+  }
+
+  private Exit explain(ProblemReader.ServiceFindings findings, Set<String> shown) {
     findings.incidents().stream().filter(it -> shown.add(it.cause())).forEach(this::incident);
     var service = health.service();
     boolean isJob = service.spec().mode().isJob();

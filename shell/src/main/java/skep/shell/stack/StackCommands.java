@@ -26,6 +26,7 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
+import skep.shell.kit.CommandResult;
 import skep.shell.kit.Confirmation;
 import skep.shell.kit.ForEachName;
 import skep.shell.kit.LiveTable;
@@ -35,6 +36,7 @@ import skep.shell.service.ConvergenceWait;
 import skep.shell.service.RevisionCommands;
 import skep.shell.service.ServiceCommands.ServiceRows;
 import skep.text.ClosestWord;
+import skep.text.Value;
 import skep.text.YamlText;
 import skep.view.NaturalOrder;
 
@@ -132,6 +134,7 @@ public final class StackCommands {
         .takes(Positionals.one("STACK"))
         .flags(
             ConvergenceWait.DETACH,
+            CommandResult.OF_ROLLBACK,
             ClusterWaits.FLAG,
             ConvergenceWait.QUIET,
             ConvergenceWait.TIMEOUT,
@@ -206,6 +209,7 @@ public final class StackCommands {
 
   private static Exit rollBack(CommandContext context, Arguments arguments) {
     var stack = Stacks.checked(arguments.positional(0));
+    context.result().put("Project", Value.of(stack));
     var changes = new RevisionCommands("stack").rollBack(context, arguments);
     var names = changes.changes().stream().map(each -> each.name()).toList();
     ClusterWaits.ofServices(context.api(), names).ignoreIfAsked(arguments);

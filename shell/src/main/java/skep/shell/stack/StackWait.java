@@ -35,6 +35,7 @@ import skep.shell.kit.Arguments;
 import skep.shell.kit.ClusterWaits;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.LiveTable;
+import skep.shell.kit.ReleaseReport;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.service.ProgressScreen;
 import skep.shell.service.RollbackAdvice;
@@ -107,6 +108,9 @@ public final class StackWait {
           .map(id -> RolloutWatch.ofDeployment(context.api(), context.pacer(), id, services));
     }
     var awaited = changes.isSettled() ? List.<AwaitedService>of() : services.get();
+    if (awaited.isEmpty() && !changes.isSettled()) {
+      new ReleaseReport(context).settled(changes);
+    }
     return awaited.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -290,6 +294,7 @@ public final class StackWait {
     if (!text.refresh(watch)) {
       return false;
     }
+    new ReleaseReport(context).judged(watch.verdict(), watch.deployment());
     for (var row : watch.rows()) {
       var known = rows.get(row.rollout().name());
       boolean hasTurned =

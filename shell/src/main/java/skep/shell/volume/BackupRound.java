@@ -1,19 +1,26 @@
 package skep.shell.volume;
 
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import skep.client.ApiException;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.BackupResult;
+import skep.model.VolumeInfo;
 import skep.project.volume.BackupClient;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.Failure;
+import skep.text.Value;
 
 /// Backs up and verifies several volumes, one after the other. A failure is shown at once, and does
 /// not stop the others. Used for one command.
@@ -23,6 +30,17 @@ public final class BackupRound {
   private final Set<String> tried = new TreeSet<>();
   private final Set<String> failed = new TreeSet<>();
   private final Map<String, BackupResult> made = new LinkedHashMap<>();
+  private boolean hasRunning;
+
+  /// The elements of `Volumes` in the command's result, by name.
+  private final Map<String, Value> rows = new LinkedHashMap<>();
+
+  private enum BackupVerdict {
+    UNKNOWN,
+    RUNNING,
+    SUCCEEDED,
+    FAILED
+  }
 
   /// @param options of the repository; empty: each volume's plan
   public BackupRound(CommandContext context, SortedMap<String, String> options) {
@@ -40,13 +58,55 @@ public final class BackupRound {
           var client = new BackupClient(context, owner.get());
           if (tried.add(client.volume())) {
             context.warn("Backing up " + client.volume());
+            report(client.volume(), BackupVerdict.UNKNOWN, row -> row);
             var wait =
                 outlastsInterrupt
                     ? new BackupWait(client, "backup")
                     : new BackupWait(client, "backup", Optional.empty());
-            made.put(client.volume(), VolumeBackupCommands.toRepository(wait, options));
+            var backup = VolumeBackupCommands.toRepository(wait, options);
+            made.put(client.volume(), backup);
+            report(client.volume(), BackupVerdict.SUCCEEDED, row -> withSnapshot(row, backup));
           }
         });
+  }
+
+  /// @param awaitsLast false to leave the last backup running. The others are always awaited,
+  ///   because two at once would block each other's clean-up, or both create the repository
+  public void backUpAll(
+      List<VolumeInfo> volumes, Function<VolumeInfo, String> owner, boolean awaitsLast) {
+    var owners = new LinkedHashSet<String>();
+    volumes.forEach(it -> attempt("back up", it.name(), () -> owners.add(owner.apply(it))));
+    for (var name : owners) {
+      if (awaitsLast || !name.equals(owners.getLast())) {
+        backUp(name, () -> name, true);
+      } else {
+        attempt("back up", name, () -> begin(new BackupClient(context, name)));
+      }
+    }
+  }
+
+  private void begin(BackupClient client) {
+    report(client.volume(), BackupVerdict.UNKNOWN, row -> row);
+    context.api().post(client.path("run"), client.request(options));
+    hasRunning = true;
+    report(client.volume(), BackupVerdict.RUNNING, row -> row);
+    context.line(
+        "the backup of %1$s has begun; see `skep volume inspect --pretty %1$s`"
+            .formatted(client.volume()));
+  }
+
+  private static Value withSnapshot(Value row, BackupResult backup) {
+    return row.with("Includes", Value.ofTexts(backup.volumes()))
+        .with("Snapshot", backup.snapshot())
+        .with("SizeBytes", backup.sizeBytes())
+        .with("TakenAt", backup.takenAt().orElseThrow().toString());
+  }
+
+  private void report(String volume, BackupVerdict verdict, UnaryOperator<Value> facts) {
+    var first = Value.noFields().with("Name", volume).with("Verified", false);
+    var word = verdict.name().toLowerCase(Locale.ROOT);
+    rows.put(volume, facts.apply(rows.getOrDefault(volume, first)).with("Verdict", word));
+    context.result().put("Volumes", new Value.Items(List.copyOf(rows.values())));
   }
 
   /// Verifies the backups that were made.
@@ -54,7 +114,12 @@ public final class BackupRound {
     for (var volume : made.keySet()) {
       context.warn("Verifying " + volume);
       attempt(
-          "verify", volume, () -> VolumeVerify.verify(new BackupClient(context, volume), options));
+          "verify",
+          volume,
+          () -> {
+            VolumeVerify.verify(new BackupClient(context, volume), options);
+            report(volume, BackupVerdict.SUCCEEDED, row -> row.with("Verified", true));
+          });
     }
   }
 
@@ -71,7 +136,7 @@ public final class BackupRound {
     if (failed.isEmpty()) {
       return Exit.OK;
     }
-    return failed.containsAll(made.keySet()) ? Exit.FAILED : Exit.PARTLY_FAILED;
+    return failed.containsAll(made.keySet()) && !hasRunning ? Exit.FAILED : Exit.PARTLY_FAILED;
   }
 
   private void attempt(String verb, String volume, Runnable step) {
@@ -87,12 +152,15 @@ public final class BackupRound {
         throw e;
       }
       var text = "cannot %s volume %s: %s".formatted(verb, volume, ApiException.reason(e));
-      fail(volume, new Failure(Exit.FAILED, text, e.hint().orElse(""), false));
+      fail(volume, new Failure(Exit.of(e), text, e.hint().orElse(""), false));
     }
   }
 
   private void fail(String volume, Failure failure) {
     failed.add(volume);
+    var verdict = failure.exit() == Exit.TIMED_OUT ? BackupVerdict.UNKNOWN : BackupVerdict.FAILED;
+    report(volume, verdict, row -> row.with("Error", failure.fullMessage()));
+    context.result().fail(failure);
     failure.show(context.console(), false);
   }
 }

@@ -73,6 +73,35 @@ final class BackupSetupTest {
   }
 
   @Test
+  void the_result_has_each_backup_and_no_wait_leaves_the_last_one_running() throws IOException {
+    shop(SHOP).write("uploads/seed", "seed");
+    try (var swarm = new VirtualSwarm()) {
+      skep(swarm, "env set KEY=stored").exits(0);
+      skep(swarm, "up").exits(0);
+      JsonResultsTest.result(skep(swarm, setup("right") + " --write --format json"), 0);
+      skep(swarm, "up").exits(0);
+
+      var verified = skep(swarm, "backup -y --verify --format json");
+      assertThat(JsonResultsTest.result(verified, 0).get("Volumes").items())
+          .hasSize(2)
+          .allMatch(it -> it.get("Verified").isTrue() && it.get("Snapshot").isTrue());
+      JsonResultsTest.assertDocumented("backup", verified);
+
+      var begun = JsonResultsTest.result(skep(swarm, "backup --no-wait --format json"), 0);
+      assertThat(begun.get("Volumes").items())
+          .map(it -> it.get("Verdict").text())
+          .containsExactly("succeeded", "running");
+
+      Files.move(directory.resolve("backups"), directory.resolve("moved"));
+      Files.writeString(directory.resolve("backups"), "not a directory");
+      var failed = JsonResultsTest.result(skep(swarm, "backup data --format json"), 1);
+      assertThat(failed.get("Volumes").items())
+          .map(it -> it.get("Verdict").text())
+          .containsExactly("failed");
+    }
+  }
+
+  @Test
   void the_output_is_the_whole_edit_and_the_first_backup_restores_the_project() throws IOException {
     shop(SHOP).write("uploads/seed", "seed");
     try (var log = new DaemonLogCapture()) {
