@@ -136,8 +136,9 @@ public final class StackBasis {
         : rival;
   }
 
-  private static String describe(Deployment deployment) {
-    var parts = new ArrayList<>(List.of("revision " + deployment.revision()));
+  private String describe(Deployment deployment) {
+    var word = snapshot.isForPerson() ? "release " : "revision ";
+    var parts = new ArrayList<>(List.of(word + deployment.revision()));
     var source = deployment.source();
     if (!source.commit().isEmpty()) {
       parts.add(

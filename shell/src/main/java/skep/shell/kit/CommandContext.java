@@ -108,6 +108,11 @@ public record CommandContext(
     return new ConsoleInterface(console);
   }
 
+  /// What a project's version is called. Programs may rely on the word of earlier versions.
+  public String releaseWord() {
+    return isForPerson() ? "release" : "revision";
+  }
+
   /// The version of this program.
   public String version() {
     return release.get();

@@ -14,6 +14,7 @@ import skep.client.RevisionInfo;
 import skep.client.UnreachableException;
 import skep.model.ModelJson;
 import skep.model.ProjectVariables;
+import skep.model.StatusTexts;
 import skep.project.env.SwarmVariables;
 
 /// A list of names that the swarm stores for one project. No watch reports these names, so Tab
@@ -60,7 +61,10 @@ public record StoredNameList(String stack, StoredKind kind) {
   private static String describe(RevisionInfo release, boolean isCurrent) {
     var commit = release.source().shortCommit() + " " + release.source().subject().orElse("");
     return Stream.of(
-            isCurrent ? "current" : "", release.outcome(), release.rollbackText(), commit.strip())
+            isCurrent ? "current" : "",
+            StatusTexts.forPerson(release.outcome()),
+            release.rollbackText(),
+            commit.strip())
         .filter(part -> !part.isEmpty())
         .collect(Collectors.joining(", "));
   }

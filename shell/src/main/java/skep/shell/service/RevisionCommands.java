@@ -48,7 +48,9 @@ public record RevisionCommands(String noun) {
   private static final int CHANGES_SHOWN = 3;
 
   public Command listCommand(String example) {
-    return Command.of(noun + " revisions", "List the revisions that a " + noun + " can return to")
+    var versions = noun.equals("stack") ? "releases" : "revisions";
+    return Command.of(
+            noun + " revisions", "List the " + versions + " that a " + noun + " can return to")
         .takes(Positionals.one(noun.toUpperCase(Locale.ROOT)))
         .flags(OutputFlags.FORMAT)
         .examples("skep " + noun + " revisions " + example)
@@ -66,9 +68,12 @@ public record RevisionCommands(String noun) {
     }
     var now = Instant.now();
     boolean isForPeople = Listing.isTable(arguments.text("--format"));
+    var word = noun.equals("stack") ? context.releaseWord() : "revision";
     var listing =
         Listing.of(revisions)
-            .column("Revision", each -> Long.toString(each.number()))
+            .column("Revision", word.toUpperCase(Locale.ROOT), each -> Long.toString(each.number()))
+            .field(noun.equals("stack") ? "Release" : "Number", each -> Value.of(each.number()))
+            .field("IsCurrent", each -> Value.of(each.equals(revisions.getLast())))
             .column("Current", each -> each.equals(revisions.getLast()) ? "yes" : "")
             .column(
                 "Created", each -> HumanTime.of(Duration.between(each.createdAt(), now)) + " ago")
@@ -77,7 +82,12 @@ public record RevisionCommands(String noun) {
     if (noun.equals("stack")) {
       listing =
           listing
-              .column("Outcome", RevisionInfo::outcome)
+              .column(
+                  "Outcome",
+                  each ->
+                      isForPeople && context.isForPerson()
+                          ? StatusTexts.forPerson(each.outcome())
+                          : each.outcome())
               .wide("Serving", each -> String.join(", ", each.serving()))
               .wide("Verdict", each -> each.deployment().map(it -> it.verdict().wire()).orElse(""))
               .wide("Reason", each -> each.deployment().map(Deployment::reason).orElse(""));
@@ -138,7 +148,8 @@ public record RevisionCommands(String noun) {
 
   private List<RevisionInfo> list(CommandContext context, String name) {
     return NewerManagers.require(
-        "revisions", () -> context.list(RevisionInfo.class, path(name, "revisions")));
+        noun.equals("stack") ? context.releaseWord() + "s" : "revisions",
+        () -> context.list(RevisionInfo.class, path(name, "revisions")));
   }
 
   private ApiPath path(String name, String last) {

@@ -14,6 +14,7 @@ import skep.core.deployments.StackState;
 import skep.model.ClusterObject;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Service;
+import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.project.rollout.AwaitedService;
 import skep.project.rollout.RolloutWatch;
@@ -45,7 +46,7 @@ public final class StackCommands {
   private static final List<String> SERVICE_FILTERS = List.of("id", "label", "mode", "name");
 
   private static final Option REVISION =
-      Option.value("--revision", "uint", "Wait for the deployment of this revision");
+      Option.value("--revision", "uint", "Wait for the release with this number");
 
   private StackCommands() {}
 
@@ -130,7 +131,7 @@ public final class StackCommands {
   }
 
   public static Command rollback() {
-    return Command.of("stack rollback", "Return all services of a stack to an earlier revision")
+    return Command.of("stack rollback", "Return all services of a stack to an earlier release")
         .takes(Positionals.one("STACK"))
         .flags(
             ConvergenceWait.DETACH,
@@ -138,7 +139,7 @@ public final class StackCommands {
             ClusterWaits.FLAG,
             ConvergenceWait.QUIET,
             ConvergenceWait.TIMEOUT,
-            RevisionCommands.TO,
+            Option.value(RevisionCommands.TO.name(), "uint", "Number of the release to return to"),
             Confirmation.YES)
         .examples("skep stack rollback shop", "skep stack rollback --to 3 shop")
         .dryRun()
@@ -242,7 +243,9 @@ public final class StackCommands {
                         Exit.NOT_FOUND,
                         "no deployment of %s%s is kept"
                             .formatted(
-                                revision.map(n -> "revision %d of ".formatted(n)).orElse(""),
+                                revision
+                                    .map(n -> "%s %d of ".formatted(context.releaseWord(), n))
+                                    .orElse(""),
                                 stack),
                         "see `skep stack revisions %s`".formatted(stack)));
     if (state.revision() == 0 && deployment.verdict() == DeploymentVerdict.SUCCEEDED) {
@@ -274,8 +277,10 @@ public final class StackCommands {
       }
       deployment = watch.deployment().get();
     }
+    var end =
+        context.isForPerson() ? StatusTexts.forPerson(deployment.outcome()) : deployment.outcome();
     var outcome =
-        "revision %d of %s: %s".formatted(deployment.revision(), stack, deployment.outcome());
+        "%s %d of %s: %s".formatted(context.releaseWord(), deployment.revision(), stack, end);
     if (deployment.verdict() != DeploymentVerdict.SUCCEEDED) {
       throw new UserError(
           Exit.FAILED,

@@ -267,7 +267,7 @@ public final class StackWait {
                 ended ->
                     "%s %d of %s was %s: %s"
                         .formatted(
-                            context.isForPerson() ? "release" : "revision",
+                            context.releaseWord(),
                             ended.revision(),
                             stack,
                             ended.outcome(),

@@ -2,10 +2,13 @@ package skep.shell.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -86,6 +89,26 @@ final class ReleasesTest {
 
   private String verdicts() {
     return skep("releases --format {{.Verdict}}").exits(0).out().strip().replace('\n', ' ');
+  }
+
+  @Test
+  void programs_get_typed_fields_and_people_get_the_word_release() throws IOException {
+    name = "typed";
+    up(1, "200").exits(0);
+
+    assertThat(skep("releases --format json").out())
+        .contains(
+            "\"Release\":1,", "\"Revision\":\"1\"", "\"IsCurrent\":true", "\"CreatedAt\":\"2");
+    assertThat(swarm.skep("service revisions typed_web --format json").out())
+        .contains("\"Number\":1,");
+    assertThat(skep("releases").out()).startsWith("REVISION");
+    for (var line : List.of("stack revisions typed --format wide", "stack wait typed")) {
+      var screen = new ByteArrayOutputStream();
+      swarm.onTerminal(Map.of(), line, screen).exits(0);
+      assertThat(screen.toString(StandardCharsets.UTF_8))
+          .containsIgnoringCase("release")
+          .doesNotContainIgnoringCase("revision");
+    }
   }
 
   @Test
