@@ -44,14 +44,14 @@ public enum Exit {
       case OK -> "All went well";
       case FAILED -> "Failed";
       case USAGE -> "The command line is wrong, or a flag is not supported yet";
-      case NOT_FOUND -> "No such node, service or task";
+      case NOT_FOUND -> "No such project, service, node or other object";
       case CONFLICT -> "Changed since it was read, name taken, or a precondition does not hold";
-      case TIMED_OUT -> "Timed out; the work continues in the background";
+      case TIMED_OUT -> "Timed out, and the work continues; or the response was lost";
       case NO_LEADER -> "No quorum: too few managers reach each other; nothing was changed";
       case UNREACHABLE -> "No daemon answers";
       case PARTLY_FAILED -> "Done for some of the objects named, not for all";
       case NEEDS_CONFIRMATION -> "Not done without a confirmation";
-      case CHANGES_PENDING -> "Something would be changed (--exit-code)";
+      case CHANGES_PENDING -> "Something would be changed (--exit-code), or status found a gap";
       case INTERRUPTED -> "Interrupted";
     };
   }
