@@ -122,7 +122,7 @@ var e = "`skep %s ls --wrong` and `skep compose -p %s down -x`";
             "no flag -x");
   }
 
-  private static Optional<String> hintFault(String line) {
+  static Optional<String> hintFault(String line) {
     var all = List.of(line.replaceAll("'[^']*'", "TEXT").split(" +"));
     var typed = ContextFlag.first(all.subList(1, all.size()));
     var words =

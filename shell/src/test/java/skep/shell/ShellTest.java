@@ -70,9 +70,17 @@ class ShellTest {
 
             Remove one or more nodes from the swarm
 
+            Removes a worker that is down, without asking. `--force` also removes one that
+            runs or has data. The swarm then loses the volumes that only this node has,
+            though their files stay on the host. Prefer `skep bootstrap rm`, which drains
+            the node, can move its volumes, and uninstalls skep.
+
             Options:
                   --dry-run   Check and show what would change, and change nothing
               -f, --force     Force remove a node from the swarm
+
+            Exit codes ('man skep' has those that all commands share):
+              4    The node is a manager, is not down, or has data.
 
             Examples:
               skep node rm n3

@@ -21,7 +21,10 @@ public final class GeneratedDocs {
     files.put("completions/skep.fish", FishCompletion.of(table, globals));
     files.put("man/skep.1", ManPage.of(table, globals));
     for (var command : table.commands()) {
-      files.put("man/" + ManPage.name(command) + ".1", ManPage.of(command));
+      files.put("man/" + ManPage.name(command.path()) + ".1", ManPage.of(table, command));
+    }
+    for (var noun : table.nouns().keySet()) {
+      files.put("man/" + ManPage.name(List.of(noun)) + ".1", ManPage.ofNoun(table, noun));
     }
     return Collections.unmodifiableSortedMap(files);
   }

@@ -3,6 +3,8 @@ package skep.shell.docs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
 import skep.common.Exit;
 import skep.shell.kit.Command;
 import skep.shell.kit.Command.Option;
@@ -12,17 +14,20 @@ import skep.shell.kit.HelpText;
 /// Manual pages in the man macros of roff (groff_man(7)), without a date, so that the same table
 /// gives the same bytes.
 final class ManPage {
+  private static final Pattern MENTION = Pattern.compile("`skep ([a-z][a-z -]*)");
+
   private final StringBuilder out = new StringBuilder();
 
   private ManPage(String name) {
     out.append(".\\\" Generated from the command table; do not edit.\n");
     out.append(".TH ").append(name.toUpperCase(Locale.ROOT)).append(" 1 \"\" skep \"skep manual\"");
-    out.append('\n');
+    // Hyphenation would split the names of flags and fields.
+    out.append("\n.nh\n.ad l\n");
   }
 
   /// `skep-service-create`.
-  static String name(Command command) {
-    return "skep-" + String.join("-", command.path());
+  static String name(List<String> path) {
+    return "skep-" + String.join("-", path);
   }
 
   /// The page of the program.
@@ -31,41 +36,40 @@ final class ManPage {
     page.title("skep", "runs Docker Compose projects on a swarm of your own hosts");
     page.section("SYNOPSIS");
     page.line(".B skep", " [OPTIONS] COMMAND");
-    page.section("DESCRIPTION");
-    page.text(
-        "skep makes one swarm of several hosts that run Docker Engine. Each host runs"
-            + " skep daemon; commands talk to the daemon of the host they are typed on, and any"
-            + " node's daemon hands on what only the leader can answer.");
-    page.section("COMMANDS");
-    for (var command : table.commands()) {
-      page.item(name(command) + "(1)", command.summary());
-    }
+    page.entry("DESCRIPTION");
     page.options("Options", globals);
-    page.section("SCRIPTS");
-    page.text(
-        "At the prompt and with -c or -f, commands can be joined with ; && and ||. A final & starts"
-            + " a job: jobs lists them, fg waits for one, and a script waits for all before it"
-            + " ends. From the first | or > on, the rest of the line goes to /bin/sh.");
-    page.section("ENVIRONMENT");
-    page.item("SKEP_HOST", "The daemon's socket; unix:///run/skep/skep.sock when not set");
-    page.item(
-        "SKEP_HEAP", "The daemon's heap limit, such as 2g; a quarter of the memory when not set");
-    page.item("SKEP_STATE", "Where the daemon keeps its state; /var/lib/skep when not set");
-    page.item("SKEP_AUTHOR", "Your name in the history of changes; your login when not set");
-    page.item("SKEP_KEEP_CONNECTION", "0: each command makes an SSH login of its own");
-    page.item("SKEP_COMPLETION_MS", "How long another shell's Tab may take; 400 when not set");
-    page.item(
-        "SKEP_DEBUG", "1: a bug in skep is shown with its stack trace, and up lists its steps");
+    List.of("OUTPUT", "SCRIPTS").forEach(page::entry);
     page.exitStatus();
+    List.of("ENVIRONMENT", "FILES").forEach(page::entry);
+    page.section("GROUPS OF COMMANDS");
+    table.nouns().forEach((noun, summary) -> page.item(name(List.of(noun)) + "(1)", summary));
+    page.commands(table.commands());
+    return page.text();
+  }
+
+  /// The page of a noun, which lists its verbs.
+  static String ofNoun(CommandTable table, String noun) {
+    var path = List.of(noun);
+    var flags = table.grammar(noun).flags();
+    var page = new ManPage(name(path));
+    page.title(name(path), table.nouns().getOrDefault(noun, ""));
+    page.section("SYNOPSIS");
+    page.line(".B skep " + noun, flags.isEmpty() ? "COMMAND" : "[OPTIONS] COMMAND");
+    page.paragraphs("DESCRIPTION", CommandTable.description(path).paragraphs());
+    page.options("Options", flags);
+    page.commands(table.under(noun));
+    page.seeAlso(table, path);
     return page.text();
   }
 
   /// The page of one command.
-  static String of(Command command) {
-    var page = new ManPage(name(command));
-    page.title(name(command), command.summary());
+  static String of(CommandTable table, Command command) {
+    var description = CommandTable.description(command.path());
+    var page = new ManPage(name(command.path()));
+    page.title(name(command.path()), command.summary());
     page.section("SYNOPSIS");
     page.line(".B " + escaped(command.fullName()), behindName(command));
+    page.paragraphs("DESCRIPTION", description.paragraphs());
     command.optionGroups().forEach(page::options);
     page.lacking(command);
     if (!command.examples().isEmpty()) {
@@ -75,10 +79,45 @@ final class ManPage {
       page.out.append(".fi\n");
     }
     page.section("EXIT STATUS");
-    page.text("0 when all went well; skep(1) lists the others.");
-    page.section("SEE ALSO");
-    page.out.append(".BR skep (1)\n");
+    page.text(
+        description.items().isEmpty()
+            ? "0 when all went well; skep(1) lists the others."
+            : "skep(1) has the codes that all commands share. For this command:");
+    description.items().forEach(page::item);
+    page.seeAlso(table, command.path());
     return page.text();
+  }
+
+  /// A section of skep(1).
+  private void entry(String heading) {
+    var entry = CommandTable.description(List.of(heading));
+    paragraphs(heading, entry.paragraphs());
+    entry.items().forEach(this::item);
+  }
+
+  private void paragraphs(String heading, List<String> paragraphs) {
+    if (!paragraphs.isEmpty()) {
+      section(heading);
+      text(String.join("\n.PP\n", paragraphs));
+    }
+  }
+
+  private void commands(List<Command> commands) {
+    section("COMMANDS");
+    commands.forEach(command -> item(name(command.path()) + "(1)", command.summary()));
+  }
+
+  /// Names the program, the noun, and the commands that the description mentions.
+  private void seeAlso(CommandTable table, List<String> path) {
+    var pages = new TreeSet<>(List.of("skep", name(path.subList(0, 1))));
+    var mentions = MENTION.matcher(String.join(" ", CommandTable.description(path).paragraphs()));
+    while (mentions.find()) {
+      var words = List.of(mentions.group(1).split(" "));
+      pages.add(name(table.commandOf(words).map(Command::path).orElse(words.subList(0, 1))));
+    }
+    pages.remove(name(path));
+    section("SEE ALSO");
+    text("`" + String.join("`(1), `", pages) + "`(1)");
   }
 
   private static String behindName(Command command) {
@@ -98,8 +137,9 @@ final class ManPage {
     out.append(".SH ").append(name).append('\n');
   }
 
+  /// What stands between backticks is set in bold.
   private void text(String text) {
-    line("", text);
+    out.append(escaped(text).replaceAll("\\\\\\(ga(.*?)\\\\\\(ga", "\\\\fB$1\\\\fR")).append('\n');
   }
 
   /// `start` is roff, `text` is not.

@@ -33,6 +33,11 @@ public record CommandTable(
     return commands.stream().filter(command -> command.path().equals(path)).findFirst();
   }
 
+  /// The description of a command, a noun or a section of skep(1). It is empty if there is none.
+  public static ManualEntry description(List<String> path) {
+    return ManualEntry.BY_NAME.getOrDefault(String.join(" ", path), ManualEntry.NONE);
+  }
+
   /// The command with which the line begins.
   public Optional<Command> commandOf(List<String> line) {
     int length = line.isEmpty() || !isNoun(line.getFirst()) ? 1 : 2;

@@ -29,9 +29,15 @@ public final class HelpText {
     wrap(out, "Usage:  ", usage(command));
     out.append('\n');
     wrap(out, "", command.summary());
+    var description = CommandTable.description(command.path());
+    paragraphs(out, description);
     for (var group : command.optionGroups().entrySet()) {
       out.append('\n').append(group.getKey()).append(":\n");
       rows(out, group.getValue().stream().map(HelpText::row).toList());
+    }
+    if (!description.items().isEmpty()) {
+      out.append("\nExit codes ('man skep' has those that all commands share):\n");
+      description.items().forEach((code, text) -> wrap(out, "  %-5s".formatted(code), text));
     }
     if (!command.examples().isEmpty()) {
       out.append("\nExamples:\n");
@@ -46,6 +52,7 @@ public final class HelpText {
     var flags = table.grammar(noun).flags();
     out.append("Usage:  skep ").append(noun).append(flags.isEmpty() ? "" : " [OPTIONS]");
     out.append(" COMMAND\n\n").append(table.nouns().getOrDefault(noun, "")).append('\n');
+    paragraphs(out, CommandTable.description(List.of(noun)));
     if (!flags.isEmpty()) {
       out.append("\nOptions:\n");
       rows(out, flags.stream().map(HelpText::row).toList());
@@ -59,6 +66,10 @@ public final class HelpText {
     out.append("\nRun 'skep ").append(noun);
     out.append(" COMMAND --help' for more information on a command.\n");
     return out.toString();
+  }
+
+  private static void paragraphs(StringBuilder out, ManualEntry description) {
+    description.paragraphs().forEach(text -> wrap(out.append('\n'), "", text));
   }
 
   record Row(String left, String right) {}
