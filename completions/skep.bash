@@ -79,7 +79,7 @@ _skep() {
   case $command in
   '')
     choices='bootstrap certificate compose config context env image ingress job maintenance middleware network node registry route secret service stack swarm user volume backup changes completion cp daemon dash demo dial-stdio doctor down events exec forward info install logs ps rehearse releases restart rollback run scale start stats status stop top uninstall up version why'
-    flags='--context --help -h --version -v --command -c --file -f --keep-going --ascii'
+    flags='--context --require-quorum --help -h --version -v --command -c --file -f --keep-going --ascii'
     ;;
   bootstrap)
     choices='add adopt apply check init plan reboot replace reset resume rm schema status'
@@ -236,11 +236,11 @@ _skep() {
     takes=' --ansi --confirm --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose create')
-    flags='--all-resources --ansi --build --compatibility --confirm --detach -d --dry-run --env-file --file -f --force-recreate --ignore-clusters --images-from --in-place --keep-data --movable --no-ansi --no-backups --no-build --no-deps --no-in-place --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-pull --remove-orphans --reset --restore --restore-at --restore-from --restore-member --restore-skip --scale --send --share-data --start-empty --use-directory --verbose --wait --with-registry-auth --yes -y --help'
-    takes=' --ansi --confirm --env-file --file -f --images-from --parallel --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-member --restore-skip --scale --send '
+    flags='--all-resources --ansi --build --compatibility --confirm --detach -d --dry-run --env-file --exit-code --file -f --force-recreate --format --ignore-clusters --images-from --in-place --keep-data --movable --no-ansi --no-backups --no-build --no-deps --no-in-place --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-pull --remove-orphans --reset --restore --restore-at --restore-from --restore-member --restore-skip --scale --send --share-data --start-empty --use-directory --verbose --wait --with-registry-auth --yes -y --help'
+    takes=' --ansi --confirm --env-file --file -f --format --images-from --parallel --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-member --restore-skip --scale --send '
     ;;
   'compose down')
-    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --purge --remove-orphans --rmi --timeout -t --verbose --volumes -v --yes -y --help'
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --no-wait --parallel --profile --progress --project-directory --project-name -p --purge --remove-orphans --rmi --timeout -t --verbose --volumes -v --yes -y --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --rmi --timeout -t '
     ;;
   'compose events')
@@ -300,7 +300,7 @@ _skep() {
     takes=' --ansi --env-file --file -f --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose replace')
-    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --verbose --yes --help'
+    flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --verbose --yes -y --help'
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose restart')
@@ -344,8 +344,8 @@ _skep() {
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose up')
-    flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --canary --canary-share --compatibility --confirm --detach -d --dry-run --env-file --exit-code-from --file -f --force-recreate --ignore-clusters --images-from --in-place --interrupt --keep-data --menu --movable --no-ansi --no-attach --no-backups --no-build --no-color --no-deps --no-in-place --no-log-prefix --no-recreate --no-start --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --renew-anon-volumes -V --reset --restore --restore-at --restore-from --restore-member --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --use-directory --verbose --wait --wait-timeout --with-registry-auth --yes -y --help'
-    takes=' --ansi --attach --canary --canary-share --confirm --env-file --exit-code-from --file -f --images-from --no-attach --parallel --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-member --restore-skip --scale --send --timeout -t --wait-timeout '
+    flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --canary --canary-share --compatibility --confirm --detach -d --dry-run --env-file --exit-code --exit-code-from --file -f --force-recreate --format --ignore-clusters --images-from --in-place --interrupt --keep-data --menu --movable --no-ansi --no-attach --no-backups --no-build --no-color --no-deps --no-in-place --no-log-prefix --no-recreate --no-start --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --renew-anon-volumes -V --reset --restore --restore-at --restore-from --restore-member --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --use-directory --verbose --wait --wait-timeout --with-registry-auth --yes -y --help'
+    takes=' --ansi --attach --canary --canary-share --confirm --env-file --exit-code-from --file -f --format --images-from --no-attach --parallel --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-member --restore-skip --scale --send --timeout -t --wait-timeout '
     ;;
   'compose version')
     flags='--all-resources --ansi --compatibility --dry-run --env-file --file --format -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --short --verbose --help'
@@ -375,7 +375,7 @@ _skep() {
     flags='--help'
     ;;
   'config update')
-    flags='--confirm --detach -d --dry-run --quiet -q --roll --timeout --help'
+    flags='--confirm --detach -d --dry-run --no-wait --quiet -q --roll --timeout --yes -y --help'
     takes=' --confirm --timeout '
     ;;
   'context create')
@@ -403,7 +403,7 @@ _skep() {
     flags='--help'
     ;;
   'env import')
-    flags='--confirm --dry-run --file -f --interrupt --no-wait --project-directory --project-name -p --quiet -q --timeout --help'
+    flags='--confirm --dry-run --file -f --interrupt --no-wait --project-directory --project-name -p --quiet -q --timeout --yes -y --help'
     takes=' --confirm --file -f --project-directory --project-name -p --timeout '
     ;;
   'env ls')
@@ -411,11 +411,11 @@ _skep() {
     takes=' --file -f --format --project-directory --project-name -p '
     ;;
   'env rm')
-    flags='--confirm --dry-run --file -f --interrupt --no-wait --project-directory --project-name -p --quiet -q --timeout --help'
+    flags='--confirm --dry-run --file -f --interrupt --no-wait --project-directory --project-name -p --quiet -q --timeout --yes -y --help'
     takes=' --confirm --file -f --project-directory --project-name -p --timeout '
     ;;
   'env set')
-    flags='--confirm --dry-run --file -f --interrupt --no-wait --project-directory --project-name -p --quiet -q --timeout --help'
+    flags='--confirm --dry-run --file -f --interrupt --no-wait --project-directory --project-name -p --quiet -q --timeout --yes -y --help'
     takes=' --confirm --file -f --project-directory --project-name -p --timeout '
     ;;
   'image ls')
@@ -450,19 +450,19 @@ _skep() {
     takes=' --filter -f --format '
     ;;
   'job run')
-    flags='--confirm --detach -d --dry-run --quiet -q --timeout --help'
-    takes=' --confirm --timeout '
+    flags='--confirm --detach -d --dry-run --no-wait --project-name -p --quiet -q --timeout --yes -y --help'
+    takes=' --confirm --project-name -p --timeout '
     ;;
   'maintenance ls')
     flags='--format --quiet -q --help'
     takes=' --format '
     ;;
   'maintenance off')
-    flags='--confirm --dry-run --file -f --project-directory --project-name -p --timeout --help'
+    flags='--confirm --dry-run --file -f --project-directory --project-name -p --timeout --yes -y --help'
     takes=' --confirm --file -f --project-directory --project-name -p --timeout '
     ;;
   'maintenance on')
-    flags='--allow --confirm --dry-run --file -f --message -m --project-directory --project-name -p --retry-after --timeout --help'
+    flags='--allow --confirm --dry-run --file -f --message -m --project-directory --project-name -p --retry-after --timeout --yes -y --help'
     takes=' --allow --confirm --file -f --message -m --project-directory --project-name -p --retry-after --timeout '
     ;;
   'middleware import')
@@ -480,7 +480,7 @@ _skep() {
     flags='--help'
     ;;
   'network connect')
-    flags='--alias --confirm --ip --ip6 --help'
+    flags='--alias --confirm --ip --ip6 --yes -y --help'
     takes=' --alias --confirm --ip --ip6 --driver-opt --gw-priority --link --link-local-ip '
     ;;
   'network create')
@@ -488,7 +488,7 @@ _skep() {
     takes=' --driver -d --gateway --ip-range --label --opt -o --subnet --aux-address --config-from --ipam-driver --ipam-opt --scope '
     ;;
   'network disconnect')
-    flags='--confirm --force -f --help'
+    flags='--confirm --force -f --yes -y --help'
     takes=' --confirm '
     ;;
   'network inspect')
@@ -517,7 +517,7 @@ _skep() {
     takes=' --format '
     ;;
   'node drain')
-    flags='--deadline --dry-run --ignore-clusters --move-volumes --wait --yes --help'
+    flags='--deadline --dry-run --ignore-clusters --move-volumes --wait --yes -y --help'
     takes=' --deadline '
     ;;
   'node forget')
@@ -594,20 +594,20 @@ _skep() {
     flags='--help'
     ;;
   'secret update')
-    flags='--confirm --detach -d --dry-run --quiet -q --roll --timeout --help'
+    flags='--confirm --detach -d --dry-run --no-wait --quiet -q --roll --timeout --yes -y --help'
     takes=' --confirm --timeout '
     ;;
   'service create')
-    flags='--annotation --blkio-weight --blkio-weight-device --cap-add --cap-drop --cgroup-parent --cgroupns --config --confirm --constraint --container-label --cpu-period --cpu-quota --cpu-rt-period --cpu-rt-runtime --cpu-shares --cpuset-cpus --cpuset-mems --detach -d --device --device-cgroup-rule --device-read-bps --device-read-iops --device-write-bps --device-write-iops --dns --dns-option --dns-search --domainname --dry-run --endpoint-mode --entrypoint --env -e --env-file --generic-resource --gpus --group --health-cmd --health-interval --health-retries --health-start-interval --health-start-period --health-timeout --host --hostname --init --ipc --label -l --limit-cpu --limit-memory --limit-pids --log-driver --log-opt --max-concurrent --memory-swap --memory-swappiness --mode --mount --name --network --no-healthcheck --no-resolve-image --oom-kill-disable --oom-score-adj --pid --placement-pref --privileged --publish -p --pull --quiet -q --read-only --replicas --replicas-max-per-node --reserve-cpu --reserve-memory --restart-condition --restart-delay --restart-max-attempts --restart-window --rollback-delay --rollback-failure-action --rollback-max-failure-ratio --rollback-monitor --rollback-order --rollback-parallelism --runtime --schedule --schedule-timezone --secret --security-opt --shm-size --stop-grace-period --stop-signal --storage-opt --sysctl --time-limit --timeout --tty -t --ulimit --update-delay --update-failure-action --update-max-failure-ratio --update-monitor --update-order --update-parallelism --user -u --userns --uts --volume-writers --with-registry-auth --workdir -w --help'
+    flags='--annotation --blkio-weight --blkio-weight-device --cap-add --cap-drop --cgroup-parent --cgroupns --config --confirm --constraint --container-label --cpu-period --cpu-quota --cpu-rt-period --cpu-rt-runtime --cpu-shares --cpuset-cpus --cpuset-mems --detach -d --device --device-cgroup-rule --device-read-bps --device-read-iops --device-write-bps --device-write-iops --dns --dns-option --dns-search --domainname --dry-run --endpoint-mode --entrypoint --env -e --env-file --generic-resource --gpus --group --health-cmd --health-interval --health-retries --health-start-interval --health-start-period --health-timeout --host --hostname --init --ipc --label -l --limit-cpu --limit-memory --limit-pids --log-driver --log-opt --max-concurrent --memory-swap --memory-swappiness --mode --mount --name --network --no-healthcheck --no-resolve-image --no-wait --oom-kill-disable --oom-score-adj --pid --placement-pref --privileged --publish -p --pull --quiet -q --read-only --replicas --replicas-max-per-node --reserve-cpu --reserve-memory --restart-condition --restart-delay --restart-max-attempts --restart-window --rollback-delay --rollback-failure-action --rollback-max-failure-ratio --rollback-monitor --rollback-order --rollback-parallelism --runtime --schedule --schedule-timezone --secret --security-opt --shm-size --stop-grace-period --stop-signal --storage-opt --sysctl --time-limit --timeout --tty -t --ulimit --update-delay --update-failure-action --update-max-failure-ratio --update-monitor --update-order --update-parallelism --user -u --userns --uts --volume-writers --with-registry-auth --workdir -w --yes -y --help'
     takes=' --annotation --blkio-weight --blkio-weight-device --cap-add --cap-drop --cgroup-parent --cgroupns --config --confirm --constraint --container-label --cpu-period --cpu-quota --cpu-rt-period --cpu-rt-runtime --cpu-shares --cpuset-cpus --cpuset-mems --device --device-cgroup-rule --device-read-bps --device-read-iops --device-write-bps --device-write-iops --dns --dns-option --dns-search --domainname --endpoint-mode --entrypoint --env -e --env-file --generic-resource --gpus --group --health-cmd --health-interval --health-retries --health-start-interval --health-start-period --health-timeout --host --hostname --ipc --label -l --limit-cpu --limit-memory --limit-pids --log-driver --log-opt --max-concurrent --memory-swap --memory-swappiness --mode --mount --name --network --oom-score-adj --pid --placement-pref --publish -p --pull --replicas --replicas-max-per-node --reserve-cpu --reserve-memory --restart-condition --restart-delay --restart-max-attempts --restart-window --rollback-delay --rollback-failure-action --rollback-max-failure-ratio --rollback-monitor --rollback-order --rollback-parallelism --runtime --schedule --schedule-timezone --secret --security-opt --shm-size --stop-grace-period --stop-signal --storage-opt --sysctl --time-limit --timeout --ulimit --update-delay --update-failure-action --update-max-failure-ratio --update-monitor --update-order --update-parallelism --user -u --userns --uts --volume-writers --workdir -w --credential-spec --isolation '
     stops='1'
     ;;
   'service edit')
-    flags='--confirm --detach -d --quiet -q --timeout --help'
+    flags='--confirm --detach -d --no-wait --quiet -q --timeout --yes -y --help'
     takes=' --confirm --timeout '
     ;;
   'service exec')
-    flags='--confirm --env -e --interactive -i --tty -t --user -u --workdir -w --help'
+    flags='--confirm --env -e --interactive -i --no-tty -T --tty -t --user -u --workdir -w --yes -y --help'
     takes=' --confirm --env -e --user -u --workdir -w --env-file --detach-keys '
     stops='1'
     ;;
@@ -616,7 +616,7 @@ _skep() {
     takes=' --format -f '
     ;;
   'service logs')
-    flags='--all --details --follow -f --format --grep --no-resolve --no-task-ids --no-trunc --pretty --raw --since --tail -n --timestamps -t --until --help'
+    flags='--all -a --details --follow -f --format --grep --no-resolve --no-task-ids --no-trunc --pretty --raw --since --tail -n --timestamps -t --until --help'
     takes=' --format --grep --since --tail -n --until '
     ;;
   'service ls')
@@ -631,7 +631,7 @@ _skep() {
     flags='--all --dry-run --help'
     ;;
   'service restart')
-    flags='--confirm --detach -d --dry-run --ignore-clusters --timeout --help'
+    flags='--confirm --detach -d --dry-run --ignore-clusters --no-wait --timeout --yes -y --help'
     takes=' --confirm --timeout '
     ;;
   'service revisions')
@@ -642,23 +642,23 @@ _skep() {
     flags='--dry-run --help'
     ;;
   'service rollback')
-    flags='--confirm --detach -d --dry-run --quiet -q --timeout --to --help'
+    flags='--confirm --detach -d --dry-run --no-wait --quiet -q --timeout --to --yes -y --help'
     takes=' --confirm --timeout --to '
     ;;
   'service scale')
-    flags='--confirm --detach -d --dry-run --timeout --help'
+    flags='--confirm --detach -d --dry-run --no-wait --timeout --yes -y --help'
     takes=' --confirm --timeout '
     ;;
   'service start')
-    flags='--confirm --detach -d --dry-run --timeout --help'
+    flags='--confirm --detach -d --dry-run --no-wait --timeout --yes -y --help'
     takes=' --confirm --timeout '
     ;;
   'service stop')
-    flags='--confirm --detach -d --dry-run --timeout --help'
+    flags='--confirm --detach -d --dry-run --no-wait --timeout --yes -y --help'
     takes=' --confirm --timeout '
     ;;
   'service update')
-    flags='--annotation-add --annotation-rm --args --blkio-weight --blkio-weight-device-add --blkio-weight-device-rm --cap-add --cap-drop --cgroup-parent --cgroupns --config-add --config-rm --confirm --constraint-add --constraint-rm --container-label-add --container-label-rm --cpu-period --cpu-quota --cpu-rt-period --cpu-rt-runtime --cpu-shares --cpuset-cpus --cpuset-mems --detach -d --device-add --device-cgroup-rule-add --device-cgroup-rule-rm --device-read-bps-add --device-read-bps-rm --device-read-iops-add --device-read-iops-rm --device-rm --device-write-bps-add --device-write-bps-rm --device-write-iops-add --device-write-iops-rm --dns-add --dns-option-add --dns-option-rm --dns-rm --dns-search-add --dns-search-rm --domainname --dry-run --endpoint-mode --entrypoint --env-add --env-rm --force --generic-resource-add --generic-resource-rm --gpus --group-add --group-rm --health-cmd --health-interval --health-retries --health-start-interval --health-start-period --health-timeout --host-add --host-rm --hostname --image --init --ipc --label-add --label-rm --limit-cpu --limit-memory --limit-pids --log-driver --log-opt --max-concurrent --memory-swap --memory-swappiness --mount-add --mount-rm --network-add --network-rm --no-healthcheck --no-resolve-image --oom-kill-disable --oom-score-adj --pid --placement-pref-add --placement-pref-rm --privileged --publish-add --publish-rm --pull --quiet -q --read-only --replicas --replicas-max-per-node --reserve-cpu --reserve-memory --restart-condition --restart-delay --restart-max-attempts --restart-window --rollback-delay --rollback-failure-action --rollback-max-failure-ratio --rollback-monitor --rollback-order --rollback-parallelism --runtime --schedule --schedule-timezone --secret-add --secret-rm --security-opt-add --security-opt-rm --shm-size --stop-grace-period --stop-signal --storage-opt-add --storage-opt-rm --sysctl-add --sysctl-rm --time-limit --timeout --tty -t --ulimit-add --ulimit-rm --update-delay --update-failure-action --update-max-failure-ratio --update-monitor --update-order --update-parallelism --user -u --userns --uts --volume-writers --with-registry-auth --workdir -w --help'
+    flags='--annotation-add --annotation-rm --args --blkio-weight --blkio-weight-device-add --blkio-weight-device-rm --cap-add --cap-drop --cgroup-parent --cgroupns --config-add --config-rm --confirm --constraint-add --constraint-rm --container-label-add --container-label-rm --cpu-period --cpu-quota --cpu-rt-period --cpu-rt-runtime --cpu-shares --cpuset-cpus --cpuset-mems --detach -d --device-add --device-cgroup-rule-add --device-cgroup-rule-rm --device-read-bps-add --device-read-bps-rm --device-read-iops-add --device-read-iops-rm --device-rm --device-write-bps-add --device-write-bps-rm --device-write-iops-add --device-write-iops-rm --dns-add --dns-option-add --dns-option-rm --dns-rm --dns-search-add --dns-search-rm --domainname --dry-run --endpoint-mode --entrypoint --env-add --env-rm --force --generic-resource-add --generic-resource-rm --gpus --group-add --group-rm --health-cmd --health-interval --health-retries --health-start-interval --health-start-period --health-timeout --host-add --host-rm --hostname --image --init --ipc --label-add --label-rm --limit-cpu --limit-memory --limit-pids --log-driver --log-opt --max-concurrent --memory-swap --memory-swappiness --mount-add --mount-rm --network-add --network-rm --no-healthcheck --no-resolve-image --no-wait --oom-kill-disable --oom-score-adj --pid --placement-pref-add --placement-pref-rm --privileged --publish-add --publish-rm --pull --quiet -q --read-only --replicas --replicas-max-per-node --reserve-cpu --reserve-memory --restart-condition --restart-delay --restart-max-attempts --restart-window --rollback-delay --rollback-failure-action --rollback-max-failure-ratio --rollback-monitor --rollback-order --rollback-parallelism --runtime --schedule --schedule-timezone --secret-add --secret-rm --security-opt-add --security-opt-rm --shm-size --stop-grace-period --stop-signal --storage-opt-add --storage-opt-rm --sysctl-add --sysctl-rm --time-limit --timeout --tty -t --ulimit-add --ulimit-rm --update-delay --update-failure-action --update-max-failure-ratio --update-monitor --update-order --update-parallelism --user -u --userns --uts --volume-writers --with-registry-auth --workdir -w --yes -y --help'
     takes=' --annotation-add --annotation-rm --args --blkio-weight --blkio-weight-device-add --blkio-weight-device-rm --cap-add --cap-drop --cgroup-parent --cgroupns --config-add --config-rm --confirm --constraint-add --constraint-rm --container-label-add --container-label-rm --cpu-period --cpu-quota --cpu-rt-period --cpu-rt-runtime --cpu-shares --cpuset-cpus --cpuset-mems --device-add --device-cgroup-rule-add --device-cgroup-rule-rm --device-read-bps-add --device-read-bps-rm --device-read-iops-add --device-read-iops-rm --device-rm --device-write-bps-add --device-write-bps-rm --device-write-iops-add --device-write-iops-rm --dns-add --dns-option-add --dns-option-rm --dns-rm --dns-search-add --dns-search-rm --domainname --endpoint-mode --entrypoint --env-add --env-rm --generic-resource-add --generic-resource-rm --gpus --group-add --group-rm --health-cmd --health-interval --health-retries --health-start-interval --health-start-period --health-timeout --host-add --host-rm --hostname --image --ipc --label-add --label-rm --limit-cpu --limit-memory --limit-pids --log-driver --log-opt --max-concurrent --memory-swap --memory-swappiness --mount-add --mount-rm --network-add --network-rm --oom-score-adj --pid --placement-pref-add --placement-pref-rm --publish-add --publish-rm --pull --replicas --replicas-max-per-node --reserve-cpu --reserve-memory --restart-condition --restart-delay --restart-max-attempts --restart-window --rollback-delay --rollback-failure-action --rollback-max-failure-ratio --rollback-monitor --rollback-order --rollback-parallelism --runtime --schedule --schedule-timezone --secret-add --secret-rm --security-opt-add --security-opt-rm --shm-size --stop-grace-period --stop-signal --storage-opt-add --storage-opt-rm --sysctl-add --sysctl-rm --time-limit --timeout --ulimit-add --ulimit-rm --update-delay --update-failure-action --update-max-failure-ratio --update-monitor --update-order --update-parallelism --user -u --userns --uts --volume-writers --workdir -w --credential-spec --isolation '
     ;;
   'service wait')
@@ -666,14 +666,15 @@ _skep() {
     takes=' --timeout '
     ;;
   'service why')
-    flags='--help'
+    flags='--format --help'
+    takes=' --format '
     ;;
   'stack config')
     flags='--compose-file -c --env-file --profile --help'
     takes=' --compose-file -c --env-file --profile '
     ;;
   'stack deploy')
-    flags='--compose-file -c --detach -d --dry-run --env-file --interrupt --profile --prune --quiet -q --resolve-image --timeout --with-registry-auth --help'
+    flags='--compose-file -c --detach -d --dry-run --env-file --interrupt --no-wait --profile --prune --quiet -q --resolve-image --timeout --with-registry-auth --help'
     takes=' --compose-file -c --env-file --profile --resolve-image --timeout '
     ;;
   'stack diff')
@@ -693,12 +694,12 @@ _skep() {
     takes=' --format '
     ;;
   'stack rm')
-    flags='--detach -d --timeout --help'
+    flags='--detach -d --no-wait --timeout --help'
     takes=' --timeout '
     ;;
   'stack rollback')
-    flags='--detach -d --dry-run --ignore-clusters --quiet -q --timeout --to --yes --help'
-    takes=' --timeout --to '
+    flags='--detach -d --dry-run --format --ignore-clusters --no-wait --quiet -q --timeout --to --yes -y --help'
+    takes=' --format --timeout --to '
     ;;
   'stack services')
     flags='--filter -f --format --quiet -q --help'
@@ -721,7 +722,7 @@ _skep() {
     flags='--dry-run --quiet -q --rotate --help'
     ;;
   'swarm leave')
-    flags='--confirm --dry-run --force -f --yes --help'
+    flags='--confirm --dry-run --force -f --yes -y --help'
     takes=' --confirm '
     ;;
   'swarm readdress')
@@ -733,7 +734,7 @@ _skep() {
     takes=' --format -f '
     ;;
   'swarm ca')
-    flags='--ca-cert --ca-key --cert-expiry --detach -d --dry-run --quiet -q --rotate --timeout --help'
+    flags='--ca-cert --ca-key --cert-expiry --detach -d --dry-run --no-wait --quiet -q --rotate --timeout --help'
     takes=' --ca-cert --ca-key --cert-expiry --timeout --external-ca '
     ;;
   'swarm unlock')
@@ -743,11 +744,11 @@ _skep() {
     flags='--dry-run --quiet -q --rotate --help'
     ;;
   'swarm update')
-    flags='--acme-ca --acme-eab-key --acme-eab-kid --acme-email --acme-host-check --acme-url --autolock --cert-expiry --default-addr-pool --default-addr-pool-mask-length --detach -d --dispatcher-heartbeat --dry-run --encrypt-ports --ingress-deadline --ingress-grace --metrics-addr --proxy-protocol-from --socket-access --task-history-limit --trusted-proxies --webhook --worker-access --help'
+    flags='--acme-ca --acme-eab-key --acme-eab-kid --acme-email --acme-host-check --acme-url --autolock --cert-expiry --default-addr-pool --default-addr-pool-mask-length --detach -d --dispatcher-heartbeat --dry-run --encrypt-ports --ingress-deadline --ingress-grace --metrics-addr --no-wait --proxy-protocol-from --socket-access --task-history-limit --trusted-proxies --webhook --worker-access --help'
     takes=' --acme-ca --acme-eab-key --acme-eab-kid --acme-email --acme-url --cert-expiry --default-addr-pool --default-addr-pool-mask-length --dispatcher-heartbeat --ingress-deadline --ingress-grace --metrics-addr --proxy-protocol-from --socket-access --task-history-limit --trusted-proxies --webhook --worker-access --external-ca --max-snapshots --snapshot-interval '
     ;;
   'swarm recover')
-    flags='--advertise-addr --confirm --dry-run --from --yes --help'
+    flags='--advertise-addr --confirm --dry-run --from --yes -y --help'
     takes=' --advertise-addr --confirm --from '
     ;;
   'swarm transfer-leader')
@@ -774,7 +775,7 @@ _skep() {
     takes=' --key '
     ;;
   'volume backup')
-    flags='--cancel --command --confirm --copy --keep --known-hosts-secret --max-pause --password-secret --repo --resume-retention --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone --help'
+    flags='--cancel --command --confirm --copy --keep --known-hosts-secret --max-pause --password-secret --repo --resume-retention --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone --yes -y --help'
     takes=' --command --confirm --copy --keep --known-hosts-secret --max-pause --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone '
     ;;
   'volume create')
@@ -782,7 +783,7 @@ _skep() {
     takes=' --driver -d --label --node --opt -o --availability --group --limit-bytes --required-bytes --scope --secret --sharing --topology-preferred --topology-required --type '
     ;;
   'volume home')
-    flags='--confirm --dry-run --empty --service --yes --help'
+    flags='--confirm --dry-run --empty --service --yes -y --help'
     takes=' --confirm --service '
     ;;
   'volume inspect')
@@ -794,23 +795,23 @@ _skep() {
     takes=' --filter -f --format '
     ;;
   'volume mv')
-    flags='--cancel --confirm --detach -d --dry-run --format --from --timeout --help'
+    flags='--cancel --confirm --detach -d --dry-run --format --from --no-wait --timeout --yes -y --help'
     takes=' --confirm --format --from --timeout '
     ;;
   'volume promote')
-    flags='--confirm --copy --detach -d --dry-run --format --from --timeout --yes --help'
+    flags='--confirm --copy --detach -d --dry-run --format --from --no-wait --timeout --yes -y --help'
     takes=' --confirm --copy --format --from --timeout '
     ;;
   'volume prune')
-    flags='--diverged --dry-run --force -f --yes --help'
+    flags='--diverged --dry-run --force -f --yes -y --help'
     takes=' --filter '
     ;;
   'volume restore')
-    flags='--confirm --from --known-hosts-secret --node --output -o --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --snapshot --ssh-key-secret --yes --help'
+    flags='--confirm --from --known-hosts-secret --node --output -o --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --snapshot --ssh-key-secret --yes -y --help'
     takes=' --confirm --from --known-hosts-secret --node --output -o --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --snapshot --ssh-key-secret '
     ;;
   'volume rm')
-    flags='--confirm --dry-run --force -f --node --yes --help'
+    flags='--confirm --dry-run --force -f --node --yes -y --help'
     takes=' --confirm --node '
     ;;
   'volume snapshots')
@@ -818,28 +819,28 @@ _skep() {
     takes=' --format --known-hosts-secret --node --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --ssh-key-secret '
     ;;
   'volume update')
-    flags='--confirm --dry-run --label-add --label-rm --max-pause --scratch --standby --help'
+    flags='--confirm --dry-run --label-add --label-rm --max-pause --scratch --standby --yes -y --help'
     takes=' --confirm --label-add --label-rm --max-pause --standby --availability '
     ;;
   'volume verify')
-    flags='--command --confirm --known-hosts-secret --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --help'
+    flags='--command --confirm --known-hosts-secret --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --yes -y --help'
     takes=' --command --confirm --known-hosts-secret --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout '
     ;;
   'backup')
-    flags='--confirm --file -f --keep --known-hosts-file --password-file --project-directory --project-name -p --repo --s3-key-file --s3-key-id-file --s3-region --schedule --setup --ssh-key-file --verify --write --help'
-    takes=' --confirm --file -f --keep --known-hosts-file --password-file --project-directory --project-name -p --repo --s3-key-file --s3-key-id-file --s3-region --schedule --ssh-key-file '
+    flags='--confirm --file -f --format --keep --known-hosts-file --no-wait --password-file --project-directory --project-name -p --repo --s3-key-file --s3-key-id-file --s3-region --schedule --setup --ssh-key-file --verify --write --yes -y --help'
+    takes=' --confirm --file -f --format --keep --known-hosts-file --password-file --project-directory --project-name -p --repo --s3-key-file --s3-key-id-file --s3-region --schedule --ssh-key-file '
     ;;
   'changes')
-    flags='--format --since --tail -n --help'
-    takes=' --format --since --tail -n '
+    flags='--format --project-name -p --since --tail -n --help'
+    takes=' --format --project-name -p --since --tail -n '
     ;;
   'completion')
     choices='bash zsh fish'
     flags='--help'
     ;;
   'cp')
-    flags='--confirm --follow-link -L --help'
-    takes=' --confirm '
+    flags='--confirm --follow-link -L --project-name -p --yes -y --help'
+    takes=' --confirm --project-name -p '
     ;;
   'daemon')
     flags='--help'
@@ -861,7 +862,7 @@ _skep() {
     takes=' --format '
     ;;
   'down')
-    flags='--confirm --dry-run --env-file --file -f --profile --project-directory --project-name -p --remove-orphans --stop-timeout -t --timeout --volumes -v --yes -y --help'
+    flags='--confirm --dry-run --env-file --file -f --no-wait --profile --project-directory --project-name -p --remove-orphans --stop-timeout -t --timeout --volumes -v --yes -y --help'
     takes=' --confirm --env-file --file -f --profile --project-directory --project-name -p --stop-timeout -t --timeout --rmi '
     ;;
   'events')
@@ -869,12 +870,13 @@ _skep() {
     takes=' --filter --format --since --until '
     ;;
   'exec')
-    flags='--confirm --env -e --interactive -i --tty -t --user -u --workdir -w --help'
-    takes=' --confirm --env -e --user -u --workdir -w --env-file --detach-keys '
+    flags='--confirm --env -e --interactive -i --no-tty -T --project-name -p --tty -t --user -u --workdir -w --yes -y --help'
+    takes=' --confirm --env -e --project-name -p --user -u --workdir -w --env-file --detach-keys '
     stops='1'
     ;;
   'forward')
-    flags='--help'
+    flags='--project-name -p --help'
+    takes=' --project-name -p '
     ;;
   'info')
     flags='--format -f --help'
@@ -885,12 +887,12 @@ _skep() {
     takes=' --prefix --jar '
     ;;
   'logs')
-    flags='--all --details --follow -f --format --grep --no-resolve --no-task-ids --no-trunc --pretty --raw --since --tail -n --timestamps -t --until --help'
-    takes=' --format --grep --since --tail -n --until '
+    flags='--all -a --details --follow -f --format --grep --no-resolve --no-task-ids --no-trunc --pretty --project-name -p --raw --since --tail -n --timestamps -t --until --help'
+    takes=' --format --grep --project-name -p --since --tail -n --until '
     ;;
   'ps')
-    flags='--all --filter -f --format --no-resolve --no-trunc --quiet -q --time --help'
-    takes=' --filter -f --format --time '
+    flags='--all -a --filter -f --format --no-resolve --no-trunc --project-name -p --quiet -q --time --help'
+    takes=' --filter -f --format --project-name -p --time '
     ;;
   'rehearse')
     flags='--drain --fail-on --format --only --help'
@@ -901,56 +903,57 @@ _skep() {
     takes=' --file -f --format --project-directory --project-name -p '
     ;;
   'restart')
-    flags='--confirm --detach -d --dry-run --ignore-clusters --timeout --help'
-    takes=' --confirm --timeout '
+    flags='--confirm --detach -d --dry-run --ignore-clusters --no-wait --project-name -p --timeout --yes -y --help'
+    takes=' --confirm --project-name -p --timeout '
     ;;
   'rollback')
-    flags='--confirm --detach -d --dry-run --file -f --ignore-clusters --project-directory --project-name -p --quiet -q --timeout --to --yes --help'
-    takes=' --confirm --file -f --project-directory --project-name -p --timeout --to '
+    flags='--confirm --detach -d --dry-run --file -f --format --ignore-clusters --no-wait --project-directory --project-name -p --quiet -q --timeout --to --yes -y --help'
+    takes=' --confirm --file -f --format --project-directory --project-name -p --timeout --to '
     ;;
   'run')
-    flags='--confirm --entrypoint --env -e --interactive -i --rm --tty -t --timeout --user -u --with-registry-auth --workdir -w --help'
-    takes=' --confirm --entrypoint --env -e --timeout --user -u --workdir -w '
+    flags='--confirm --entrypoint --env -e --interactive -i --no-tty -T --project-name -p --rm --tty -t --timeout --user -u --with-registry-auth --workdir -w --yes -y --help'
+    takes=' --confirm --entrypoint --env -e --project-name -p --timeout --user -u --workdir -w '
     stops='1'
     ;;
   'scale')
-    flags='--confirm --detach -d --dry-run --timeout --help'
-    takes=' --confirm --timeout '
+    flags='--confirm --detach -d --dry-run --no-wait --project-name -p --timeout --yes -y --help'
+    takes=' --confirm --project-name -p --timeout '
     ;;
   'start')
-    flags='--confirm --detach -d --dry-run --timeout --help'
-    takes=' --confirm --timeout '
+    flags='--confirm --detach -d --dry-run --no-wait --project-name -p --timeout --yes -y --help'
+    takes=' --confirm --project-name -p --timeout '
     ;;
   'stats')
-    flags='--format --since --until --help'
-    takes=' --format --since --until '
+    flags='--format --project-name -p --since --until --help'
+    takes=' --format --project-name -p --since --until '
     ;;
   'status')
     flags='--all -a --format --project-name -p --help'
     takes=' --format --project-name -p '
     ;;
   'stop')
-    flags='--confirm --detach -d --dry-run --timeout --help'
-    takes=' --confirm --timeout '
+    flags='--confirm --detach -d --dry-run --no-wait --project-name -p --timeout --yes -y --help'
+    takes=' --confirm --project-name -p --timeout '
     ;;
   'top')
     flags='--ascii --at --read-only --help'
     takes=' --at '
     ;;
   'uninstall')
-    flags='--dry-run --prefix --purge --yes --help'
+    flags='--dry-run --prefix --purge --yes -y --help'
     takes=' --prefix '
     ;;
   'up')
-    flags='--canary --confirm --dry-run --env-file --file -f --force-recreate --no-build --no-deps --no-wait --profile --project-name -p --pull --quiet -q --remove-orphans --timeout --yes -y --images-from --keep-data --no-backups --share-data --start-empty --in-place --movable --no-in-place --use-directory --restore --restore-at --restore-from --restore-member --restore-skip --build --canary-share --detach -d --ignore-clusters --interrupt --progress --project-directory --reset --send --wait --with-registry-auth --help'
-    takes=' --canary --confirm --env-file --file -f --profile --project-name -p --pull --timeout --images-from --restore-at --restore-from --restore-member --restore-skip --canary-share --progress --project-directory --send --scale '
+    flags='--canary --confirm --dry-run --env-file --exit-code --file -f --force-recreate --format --no-build --no-deps --no-wait --profile --project-name -p --pull --quiet -q --remove-orphans --timeout --yes -y --images-from --keep-data --no-backups --share-data --start-empty --in-place --movable --no-in-place --use-directory --restore --restore-at --restore-from --restore-member --restore-skip --build --canary-share --detach -d --ignore-clusters --interrupt --progress --project-directory --reset --send --wait --with-registry-auth --help'
+    takes=' --canary --confirm --env-file --file -f --format --profile --project-name -p --pull --timeout --images-from --restore-at --restore-from --restore-member --restore-skip --canary-share --progress --project-directory --send --scale '
     ;;
   'version')
     flags='--format -f --help'
     takes=' --format -f '
     ;;
   'why')
-    flags='--help'
+    flags='--format --project-name -p --help'
+    takes=' --format --project-name -p '
     ;;
   *) return ;;
   esac

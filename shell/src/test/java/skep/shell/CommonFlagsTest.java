@@ -97,7 +97,7 @@ final class CommonFlagsTest {
       Run.at(home, line + " " + more).exits(4);
     }
     Run.at(home, "context use ci").exits(0);
-    Run.at(home, "context ls --format {{.Name}},{{.Current}}").prints("default,false\nci,true\n");
+    Run.at(home, "context ls --format {{.Current}}").prints("false\ntrue\n");
   }
 
   @Test

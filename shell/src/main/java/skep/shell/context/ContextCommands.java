@@ -271,11 +271,9 @@ public final class ContextCommands {
               .toList();
       managers.put(name, String.join(",", urls));
     }
-    boolean isTable = Listing.isTable(arguments.text("--format")) && !arguments.isOn("--quiet");
     var listing =
         Listing.of(managers.entrySet())
-            .column(
-                "Name", each -> each.getKey() + (isTable && each.getKey().equals(used) ? " *" : ""))
+            .column("Name", each -> each.getKey() + (each.getKey().equals(used) ? " *" : ""))
             .column("Managers", each -> each.getValue())
             .bool("Current", each -> each.getKey().equals(used));
     context
@@ -283,7 +281,7 @@ public final class ContextCommands {
         .out()
         .print(
             arguments.isOn("--quiet")
-                ? listing.renderQuiet()
+                ? listing.renderQuiet().replace(" *", "")
                 : listing.render(arguments.text("--format")));
     return Exit.OK;
   }

@@ -59,7 +59,7 @@ final class Stalls {
     }
     var name = service.get().name();
     var cause =
-        "the deployment of revision %d has made no progress for more than %s"
+        "the deployment of release %d has made no progress for more than %s"
             .formatted(deployment.revision(), GoDuration.format(limit));
     return Optional.of(
         new ReportedProblem(
