@@ -44,7 +44,7 @@ final class JsonResultsTest {
 
   /// Compares the fields and their types with the file that `JsonPageTest` reads.
   static void assertDocumented(String command, Run run) throws IOException {
-    var file = Path.of("src/test/resources/results", command + ".txt");
+    var file = Path.of("src/test/resources/results", command.split(" ", 2)[0] + ".txt");
     var shape = JsonText.write(shape(JsonText.read(run.out())));
     var text = "$ skep %s --format json\n%s\nexit 0\n".formatted(command, shape);
     if (Boolean.getBoolean("skep.rewrite")) {
@@ -186,7 +186,7 @@ final class JsonResultsTest {
     json(project("crash", "command: exit 7"), "up --timeout 10s").exits(5);
     var failing = swarm.skep("why crash_web --format json");
     assertThat(failing.out()).contains("\"Healthy\":false", "7");
-    assertDocumented("why", failing);
+    assertDocumented("why web", failing);
   }
 
   @ParameterizedTest
