@@ -30,6 +30,9 @@ public final class StaleReads {
   public synchronized void check(ApiAnswer response) {
     var stale = Freshness.of(response);
     if (stale.isEmpty()) {
+      if (ARE_REFUSED.isBound() && response.header("Skep-Linearizable").isPresent()) {
+        last = Optional.empty(); // The result of a wait comes from its last check.
+      }
       return;
     }
     if (!hasWarned) {

@@ -3,15 +3,19 @@ package skep.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.cluster.sim.VirtualSwarm;
 import skep.shell.context.DaemonApi;
+import skep.shell.kit.Command;
 import skep.text.JsonText;
 
 /// What scripts get from the last of three managers, which has a worker too. Simulated managers
@@ -25,7 +29,11 @@ final class StaleStateTest {
 
   private final String rowsWithQuorum;
 
-  StaleStateTest() throws IOException {
+  StaleStateTest(@TempDir Path directory) throws IOException {
+    var file =
+        Files.writeString(
+            directory.resolve("compose.yaml"), "services: {api: {image: registry.test/api}}");
+    skep("up -p shop -f " + file).exits(0);
     skep("service create --name web --replicas 4 registry.test/web").exits(0);
     rowsWithQuorum = skep(STRICT, "service ls --format json").exits(0).out();
     for (int node = 2; node <= 3; node++) {
@@ -57,6 +65,7 @@ final class StaleStateTest {
       skep(STRICT, "node wait --timeout 3s " + id).exits(6);
     }
     skep("service wait --timeout 3s web").exits(5);
+    skep("stack wait --timeout 3s shop").exits(5);
   }
 
   @Test
@@ -77,13 +86,41 @@ final class StaleStateTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"node ls", "service ls", "ps", "service ps web", "service inspect web", "changes"})
+      strings = {
+        "node ls",
+        "service ls",
+        "ps",
+        "service ps web",
+        "service inspect web",
+        "changes",
+        "releases -p shop",
+        "compose -p shop ps"
+      })
   void rows_have_their_age_and_the_flag_changes_the_exit_code(String line) {
     assertThat(skep(line + " --format json").exits(0).out().lines().map(JsonText::read))
         .isNotEmpty()
         .allMatch(row -> row.get("Stale").isTrue() && row.get("StaleSeconds").isPresent());
     assertThat(skep(line + " --require-quorum").exits(6).err()).contains("may be out of date");
     skep(STRICT, line + " --require-quorum=false").exits(0);
+  }
+
+  @Test
+  void the_projects_of_compose_are_marked() {
+    assertThat(skep("compose ls --format json").out()).contains("\"Stale\":true");
+  }
+
+  @Test
+  void every_list_and_wait_is_known_to_only_read() {
+    assertThat(Commands.table().commands())
+        .filteredOn(
+            it ->
+                it.path()
+                    .getLast()
+                    .matches("ls|ps|inspect|wait|releases|revisions|snapshots|images|volumes|diff"))
+        .filteredOn(it -> it.safety().effect() != Command.Effect.NEVER)
+        .map(Command::fullName)
+        .as("it can remove the project")
+        .containsExactly("skep compose wait");
   }
 
   @Test

@@ -231,9 +231,10 @@ final class SwarmOverSsh implements SwarmAdmin {
   public Health health(RemoteHost host) throws HostException {
     var status = ask(host, SwarmReads::status);
     var nodes = visibleNodes(host);
+    boolean hasQuorum = status.reachable() >= status.quorum();
     var unready =
         nodes.stream()
-            .filter(node -> !isReady(status.writable() ? node : node.withoutLeader()))
+            .filter(node -> !isReady(hasQuorum ? node : node.withoutLeader()))
             .map(Node::hostname)
             .toList();
     return new Health(

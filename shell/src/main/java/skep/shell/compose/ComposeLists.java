@@ -195,7 +195,11 @@ final class ComposeLists {
                       .with("Name", project.getKey())
                       .with("Status", status(project.getValue()))
                       .with("ConfigFiles", files.getOrDefault(project.getKey(), "")));
-      context.console().data(JsonText.write(all) + "\n");
+      context
+          .console()
+          .data(
+              JsonText.write(Value.list(all.items(), it -> OutputFlags.withAge(context, it)))
+                  + "\n");
     } else {
       var listing =
           Listing.of(projects.entrySet())

@@ -95,7 +95,9 @@ final class ComposeQueries {
       }
       images.stream().map(ComposeQueries::id).distinct().forEach(context::line);
     } else if (isJson) {
-      context.console().data(JsonText.write(new Value.Items(images)) + "\n");
+      context
+          .console()
+          .data(JsonText.write(Value.list(images, it -> OutputFlags.withAge(context, it))) + "\n");
     } else {
       var now = context.pacer().now();
       var listing =

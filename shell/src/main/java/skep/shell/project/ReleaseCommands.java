@@ -30,6 +30,7 @@ public final class ReleaseCommands {
             "-p NAME selects the project",
             Command.of("releases", "List the project's releases, with commit, author and outcome")
                 .examples("skep releases", "skep releases -p shop-staging")
+                .changes(Command.Effect.NEVER)
                 .readsProject()),
         over(
             rollback,

@@ -226,12 +226,32 @@ public final class StackCommands {
         .orElse(Exit.OK);
   }
 
+  /// A manager without a leader may not know the newest release.
+  private static StackState confirmedState(
+      CommandContext context, Arguments arguments, String stack) {
+    var path = ApiPath.of("skep", "stacks", stack);
+    var state = NewerManagers.require("deployments", () -> context.get(StackState.class, path));
+    if (context.api().staleness().isEmpty()) {
+      return state;
+    }
+    try {
+      return ConvergenceWait.asLongAs(context, arguments)
+          .found(
+              () -> Optional.of(context.get(StackState.class, path)),
+              () -> {
+                throw new UserError(
+                    Exit.TIMED_OUT,
+                    "no leader has confirmed the state of %s in time".formatted(stack),
+                    "see `skep swarm status`");
+              });
+    } catch (InterruptedException _) {
+      throw UserError.interrupted("interrupted", "");
+    }
+  }
+
   private static Exit runWait(CommandContext context, Arguments arguments) {
     var stack = Stacks.checked(arguments.positional(0));
-    var state =
-        NewerManagers.require(
-            "deployments",
-            () -> context.get(StackState.class, ApiPath.of("skep", "stacks", stack)));
+    var state = confirmedState(context, arguments, stack);
     var revision = arguments.count(REVISION.name());
     var deployment =
         state.deployments().reversed().stream()
