@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.base.testing.Await;
 
 /// The scripts of `examples/scripts` on a laptop, with three managers and PostgreSQL.
 @Tag("slow")
