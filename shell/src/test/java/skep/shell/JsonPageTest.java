@@ -50,7 +50,7 @@ final class JsonPageTest {
         # JSON output
 
         With `--format json`, lists print one object per line, and other commands print one document. Fields are never removed;
-        unknown values are absent or empty. `inspect` prints Docker's objects without unset fields, so its lists show an example.
+        unknown values are null, absent or empty. `inspect` prints Docker's objects without unset fields, so its lists show an example.
         `[]` stands for each element of a list, and `*` for your own keys. This page is generated from the commands' output.
         """);
     try (var files = Files.list(TRANSCRIPTS);
@@ -78,7 +78,8 @@ final class JsonPageTest {
 
   private static void collect(String path, Value value, Map<String, String> fields) {
     switch (value) {
-      case Value.Nothing _ -> fields.putIfAbsent(path, "null");
+      case Value.Nothing _ ->
+          fields.putIfAbsent(path, path.endsWith("At") ? "timestamp or null" : "null");
       case Value.Bool _ -> fields.put(path, "boolean");
       case Value.Num _ -> fields.put(path, "number");
       case Value.Text _ -> fields.put(path, "string");

@@ -15,7 +15,7 @@ import skep.shell.kit.Terminals;
 public final class BackgroundJobs {
   private record Job(int number, String text, Thread thread, AtomicInteger exit) {}
 
-  private record JobKeyboard(@Override InputStream input) implements Console.Keyboard {}
+  private record JobKeyboard(InputStream input) implements Console.Keyboard {}
 
   private final TreeMap<Integer, Job> jobs = new TreeMap<>();
   private BiFunction<String, Console, Console> output = (_, console) -> console;

@@ -239,7 +239,7 @@ public final class LineShell {
   }
 
   /// `< FILE`
-  private record FileKeyboard(String answer, @Override InputStream input) implements Keyboard {
+  private record FileKeyboard(String answer, InputStream input) implements Keyboard {
     @Override
     public String line(String prompt) {
       return answer;

@@ -53,7 +53,7 @@ final class ExecStreamsTest {
     assertThat(result).isEqualTo(expected);
   }
 
-  private record FedKeyboard(@Override InputStream input) implements Console.Keyboard {}
+  private record FedKeyboard(InputStream input) implements Console.Keyboard {}
 
   @ParameterizedTest
   @CsvSource({"false, 0, 0, 0", "false, 3, 3, 1", "false, 0, 3, 1", "true, 3, 3, 0"})
