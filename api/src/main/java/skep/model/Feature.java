@@ -142,6 +142,8 @@ public record Feature(String name, int level) {
   public static final Feature VOLUME_ROUNDS = new Feature("the rounds of a volume's copies", 48);
   public static final Feature CLUSTER_RELEASES = new Feature("the release of a cluster", 48);
   public static final Feature MEMBER_ADDRESSES = new Feature("a member's own address", 48);
+  public static final Feature RESPONSE_OPTIONS =
+      new Feature("a route with compress, hsts, header or access-log", 48);
 
   /// The feature level of this version. The first format change after a release raises it by one.
   public static final int LEVEL = 48;

@@ -61,14 +61,17 @@ public final class RouteLabels {
     return !beginningWith(PREFIX, labels).isEmpty();
   }
 
-  /// An older leader could not read a label with guards, and would leave its requests to another
-  /// route. Guards in Traefik's labels need no feature, since it closes their routes.
+  /// An older leader could not read a label with newer options, and would leave its requests to
+  /// another route. Guards in Traefik's labels need no feature, since it closes their routes.
   static Feature feature(SortedMap<String, String> labels) {
     var options =
         beginningWith(PREFIX, labels).values().stream()
             .flatMap(value -> KeyValue.list(value).stream())
             .map(KeyValue::key)
             .toList();
+    if (options.stream().anyMatch(ResponseOptions.NAMES::contains)) {
+      return Feature.RESPONSE_OPTIONS;
+    }
     if (options.contains(GuardOptions.AUTH_COOKIE)) {
       return Feature.AUTH_COOKIES;
     }
@@ -121,8 +124,8 @@ public final class RouteLabels {
             if (routes.putIfAbsent(route.match(), route) != null) {
               throw new IllegalArgumentException("the service has it twice");
             }
-            // Earlier versions have stored any word. Such a route stays.
-            checkTls(value);
+            // Earlier versions have stored these faults. Such a route stays.
+            checkValues(value);
           } catch (IllegalArgumentException e) {
             faults.add("label " + label + ": " + e.getMessage());
           }
@@ -137,17 +140,21 @@ public final class RouteLabels {
   /// @throws IllegalArgumentException with the reason
   public static RouteSpec route(String place, String value) {
     var route = parsed(place, value);
-    checkTls(value);
+    checkValues(value);
     return route;
   }
 
-  private static void checkTls(String value) {
+  private static void checkValues(String value) {
     for (var field : KeyValue.list(value)) {
       if (field.key().equals("tls")
           && !List.of(RouteSpec.AUTOMATIC, RouteSpec.LOCAL, "off").contains(field.needed())) {
         throw new IllegalArgumentException(
             "tls is auto, local or off, not '%s'; cert=NAME chooses a stored certificate"
                 .formatted(field.needed()));
+      }
+      if (field.key().equals("redirect") && isPattern(field.needed())) {
+        throw new IllegalArgumentException(
+            "a redirect leads to one HOST[/PATH]; remove * and $ from it");
       }
     }
   }
@@ -162,9 +169,14 @@ public final class RouteLabels {
       fields = fields.subList(1, fields.size());
     }
     for (var field : fields) {
-      route = GuardOptions.NAMES.contains(field.key()) ? route : withOption(route, field);
+      boolean isReadLater =
+          GuardOptions.NAMES.contains(field.key()) || ResponseOptions.NAMES.contains(field.key());
+      route = isReadLater ? route : withOption(route, field);
     }
-    route = route.withGuards(GuardOptions.read(fields));
+    route = ResponseOptions.addTo(route.withGuards(GuardOptions.read(fields)), value);
+    if (!route.redirect().isEmpty() && route.redirectPath().isEmpty() && !route.strip().isEmpty()) {
+      route = route.withRedirectPath("/");
+    }
     if (route.targetPort() == 0 && route.redirect().isEmpty()) {
       throw new IllegalArgumentException("write PORT[/http][,OPTION...] or redirect=HOST");
     }
@@ -203,7 +215,7 @@ public final class RouteLabels {
     return switch (option.key()) {
       case "tls" -> route.withTls(option.needed().equals("off") ? "" : option.needed());
       case "cert" -> route.withTls(option.needed().toLowerCase(Locale.ROOT));
-      case "redirect" -> route.withRedirect(match(option.needed()).host());
+      case "redirect" -> withRedirect(route, option.needed());
       case "strip" ->
           route.withStrip(option.isOn() ? List.of(route.match().pathPrefix()) : List.of());
       case "sticky" -> route.withCookie(option.isOn() ? COOKIE : "");
@@ -212,9 +224,27 @@ public final class RouteLabels {
       case "auth" -> route.withUsers(with(route.users(), user(option.needed())));
       default ->
           throw new IllegalArgumentException(
-              "'%s' is not an option; there are tls, cert, redirect, strip, sticky, max-body, to, auth, %s"
-                  .formatted(option.key(), String.join(", ", GuardOptions.NAMES)));
+              "'%s' is not an option; there are tls, cert, redirect, strip, sticky, max-body, to, auth, %s, %s; an option with a comma needs double quotes around it"
+                  .formatted(
+                      option.key(),
+                      String.join(", ", GuardOptions.NAMES),
+                      String.join(", ", ResponseOptions.NAMES)));
     };
+  }
+
+  private static RouteSpec withRedirect(RouteSpec route, String place) {
+    if (place.matches("[^/]*:.*|.*[?#].*")) {
+      throw new IllegalArgumentException(
+          "write redirect=HOST[/PATH], without a scheme, port, query or fragment");
+    }
+    var host = match(place).host();
+    return route
+        .withRedirect(host)
+        .withRedirectPath(isPattern(place) ? "" : place.substring(host.length()));
+  }
+
+  private static boolean isPattern(String place) {
+    return place.contains("*") || place.contains("$");
   }
 
   /// Whether tasks that are asked by `protocol` speak HTTP/2; the words are those of Traefik.

@@ -5,6 +5,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
+import skep.base.Hashes;
 
 /// An HTTP route as a service's labels ask for it: a host name, and perhaps a path, that every node
 /// of the swarm answers with the service's tasks.
@@ -28,6 +29,9 @@ import java.util.SortedMap;
 /// @param responseHeaders the same for clients
 /// @param closed why clients are refused: a label that protects and is not supported; empty: open
 /// @param guards allow lists, rate limits and forward auth
+/// @param redirectPath takes the place of the route's path in a redirect; empty: the path stays
+/// @param isCompressed whether clients that accept it get text responses with gzip
+/// @param isLogged whether nodes write its requests to their access logs
 @Json
 @RecordBuilder
 public record RouteSpec(
@@ -46,7 +50,10 @@ public record RouteSpec(
     @Json.Property("RequestHeaders") SortedMap<String, String> requestHeaders,
     @Json.Property("ResponseHeaders") SortedMap<String, String> responseHeaders,
     @Json.Property("Closed") String closed,
-    @Json.Property("Guards") RouteGuards guards)
+    @Json.Property("Guards") RouteGuards guards,
+    @Json.Property("RedirectPath") String redirectPath,
+    @Json.Property("Compress") boolean isCompressed,
+    @Json.Property("AccessLog") boolean isLogged)
     implements RouteSpecBuilder.With {
 
   /// {@link #tls}: a stored certificate for the name, or one that is ordered from the ACME CA.
@@ -60,6 +67,7 @@ public record RouteSpec(
     match = Fields.need(match, "Match");
     tls = Fields.text(tls);
     redirect = Fields.text(redirect);
+    redirectPath = Fields.text(redirectPath);
     strip = Fields.list(strip);
     users = Fields.list(users);
     cookie = Fields.text(cookie);
@@ -68,6 +76,46 @@ public record RouteSpec(
     responseHeaders = Fields.map(responseHeaders);
     closed = Fields.text(closed);
     guards = Fields.or(guards, RouteGuards.NONE);
+  }
+
+  /// A route without a path in its redirect, compression and an access log.
+  public RouteSpec(
+      Match match,
+      int priority,
+      int targetPort,
+      boolean isTaskHttp2,
+      String tls,
+      boolean isPlainToo,
+      String redirect,
+      List<String> strip,
+      List<String> users,
+      String cookie,
+      List<String> cookieAttributes,
+      long bodyMax,
+      SortedMap<String, String> requestHeaders,
+      SortedMap<String, String> responseHeaders,
+      String closed,
+      RouteGuards guards) {
+    this(
+        match,
+        priority,
+        targetPort,
+        isTaskHttp2,
+        tls,
+        isPlainToo,
+        redirect,
+        strip,
+        users,
+        cookie,
+        cookieAttributes,
+        bodyMax,
+        requestHeaders,
+        responseHeaders,
+        closed,
+        guards,
+        "",
+        false,
+        false);
   }
 
   /// A route without guards.
@@ -152,9 +200,35 @@ public record RouteSpec(
   /// The route for a node with this {@link Feature} level. A node that would ignore the guards gets
   /// it closed; without the route, another one could take its requests.
   public RouteSpec forLevel(int level) {
+    var known =
+        level >= Feature.RESPONSE_OPTIONS.level()
+            ? this
+            : withRedirectPath("").withIsCompressed(false).withIsLogged(false);
     return guards.isEmpty() || level >= Feature.ROUTE_GUARDS.level()
-        ? this
-        : withGuards(RouteGuards.NONE).withClosed("it needs a newer version of skep on this node");
+        ? known
+        : known
+            .withGuards(RouteGuards.NONE)
+            .withClosed("it needs a newer version of skep on this node");
+  }
+
+  /// The name of the sticky cookie. Services may share a host name, so the default is different for
+  /// each.
+  public String cookieOf(String serviceName) {
+    return cookie.equals(RouteLabels.COOKIE)
+        ? cookie + "-" + Hashes.sha256Hex(serviceName).substring(0, 8)
+        : cookie;
+  }
+
+  /// The path to which the redirect sends a request for `path`, which is one of the route's.
+  public String redirected(String path) {
+    if (redirectPath.isEmpty()) {
+      return path;
+    }
+    var prefix = match.pathPrefix();
+    var rest = path.substring(prefix.length());
+    rest = prefix.endsWith("/") && !rest.isEmpty() ? "/" + rest : rest;
+    return redirectPath
+        + (redirectPath.endsWith("/") && rest.startsWith("/") ? rest.substring(1) : rest);
   }
 
   /// The value of `Set-Cookie` that keeps a client on a task.

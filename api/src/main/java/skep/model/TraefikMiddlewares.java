@@ -41,14 +41,7 @@ final class TraefikMiddlewares {
   /// Kinds of middlewares that protect nothing. Those that add to a path or replace it keep clients
   /// within a part of the task.
   private static final List<String> HARMLESS =
-      List.of(
-          "buffering",
-          "compress",
-          "contenttype",
-          "errors",
-          "redirectregex",
-          "retry",
-          "stripprefixregex");
+      List.of("buffering", "contenttype", "errors", "redirectregex", "retry", "stripprefixregex");
 
   private final SortedMap<String, String> labels;
   private final SortedMap<String, String> shared;
@@ -222,6 +215,8 @@ final class TraefikMiddlewares {
       case "basicauth.users" -> withUsers(route, label, value);
       case "basicauth.removeheader" -> withoutCredentials(route, value);
       case "headers.sslredirect" -> withRedirectToTls(route, value);
+      case "compress" ->
+          route.withIsCompressed(route.isCompressed() || !TraefikLabels.isOff(value));
       case "headers.allowedhosts" -> closed(route, label);
       case "basicauth.realm",
           "redirectscheme.permanent",
@@ -301,6 +296,13 @@ final class TraefikMiddlewares {
     var kind = option.replaceFirst("\\..*", "");
     if (kind.equals("headers")) {
       return withHeader(route, option.substring(kind.length()), label, value);
+    }
+    if (kind.equals("compress")) {
+      // Event streams are never compressed.
+      if (!(option + "=" + value).equals("compress.excludedcontenttypes=text/event-stream")) {
+        leftOut(label);
+      }
+      return route.withIsCompressed(true);
     }
     if (HARMLESS.contains(kind)) {
       leftOut(label);

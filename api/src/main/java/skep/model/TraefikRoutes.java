@@ -84,7 +84,12 @@ final class TraefikRoutes {
     if (known.wantsTls()) {
       return stricter(known, secure);
     }
-    boolean isSame = known.withTls(secure.tls()).withPriority(secure.priority()).equals(secure);
+    boolean isSame =
+        known
+            .withTls(secure.tls())
+            .withPriority(secure.priority())
+            .withIsCompressed(secure.isCompressed())
+            .equals(secure);
     return secure.withIsPlainToo(isSame);
   }
 

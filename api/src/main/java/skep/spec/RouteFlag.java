@@ -69,7 +69,8 @@ public record RouteFlag(String label, String value) {
     var port = "";
     boolean isPlain = false;
     var options = new ArrayList<String>();
-    for (var field : KeyValue.list(text)) {
+    for (var part : KeyValue.split(text)) {
+      var field = KeyValue.unquoted(part);
       switch (field.key()) {
         case HOST -> place = field.needed();
         case "target" -> port = String.valueOf(PortSpec.number(field.needed(), 1));
@@ -80,6 +81,7 @@ public record RouteFlag(String label, String value) {
           }
         }
         case "auth" -> users(field.needed(), files).forEach(user -> options.add("auth=" + user));
+        case "header" -> options.add(part);
         default -> options.add(field.key() + (field.hasValue() ? "=" + field.value() : ""));
       }
     }

@@ -3,6 +3,7 @@ package skep.text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /// One part of `type=bind,source=/a,readonly`.
 ///
@@ -18,22 +19,30 @@ public record KeyValue(String key, String value, boolean hasValue) {
 
   /// Splits at commas outside double quotes, as Go's CSV reader does.
   public static List<KeyValue> list(String text) {
-    var fields = new ArrayList<KeyValue>();
-    var part = new StringBuilder();
+    return split(text).stream()
+        .map(KeyValue::unquoted)
+        .collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  /// Reads one result of [#split].
+  public static KeyValue unquoted(String part) {
+    return of(part.replace("\"", ""));
+  }
+
+  /// The parts of [#list] as they were written, with their quotes.
+  public static List<String> split(String text) {
+    var parts = new ArrayList<String>();
+    int from = 0;
     boolean isQuoted = false;
     for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c == '"') {
-        isQuoted = !isQuoted;
-      } else if (c == ',' && !isQuoted) {
-        fields.add(of(part.toString()));
-        part.setLength(0);
-      } else {
-        part.append(c);
+      isQuoted ^= text.charAt(i) == '"';
+      if (text.charAt(i) == ',' && !isQuoted) {
+        parts.add(text.substring(from, i));
+        from = i + 1;
       }
     }
-    fields.add(of(part.toString()));
-    return fields;
+    parts.add(text.substring(from));
+    return parts;
   }
 
   /// @throws IllegalArgumentException without a value

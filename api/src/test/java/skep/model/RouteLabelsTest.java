@@ -41,7 +41,9 @@ class RouteLabelsTest {
     add(text, "users", String.join(",", route.users()));
     add(text, "cookie", route.cookie());
     add(text, "with", String.join(",", route.cookieAttributes()));
-    add(text, "redirect", route.redirect());
+    add(text, "redirect", route.redirect() + route.redirectPath());
+ add(text, "gzip", route.isCompressed() ? "yes" : "");
+ add(text, "log", route.isLogged() ? "yes" : "");
     add(text, "max", route.bodyMax() == 0 ? "" : String.valueOf(route.bodyMax()));
     add(text, "to", route.requestHeaders().isEmpty() ? "" : route.requestHeaders().toString());
     add(text, "from", route.responseHeaders().isEmpty() ? "" : route.responseHeaders().toString());
@@ -117,6 +119,10 @@ class RouteLabelsTest {
           skep.route.wiki.lan=80,tls=local,sticky,max-body=1k ~ wiki.lan -> 80 local cookie=skep-task max=1024
           skep.route.a.test=80,allow=10.0.0.0/8,allow=::1,rate-limit=5/10m ~ a.test -> 80 auto allow=10.0.0.0/8,::1 rate=5/PT10M/5
           skep.route.a.test=80,auth-header=Remote-User,forward-auth=http://x/v?a=b ~ a.test -> 80 auto ask=http://x/v?a=b[remote-user][]
+          skep.route.b.test=redirect=A.test/Blog/ ~ b.test -> 0 auto redirect=a.test/Blog/
+          skep.route.a.test=80, compress, access-log, hsts ~ a.test -> 80 auto gzip=yes log=yes from={strict-transport-security=max-age=31536000}
+          skep.route.a.test=80,compress=false,hsts=0,header=Server: ~ a.test -> 80 auto from={server=, strict-transport-security=max-age=0}
+          skep.route.a.test=80,"header=X-A: a, b=""c"";",header="X-B:1,strip" ~ a.test -> 80 auto from={x-a=a, b="c";, x-b=1,strip}
           skep.route.a.test=80,tls=off ~ a.test -> 80 plain
           skep.route.a.test=80,cert=A.test ~ a.test -> 80 a.test
           skep.route.a.test=50051,to=h2c ~ a.test -> 50051 auto h2c
@@ -142,6 +148,17 @@ class RouteLabelsTest {
           skep.route.a.test=80,auth-cookie=sid ~ auth-cookie needs forward-auth
           skep.route.a.test=80,forward-auth=http://x,auth-cookie=a;b ~ is not a cookie name
           skep.route.a.test=80,rate-limit=0/s ~ '0/s' is not a rate
+          skep.route.a.test=redirect=https://b.test ~ without a scheme
+          skep.route.a.test=80/http,hsts ~ on a route with HTTPS
+          skep.route.a.test=80,hsts=1y ~ hsts=SECONDS
+          skep.route.a.test=80,hsts,header=Strict-Transport-Security:x ~ is set twice
+          skep.route.a.test=80,header=X A:b ~ write header=NAME:VALUE
+          skep.route.a.test=80,header=X:čĊY:z ~ printable ASCII
+          ^skep.route.a.test=80,header=X:a\nY:z^ ~ as one line
+          skep.route.a.test=80,header=Content-Length:1 ~ only the proxy
+          skep.route.a.test=80,header=Cache-Control:public,max-age=1 ~ needs double quotes
+          skep.route.a.test=80,header=Clear-Site-Data:"cache" ~ double those within it
+          skep.route.a.test=80,"header=X:a,allow=::1 ~ around the whole option
           skep.route.a.test=0 ~ '0' is not a port
           skep.route.a.test=80,gzip ~ 'gzip' is not an option
           skep.route.a.test=tls=local ~ write PORT
@@ -157,6 +174,19 @@ class RouteLabelsTest {
         .asString()
         .startsWith("label skep.route.")
         .contains(reason);
+  }
+
+  @Test
+  void a_flag_keeps_the_quotes_of_a_header() {
+    assertThat(RouteFlag.parse("host=a.test,target=80,\"header=X:a,strip\"", _ -> List.of()).value())
+        .isEqualTo("80,\"header=X:a,strip\"");
+  }
+
+  @Test
+  void response_options_need_managers_and_nodes_that_know_them() {
+    assertThat(RouteLabels.feature(labels("skep.route.a.test=80,hsts"))).isEqualTo(Feature.RESPONSE_OPTIONS);
+    assertThat(RouteLabels.route("a.test", "redirect=b.test/c,compress,access-log,hsts").forLevel(47))
+        .isEqualTo(RouteLabels.route("a.test", "redirect=b.test,hsts"));
   }
 
   @Test
@@ -206,7 +236,9 @@ class RouteLabelsTest {
           r.rule=Host(`a.test`) & r.middlewares=m@docker & m.redirectscheme.scheme=https ~ a.test -> 80 auto
           r.rule=Host(`a.test`) & r.middlewares=m & m.basicauth.users=ann:$$x ~ a.test -> 80 plain users=ann:$x
           r.rule=Host(`a.test`) & r.middlewares=m & m.stripprefix.prefixes=/x ~ a.test -> 80 plain strip=/x
-          r.rule=Host(`a.test`) & r.middlewares=m & m.compress=true ~ a.test -> 80 plain
+          r.rule=Host(`a.test`) & r.middlewares=m & m.compress=true ~ a.test -> 80 plain gzip=yes
+          r.rule=Host(`a.test`) & r.middlewares=m & m.compress=false ~ a.test -> 80 plain
+          r.rule=Host(`a.test`) & r.middlewares=m & m.compress.excludedContentTypes=text/event-stream ~ a.test -> 80 plain gzip=yes
           r.rule=Host(`a.test`) & r.middlewares=m & m.headers.stsSeconds=5 & m.headers.customRequestHeaders.X-A=b ~ a.test -> 80 plain to={x-a=b} from={strict-transport-security=max-age=5}
           r.rule=Host(`a.test`) & r.middlewares=m & m.ipallowlist.sourcerange=10.0.0.0/8 ~ a.test -> 80 plain allow=10.0.0.0/8
           r.rule=Host(`a.test`) & r.middlewares=m,n & m.ipWhiteList.sourceRange=10.0.0.0/8, ::1 & n.ipallowlist.sourcerange=10.0.0.1 ~ a.test -> 80 plain allow=10.0.0.0/8,::1 allow=10.0.0.1
