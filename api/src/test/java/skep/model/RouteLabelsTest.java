@@ -42,8 +42,8 @@ class RouteLabelsTest {
     add(text, "cookie", route.cookie());
     add(text, "with", String.join(",", route.cookieAttributes()));
     add(text, "redirect", route.redirect() + route.redirectPath());
- add(text, "gzip", route.isCompressed() ? "yes" : "");
- add(text, "log", route.isLogged() ? "yes" : "");
+    add(text, "gzip", route.isCompressed() ? "yes" : "");
+    add(text, "log", route.isLogged() ? "yes" : "");
     add(text, "max", route.bodyMax() == 0 ? "" : String.valueOf(route.bodyMax()));
     add(text, "to", route.requestHeaders().isEmpty() ? "" : route.requestHeaders().toString());
     add(text, "from", route.responseHeaders().isEmpty() ? "" : route.responseHeaders().toString());
@@ -178,14 +178,17 @@ class RouteLabelsTest {
 
   @Test
   void a_flag_keeps_the_quotes_of_a_header() {
-    assertThat(RouteFlag.parse("host=a.test,target=80,\"header=X:a,strip\"", _ -> List.of()).value())
+    assertThat(
+            RouteFlag.parse("host=a.test,target=80,\"header=X:a,strip\"", _ -> List.of()).value())
         .isEqualTo("80,\"header=X:a,strip\"");
   }
 
   @Test
   void response_options_need_managers_and_nodes_that_know_them() {
-    assertThat(RouteLabels.feature(labels("skep.route.a.test=80,hsts"))).isEqualTo(Feature.RESPONSE_OPTIONS);
-    assertThat(RouteLabels.route("a.test", "redirect=b.test/c,compress,access-log,hsts").forLevel(47))
+    assertThat(RouteLabels.feature(labels("skep.route.a.test=80,hsts")))
+        .isEqualTo(Feature.RESPONSE_OPTIONS);
+    assertThat(
+            RouteLabels.route("a.test", "redirect=b.test/c,compress,access-log,hsts").forLevel(47))
         .isEqualTo(RouteLabels.route("a.test", "redirect=b.test,hsts"));
   }
 

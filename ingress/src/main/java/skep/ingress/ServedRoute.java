@@ -35,6 +35,8 @@ public final class ServedRoute {
   private final AtomicLong[] times = zeros(RouteCounters.LIMITS_MILLIS.size() + 1);
   private final AtomicLong totalMicros = new AtomicLong();
   private final AtomicLong abandoned = new AtomicLong();
+  private final AtomicLong stopped = new AtomicLong();
+  private volatile String cookie;
   private volatile HttpRoute route;
   private volatile ErrorPages pages = ErrorPages.BUILT_IN;
 
@@ -45,12 +47,14 @@ public final class ServedRoute {
   /// @param random chooses the versions of visitors
   public ServedRoute(HttpRoute route, DataPathSettings settings, LongSupplier random) {
     this.route = route;
+    this.cookie = route.spec().cookieOf(route.serviceName());
     this.requests = new ServedPort(asPort(route), settings);
     this.trial = new ServedTrial(settings.nodeId(), random);
     trial.update(route);
   }
 
   public void update(HttpRoute newer) {
+    cookie = newer.spec().cookieOf(newer.serviceName());
     route = newer;
     requests.update(asPort(newer));
     trial.update(newer);
@@ -66,6 +70,11 @@ public final class ServedRoute {
       }
     }
     pages = new ErrorPages(newer.maintenance(), own);
+  }
+
+  /// See {@link RouteSpec#cookieOf}.
+  public String cookie() {
+    return cookie;
   }
 
   public ErrorPages pages() {
@@ -121,11 +130,15 @@ public final class ServedRoute {
     return trial.report();
   }
 
-  /// A task has begun to answer.
+  /// Counts a task's response by its status.
+  public void answered(int status) {
+    responses[Math.clamp(status / 100, 1, 5) - 1].incrementAndGet();
+  }
+
+  /// A task has begun to respond.
   ///
   /// @param nanos since the request
-  public void answered(int status, long nanos) {
-    responses[Math.clamp(status / 100, 1, 5) - 1].incrementAndGet();
+  public void began(long nanos) {
     long millis = nanos / 1_000_000;
     int group = 0;
     while (group < RouteCounters.LIMITS_MILLIS.size()
@@ -134,6 +147,17 @@ public final class ServedRoute {
     }
     times[group].incrementAndGet();
     totalMicros.addAndGet(nanos / 1_000);
+  }
+
+  /// Counts a request that got no complete response.
+  ///
+  /// @param isStopped whether its task had left the table
+  public void unanswered(boolean isStopped) {
+    if (isStopped) {
+      stopped.incrementAndGet();
+    } else {
+      requests.refused();
+    }
   }
 
   /// A client has left after waiting so long for the head of a task's response.
@@ -147,17 +171,19 @@ public final class ServedRoute {
 
   public RouteCounters counters() {
     var traffic = requests.traffic();
+    long ofStopped = stopped.get();
     return new RouteCounters(
         route.match(),
         traffic.active(),
         values(responses),
-        traffic.refused(),
+        traffic.refused() + ofStopped,
         traffic.bytesIn(),
         traffic.bytesOut(),
         values(times),
         Optional.of(totalMicros.get()),
         Optional.empty(),
-        abandoned.get());
+        abandoned.get(),
+        ofStopped);
   }
 
   private static AtomicLong[] zeros(int count) {

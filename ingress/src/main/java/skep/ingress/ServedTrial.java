@@ -192,7 +192,7 @@ public final class ServedTrial {
   }
 
   /// The side that one request has drawn. Only its first attempt counts, and that has failed if it
-  /// gets no status below 500. One thread at a time.
+  /// gets no complete response with a status below 500. One thread at a time.
   public static final class TrialDraw {
     private final Split split;
     private final Target task;
@@ -204,6 +204,7 @@ public final class ServedTrial {
     private final int percent;
 
     private boolean isOpen = true;
+    private boolean isWaiting = true;
 
     private TrialDraw(
         Split split, Target task, boolean isOfNew, int percent, long id, boolean isNewVisitor) {
@@ -241,6 +242,21 @@ public final class ServedTrial {
       count(true);
     }
 
+    /// A task gets the request. If the drawn one has left, the request says nothing about its side.
+    public void sentTo(Target target) {
+      if (!target.isSameAs(task)) {
+        closed();
+      }
+    }
+
+    /// The request no longer waits for the head of a response.
+    public void stopWaiting() {
+      if (isWaiting) {
+        isWaiting = false;
+        split.tally().waiting(isOfNew, -1);
+      }
+    }
+
     /// The task has responded with this status.
     public void responded(int status) {
       count(status >= 500);
@@ -255,10 +271,8 @@ public final class ServedTrial {
 
     /// The request has ended. Call it for every draw.
     public void closed() {
-      if (isOpen) {
-        isOpen = false;
-        split.tally().waiting(isOfNew, -1);
-      }
+      isOpen = false;
+      stopWaiting();
     }
 
     private void count(boolean hasFailed) {
@@ -276,7 +290,7 @@ public final class ServedTrial {
       } else if (hasFailed) {
         tally.failed(new FailedVisitor(id, isOfNew, percent));
       }
-      tally.waiting(isOfNew, -1);
+      stopWaiting();
     }
   }
 }

@@ -162,6 +162,41 @@ class CanaryRoutesTest extends DataPathFixture {
     assertThat(counts()).isEqualTo(new CanaryCounts(5, 5, 0, 0));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_response_that_is_cut_counts_against_the_version_that_served_it(boolean isOfNew)
+      throws IOException {
+    var half = "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf".getBytes(ISO_8859_1);
+    var cutting =
+        started(
+                new TcpTask(
+                    "cuts",
+                    client -> {
+                      client.getOutputStream().write(half);
+                      client.shutdownOutput();
+                      client.getInputStream().readAllBytes();
+                    }))
+            .backend();
+    var good = web("good", 204);
+    compare(isOfNew ? good : cutting, isOfNew ? cutting : good);
+
+    int cut = 0;
+    for (int i = 0; i < 40; i++) {
+      try {
+        post("Cookie: a=b");
+      } catch (IOException _) {
+        cut++;
+      }
+    }
+
+    assertThat(cut).isPositive();
+    assertThat(counts())
+        .isEqualTo(
+            isOfNew
+                ? new CanaryCounts(cut, cut, 40 - cut, 0)
+                : new CanaryCounts(40 - cut, 0, cut, cut));
+  }
+
   @Test
   void a_request_without_a_response_counts_against_it() throws IOException {
     serve(

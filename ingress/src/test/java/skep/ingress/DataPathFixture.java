@@ -1,5 +1,6 @@
 package skep.ingress;
 
+import skep.ingress.table.IngressFacts.RouteCounters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -110,6 +111,11 @@ abstract class DataPathFixture {
 
   static PortRoute route(PublishedPort published, RouteOptions options, List<Backend> backends) {
     return new PortRoute(published, "s1", "web", 80, options, backends, 0);
+  }
+
+  /// The number of responses that have begun.
+  static long begun(RouteCounters route) {
+    return route.times().stream().mapToLong(count -> count).sum();
   }
 
   PortTraffic traffic() {

@@ -188,7 +188,7 @@ class FloodTest extends DataPathFixture {
         "some are cut",
         () -> {
           var counters = path.routes().getFirst();
-          return counters.answers().get(1) > counters.active() && counters.active() < sent;
+          return begun(counters) > counters.active() && counters.active() < sent;
         });
   }
 

@@ -420,7 +420,7 @@ class IdleClientsTest extends DataPathFixture {
       long sent = i;
       passUntil(
           "it is paused",
-          () -> path.routes().stream().anyMatch(route -> route.answers().get(1) == sent));
+          () -> path.routes().stream().anyMatch(route -> begun(route) == sent));
     }
 
     var next = client.next();

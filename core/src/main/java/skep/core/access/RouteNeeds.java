@@ -117,7 +117,12 @@ final class RouteNeeds {
   /// Whether `own` could get requests of `other`. A wildcard of another service keeps no name.
   private static boolean takes(Match own, Match other) {
     return own.has(other.host(), own.pathPrefix())
-        && (own.hasPath(other.pathPrefix()) || other.hasPath(own.pathPrefix()));
+        && (hasPathOf(own, other) || hasPathOf(other, own));
+  }
+
+  /// A route that protects gets its path in every letter case.
+  private static boolean hasPathOf(Match outer, Match inner) {
+    return new Match(outer.host(), lower(outer.path())).hasPath(lower(inner.pathPrefix()));
   }
 
   private void label(String label, String value, SortedMap<String, String> all) {

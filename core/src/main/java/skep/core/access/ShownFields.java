@@ -165,7 +165,8 @@ public final class ShownFields {
 
   /// The parts of a route's label that hold no password or token.
   private static final Pattern PUBLIC_OPTION =
-      Pattern.compile("\\d+(/https?)?|(tls|redirect|strip|sticky|to)(=[\\w.-]*)?");
+      Pattern.compile(
+          "\\d+(/https?)?|(tls|redirect|strip|sticky|to|compress|hsts|access-log)(=[\\w./-]*)?");
 
   private final String text;
   private final FieldTree tree;

@@ -7,9 +7,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import skep.core.routing.IngressRouter;
 import skep.core.store.ClusterState;
+import skep.ingress.http.BadMessage;
+import skep.ingress.http.RouteTable;
 import skep.model.Fields;
 import skep.model.PortConfig;
 import skep.model.RouteLabels;
+import skep.model.RouteSpec;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 
@@ -17,6 +20,9 @@ import skep.model.ServiceSpec;
 /// anything is stored. Labels of Traefik are never refused, since Traefik may be there to read
 /// them.
 public final class RouteRules {
+  /// Browsers follow no more.
+  private static final int REDIRECTS_MAX = 20;
+
   private RouteRules() {}
 
   /// @param service as it would be stored
@@ -25,10 +31,7 @@ public final class RouteRules {
     boolean isAsking = RouteLabels.hasOwn(service.labels());
     var published = IngressRouter.httpPort(service.spec().endpointSpec().ports());
     if (isAsking) {
-      var faults = RouteLabels.read(service.labels(), Fields.map(null)).faults();
-      if (!faults.isEmpty()) {
-        throw invalid(faults.getFirst());
-      }
+      checkLabels(state, service);
       published.ifPresent(port -> refusePort(service, service, port));
     }
     if (!isAsking && published.isEmpty()) {
@@ -45,6 +48,61 @@ public final class RouteRules {
         }
       }
     }
+  }
+
+  /// A fault that is already stored does not block other changes of the service.
+  private static void checkLabels(ClusterState state, Service service) {
+    var read = RouteLabels.read(service.labels(), Fields.map(null));
+    var stored =
+        RouteLabels.read(
+            state.service(service.id()).map(Service::labels).orElse(Fields.map(null)),
+            Fields.map(null));
+    for (var fault : read.faults()) {
+      if (!stored.faults().contains(fault)) {
+        throw invalid(fault);
+      }
+    }
+    var redirects =
+        read.routes().stream()
+            .filter(
+                it ->
+                    !it.redirect().isEmpty() && it.priority() == 0 && !stored.routes().contains(it))
+            .toList();
+    if (redirects.isEmpty()) {
+      return;
+    }
+    var others =
+        state.services().values().stream()
+            .filter(it -> !it.id().equals(service.id()))
+            .flatMap(it -> RouteLabels.read(it.labels(), Fields.map(null)).routes().stream());
+    // A name that only a wildcard has may belong to a server outside the swarm.
+    var named =
+        Stream.concat(read.routes().stream(), others)
+            .filter(it -> !it.match().host().startsWith("*"));
+    var table = new RouteTable<>(named.toList(), it -> it);
+    redirects.forEach(it -> follow(it, table));
+  }
+
+  private static void follow(RouteSpec first, RouteTable<RouteSpec> table) {
+    var route = first;
+    var path = first.match().pathPrefix();
+    for (int i = 0; i < REDIRECTS_MAX; i++) {
+      path = route.redirected(path);
+      try {
+        route = table.find(route.redirect(), path, route.wantsTls()).orElse(null);
+      } catch (BadMessage e) {
+        throw invalid(
+            "the redirect of %s leads to %s; write it without //, . and .."
+                .formatted(first.match(), e.getMessage()));
+      }
+      if (route == null || route.redirect().isEmpty()) {
+        return;
+      }
+    }
+    throw invalid(
+        "the redirect of %s never ends, because %s is redirected again; first give that a route to a task"
+            .formatted(
+                first.match(), first.redirect() + first.redirected(first.match().pathPrefix())));
   }
 
   /// What the nodes do not do as Traefik's labels ask for it. Empty while a service publishes port

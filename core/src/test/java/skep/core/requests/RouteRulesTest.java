@@ -48,6 +48,36 @@ class RouteRulesTest {
   }
 
   @Test
+  void a_redirect_that_cannot_work_is_refused() {
+    draft.put(service("one", Map.of("skep.route.b.test", "redirect=a.test")));
+
+    for (var target : List.of("a.test", "A.test/blog", "b.test", "b.test/x")) {
+      refuses(service("two", Map.of("skep.route.a.test", "redirect=" + target)), "never ends");
+    }
+    for (var target : List.of("*", "*.c.test", "c.test/x*", "c.test/x$")) {
+      refuses(service("two", Map.of("skep.route.a.test", "redirect=" + target)), "remove * and $");
+    }
+    accepts(service("two", Map.of("skep.route.a.test/$", "redirect=a.test/blog")));
+    accepts(service("two", Map.of("skep.route.a.test/old", "redirect=a.test/")));
+    accepts(service("two", Map.of("skep.route.*.c.test", "redirect=www.c.test")));
+    accepts(
+        service(
+            "two", Map.of("skep.route.a.test", "redirect=a.test/x", "skep.route.a.test/x", "80")));
+  }
+
+  @Test
+  void a_redirect_that_an_earlier_version_stored_does_not_block_updates() {
+    var stored =
+        service(
+            "one",
+            Map.of(
+                "skep.route.a.test", "redirect=a.test", "skep.route.b.test", "redirect=c.test/*"));
+    draft.put(stored);
+
+    accepts(stored);
+  }
+
+  @Test
   void a_wrong_label_is_refused() {
     refuses(
         service("web", Map.of("skep.route.a.test", "web")),

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import skep.model.RouteGuards.ForwardAuth;
+import skep.model.RouteSpec;
 
 /// The messages of forward auth: what an auth server is asked, and what its response changes. The
 /// headers are those of Traefik, which Authelia, authentik and oauth2-proxy understand.
@@ -48,7 +49,7 @@ public final class AuthMessages {
 
   /// The headers of the request to the auth server.
   public static List<AuthField> request(
-      ForwardAuth auth, RequestHead request, RequestOrigin origin) {
+      RouteSpec route, ForwardAuth auth, RequestHead request, RequestOrigin origin) {
     var fields = new ArrayList<AuthField>();
     // Authelia prefers X-Original-URL to the headers below, so a client must not choose it.
     request.eachPassedOn((name, value) -> fields.add(new AuthField(name, value)));
@@ -59,7 +60,7 @@ public final class AuthMessages {
             new AuthField("X-Forwarded-Proto", origin.isTls() ? "https" : "http"),
             new AuthField("X-Forwarded-Host", request.canonicalAuthority()),
             new AuthField("X-Forwarded-Port", request.port(origin.isTls())),
-            new AuthField("X-Forwarded-Uri", request.targetWithout(auth.strip())),
+            new AuthField("X-Forwarded-Uri", request.targetWithout(auth.strip(), route)),
             new AuthField("X-Forwarded-For", origin.address()),
             new AuthField("X-Real-IP", origin.address()));
     fields.addAll(own);

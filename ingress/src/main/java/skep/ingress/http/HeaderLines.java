@@ -2,6 +2,8 @@ package skep.ingress.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 
 /// The header lines of one message, read strictly: a line that two programs could read differently
@@ -147,6 +149,19 @@ final class HeaderLines {
       words[k] = words[k].strip();
     }
     return words;
+  }
+
+  /// The comma-separated values of all lines with this name.
+  List<String> listOf(String name) {
+    var values = new ArrayList<String>();
+    for (int i = 0; i < count(); i++) {
+      if (nameLength(i) == name.length() && name(i).equalsIgnoreCase(name)) {
+        for (var value : value(i).split(",", -1)) {
+          values.add(value.strip());
+        }
+      }
+    }
+    return values;
   }
 
   /// Number of characters of the name.

@@ -123,15 +123,7 @@ public final class RequestHead {
 
   /// The comma-separated values of all lines with this name.
   public List<String> listOf(String name) {
-    var values = new ArrayList<String>();
-    for (int i = 0; i < lines.count(); i++) {
-      if (lines.nameLength(i) == name.length() && lines.name(i).equalsIgnoreCase(name)) {
-        for (var value : lines.value(i).split(",", -1)) {
-          values.add(value.strip());
-        }
-      }
-    }
-    return values;
+    return lines.listOf(name);
   }
 
   /// Length of the body, or {@link MessageBody#CHUNKED}.
@@ -186,7 +178,7 @@ public final class RequestHead {
   /// @param client address, for `X-Forwarded-For`
   /// @param isTls whether the client speaks TLS
   public void write(HeadWriter to, RouteSpec route, String client, boolean isTls) {
-    var prefix = route.strip().isEmpty() ? "" : prefixOf(route.strip());
+    var prefix = route.strip().isEmpty() ? "" : prefixOf(route.strip(), route);
     to.text(method).text(" ").text(prefix.isEmpty() ? target : targetWithout(prefix));
     to.text(isVersion11 ? " HTTP/1.1" : " HTTP/1.0").endLine();
     var set = route.requestHeaders();
@@ -249,20 +241,24 @@ public final class RequestHead {
     return isNamed ? authority.substring(from) : isTls ? "443" : "80";
   }
 
-  /// What the route strips from the path; empty: nothing.
-  private String prefixOf(List<String> strip) {
+  /// What the route strips from the path; empty: nothing. Case is ignored if routing has ignored
+  /// it.
+  private String prefixOf(List<String> strip, RouteSpec route) {
+    boolean ignoresCase = !route.match().hasPath(path);
     for (var prefix : strip) {
-      if (!prefix.equals("/") && path.startsWith(prefix)) {
+      if (!prefix.equals("/") && path.regionMatches(ignoresCase, 0, prefix, 0, prefix.length())) {
         return prefix;
       }
     }
     return "";
   }
 
-  /// The target without the first of these prefixes that the path begins with.
-  String targetWithout(List<String> strip) {
-    var prefix = prefixOf(strip);
-    return prefix.isEmpty() ? target : targetWithout(prefix);
+  /// The target without the first of these prefixes that the path begins with, for an auth server.
+  /// Its rules may depend on case, so it sees the route's path as the route spells it.
+  String targetWithout(List<String> strip, RouteSpec route) {
+    var prefix = prefixOf(strip, route);
+    var own = route.match().pathPrefix();
+    return prefix.isEmpty() ? own + target.substring(own.length()) : targetWithout(prefix);
   }
 
   private String targetWithout(String prefix) {

@@ -112,8 +112,7 @@ public final class ResponseHead {
     return isKeptAlive;
   }
 
-  /// Whether the response lasts until the client has enough. Such clients connect again by
-  /// themselves.
+  /// Whether the body consists of server-sent events.
   public boolean isEventStream() {
     return isEventStream;
   }
@@ -138,20 +137,30 @@ public final class ResponseHead {
     to.endLine();
   }
 
+  /// The comma-separated values that the client gets for this name.
+  ///
+  /// @param added header lines of the route, in a map that ignores case
+  List<String> listOf(String name, SortedMap<String, String> added) {
+    var set = added.get(name);
+    var values = set == null ? lines.listOf(name) : List.of(set.split(","));
+    return values.isEmpty()
+        ? values
+        : values.stream().map(String::strip).filter(each -> !each.isEmpty()).toList();
+  }
+
+  /// The client gets another body than the task sends, whose length is not known yet.
+  void sendInChunks() {
+    length = MessageBody.CHUNKED;
+    lengthLine = -1;
+  }
+
   /// The route's header lines, with those that keep this response out of shared caches.
   public SortedMap<String, String> privately(SortedMap<String, String> added) {
     var headers = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
     headers.putAll(added);
-    var given = new ArrayList<String>();
-    for (int i = 0; i < lines.count(); i++) {
-      if (lines.name(i).equalsIgnoreCase(CACHE_CONTROL)) {
-        given.add(lines.value(i));
-      }
-    }
     var directives =
-        Stream.of(headers.getOrDefault(CACHE_CONTROL, String.join(",", given)).split(","))
-            .map(String::strip)
-            .filter(each -> !each.isEmpty() && !FOR_SHARED_CACHES.matcher(each).matches());
+        listOf(CACHE_CONTROL, headers).stream()
+            .filter(each -> !FOR_SHARED_CACHES.matcher(each).matches());
     headers.put(
         CACHE_CONTROL, Stream.concat(Stream.of("private"), directives).collect(joining(", ")));
     CDN_HEADERS.forEach(name -> headers.put(name, ""));

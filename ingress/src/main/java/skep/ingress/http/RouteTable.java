@@ -1,5 +1,8 @@
 package skep.ingress.http;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -16,7 +19,8 @@ import skep.model.RouteSpec.Match;
 /// A table that finds the route of a request.
 ///
 /// The most exact route wins: first by host name, then by path. If that is a router of Traefik, one
-/// with a higher priority takes its place. {@link #forTls} and {@link #guarded} are the exceptions.
+/// with a higher priority takes its place. {@link #forTls}, {@link #guarded} and {@link #inAnyCase}
+/// are the exceptions.
 ///
 /// @param <R> a route
 public final class RouteTable<R> {
@@ -30,7 +34,11 @@ public final class RouteTable<R> {
   /// For each host name of a route, all routes that may get its requests; the most exact one first.
   private final Map<String, List<Entry<R>>> byHost = new LinkedHashMap<>();
 
-  private record Entry<R>(R route, RouteSpec spec) {}
+  private record Entry<R>(R route, RouteSpec spec) {
+    boolean restricts() {
+      return spec.protects() || !spec.guards().isEmpty();
+    }
+  }
 
   public RouteTable(List<R> routes, Function<R, RouteSpec> spec) {
     var own = new LinkedHashMap<String, List<Entry<R>>>();
@@ -55,7 +63,7 @@ public final class RouteTable<R> {
   ///   could read it as one that another route protects
   public Optional<R> find(String host, String path, boolean isTls) throws BadMessage {
     var routes = routesOf(host);
-    var asSent = matching(routes, path, isTls);
+    var asSent = inAnyCase(routes, path, isTls);
     if (isPlain(path)) {
       return asSent;
     }
@@ -64,7 +72,7 @@ public final class RouteTable<R> {
     for (var reading : List.of(resolved(path), resolved(path.replaceAll(";[^/]*", "")))) {
       // Programs differ in what they take for `..` and for the segment that it removes.
       boolean isUpwards = hasPaths && (reading + "/").contains("/../");
-      if (isUpwards || !asSent.equals(matching(routes, reading, isTls))) {
+      if (isUpwards || !asSent.equals(inAnyCase(routes, reading, isTls))) {
         throw new BadMessage(400, "an ambiguous path");
       }
     }
@@ -83,10 +91,39 @@ public final class RouteTable<R> {
     return dot > 0 ? "*" + host.substring(dot) : host;
   }
 
-  private Optional<R> matching(List<Entry<R>> routes, String path, boolean isTls) {
+  /// Some applications ignore the case of a path and others do not, so the route must protect both
+  /// readings.
+  private Optional<R> inAnyCase(List<Entry<R>> routes, String path, boolean isTls)
+      throws BadMessage {
+    var asSent = matching(routes, path, isTls);
+    if (asSent == null) {
+      return Optional.empty();
+    }
+    var strictest = asSent;
+    for (var entry : routes) {
+      var prefix = entry.restricts() ? entry.spec().match().pathPrefix() : "";
+      if (path.startsWith(prefix)
+          || prefix.length() <= length(asSent.spec().match())
+          || !path.regionMatches(true, 0, prefix, 0, prefix.length())) {
+        continue;
+      }
+      var rivals =
+          routes.stream().filter(it -> it.restricts() || it.spec().match().hasPath(path)).toList();
+      var other = matching(rivals, prefix + path.substring(prefix.length()), isTls);
+      if (other != null && !strictest.spec().protectsLike(other.spec())) {
+        if (!other.spec().protectsLike(strictest.spec())) {
+          throw new BadMessage(400, "an ambiguous path");
+        }
+        strictest = other;
+      }
+    }
+    return Optional.of(strictest.route());
+  }
+
+  private @Nullable Entry<R> matching(List<Entry<R>> routes, String path, boolean isTls) {
     var best = best(routes, path, _ -> true);
     if (best == null) {
-      return Optional.empty();
+      return null;
     }
     if (isTls && !best.spec().wantsTls()) {
       best = forTls(routes, path, best);
@@ -94,7 +131,7 @@ public final class RouteTable<R> {
     if (routes.size() > 1 && !best.spec().protects()) {
       best = guarded(routes, path, best);
     }
-    return Optional.of(best.route());
+    return best;
   }
 
   /// A route for plain HTTP leaves requests with TLS to the host's route for HTTPS. It keeps them
@@ -198,6 +235,7 @@ public final class RouteTable<R> {
         text.append(c);
       }
     }
-    return text.toString();
+    // A few letters outside ASCII, such as the Kelvin sign, have their other case within it.
+    return new String(text.toString().getBytes(ISO_8859_1), UTF_8);
   }
 }

@@ -53,14 +53,14 @@ public record Routing<R>(
       return refuse(403, "this address is not allowed");
     }
     if (spec.redirect().isEmpty() && spec.wantsTls() && !origin.isTls() && !spec.isPlainToo()) {
-      return redirect(request, request.host(), true);
+      return redirect(request, request.host(), request.path(), true);
     }
     var maintenance = pages.maintenance(request, origin);
     if (maintenance.isPresent()) {
       return new Respond<>(maintenance.get());
     }
     if (!spec.redirect().isEmpty()) {
-      return redirect(request, spec.redirect(), spec.wantsTls());
+      return redirect(request, spec.redirect(), spec.redirected(request.path()), spec.wantsTls());
     }
     return new Forward<>(found.get(), spec);
   }
@@ -69,10 +69,11 @@ public record Routing<R>(
     return new Respond<>(OwnResponse.refusal(status, reason));
   }
 
-  private Decision<R> redirect(RequestHead request, String host, boolean isToTls) {
+  private Decision<R> redirect(RequestHead request, String host, String path, boolean isToTls) {
     int port = isToTls ? ports.tls() : ports.plain();
     var authority = port == (isToTls ? 443 : 80) ? host : host + ":" + port;
     var scheme = isToTls ? "https://" : "http://";
-    return new Respond<>(OwnResponse.redirect(scheme + authority + request.target()));
+    var query = request.target().substring(request.path().length());
+    return new Respond<>(OwnResponse.redirect(scheme + authority + path + query));
   }
 }

@@ -90,7 +90,7 @@ final class AccessChecks {
   private CompletableFuture<Verdict> check(RequestHead request, RequestOrigin origin, byte[] head) {
     spec.guards()
         .forwardAuths()
-        .forEach(auth -> questions.add(AuthMessages.request(auth, request, origin)));
+        .forEach(auth -> questions.add(AuthMessages.request(spec, auth, request, origin)));
     if (spec.users().isEmpty()) {
       return ask(0, head);
     }

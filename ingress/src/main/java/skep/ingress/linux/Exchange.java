@@ -7,7 +7,9 @@ import org.jspecify.annotations.Nullable;
 import skep.ingress.ServedRoute;
 import skep.ingress.ServedTrial.TrialDraw;
 import skep.ingress.http.BadMessage;
+import skep.ingress.http.Compression;
 import skep.ingress.http.ErrorPages;
+import skep.ingress.http.GzipWriter.GzipBody;
 import skep.ingress.http.MessageBody;
 import skep.ingress.http.OwnResponse;
 import skep.ingress.http.RequestHead;
@@ -32,6 +34,9 @@ final class Exchange {
   /// row.
   private static final int REFUSALS = 5;
 
+  /// A byte that is compressed uses so much more of a connection's turn than one that is copied.
+  private static final int GZIP_COST = 32;
+
   private final ServerConnection client;
   private final HttpLoop http;
   private final EpollLoop loop;
@@ -40,15 +45,20 @@ final class Exchange {
   private final boolean wasInMaintenance;
   private final TaskConnector connector;
   private final @Nullable TrialDraw draw;
+  private final ExchangeOutcome outcome;
+  private final @Nullable Compression compression;
+  private final String cookie;
   private final MessageBody requestBody;
   private final MessageBody responseBody = new MessageBody();
   private final boolean isHeadRequest;
+  private final boolean isGet;
   private final boolean isVersion11;
   private final boolean isRepeatable;
   private final boolean isUpgrade;
 
   private @Nullable HttpTask task;
   private @Nullable KeptBody keptBody;
+  private @Nullable GzipBody gzip;
   private byte[] head = HttpEnd.NOTHING;
 
   /// Values of `Set-Cookie` from auth servers.
@@ -58,7 +68,6 @@ final class Exchange {
   private boolean isBodyRefused;
   private boolean isResponding;
   private boolean hasClientEnded;
-  private boolean isAbandoned;
   private boolean isTunnel;
   private boolean isPaused;
   private boolean isTaskKept;
@@ -81,11 +90,18 @@ final class Exchange {
     this.isRepeatable = request.isRepeatable();
     this.isUpgrade = request.isUpgrade();
     this.keptBody = spec.isTaskHttp2() ? new KeptBody() : null;
-    var stickyTo = spec.cookie().isEmpty() ? "" : request.cookie(spec.cookie());
+    this.isGet = request.method().equals("GET");
+    this.compression = spec.isCompressed() ? Compression.of(request) : null;
+    this.cookie = route.cookie();
+    var stickyTo = cookie.isEmpty() ? "" : request.cookie(cookie);
+    if (stickyTo.isEmpty() && !cookie.isEmpty()) {
+      stickyTo = request.cookie(spec.cookie()); // the name that nodes below level 48 set
+    }
     this.draw =
         route.trial().isActive()
             ? route.draw(route.trial().visitor(request, address, stickyTo))
             : null;
+    this.outcome = new ExchangeOutcome(route, draw);
     this.connector =
         new TaskConnector(this, client, route.requests(), spec.isTaskHttp2(), stickyTo, draw);
   }
@@ -182,9 +198,7 @@ final class Exchange {
   /// Called once, by the connection. Closes the connection to a task that is still in use.
   void close() {
     countAbandoned();
-    if (draw != null) {
-      draw.closed();
-    }
+    outcome.ended();
     isClosed = true;
     head = HttpEnd.NOTHING;
     connector.stopWaiting();
@@ -197,19 +211,13 @@ final class Exchange {
     // A stream or an upload may rightly get no response for a long time.
     boolean isStream = isUpgrade || spec.isTaskHttp2() || !requestBody.isComplete();
     if (task != null && !isResponding && !isStream) {
-      isAbandoned = isAbandoned || route.abandoned(client.logged.nanos());
-      if (draw != null) {
-        draw.abandoned(client.logged.nanos());
-      }
+      outcome.abandoned(client.logged.nanos());
     }
   }
 
   /// No task responds to the request. Status 503 is the proxy's own, and says nothing of a version.
   void fail(int status, String reason) {
-    route.requests().refused();
-    if (draw != null && status != 503) {
-      draw.failed();
-    }
+    outcome.failed(status != 503, false);
     client.respond(failure(status, reason).withCookies(authCookies));
   }
 
@@ -229,6 +237,9 @@ final class Exchange {
     task = to;
     isSent = false;
     isBodyRefused = false;
+    if (draw != null) {
+      draw.sentTo(to.target());
+    }
     to.serve(this);
     to.target().accepted();
     isAwaited = true;
@@ -264,7 +275,14 @@ final class Exchange {
 
   /// The task has closed, or reset, its connection before the end of its response.
   void taskBroke() {
+    boolean isStopped = task != null && task.target().isLeaving();
     if (isResponding) {
+      // A task may give up on a client that has left, or reset an upload that it has refused.
+      if (!responseBody.isComplete()
+          && !client.isEndNear()
+          && !(isBodyRefused && responseBody.isUntilClose())) {
+        outcome.failed(true, isStopped);
+      }
       client.abort();
       return;
     }
@@ -275,6 +293,7 @@ final class Exchange {
     } else if ((isRepeatable || !isSent) && repeatsLeft-- > 0) {
       connector.reconnect();
     } else {
+      outcome.failed(true, isStopped);
       fail(502, "the task closed the connection without a response");
       client.resumeLater();
     }
@@ -430,7 +449,7 @@ final class Exchange {
     } else {
       by.keep(from, begin, end);
     }
-    return bytes;
+    return gzip == null ? bytes : bytes * GZIP_COST;
   }
 
   /// Sends the head that was just read, with what follows of the body.
@@ -455,7 +474,6 @@ final class Exchange {
     keptBody = null;
     head = HttpEnd.NOTHING;
     isTaskKept = response.isKeptAlive();
-    route.answered(response.status(), client.logged.nanos());
     client.logged.answered(response.status(), by.target().taskId());
     if (isSwitch) {
       requestBody.begin(MessageBody.UNTIL_CLOSE, false);
@@ -464,30 +482,32 @@ final class Exchange {
     if (responseBody.isUntilClose() || !requestBody.isComplete()) {
       client.leave();
     }
-    if (isSwitch || response.isEventStream()) {
+    // These clients connect again by themselves. A browser's EventSource sends only GET.
+    if (isSwitch || (isGet && response.isEventStream())) {
       awaitNoMore(by);
     }
+    outcome.began(response.status(), client.logged.nanos(), isAwaited);
     var cookies = authCookies;
-    if (!spec.cookie().isEmpty() && !connector.isStickyTo(by.target())) {
+    if (!cookie.isEmpty() && !connector.isStickyTo(by.target())) {
       cookies = new ArrayList<>(cookies);
-      cookies.add(spec.cookieFor(by.target().taskId()));
+      cookies.add(spec.withCookie(cookie).cookieFor(by.target().taskId()));
     }
     var headers = spec.responseHeaders();
     if (draw != null) {
-      draw.responded(response.status());
       cookies = Stream.concat(cookies.stream(), draw.cookie().stream()).toList();
       headers = draw.isPrivate() ? response.privately(headers) : headers;
     }
-    int body =
-        responseBody.isChunked()
-            ? responseBody.take(from, begin, end)
-            : responseBody.take(end - begin);
-    if (client.stream instanceof Http2ByteStream stream) {
-      countOut(by, stream.respond(response, headers, cookies));
-    } else {
+    if (compression != null) {
+      headers = compression.headers(response, headers, this::startGzip);
+    }
+    if (!(client.stream instanceof Http2ByteStream)) {
       response.write(writer, client.isLast(), headers, cookies);
     }
-    writer.bytes(from, begin, begin + body);
+    // A malformed body still gets 502, because nothing was sent yet.
+    int body = writeBody(from, begin, end);
+    if (client.stream instanceof Http2ByteStream stream) {
+      countOut(by, stream.respond(response, headers, cookies));
+    }
     if (responseBody.isComplete() && client.mayDelay(writer.length())) {
       client.sendAtEndOfTurn(writer.toBytes());
     } else {
@@ -497,7 +517,26 @@ final class Exchange {
     return body;
   }
 
-  private int sendResponseBody(HttpTask by) throws BadMessage {
+  private boolean startGzip() {
+    gzip = http.compress();
+    return gzip != null;
+  }
+
+  /// Adds the bytes that belong to the response's body to the loop's writer, and returns their
+  /// number.
+  private int writeBody(byte[] from, int begin, int end) throws BadMessage {
+    if (gzip != null) {
+      return gzip.write(responseBody, from, begin, end, http.writer);
+    }
+    int taken =
+        responseBody.isChunked()
+            ? responseBody.take(from, begin, end)
+            : responseBody.take(end - begin);
+    http.writer.bytes(from, begin, begin + taken);
+    return taken;
+  }
+
+  private int sendResponseBody(HttpTask by) {
     if (responseBody.isComplete()) {
       boolean isAllSent = requestBody.isComplete() && !isBodyRefused && by.isDrained();
       leaveTask(isTaskKept && isAllSent && !by.isEnded());
@@ -513,16 +552,32 @@ final class Exchange {
     // After a failed write, a reset looks like a proper end.
     boolean mayEnd = responseBody.isUntilClose() && !isBodyRefused;
     if (bytes < 0 || (bytes == 0 && by.isEnded() && !mayEnd)) {
-      client.abort();
+      taskBroke();
       return 0;
     }
     if (bytes == 0 && by.isEnded()) {
       responseBody.begin(0, false);
-      return 1;
-    }
-    if (bytes == 0) {
+    } else if (bytes == 0) {
       return 0;
     }
+    try {
+      return Math.max(1, gzip == null ? sendPlain(by, bytes) : sendCompressed(by, bytes));
+    } catch (BadMessage _) {
+      taskBroke();
+      return 0;
+    }
+  }
+
+  private int sendCompressed(HttpTask by, int bytes) throws BadMessage {
+    var writer = http.writer.clear();
+    loop.bytes().get(0, http.scratch, 0, bytes);
+    isTaskKept &= writeBody(http.scratch, 0, bytes) == bytes;
+    countOut(by, writer.length());
+    client.sendOrAbort(writer);
+    return bytes * GZIP_COST;
+  }
+
+  private int sendPlain(HttpTask by, int bytes) throws BadMessage {
     int taken = takeBuffer(responseBody, bytes);
     // Data behind the response belongs to no request.
     isTaskKept &= taken == bytes;

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 import skep.ingress.HttpTimeouts;
 import skep.ingress.ServedRoutes;
 import skep.ingress.Target;
+import skep.ingress.http.GzipWriter;
+import skep.ingress.http.GzipWriter.GzipBody;
 import skep.ingress.http.HeadWriter;
 import skep.ingress.http.RequestHead;
 import skep.ingress.http.ResponseHead;
@@ -40,6 +42,7 @@ final class HttpLoop {
   private boolean isCheckScheduled;
   private boolean isLeaving;
   private @Nullable HeadEncoder heads;
+  private @Nullable GzipWriter gzip;
   private byte[] exchanged = HttpEnd.NOTHING;
 
   final HttpTimeouts timeouts;
@@ -89,6 +92,14 @@ final class HttpLoop {
 
   ServedRoutes routes() {
     return routes;
+  }
+
+  /// Begins to compress a response; null while memory is tight.
+  @Nullable GzipBody compress() {
+    if (gzip == null && loop.memory().reserve(GzipWriter.HELD_BYTES)) {
+      gzip = new GzipWriter();
+    }
+    return gzip == null || loop.memory().isTight() ? null : gzip.new GzipBody();
   }
 
   /// For the connections that speak HTTP/2.

@@ -72,6 +72,14 @@ final class MemoryBudget {
     return new Account(evict);
   }
 
+  /// Takes memory for the rest of the loop's life, unless that would make it tight.
+  boolean reserve(long bytes) {
+    used += bytes;
+    boolean fits = !isTight();
+    used -= fits ? 0 : bytes;
+    return fits;
+  }
+
   boolean isExceeded() {
     return used > limit;
   }

@@ -74,12 +74,14 @@ public record IngressFacts(
   ///
   /// @param active requests that are not answered yet
   /// @param answers number of responses by the first digit of their status, from 1 to 5
-  /// @param unanswered requests that no task answered
+  /// @param unanswered requests that no task answered, or whose response it cut
   /// @param times number of responses that began within each of {@link #LIMITS_MILLIS}, and later
   /// @param totalMicros sum of these times; absent from nodes with an older version
   /// @param spell of errors until now; only in the first report of a session
   /// @param abandoned requests whose clients left after waiting in vain. They are no errors,
   ///   because they may be long polls
+  /// @param stopped those of `unanswered` whose task had left the table. They say nothing about the
+  ///   version that serves
   @Json
   public record RouteCounters(
       @Json.Property("Match") Match match,
@@ -91,7 +93,8 @@ public record IngressFacts(
       @Json.Property("Times") List<Long> times,
       @Json.Property("TotalMicros") Optional<Long> totalMicros,
       @Json.Property("Spell") Optional<ErrorSpell.SpellReport> spell,
-      @Json.Property("Abandoned") long abandoned) {
+      @Json.Property("Abandoned") long abandoned,
+      @Json.Property("Stopped") long stopped) {
     /// Limits of the groups of {@link #times}.
     public static final List<Integer> LIMITS_MILLIS =
         List.of(1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 30_000);
@@ -125,6 +128,7 @@ public record IngressFacts(
           times,
           totalMicros,
           Optional.empty(),
+          0,
           0);
     }
 
@@ -139,7 +143,8 @@ public record IngressFacts(
           times,
           totalMicros,
           other,
-          abandoned);
+          abandoned,
+          stopped);
     }
 
     /// The counters of a route that has not answered yet.
@@ -172,7 +177,8 @@ public record IngressFacts(
               less(times, before.times),
               totalMicros.map(total -> total - before.totalMicros.orElse(0L)),
               Optional.empty(),
-              Math.max(0, abandoned - before.abandoned));
+              Math.max(0, abandoned - before.abandoned),
+              Math.clamp(stopped - before.stopped, 0, unanswered - before.unanswered));
     }
 
     private static List<Long> less(List<Long> now, List<Long> before) {

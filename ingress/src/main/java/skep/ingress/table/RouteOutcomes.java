@@ -36,7 +36,11 @@ public record RouteOutcomes(
 
     /// @param counted since the node's previous report
     public static Outcome of(Instant time, RouteCounters counted) {
-      return new Outcome(time, counted.requests(), counted.errors(), counted.abandoned());
+      return new Outcome(
+          time,
+          counted.requests() - counted.stopped(),
+          counted.errors() - counted.stopped(),
+          counted.abandoned());
     }
 
     public Outcome plus(Outcome other) {

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.ingress.table.IngressTable.HttpPorts;
+import skep.model.RouteLabels;
 import skep.model.RouteSpec;
 import skep.model.RouteSpec.Match;
 import skep.model.TrustedProxies;
@@ -17,6 +18,12 @@ class RoutingTest {
   private static final List<RouteSpec> ROUTES =
       List.of(
           route("plain"),
+          RouteLabels.route("blog", "redirect=site/blog"),
+          RouteLabels.route("blog/old", "redirect=site/new/"),
+          RouteLabels.route("blog/kept", "redirect=site"),
+          RouteLabels.route("blog/shop", "redirect=shop/"),
+          RouteLabels.route("blog/wiki", "redirect=wiki,strip"),
+          RouteLabels.route("blog/one$", "redirect=site/page.html"),
           route("secure").withTls(RouteSpec.AUTOMATIC),
           route("both").withTls(RouteSpec.AUTOMATIC).withIsPlainToo(true),
           route("old").withRedirect("plain"),
@@ -39,6 +46,14 @@ class RoutingTest {
     "secure,  /a?b,       true,  forward to secure",
     "both,    /,          false, forward to both",
     "old,     /a,         false, 308 Location: http://plain/a",
+    "blog,    /?a,        true,  308 Location: https://site/blog?a",
+    "blog,    /a/?b,      true,  308 Location: https://site/blog/a/?b",
+    "blog,    /old,       true,  308 Location: https://site/new/",
+    "blog,    /old/a,     true,  308 Location: https://site/new/a",
+    "blog,    /kept/a,    true,  308 Location: https://site/kept/a",
+    "blog,    /shop/a,    true,  308 Location: https://shop/a",
+    "blog,    /wiki,      true,  308 Location: https://wiki/",
+    "blog,    /one,       true,  308 Location: https://site/page.html",
     "closed,  /,          false, 503 Retry-After: 1",
     "secure,  /challenge, false, 200",
     "secure,  /challenge, true,  200"
@@ -68,6 +83,50 @@ class RoutingTest {
 
     assertEquals(Optional.of(secure), table.find("a", "/x", true));
     assertEquals(Optional.of(plain), table.find("a", "/x", false));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "/ADMIN/users,      a/admin",
+    "/aDmin,            a/admin",
+    "/ADMINS,           a",
+    "/admin/open,       a/admin/open",
+    "/ADMIN/open,       a/admin",
+    "/admin/OPEN,       a/admin",
+    "/%41DMIN,          400",
+    "//ADMIN,           400",
+    "/ADMIN/a%20b,      a/admin",
+    "/ADMIN/BOTH,       a/admin/both",
+    "/admin/OTHER,      400",
+    "/keys,             a/Keys$",
+    "/%E2%84%AAeys,     400",
+    "/LOGIN2,           a/login*",
+    "/API,              a"
+  })
+  void a_protected_path_is_protected_in_every_letter_case(String path, String expected) {
+    var routes =
+        List.of(
+            route("a"),
+            RouteLabels.route("a/api", "80"),
+            RouteLabels.route("a/admin", "80,allow=::1"),
+            RouteLabels.route("a/admin/open", "80"),
+            RouteLabels.route("a/admin/both", "80,allow=::1,auth=ann:x"),
+            RouteLabels.route("a/admin/other", "80,auth=ann:x"),
+            RouteLabels.route("a/Keys$", "80,forward-auth=http://x"),
+            RouteLabels.route("a/login*", "80,rate-limit=1/s"));
+    String found;
+    try {
+      found =
+          new RouteTable<>(routes, spec -> spec)
+              .find("a", path, true)
+              .orElseThrow()
+              .match()
+              .toString();
+    } catch (BadMessage refused) {
+      found = String.valueOf(refused.status());
+    }
+
+    assertEquals(expected, found);
   }
 
   private static RouteSpec route(String host) {

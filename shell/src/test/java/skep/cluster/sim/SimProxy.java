@@ -212,7 +212,8 @@ final class SimProxy implements Ingress {
     }
 
     private void sendResponseHead(Target by, int status) {
-      route.answered(status, world.nanoTime() - startNanos);
+      route.began(world.nanoTime() - startNanos);
+      route.answered(status);
       if (!route.spec().cookie().isEmpty()) {
         client.setStickyCookie(by.taskId());
       }

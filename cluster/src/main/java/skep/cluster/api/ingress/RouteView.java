@@ -250,7 +250,7 @@ public record RouteView(ClusterState state, IngressFacts facts) {
   private static List<String> options(RouteSpec spec) {
     var options = new ArrayList<String>();
     if (!spec.redirect().isEmpty()) {
-      options.add("redirect=" + spec.redirect());
+      options.add("redirect=" + spec.redirect() + spec.redirectPath());
     }
     if (!spec.strip().isEmpty()) {
       options.add("strip");
@@ -271,6 +271,14 @@ public record RouteView(ClusterState state, IngressFacts facts) {
     }
     if (spec.bodyMax() > 0) {
       options.add("max-body=" + spec.bodyMax());
+    }
+    if (spec.isCompressed()) {
+      options.add("compress");
+    }
+    // A value may be long, or a secret.
+    spec.responseHeaders().keySet().forEach(name -> options.add(name.equals("strict-transport-security") ? "hsts" : "header=" + name));
+    if (spec.isLogged()) {
+      options.add("access-log");
     }
     return options;
   }
@@ -322,7 +330,8 @@ public record RouteView(ClusterState state, IngressFacts facts) {
 
   private Optional<String> tooOld(Node node, RouteSpec spec) {
     if (node.description().level() >= Feature.ROUTE_GUARDS.level()) {
-      return Optional.empty();
+      return Optional.of("ignores compress, access-log and a redirect's path until skep is upgraded there")
+          .filter(_ -> !spec.forLevel(node.description().level()).equals(spec));
     }
     if (!spec.guards().isEmpty()) {
       return Optional.of("closed until skep is upgraded there");

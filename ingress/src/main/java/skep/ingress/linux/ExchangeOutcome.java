@@ -1,0 +1,66 @@
+package skep.ingress.linux;
+
+import org.jspecify.annotations.Nullable;
+import skep.ingress.ServedRoute;
+import skep.ingress.ServedTrial.TrialDraw;
+
+/// Counts one request once, for its route and for the version that it has drawn. Loop thread only.
+final class ExchangeOutcome {
+  private final ServedRoute route;
+  private final @Nullable TrialDraw draw;
+  private int status;
+  private boolean isCounted;
+  private boolean isAbandoned;
+
+  ExchangeOutcome(ServedRoute route, @Nullable TrialDraw draw) {
+    this.route = route;
+    this.draw = draw;
+  }
+
+  /// A response begins. If an update would wait for it, it has succeeded only when it has ended.
+  void began(int status, long nanos, boolean isAwaited) {
+    this.status = status;
+    route.began(nanos);
+    if (!isAwaited || status >= 500) {
+      ended();
+    } else if (draw != null) {
+      draw.stopWaiting();
+    }
+  }
+
+  /// No task responds, or one has cut its response.
+  ///
+  /// @param isOfTask false if the failure is the proxy's own, and says nothing of a version
+  /// @param isStopped whether the task had left the table
+  void failed(boolean isOfTask, boolean isStopped) {
+    if (!isCounted) {
+      isCounted = true;
+      route.unanswered(isStopped);
+      if (draw != null && isOfTask) {
+        draw.failed();
+      }
+    }
+  }
+
+  /// The client has left after waiting so long for the head of a response.
+  void abandoned(long nanos) {
+    isAbandoned = isAbandoned || route.abandoned(nanos);
+    if (draw != null) {
+      draw.abandoned(nanos);
+    }
+  }
+
+  /// A response that has not failed counts with its status, also if the client has left.
+  void ended() {
+    if (!isCounted && status != 0) {
+      isCounted = true;
+      route.answered(status);
+      if (draw != null) {
+        draw.responded(status);
+      }
+    }
+    if (draw != null) {
+      draw.closed();
+    }
+  }
+}
