@@ -7,6 +7,7 @@ import static skep.base.testing.Await.await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.Writer;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Scanner;
 import java.util.TreeMap;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
@@ -64,7 +66,12 @@ class FloodTest extends DataPathFixture {
   private static void respond(Socket client) throws IOException {
     var in = new BufferedReader(new InputStreamReader(client.getInputStream(), ISO_8859_1));
     var out = client.getOutputStream();
-    boolean isEndless = String.valueOf(in.readLine()).contains("/endless");
+    var line = String.valueOf(in.readLine());
+    if (line.startsWith("POST")) {
+      in.transferTo(Writer.nullWriter());
+      return;
+    }
+    boolean isEndless = line.contains("/endless");
     out.write("HTTP/1.1 200 OK\r\nConnection: close\r\n\r\nhello".getBytes(ISO_8859_1));
     var piece = new byte[64 * 1024];
     while (isEndless) {
@@ -181,6 +188,25 @@ class FloodTest extends DataPathFixture {
     flood(port, 4 * LOOPS, Arrays.copyOf(session.unsent(), session.unsentLength()));
 
     awaitRequestsCut(80 * LOOPS);
+  }
+
+  /// The first POST puts a header of 4 kB into the HPACK table, and each names it seven times.
+  @Test
+  void large_heads_from_few_bytes_of_http2() throws IOException {
+    var post = "838684 0106612e74657374";
+    var frames = new StringBuilder("000fb7 01 05 00000001" + post + "400178 7fa11e");
+    frames.append("61".repeat(4000)).append("be".repeat(6));
+    for (int i = 1; i < Http2Session.STREAMS_MAX; i++) {
+      frames.append("000012 01 05 %08x".formatted(2 * i + 1)).append(post).append("be".repeat(7));
+    }
+    var peer = new Http2Peer(started(Client.connect(port)), Http2Session.client(new HeadEncoder()));
+    // The reply to a last PING, with the text "finished", shows that all requests have begun.
+    peer.writeFrames(frames + "000008 06 00 00000000 66696e6973686564");
+    var replies = started(new Scanner(peer.socket().getInputStream(), ISO_8859_1));
+    assertThat(replies.findWithinHorizon("finished", 0)).isNotNull();
+
+    await("the budget holds", () -> path.routes().getFirst().active() <= BUDGET / LOOPS / 28_000);
+    assertOthersAreServed();
   }
 
   private void awaitRequestsCut(int sent) {

@@ -1,5 +1,6 @@
 package skep.ingress;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static skep.base.testing.Await.await;
 
@@ -125,8 +126,7 @@ class GrpcRoutesTest extends DataPathFixture {
           socket.setTcpNoDelay(true); // The reset would discard a frame that waits to be sent.
           var peer = new Http2Peer(socket, Http2Session.server(new HeadEncoder()));
           peer.readTo(Objects.requireNonNull(peer.next()), "\r\n0\r\n\r\n");
-          peer.flush();
-          socket.getOutputStream().write(HexFormat.of().parseHex(frame.replace(" ", "")));
+          peer.writeFrames(frame);
           socket.setSoLinger(isReset, 0);
         });
   }
@@ -155,6 +155,85 @@ class GrpcRoutesTest extends DataPathFixture {
     assertThat(response).as(name).startsWith("HTTP/1.1 " + status);
     assertThat(response.chars().filter(c -> c == 'z')).hasSize(status == 200 ? bytes : 0);
     assertThat(connections).hasValue(status == 200 ? 1 : 0);
+  }
+
+  private static String frame(int type, int flags, String payload) {
+    return "%06x %02x %02x 00000001 %s".formatted(payload.length() / 2, type, flags, payload);
+  }
+
+  private static String literal(String text) {
+    return "%02x%s".formatted(text.length(), HexFormat.of().formatHex(text.getBytes(ISO_8859_1)));
+  }
+
+  /// The task responds with status 200, `headers` and the frames that `steps` names.
+  private void serveFrames(String headers, String steps) throws IOException {
+    var head = new StringBuilder("88");
+    for (var header : headers.split(" ", -1)) {
+      var parts = header.split("=", 2);
+      head.append("00").append(literal(parts[0])).append(literal(parts[1]));
+    }
+    var frames = new StringBuilder(frame(1, 4, head.toString()));
+    for (var step : steps.split(" ", -1)) {
+      frames.append(
+          switch (step) {
+            case "ok" -> frame(0, 0, "6f6b");
+            case "end" -> frame(0, 1, "");
+            case "trailers" -> frame(1, 5, "00" + literal("grpc-status") + literal("0"));
+            case "reset" -> frame(3, 0, "00000000");
+            default -> throw new IllegalArgumentException(step);
+          });
+    }
+    serve(
+        "80/http,to=h2c",
+        socket -> {
+          var peer = new Http2Peer(socket, Http2Session.server(new HeadEncoder()));
+          peer.readTo(Objects.requireNonNull(peer.next()), "\r\n\r\n");
+          peer.writeFrames(frames.toString());
+          socket.getInputStream().readAllBytes();
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "POST, 2, ok trailers, 200, ||2|ok|0|grpc-status: 0||",
+    "POST, 2, ok trailers reset, 200, ||2|ok|0|grpc-status: 0||",
+    "POST, 0, trailers, 200, ||0|grpc-status: 0||",
+    "GET, 2, ok end, 200, ||2|ok|0||",
+    "HEAD, 2, end, 200, close||",
+    "POST, 3, ok trailers, 502, |0||",
+    "POST, 1, ok trailers, 502, |0||",
+    "POST, 2, ok reset, 502, |0||"
+  })
+  void a_client_of_http_2_gets_both_the_length_and_the_trailers(
+      String method, int length, String steps, int status, String end) throws Exception {
+    serveFrames("content-length=" + length, steps);
+    var client =
+        new Http2Peer(started(Client.connect(port)), Http2Session.client(new HeadEncoder()));
+    var call = client.session().open();
+    call.wantTrailers();
+    client.write(call, method + " / HTTP/1.1\r\nHost: a.test\r\n\r\n");
+
+    var response = client.readTo(call, end.replace("|", "\r\n"));
+
+    assertThat(response).startsWith("HTTP/1.1 " + status);
+    assertThat(response.contains("content-length: " + length + "\r\n")).isEqualTo(status == 200);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1.1, content-length=2, content-length: 2||ok",
+    "1.1, content-length=2 trailer=grpc-status, trailer: grpc-status|Transfer-Encoding: chunked||2|ok|0|grpc-status: 0||",
+    "1.1, content-length=2 content-type=application/grpc, content-type: application/grpc|Transfer-Encoding: chunked||2|ok|0|grpc-status: 0||",
+    "1.0, content-length=2 trailer=grpc-status, trailer: grpc-status|content-length: 2|Connection: close||ok",
+    "1.0, a=b, a: b|Connection: close||ok"
+  })
+  void a_client_of_http_1_gets_the_length_unless_trailers_are_announced(
+      String version, String headers, String expected) throws Exception {
+    serveFrames(headers, "ok trailers");
+
+    var response = Client.ask(port, "GET / HTTP/" + version + "\r\nHost: a.test\r\n\r\n");
+
+    assertThat(response.replace("\r\n", "|")).isEqualTo("HTTP/1.1 200 |" + expected);
   }
 
   private long active() {

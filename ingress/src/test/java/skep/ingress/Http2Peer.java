@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.http.BadMessage;
 import skep.ingress.http2.Http2Session;
@@ -45,6 +46,12 @@ record Http2Peer(Socket socket, Http2Session session, ByteBuffer input) {
   void flush() throws IOException {
     socket.getOutputStream().write(session.unsent(), 0, session.unsentLength());
     session.sent();
+  }
+
+  /// Sends frames that are given as hexadecimal digits, with any spaces.
+  void writeFrames(String hex) throws IOException {
+    flush();
+    socket.getOutputStream().write(HexFormat.of().parseHex(hex.replace(" ", "")));
   }
 
   String read(Http2Stream stream) {

@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -249,6 +250,25 @@ class Http2RoutesTest extends DataPathFixture {
       assertThat(responses.get(i).get().body()).isEqualTo("GET /" + i + " a.test https");
     }
     await("all are over", () -> active() == 0);
+  }
+
+  @Test
+  void all_announced_streams_are_served_with_large_cookies() throws Exception {
+    var peer = new Http2Peer(started(Client.connect(port)), Http2Session.client(new HeadEncoder()));
+    var request = "GET /wait HTTP/1.1\r\nHost: plain.test\r\nCookie: a=" + "x".repeat(32_000);
+    var streams = Stream.generate(peer.session()::open).limit(Http2Session.STREAMS_MAX).toList();
+    try {
+      for (var stream : streams) {
+        peer.write(stream, request + "\r\n\r\n");
+      }
+      await("all are with the task", () -> active() == streams.size());
+    } finally {
+      answered.release(streams.size());
+    }
+
+    for (var stream : streams) {
+      assertThat(peer.readTo(stream, "plain.test http")).startsWith("HTTP/1.1 200");
+    }
   }
 
   @Test

@@ -361,6 +361,23 @@ class IdleClientsTest extends DataPathFixture {
     assertThat(passWhile(() -> client.getInputStream().read())).isEqualTo(-1);
   }
 
+  /// The proxy responds by itself, so no check of the timeouts ever sees an open stream.
+  @Test
+  void a_connection_of_http2_is_idle_only_since_its_last_request() throws Exception {
+    serve(NEVER, SHORT, SHORT);
+    var client = new Http2Peer(connect("plain"), Http2Session.client(new HeadEncoder()));
+
+    for (int i = 0; i < 6; i++) {
+      var stream = client.session().open();
+      client.write(stream, "HEAD / HTTP/1.1\r\nHost: unknown.test\r\n\r\n");
+      assertThat(client.readTo(stream, "\r\n\r\n")).startsWith("HTTP/1.1 404");
+      stream.close();
+      pass(PAUSE.dividedBy(2));
+    }
+
+    assertThat(passWhile(() -> client.next() == null)).isTrue();
+  }
+
   /// The window ends in the middle of the response, or within the proxy's last read of it.
   @ParameterizedTest
   @ValueSource(ints = {1_000_000, 65_600})

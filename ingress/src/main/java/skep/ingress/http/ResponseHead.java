@@ -48,6 +48,7 @@ public final class ResponseHead {
   /// Number of the line `Content-Length`; negative: none.
   private int lengthLine;
 
+  private boolean isLengthKept;
   private boolean isKeptAlive;
   private boolean isEventStream;
 
@@ -105,6 +106,12 @@ public final class ResponseHead {
   /// Length of the body, {@link MessageBody#CHUNKED} or {@link MessageBody#UNTIL_CLOSE}.
   public long length() {
     return length;
+  }
+
+  /// Passes `Content-Length` on although the body has chunks. That is right only between two
+  /// streams of HTTP/2, where the length is checked and the chunks are the proxy's own.
+  public void keepLength() {
+    isLengthKept = true;
   }
 
   /// Whether the task answers another request on this connection.
@@ -182,7 +189,10 @@ public final class ResponseHead {
       to.add("Set-Cookie", cookies.get(i));
     }
     // A response to HEAD and a 304 state how long the body would be.
-    if (lengthLine >= 0 && length != MessageBody.CHUNKED && status >= 200 && status != 204) {
+    if (lengthLine >= 0
+        && (length != MessageBody.CHUNKED || isLengthKept)
+        && status >= 200
+        && status != 204) {
       lines.copy(lengthLine, to);
     }
   }
@@ -217,6 +227,7 @@ public final class ResponseHead {
     dropped.clear();
     upgrade = "";
     lengthLine = -1;
+    isLengthKept = false;
     long given = -1;
     boolean isChunked = false;
     isEventStream = false;

@@ -78,7 +78,8 @@ final class Http2Head {
     return decoded instanceof MetaData.Request request && request.getMethod().equals("HEAD");
   }
 
-  /// Writes it as a request.
+  /// Writes it as a request, without the lines about chunks and the connection, and without its
+  /// end.
   ///
   /// @param isComplete whether no body follows
   /// @return length of the body, or {@link MessageBody#CHUNKED}
@@ -105,10 +106,6 @@ final class Http2Head {
     if (isComplete && length != 0) {
       throw new MalformedHead("a length without a body");
     }
-    if (length == MessageBody.CHUNKED) {
-      to.text("Transfer-Encoding: chunked\r\n");
-    }
-    to.text("Connection: close\r\n\r\n");
     return length;
   }
 
@@ -138,7 +135,7 @@ final class Http2Head {
     return status;
   }
 
-  /// Writes it as a response.
+  /// Writes it as a response, as far as {@link #request} does.
   ///
   /// @param isToHead whether the request was a HEAD, whose response has a length but no body
   /// @return length of the body, or {@link MessageBody#CHUNKED}
@@ -148,18 +145,27 @@ final class Http2Head {
       throw new MalformedHead("another protocol, which HTTP/2 does not know");
     }
     to.text("HTTP/1.1 ").number(code).text(" \r\n");
-    boolean isBodyless = isToHead || code < 200 || code == 204 || code == 304;
+    boolean isBodyless = isBodyless(isToHead);
     long length = lines(isComplete ? 0 : MessageBody.CHUNKED, to);
     if (isComplete && length != 0 && !isBodyless) {
       throw new MalformedHead("a length without a body");
     }
-    if (!isBodyless && length == MessageBody.CHUNKED) {
-      to.text("Transfer-Encoding: chunked\r\n");
-    } else if (!isBodyless && !fields().contains(HttpHeader.CONTENT_LENGTH)) {
+    if (isComplete && !isBodyless && !fields().contains(HttpHeader.CONTENT_LENGTH)) {
       to.text("Content-Length: 0\r\n");
     }
-    to.text(code < 200 ? "\r\n" : "Connection: close\r\n\r\n");
     return isBodyless ? 0 : length;
+  }
+
+  /// Whether it is a response that has no body, whatever its length says.
+  boolean isBodyless(boolean isToHead) throws MalformedHead {
+    int code = status();
+    return isToHead || code < 200 || code == 204 || code == 304;
+  }
+
+  /// Whether it names trailers, or is of gRPC, which always has them.
+  boolean announcesTrailers() throws MalformedHead {
+    var type = Objects.requireNonNullElse(fields().get(HttpHeader.CONTENT_TYPE), "");
+    return fields().contains(HttpHeader.TRAILER) || type.startsWith("application/grpc");
   }
 
   /// Writes it as header lines that follow a body.

@@ -23,17 +23,15 @@ public final class Http2Session {
   /// Payload of a frame. Every peer must accept this size, and no larger one is offered.
   static final int FRAME_MAX = 16 * 1024;
 
-  /// Data of all streams that may be on its way to here.
-  private static final int WINDOW = 1024 * 1024;
+  /// Data of all streams that may be on its way to here. Their own windows limit the memory, so
+  /// this one is large enough not to slow them.
+  private static final int WINDOW = 16 * 1024 * 1024;
 
   /// What the windows of all streams may grow together.
   private static final int GROWTH_MAX = 2 * 1024 * 1024;
 
   private static final int FIRST_WINDOW = 64 * 1024 - 1;
   private static final int HEAD_MAX = 32 * 1024;
-
-  /// Heads of all streams. A compressed head of a few bytes may stand for many.
-  private static final int HEADS_MAX = 512 * 1024;
 
   /// More data is taken when these bytes were sent.
   private static final int UNSENT_MAX = 64 * 1024;
@@ -81,8 +79,8 @@ public final class Http2Session {
   private int streamsAllowed = STREAMS_MAX;
   private int allowed = WINDOW;
   private int growth;
+  private boolean isMemoryTight;
   private int replies;
-  private int heldByHeads;
 
   private Http2Session(boolean isClient, HeadEncoder heads) {
     this.isClient = isClient;
@@ -142,11 +140,6 @@ public final class Http2Session {
         && streams.values().stream().allMatch(stream -> stream.isWaiting);
   }
 
-  /// Counts a head, which its reader keeps as well.
-  void holdHead(int more) {
-    heldByHeads += more;
-  }
-
   /// Memory of the connection without that of its streams, see {@link Http2Stream#heldBytes}.
   public int ownBytes() {
     int table = TABLE_OVERHEAD * decoder.getHpackContext().getDynamicTableSize();
@@ -179,12 +172,10 @@ public final class Http2Session {
         left--) {
       var stream = waiting.remove();
       stream.isWaiting = false;
-      if (!stream.isClosed()) {
-        if (stream.mayBeSent > 0) {
-          return Optional.of(stream);
-        }
-        await(stream);
+      if (stream.mayBeSent > 0) {
+        return Optional.of(stream);
       }
+      await(stream);
     }
     return Optional.empty();
   }
@@ -198,7 +189,7 @@ public final class Http2Session {
 
   /// Tells the stream's listener when there is room. Streams take turns.
   void await(Http2Stream stream) {
-    if (!stream.isWaiting) {
+    if (!stream.isWaiting && !stream.isClosed()) {
       stream.isWaiting = true;
       waiting.add(stream);
     }
@@ -258,9 +249,14 @@ public final class Http2Session {
     out.frame(FrameWriter.WINDOW_UPDATE, 0, stream, 4).number(bytes, 4);
   }
 
+  /// No window grows while memory is tight.
+  public void setMemoryTight(boolean isTight) {
+    isMemoryTight = isTight;
+  }
+
   /// What a stream's window may grow, out of `wanted`.
   int grant(int wanted) {
-    int granted = Math.min(wanted, GROWTH_MAX - growth);
+    int granted = isMemoryTight ? 0 : Math.min(wanted, GROWTH_MAX - growth);
     growth += granted;
     return granted;
   }
@@ -279,6 +275,9 @@ public final class Http2Session {
   void closed(Http2Stream stream, int grown, boolean isOver, boolean isSent) {
     growth -= grown;
     streams.remove(stream.id());
+    if (stream.isWaiting) {
+      waiting.remove(stream);
+    }
     if (!isOver && !isBroken) {
       var error = isSent ? Http2Error.NO_ERROR : Http2Error.INTERNAL_ERROR;
       reset(stream.id(), isClient ? Http2Error.CANCEL : error);
@@ -308,7 +307,7 @@ public final class Http2Session {
   public void broken() {
     isBroken = true;
     for (var stream : streams.values()) {
-      stream.broken();
+      stream.cutOff();
       changed(stream);
     }
   }
@@ -437,11 +436,17 @@ public final class Http2Session {
       }
     }
 
+    /// Streams that have just ended do not count, although their owners have yet to close them.
+    private boolean isFull() {
+      return streams.size() >= STREAMS_MAX
+          && streams.values().stream().filter(stream -> !stream.hasEnded()).count() >= STREAMS_MAX;
+    }
+
     private void begin(int id, Http2Head head, boolean isLast) throws Http2Violation {
       if (isLeaving) {
         return; // the client knows that nobody sees it
       }
-      if (streams.size() >= STREAMS_MAX || heldByHeads > HEADS_MAX) {
+      if (isFull()) {
         excess("requests at a time");
         Http2Session.this.reset(id, Http2Error.REFUSED_STREAM);
         return;
@@ -459,13 +464,12 @@ public final class Http2Session {
     @Override
     public void reset(int id, long error) throws Http2Violation {
       var stream = opened(id);
-      if (stream != null && isClient && stream.isReceived()) {
-        stream.sendNoMore(); // the response is complete without the rest of the request
-      } else if (stream != null && isClient && error == Http2Error.REFUSED_STREAM.code()) {
-        stream.refused();
-        changed(stream);
-      } else if (stream != null) {
-        stream.broken();
+      if (stream != null) {
+        if (isClient && error == Http2Error.REFUSED_STREAM.code()) {
+          stream.refused();
+        } else {
+          stream.cutOff();
+        }
         changed(stream);
       }
       if (!isClient) {

@@ -40,7 +40,7 @@ public final class Http2Stream {
   // What is received.
   private byte[] head = NOTHING;
   private int headRead;
-  private int headBytes;
+  private boolean hasHead;
   private final ByteQueue received = new ByteQueue();
   private byte[] end = NOTHING;
   private long length;
@@ -52,6 +52,11 @@ public final class Http2Stream {
   private boolean isReceived;
   private boolean isBroken;
   private boolean isUnprocessed;
+
+  // How the owner reads the body. Only chunks can be followed by trailers.
+  private boolean isChunked;
+  private boolean isVersion11;
+  private boolean wantsTrailers;
 
   // What is sent.
   private final MessageBody body = new MessageBody();
@@ -97,6 +102,12 @@ public final class Http2Stream {
     return isUnprocessed;
   }
 
+  /// Has the response read in chunks even if it has a length and announces no trailers. Its head
+  /// then has both lines, and a body of another length breaks the stream.
+  public void wantTrailers() {
+    wantsTrailers = true;
+  }
+
   /// Memory for what was received and not read.
   public int heldBytes() {
     return head.length + received.capacity() + end.length;
@@ -108,7 +119,9 @@ public final class Http2Stream {
   void begin(Http2Head head, boolean isLast) throws MalformedHead {
     isToHead = head.isHead();
     var text = session.heads().text();
-    begin(head.request(isLast, text), text, isLast);
+    long bodyLength = head.request(isLast, text);
+    isChunked = bodyLength == MessageBody.CHUNKED;
+    begin(bodyLength, text, isLast);
   }
 
   /// The head of a response, or the trailers.
@@ -117,11 +130,14 @@ public final class Http2Stream {
       var text = session.heads().text();
       long bodyLength = head.response(isLast, isToHead, text);
       if (head.status() >= 200) {
+        boolean needsChunks =
+            bodyLength == MessageBody.CHUNKED || wantsTrailers || head.announcesTrailers();
+        isChunked = needsChunks && isVersion11 && !isLast && !head.isBodyless(isToHead);
         begin(bodyLength, text, isLast);
       } else if (isLast) {
         throw new MalformedHead("an informational response that ends the stream");
       } else {
-        addHead(text);
+        addHead(text.endLine());
       }
     } else if (isLast && !isReceived) {
       trailers(head);
@@ -135,15 +151,17 @@ public final class Http2Stream {
     length = bodyLength;
     missing = bodyLength;
     isHeadComplete = true;
-    addHead(text);
+    if (isChunked) {
+      text.text("Transfer-Encoding: chunked\r\n");
+    }
+    addHead(text.text("Connection: close\r\n\r\n"));
     if (isLast) {
       complete();
     }
   }
 
   private void addHead(HeadWriter text) {
-    headBytes += text.length();
-    session.holdHead(text.length());
+    hasHead = true;
     var more = text.toBytes();
     if (headRead < head.length) {
       text.clear().bytes(head, headRead, head.length).bytes(more, 0, more.length);
@@ -153,8 +171,9 @@ public final class Http2Stream {
     headRead = 0;
   }
 
-  boolean isReceived() {
-    return isReceived;
+  /// Whether the stream has ended in both directions.
+  boolean hasEnded() {
+    return isBroken || (isSent && isReceived);
   }
 
   /// Whether the other side must not send anything more.
@@ -185,16 +204,17 @@ public final class Http2Stream {
   private void trailers(Http2Head lines) throws MalformedHead {
     var text = session.heads().text().text("0\r\n");
     lines.trailers(text);
-    if (length == MessageBody.CHUNKED && session.isClient()) {
+    if (isChunked && session.isClient()) {
       end = text.text("\r\n").toBytes();
     }
   }
 
   void complete() throws MalformedHead {
-    if (length == MessageBody.CHUNKED) {
-      end = end.length > 0 ? end : "0\r\n\r\n".getBytes(ISO_8859_1);
-    } else if (missing > 0) {
+    if (missing > 0) {
       throw new MalformedHead("less data than the length says");
+    }
+    if (isChunked && end.length == 0) {
+      end = "0\r\n\r\n".getBytes(ISO_8859_1);
     }
     isReceived = true;
   }
@@ -202,18 +222,23 @@ public final class Http2Stream {
   /// Ends the stream; its owner reads no more.
   void broken() {
     isBroken = true;
+    head = NOTHING;
     received.clear();
   }
 
   /// The other side has not taken the stream. That is not believed after a response has begun.
   void refused() {
-    isUnprocessed = headBytes == 0;
-    broken();
+    isUnprocessed = !hasHead;
+    cutOff();
   }
 
-  /// The other side has all that it needs.
-  void sendNoMore() {
-    isSent = true;
+  /// The other side has left. A complete response stays readable, and needs no more of the request.
+  void cutOff() {
+    if (session.isClient() && isReceived) {
+      isSent = true;
+    } else {
+      broken();
+    }
   }
 
   // For the owner.
@@ -235,7 +260,7 @@ public final class Http2Stream {
       return bytes;
     }
     if (received.size() > 0) {
-      int bytes = length == MessageBody.CHUNKED ? chunk(to, max) : received.take(to, 0, max);
+      int bytes = isChunked ? chunk(to, max) : received.take(to, 0, max);
       allowMore();
       return bytes;
     }
@@ -261,17 +286,18 @@ public final class Http2Stream {
     return at;
   }
 
-  /// Asks for more data when half of the window was read.
+  /// Asks for more data in small steps, because credit that is held back is missing in each round
+  /// trip.
   private void allowMore() {
     if (isReceived) {
       return;
     }
     if (received.size() == 0 && sinceGrowth >= window) {
       sinceGrowth = 0;
-      window += session.grant(Math.min(window, WINDOW_MAX - window));
+      window += session.grant(Math.min(3 * window, WINDOW_MAX - window));
     }
     int more = window - allowed - received.size();
-    if (more >= window / 2) {
+    if (more >= window / 16) {
       allowed += more;
       session.allow(id, more);
     }
@@ -313,6 +339,7 @@ public final class Http2Stream {
     if (session.isClient()) {
       int size = heads.request(bytes, from, to);
       isToHead = heads.request().isHead();
+      isVersion11 = heads.request().isVersion11();
       beginBody(heads.request().length());
       session.send(this, heads.encodedRequest(session.hpack()), isSent);
       return size;
@@ -382,9 +409,9 @@ public final class Http2Stream {
   public void close() {
     if (!isClosed) {
       isClosed = true;
+      head = NOTHING;
       received.clear();
-      session.holdHead(-headBytes);
-      session.closed(this, window - WINDOW, isBroken || (isSent && isReceived), isSent);
+      session.closed(this, window - WINDOW, hasEnded(), isSent);
     }
   }
 

@@ -273,19 +273,31 @@ final class EpollLoop {
       var watched = slots.at(eventBytes.getLong(at + Libc.EPOLL_DATA_OFFSET));
       if (watched != null) {
         dispatch(watched, eventBytes.getInt(at));
+        runTasksIfTight();
       }
     }
     attempts.expire(nowNanos);
     runTimers();
     for (int count = again.size(); count > 0; count--) {
       guarded(again.removeFirst());
+      runTasksIfTight();
     }
-    @Nullable Runnable task;
-    while ((task = tasks.poll()) != null) {
-      guarded(task);
-    }
+    runTasks();
     for (var handler = atEnd.poll(); handler != null; handler = atEnd.poll()) {
       dispatch(handler, 0);
+    }
+  }
+
+  private void runTasks() {
+    for (var task = tasks.poll(); task != null; task = tasks.poll()) {
+      guarded(task);
+    }
+  }
+
+  /// A waiting verdict of {@link AccessChecks} holds its request's head even after an eviction.
+  private void runTasksIfTight() {
+    if (memory.isTight()) {
+      runTasks();
     }
   }
 

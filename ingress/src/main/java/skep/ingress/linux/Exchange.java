@@ -241,6 +241,9 @@ final class Exchange {
       draw.sentTo(to.target());
     }
     to.serve(this);
+    if (to.stream instanceof Http2ByteStream stream && !client.stream.isSocket()) {
+      stream.wantTrailers();
+    }
     to.target().accepted();
     isAwaited = true;
     to.target().await(1);
@@ -474,6 +477,9 @@ final class Exchange {
     keptBody = null;
     head = HttpEnd.NOTHING;
     isTaskKept = response.isKeptAlive();
+    if (!by.stream.isSocket() && !client.stream.isSocket()) {
+      response.keepLength();
+    }
     client.logged.answered(response.status(), by.target().taskId());
     if (isSwitch) {
       requestBody.begin(MessageBody.UNTIL_CLOSE, false);

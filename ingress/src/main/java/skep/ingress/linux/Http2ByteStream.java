@@ -32,6 +32,11 @@ final class Http2ByteStream implements ClientStream {
     return stream.isUnprocessed();
   }
 
+  /// See {@link Http2Stream#wantTrailers}.
+  void wantTrailers() {
+    stream.wantTrailers();
+  }
+
   /// See {@link Http2Stream#respond}.
   int respond(ResponseHead head, SortedMap<String, String> added, List<String> cookies) {
     connection.soon();
@@ -84,6 +89,7 @@ final class Http2ByteStream implements ClientStream {
   public long write(byte[] bytes, int from, int length, EpollLoop loop) {
     try {
       int written = stream.write(bytes, from, from + length);
+      connection.recount();
       connection.soon();
       return stream.isBroken() ? Errno.ECONNABORTED : written;
     } catch (BadMessage bad) {

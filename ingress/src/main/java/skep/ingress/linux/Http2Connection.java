@@ -53,8 +53,11 @@ abstract class Http2Connection extends HttpEnd {
   /// Who is on the other side, for the log.
   abstract String peer();
 
-  /// A stream has read or written something.
+  /// A stream has read or written something, so the idle time begins anew.
   void soon() {
+    if (!isOver) {
+      deadlineNanos = 0;
+    }
     if (!isServing && !isWaitingAgain && !isClosed()) {
       isWaitingAgain = true;
       loop.again(this::nextTurn);
@@ -74,13 +77,15 @@ abstract class Http2Connection extends HttpEnd {
       broken(false);
       return;
     }
+    session.setMemoryTight(loop.memory().isTight());
     try {
       for (int turn = 0; !isOver && !isClosed(); turn++) {
         boolean isMore = read();
         if (!serve() && !isMore) {
           break;
         }
-        if (turn == TURNS) {
+        // One read can bring many large heads, and the loop evicts only after this call.
+        if (turn == TURNS || loop.memory().isExceeded()) {
           soon();
           break;
         }

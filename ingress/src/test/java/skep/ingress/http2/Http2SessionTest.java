@@ -168,28 +168,63 @@ class Http2SessionTest {
     assertThat(read(slow)).startsWith("HTTP/1.1 200 ").endsWith("(...)");
   }
 
-  @Test
-  void a_fast_reader_is_sent_more_at_a_time() throws Exception {
-    var data = new byte[Http2Stream.WINDOW_MAX];
+  /// Uploads to a reader that keeps up. The client gets its credit only between the round trips.
+  private int roundTrips(int bytes, int piece) throws Exception {
+    var sending = ask("PUT / HTTP/1.1|Host: a|Content-Length: " + bytes + "||");
     var buffer = new byte[64 * 1024];
-    var sending = ask("PUT / HTTP/1.1|Host: a|Content-Length: 100000000||");
-    var upload = requests.getFirst();
-    int most = 0;
-    for (int i = 0; i < 200; i++) {
-      int sent = 0;
-      int part;
-      while ((part = sending.write(data, 0, data.length - sent)) > 0) {
-        sent += part;
-        exchange();
+    int trips = 0;
+    for (int left = bytes; left > 0 && trips < 1000; trips++) {
+      int sent;
+      while ((sent = sending.write(buffer, 0, Math.min(left, piece))) > 0) {
+        left -= sent;
+        move(client, server);
+        while (requests.getLast().read(buffer, buffer.length) > 0) {
+          // The task takes the data as fast as it comes.
+        }
       }
-      most = Math.max(most, sent);
-      while (upload.read(buffer, buffer.length) > 0) {
-        // As fast as it comes.
-      }
-      exchange();
+      move(server, client);
     }
+    return trips;
+  }
 
-    assertThat(most).isGreaterThan(8 * Http2Stream.WINDOW);
+  /// A fixed window of 1 MB, as Caddy has it, takes 20 round trips.
+  @ParameterizedTest
+  @ValueSource(ints = {1400, 16_375, 16_384, 60_000})
+  void an_upload_of_20_megabytes_takes_few_round_trips(int piece) throws Exception {
+    assertThat(roundTrips(20 << 20, piece)).isLessThanOrEqualTo(23);
+  }
+
+  @Test
+  void no_window_grows_while_memory_is_tight() throws Exception {
+    server.setMemoryTight(true);
+
+    assertThat(roundTrips(20 * Http2Stream.WINDOW, 16_384)).isBetween(20, 22);
+  }
+
+  @Test
+  void cancelled_streams_make_room_at_once() throws Exception {
+    var cancelled = new ArrayList<Http2Stream>();
+    while (client.isOpen()) {
+      cancelled.add(ask("GET /old HTTP/1.1|Host: a||"));
+    }
+    cancelled.forEach(Http2Stream::close);
+
+    ask("GET /new HTTP/1.1|Host: a||");
+
+    assertThat(read(requests.getLast())).startsWith("GET /new ");
+    assertThat(requests.getFirst().heldBytes()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, ||ok", "3, (broken)"})
+  void only_a_complete_response_outlasts_its_connection(int length, String end) throws Exception {
+    var asked = ask("GET / HTTP/1.1|Host: a||");
+    write(requests.getFirst(), "HTTP/1.1 200 OK|Content-Length: " + length + "||ok");
+    exchange();
+
+    client.broken();
+
+    assertThat(read(asked)).endsWith(end);
   }
 
   @Test
@@ -388,7 +423,7 @@ class Http2SessionTest {
   }
 
   @Test
-  void small_compressed_heads_cannot_fill_the_memory() throws Exception {
+  void small_compressed_heads_count_with_their_full_size() throws Exception {
     exchange();
     // A header of 4000 bytes into the table, then seven times by its number.
     var raw = new FrameWriter();
@@ -407,7 +442,7 @@ class Http2SessionTest {
     for (var next = server.next(); next.isPresent(); next = server.next()) {
       held += next.get().heldBytes();
     }
-    assertThat(held).isBetween(100_000, 600_000);
+    assertThat(held).isBetween(99 * 28_000, 100 * 29_000);
   }
 
   /// For any input: a response, a refusal or the end of the connection, but no other exception and
