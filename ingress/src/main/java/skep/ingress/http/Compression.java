@@ -65,9 +65,9 @@ public record Compression(boolean isAccepted, boolean holdsStrongTag) {
     Function<String, List<String>> values = name -> response.listOf(name, headers);
     var type = String.join(",", values.apply("Content-Type"));
     boolean isUnchanged = response.status() == 304;
-    long length = response.length();
+    long length = response.statedLength();
     if (!(type.isEmpty() ? isUnchanged : TEXT.matcher(type).matches())
-        || (length > 0 && length < LENGTH_MIN)
+        || (!isUnchanged && length >= 0 && length < LENGTH_MIN)
         || RequestHead.isSet(values.apply("Cache-Control"), "no-transform")) {
       return added;
     }
@@ -81,7 +81,7 @@ public record Compression(boolean isAccepted, boolean holdsStrongTag) {
     }
     boolean isCompressed =
         isAccepted
-            && length != 0
+            && response.length() != 0
             && response.status() != 206
             && OF_BYTES.stream().allMatch(name -> values.apply(name).isEmpty())
             && start.getAsBoolean();

@@ -48,6 +48,7 @@ public final class ResponseHead {
   /// Number of the line `Content-Length`; negative: none.
   private int lengthLine;
 
+  private long statedLength;
   private boolean isLengthKept;
   private boolean isKeptAlive;
   private boolean isEventStream;
@@ -106,6 +107,11 @@ public final class ResponseHead {
   /// Length of the body, {@link MessageBody#CHUNKED} or {@link MessageBody#UNTIL_CLOSE}.
   public long length() {
     return length;
+  }
+
+  /// The value of `Content-Length`; negative: none.
+  long statedLength() {
+    return statedLength;
   }
 
   /// Passes `Content-Length` on although the body has chunks. That is right only between two
@@ -228,17 +234,17 @@ public final class ResponseHead {
     upgrade = "";
     lengthLine = -1;
     isLengthKept = false;
-    long given = -1;
+    statedLength = -1;
     boolean isChunked = false;
     isEventStream = false;
     for (int i = 0; i < lines.count(); i++) {
       switch (lines.known(i)) {
         case CONTENT_LENGTH -> {
           long declared = lines.length(i);
-          if (given >= 0 && declared != given) {
+          if (statedLength >= 0 && declared != statedLength) {
             throw new BadMessage(502, "a response with two lengths");
           }
-          given = declared;
+          statedLength = declared;
           lengthLine = i;
         }
         case TRANSFER_ENCODING -> {
@@ -268,7 +274,7 @@ public final class ResponseHead {
     } else if (isChunked) {
       length = MessageBody.CHUNKED;
     } else {
-      length = given >= 0 ? given : MessageBody.UNTIL_CLOSE;
+      length = statedLength >= 0 ? statedLength : MessageBody.UNTIL_CLOSE;
     }
   }
 
