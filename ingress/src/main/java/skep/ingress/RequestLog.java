@@ -5,10 +5,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import skep.client.AnsweredRequest;
+import skep.model.Fields;
 
 /// The last requests for routes that this node answered, in memory only. Requests are numbered from
-/// 0, in the order in which their responses ended. Any thread may call it.
+/// 0, in the order in which their responses ended. It also holds the lines of the access log until
+/// the daemon takes them. Any thread may call it.
 public final class RequestLog implements RequestSource {
   /// Requests that are kept.
   public static final int SIZE = 1000;
@@ -16,8 +19,18 @@ public final class RequestLog implements RequestSource {
   /// Longer methods, host names and paths are shortened, which bounds the memory.
   private static final int CHARS_MAX = 500;
 
+  /// Lines of the access log are dropped while so many bytes of them wait.
+  private static final int LINE_BYTES_MAX = 4 << 20;
+
   /// Entries are written over: new ones would live just long enough to fill the heap with garbage.
   private final List<Entry> kept = new ArrayList<>();
+
+  private final List<String> lines = new ArrayList<>();
+  private int lineBytes;
+  private long dropped;
+
+  /// Whether lines are waiting, or may still be on their way to the daemon.
+  private volatile boolean hasUnsent;
 
   private long count;
   private int readers;
@@ -32,8 +45,15 @@ public final class RequestLog implements RequestSource {
   ///
   /// @param next number of the first one after these
   /// @param missed how many were dropped before they could be read
+  /// @param lines of the access log, which only {@link #take} returns
+  /// @param dropped how many lines the access log lacks
   @Json
-  public record Unseen(List<LoggedRequest> requests, long next, long missed) {}
+  public record Unseen(
+      List<LoggedRequest> requests, long next, long missed, List<String> lines, long dropped) {
+    public Unseen {
+      lines = Fields.list(lines);
+    }
+  }
 
   private static final class Entry {
     private String client = "";
@@ -71,6 +91,13 @@ public final class RequestLog implements RequestSource {
     entry.micros = request.nanos() / 1000;
     entry.epochNanos = lastEpochNanos;
     entry.isCut = isCut;
+    if (!request.line.isEmpty() && lineBytes >= LINE_BYTES_MAX) {
+      dropped++;
+    } else if (!request.line.isEmpty()) {
+      lines.add(AccessLine.end(request.line, entry.logged(), lastEpochNanos));
+      lineBytes += lines.getLast().length();
+      hasUnsent = true;
+    }
     count++;
     if (readers > 0) {
       notifyAll();
@@ -95,7 +122,24 @@ public final class RequestLog implements RequestSource {
     for (long i = first; i < count; i++) {
       unseen.add(kept.get((int) (i % SIZE)).logged());
     }
-    return new Unseen(unseen, Math.max(count, from), first - from);
+    return new Unseen(unseen, Math.max(count, from), first - from, List.of(), dropped);
+  }
+
+  /// Removes the waiting lines of the access log, and the count of dropped ones.
+  public synchronized Unseen take() {
+    var taken = new Unseen(List.of(), count, 0, List.copyOf(lines), dropped);
+    hasUnsent = !lines.isEmpty();
+    lines.clear();
+    lineBytes = 0;
+    dropped = 0;
+    return taken;
+  }
+
+  /// Gives the daemon two seconds to take the last lines.
+  public void awaitTaken() {
+    for (int i = 0; i < 100 && hasUnsent; i++) {
+      LockSupport.parkNanos(20_000_000);
+    }
   }
 
   public OpenRequest open() {
@@ -114,6 +158,7 @@ public final class RequestLog implements RequestSource {
     private long bytes;
     private long begunNanos;
     private boolean isOpen;
+    private String line = "";
 
     private OpenRequest() {}
 
@@ -130,13 +175,20 @@ public final class RequestLog implements RequestSource {
       this.path = shortened(path);
     }
 
+    /// Has this request written to the access log too.
+    ///
+    /// @param line from {@link AccessLine#begin}
+    public void keep(String line) {
+      this.line = line;
+    }
+
     private static String shortened(String text) {
       return text.length() > CHARS_MAX ? text.substring(0, CHARS_MAX) + "..." : text;
     }
 
     /// Memory for the texts of the last request.
     public int heldBytes() {
-      return method.length() + host.length() + path.length();
+      return method.length() + host.length() + path.length() + line.length();
     }
 
     private void begin() {
@@ -148,6 +200,7 @@ public final class RequestLog implements RequestSource {
       bytes = 0;
       begunNanos = System.nanoTime();
       isOpen = true;
+      line = "";
     }
 
     /// A response begins. Without {@link #begin}, it is the response to a malformed request.

@@ -16,6 +16,12 @@ import org.junit.jupiter.api.Test;
 final class ProxyProcessTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
+  private static final String ACCESS_LOG = "/var/lib/skep/access-log/access.log";
+  private static final String ADD_LOGGED_ROUTE =
+      "skep service update --label-add skep.route.logged.lan=90/http,access-log echo";
+  private static final String LOGGED_REQUEST =
+      "curl -sSf -m 9 -H 'Host: logged.lan' http://127.0.0.1/";
+
   /// Prepares a launcher whose Java and jar only root can read, as in root's home.
   private static final String WITH_PRIVATE_JAVA =
       """
@@ -78,6 +84,9 @@ final class ProxyProcessTest {
   static void assertProxyIsIndependent(Host host, String image, DaemonControl daemon)
       throws IOException {
     LongConnections.createService(host, image);
+    host.exec("sh", "-c", ADD_LOGGED_ROUTE).ok();
+    awaitOutput(host, LOGGED_REQUEST + "first && cat " + ACCESS_LOG, "GET /first HTTP/1.1\" 200");
+    assertThat(host.exec("stat", "-c", "%U %a", ACCESS_LOG).ok().strip()).isEqualTo("root 600");
     var first = proxies(host);
     assertThat(first).hasSize(1);
     assertUnprivileged(host, first.getFirst());
@@ -86,6 +95,7 @@ final class ProxyProcessTest {
       daemon.kill();
       connections.assertOpen();
       host.exec("sh", "-c", NEW_REQUESTS).ok();
+      host.exec("sh", "-c", LOGGED_REQUEST + "without-daemon?secret").ok();
 
       daemon.start("SKEP_PROXY_HEAP=");
       awaitOutput(host, "skep route logs", "/kept");
@@ -121,6 +131,9 @@ final class ProxyProcessTest {
     killProxy(host);
     daemon.start("SKEP_PROXY_HEAP=200m");
     awaitOutput(host, NEW_REQUESTS + " && skep route logs", "safe.lan");
+    for (var read : new String[] {"skep route logs logged.lan", "cat " + ACCESS_LOG}) {
+      assertThat(host.exec("sh", "-c", read).stdout()).containsOnlyOnce(" /without-daemon ");
+    }
   }
 
   private static void killProxy(Host host) {

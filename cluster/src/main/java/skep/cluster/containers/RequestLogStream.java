@@ -1,11 +1,23 @@
 package skep.cluster.containers;
 
+import static java.util.Comparator.comparing;
+
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import skep.base.Failures;
 import skep.client.LogLine;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.ingress.RequestLog.LoggedRequest;
@@ -14,63 +26,115 @@ import skep.model.ModelJson;
 import skep.model.RouteSpec.Match;
 
 /// This node's requests for routes: one {@link LogLine} each, then an `end` unless they are
-/// followed.
+/// followed. Those in memory are merged with the access log, which is read one block at a time.
 final class RequestLogStream implements LineSource {
   private final RequestSource log;
   private final boolean isFollowing;
-  private final Optional<Instant> since;
-  private final Optional<Integer> tail;
+  private final Instant since;
+  private final int tail;
   private final Match route;
+  private final Queue<LoggedRequest> unsent = new PriorityQueue<>(comparing(LoggedRequest::time));
+  private final Deque<Supplier<List<LoggedRequest>>> blocks = new ArrayDeque<>();
+  private Predicate<LoggedRequest> isOnlySaved = _ -> false;
+
+  /// How many requests are still to be left out before the tail begins.
+  private long surplus;
+
+  private long dropped;
+  private long toldDropped;
   private long next;
   private boolean hasBegun;
-  private boolean isEnded;
   private volatile boolean isClosed;
 
   /// @param query `follow`, `since`, `tail`, and `route`: a host, or a host with a path
   RequestLogStream(RequestSource log, SortedMap<String, String> query) {
     this.log = log;
     this.isFollowing = "1".equals(query.get("follow"));
-    this.since = Optional.ofNullable(query.get("since")).map(Instant::parse);
-    this.tail = Optional.ofNullable(query.get("tail")).map(Integer::valueOf);
-    var name = query.getOrDefault("route", "*");
-    int slash = name.indexOf('/');
-    this.route =
-        slash < 0
-            ? new Match(name, "/")
-            : new Match(name.substring(0, slash), name.substring(slash));
+    this.since = Optional.ofNullable(query.get("since")).map(Instant::parse).orElse(Instant.MIN);
+    this.tail = query.containsKey("tail") ? Integer.parseInt(query.get("tail")) : Integer.MAX_VALUE;
+    var parts = query.getOrDefault("route", "*").split("/", 2);
+    this.route = new Match(parts[0], parts.length == 1 ? "/" : "/" + parts[1]);
   }
 
   @Override
   public Optional<List<String>> next(Duration atMost) throws InterruptedException {
-    if (isEnded || isClosed) {
+    if (isClosed) {
       return Optional.empty();
     }
-    var unseen = log.from(next, hasBegun && isFollowing ? atMost.toMillis() : 0);
+    var lines = new ArrayList<LogLine>();
+    var until = Instant.MIN;
+    try {
+      if (blocks.isEmpty()) {
+        readMemory(hasBegun ? atMost : Duration.ZERO, lines);
+      } else {
+        var saved = blocks.removeFirst().get();
+        saved.stream().filter(isOnlySaved).forEach(unsent::add);
+        until = saved.isEmpty() ? until : saved.getLast().time();
+      }
+    } catch (CompletionException | RejectedExecutionException e) {
+      lines.add(note(LogLine.GAP, "its access log cannot be read: " + Failures.message(e)));
+      blocks.clear();
+      surplus = unsent.size() - (long) tail;
+    }
+    while (!unsent.isEmpty() && (blocks.isEmpty() || !unsent.element().time().isAfter(until))) {
+      var each = unsent.remove();
+      if (surplus-- <= 0) {
+        lines.add(LogLine.of(each.time(), each.taskId(), each.request()));
+      }
+    }
+    // A follower is told again whenever the number has doubled.
+    if (blocks.isEmpty() && dropped >= Math.max(1, 2 * toldDropped)) {
+      toldDropped = dropped;
+      lines.add(note(LogLine.NOTE, "lines dropped from its access log: " + dropped));
+    }
+    if (blocks.isEmpty() && !isFollowing) {
+      close();
+      lines.add(LogLine.end(Instant.now(), List.of()));
+    }
+    return Optional.of(lines.stream().map(ModelJson::write).toList());
+  }
+
+  private void readMemory(Duration atMost, List<LogLine> lines) throws InterruptedException {
+    var now = Instant.now();
+    var unseen = log.from(next, atMost.toMillis());
     next = unseen.next();
-    var wanted = new ArrayList<>(unseen.requests().stream().filter(this::isWanted).toList());
-    var lines = new ArrayList<String>();
-    if (hasBegun && unseen.missed() > 0) {
-      var text = unseen.missed() + " requests came faster than they were read";
-      var time = unseen.requests().getFirst().time();
-      lines.add(ModelJson.write(LogLine.note(time, LogLine.GAP, "", "", text)));
-    } else if (!hasBegun && tail.isPresent() && tail.get() < wanted.size()) {
-      wanted.subList(0, wanted.size() - tail.get()).clear();
+    dropped = unseen.dropped();
+    unseen.requests().stream().filter(this::isWanted).forEach(unsent::add);
+    if (!hasBegun) {
+      hasBegun = true;
+      // A request's time identifies it. A follower gets later requests from memory.
+      var times = new TreeSet<>(unseen.requests().stream().map(LoggedRequest::time).toList());
+      var end = times.higher(now) == null ? now : times.last();
+      isOnlySaved = it -> it.time().isBefore(end) && !times.contains(it.time()) && isWanted(it);
+      findBlocks();
+    } else if (unseen.missed() > 0) {
+      lines.add(note(LogLine.GAP, unseen.missed() + " requests came faster than they were read"));
     }
-    hasBegun = true;
-    wanted.stream()
-        .map(each -> ModelJson.write(LogLine.of(each.time(), each.taskId(), each.request())))
-        .forEach(lines::add);
-    if (!isFollowing) {
-      isEnded = true;
-      lines.add(ModelJson.write(LogLine.end(Instant.now(), List.of())));
+  }
+
+  /// Goes back through the access log as far as `tail` and `since` reach.
+  private void findBlocks() {
+    boolean isAll = since.equals(Instant.MIN) && tail == Integer.MAX_VALUE;
+    surplus = unsent.size() - (long) tail;
+    for (var block : log.saved().reversed()) {
+      var saved = isAll ? List.<LoggedRequest>of() : block.get();
+      blocks.addFirst(block);
+      surplus += saved.stream().filter(isOnlySaved).count();
+      var time = saved.isEmpty() ? Instant.MAX : saved.getLast().time();
+      long earlier = unsent.stream().filter(it -> !it.time().isAfter(time)).count();
+      if (surplus >= earlier || time.isBefore(since)) {
+        break;
+      }
     }
-    return Optional.of(lines);
+  }
+
+  private static LogLine note(String stream, String text) {
+    return LogLine.note(Instant.now(), stream, "", "", text);
   }
 
   private boolean isWanted(LoggedRequest logged) {
     var request = logged.request();
-    return since.stream().noneMatch(time -> logged.time().isBefore(time))
-        && route.has(request.host(), request.path());
+    return !logged.time().isBefore(since) && route.has(request.host(), request.path());
   }
 
   /// A waiting reader ends at its next poll.

@@ -59,7 +59,11 @@ public record ProxyRequest(
   }
 
   /// Logged requests from number `from` on; waits up to `millis` for the first.
+  ///
+  /// @param isTaking asks for the waiting lines of the access log instead
   @Json
   public record RequestLogQuery(
-      @Json.Property("From") long from, @Json.Property("Millis") long millis) {}
+      @Json.Property("From") long from,
+      @Json.Property("Millis") long millis,
+      @Json.Property("Take") boolean isTaking) {}
 }

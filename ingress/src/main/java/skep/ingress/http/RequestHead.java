@@ -121,6 +121,16 @@ public final class RequestHead {
     }
   }
 
+  /// The value of the first line with this name; empty without.
+  public String first(String name) {
+    for (int i = 0; i < lines.count(); i++) {
+      if (lines.nameLength(i) == name.length() && lines.name(i).equalsIgnoreCase(name)) {
+        return lines.value(i);
+      }
+    }
+    return "";
+  }
+
   /// The comma-separated values of all lines with this name.
   public List<String> listOf(String name) {
     return lines.listOf(name);

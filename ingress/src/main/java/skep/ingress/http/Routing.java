@@ -25,7 +25,9 @@ public record Routing<R>(
   public sealed interface Decision<R> {}
 
   /// No task sees the request.
-  public record Respond<R>(OwnResponse response) implements Decision<R> {}
+  ///
+  /// @param isLogged whether it is for a route with an access log
+  public record Respond<R>(OwnResponse response, boolean isLogged) implements Decision<R> {}
 
   /// The request goes to a task, if it passes the route's access checks.
   ///
@@ -37,43 +39,41 @@ public record Routing<R>(
     // Also over TLS: a CA follows the redirect of a CDN to HTTPS.
     var challenge = challenges.apply(request.path());
     if (challenge.isPresent()) {
-      return new Respond<>(new OwnResponse(200, "", challenge.get()));
+      return new Respond<>(new OwnResponse(200, "", challenge.get()), false);
     }
     var found = table.find(request.host(), request.path(), origin.isTls());
     if (found.isEmpty()) {
-      return refuse(404, "no route has this host name and path");
+      return new Respond<>(OwnResponse.refusal(404, "no route has this host name and path"), false);
     }
     var spec = specOf.apply(found.get());
+    boolean isLogged = spec.isLogged();
     var pages = pagesOf.apply(found.get());
     if (!spec.closed().isEmpty()) {
       var reason = "this route is closed; skep route ls says why";
-      return new Respond<>(pages.failure(503, reason, ErrorPages.isBrowser(request)));
+      return new Respond<>(pages.failure(503, reason, ErrorPages.isBrowser(request)), isLogged);
     }
     if (!clients.admits(spec, origin)) {
-      return refuse(403, "this address is not allowed");
+      return new Respond<>(OwnResponse.refusal(403, "this address is not allowed"), isLogged);
     }
     if (spec.redirect().isEmpty() && spec.wantsTls() && !origin.isTls() && !spec.isPlainToo()) {
-      return redirect(request, request.host(), request.path(), true);
+      return new Respond<>(redirect(request, request.host(), request.path(), true), isLogged);
     }
     var maintenance = pages.maintenance(request, origin);
     if (maintenance.isPresent()) {
-      return new Respond<>(maintenance.get());
+      return new Respond<>(maintenance.get(), isLogged);
     }
     if (!spec.redirect().isEmpty()) {
-      return redirect(request, spec.redirect(), spec.redirected(request.path()), spec.wantsTls());
+      return new Respond<>(
+          redirect(request, spec.redirect(), spec.redirected(request.path()), spec.wantsTls()),
+          isLogged);
     }
     return new Forward<>(found.get(), spec);
   }
 
-  private Decision<R> refuse(int status, String reason) {
-    return new Respond<>(OwnResponse.refusal(status, reason));
-  }
-
-  private Decision<R> redirect(RequestHead request, String host, String path, boolean isToTls) {
+  private OwnResponse redirect(RequestHead request, String host, String path, boolean isToTls) {
     int port = isToTls ? ports.tls() : ports.plain();
     var authority = port == (isToTls ? 443 : 80) ? host : host + ":" + port;
-    var scheme = isToTls ? "https://" : "http://";
     var query = request.target().substring(request.path().length());
-    return new Respond<>(OwnResponse.redirect(scheme + authority + path + query));
+    return OwnResponse.redirect((isToTls ? "https://" : "http://") + authority + path + query);
   }
 }

@@ -2,6 +2,7 @@ package skep.ingress.linux;
 
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import skep.ingress.AccessLine;
 import skep.ingress.RequestLog.OpenRequest;
 import skep.ingress.ServedRoute;
 import skep.ingress.http.BadMessage;
@@ -439,7 +440,14 @@ final class ServerConnection extends HttpEnd {
       respond(http.routes().readiness().response(loop.dialer()::probe), false);
       return;
     }
-    switch (http.routes().routing().decide(request, origin)) {
+    var routing = http.routes().routing();
+    var decision = routing.decide(request, origin);
+    if ((decision instanceof Routing.Respond<?> own && own.isLogged())
+        || (decision instanceof Routing.Forward<?> forward && forward.spec().isLogged())) {
+      int port = peer.isTls() ? routing.ports().tls() : routing.ports().plain();
+      logged.keep(AccessLine.begin(request, origin.address(), port, !stream.isSocket()));
+    }
+    switch (decision) {
       case Routing.Respond<ServedRoute> own -> respond(own.response());
       case Routing.Forward<ServedRoute> forward -> {
         if (forward.spec().bodyMax() > 0) {

@@ -72,6 +72,7 @@ final class ProxyServer implements AutoCloseable {
   @Override
   public void close() {
     path.ifPresent(DataPath::close);
+    requests.awaitTaken();
   }
 
   private Thread.Builder thread() {
@@ -98,8 +99,9 @@ final class ProxyServer implements AutoCloseable {
         var request = ControlFrames.read(client, ProxyRequest.class, Integer.MAX_VALUE);
         if (request.log().isPresent()) {
           var query = request.log().get();
-          ControlFrames.write(
-              client, ProxyResponse.of(requests.from(query.from(), query.millis())));
+          var log =
+              query.isTaking() ? requests.take() : requests.from(query.from(), query.millis());
+          ControlFrames.write(client, ProxyResponse.of(log));
         } else if (request.isDrain()) {
           try {
             stopAccepting();

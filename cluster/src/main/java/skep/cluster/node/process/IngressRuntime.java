@@ -108,7 +108,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
     this.kept = kept;
     this.inProcess = () -> new PortableDataPath(settings);
     this.proxy = process.map(found -> new RemoteDataPath(found, nodeId, loop, this::proxyLost));
-    this.proxyLog = process.map(RemoteRequestLog::new);
+    this.proxyLog = process.map(it -> new RemoteRequestLog(it, kept.orElseThrow()));
     this.firewall = process.map(_ -> HostFirewall.start(loop::fail));
   }
 
@@ -358,6 +358,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
       path.ifPresent(DataPath::close);
     }
     firewall.ifPresent(HostFirewall::close);
+    proxyLog.ifPresent(log -> log.files.close());
   }
 
   private List<PortFault> apply(IngressTable table) {
@@ -371,6 +372,8 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
     served = table;
     if (table.isEmpty()) {
       proxyLog.ifPresent(RemoteRequestLog::restart);
+    } else if (table.httpRoutes().stream().anyMatch(route -> route.spec().isLogged())) {
+      proxyLog.ifPresent(log -> log.files.start());
     }
     if (path.isEmpty() && table.isEmpty()) {
       removeLeftovers();

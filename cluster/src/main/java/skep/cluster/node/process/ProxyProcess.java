@@ -1,21 +1,27 @@
 package skep.cluster.node.process;
 
+import static java.util.function.Predicate.not;
+
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import skep.base.AtomicFile;
 import skep.base.Directories;
 import skep.base.Failures;
+import skep.ingress.RequestLog.Unseen;
 import skep.ingress.control.ProxyConnection;
 import skep.ingress.control.ProxyFiles;
 import skep.ingress.control.ProxyRequest;
+import skep.ingress.control.ProxyRequest.RequestLogQuery;
 import skep.ingress.linux.ListenerOffer;
 import skep.ingress.linux.ListeningSockets;
 import skep.model.ModelJson;
@@ -42,6 +48,10 @@ public final class ProxyProcess {
   private final Map<String, String> environment;
   private final ListeningSockets fromSystemd = new ListeningSockets();
   private Optional<ListenerOffer> offer = Optional.empty();
+
+  /// The connections for the access log, by instance. One to a proxy that drains outlives its
+  /// socket's file.
+  private final Map<String, ProxyConnection> logging = new ConcurrentHashMap<>();
 
   /// When a proxy was started that has served no table since.
   private Optional<Long> startedNanos = Optional.empty();
@@ -117,6 +127,27 @@ public final class ProxyProcess {
     }
   }
 
+  /// Takes the waiting lines of the access log from all proxies. For one thread at a time.
+  List<Unseen> takeLines() {
+    // A proxy of a release without an access log reads this as a query that finds nothing.
+    var request = ProxyRequest.of(new RequestLogQuery(Long.MAX_VALUE, 0, true));
+    var taken = new ArrayList<Unseen>();
+    try {
+      files.instances().stream().filter(not(logging::containsKey)).forEach(this::connectForLog);
+      for (var connection : logging.values()) {
+        connection.call(request, DRAIN_REQUEST_TIMEOUT).log().ifPresent(taken::add);
+      }
+    } catch (IOException gone) {
+      // A broken connection removes itself, and the next call asks the other proxies.
+    }
+    return taken;
+  }
+
+  private void connectForLog(String instance) {
+    Optional.ofNullable(logging.computeIfAbsent(instance, _ -> open(instance).orElse(null)))
+        .ifPresent(opened -> opened.onEnd(() -> logging.remove(instance, opened)));
+  }
+
   private Optional<ProxyConnection> open(String instance) {
     try {
       return Optional.of(ProxyConnection.open(files.control(instance)));
@@ -164,6 +195,7 @@ public final class ProxyProcess {
   }
 
   private void drain(String instance) {
+    connectForLog(instance);
     var found = open(instance);
     if (found.isPresent()) {
       try (var connection = found.get()) {

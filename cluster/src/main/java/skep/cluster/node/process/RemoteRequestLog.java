@@ -1,10 +1,14 @@
 package skep.cluster.node.process;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import skep.ingress.AccessFiles;
+import skep.ingress.RequestLog.LoggedRequest;
 import skep.ingress.RequestLog.Unseen;
 import skep.ingress.RequestSource;
 import skep.ingress.control.ProxyRequest;
@@ -19,8 +23,17 @@ final class RemoteRequestLog implements RequestSource {
   private final ProxyProcess process;
   private final AtomicLong generation = new AtomicLong();
 
-  RemoteRequestLog(ProxyProcess process) {
+  final AccessFiles files;
+
+  /// @param table the kept table, beside which the access log has its directory
+  RemoteRequestLog(ProxyProcess process, Path table) {
     this.process = process;
+    this.files = new AccessFiles(table.resolveSibling("access-log"), process::takeLines, 4_000);
+  }
+
+  @Override
+  public List<Supplier<List<LoggedRequest>>> saved() {
+    return files.saved();
   }
 
   /// The next proxy has another log.
@@ -31,12 +44,14 @@ final class RemoteRequestLog implements RequestSource {
   @Override
   public Unseen from(long from, long millis) throws InterruptedException {
     long base = generation.get() << NUMBER_BITS;
-    var unseen = read(new RequestLogQuery(Math.max(0, from - base), millis));
+    long dropped = files.dropped();
+    var unseen = read(new RequestLogQuery(Math.max(0, from - base), millis, false));
     if (unseen.isEmpty()) {
       Thread.sleep(Math.min(millis, 500));
-      return new Unseen(List.of(), from, 0);
     }
-    return new Unseen(unseen.get().requests(), base + unseen.get().next(), unseen.get().missed());
+    var found = unseen.orElse(new Unseen(List.of(), from - base, 0, List.of(), 0));
+    dropped += found.dropped();
+    return new Unseen(found.requests(), base + found.next(), found.missed(), List.of(), dropped);
   }
 
   private Optional<Unseen> read(RequestLogQuery query) {
