@@ -1,6 +1,5 @@
 package skep.ingress;
 
-import skep.ingress.table.IngressFacts.RouteCounters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -19,6 +18,7 @@ import skep.ingress.DataPath.PortTraffic;
 import skep.ingress.boring.BoringTls;
 import skep.ingress.linux.LinuxDataPath;
 import skep.ingress.linux.ListeningSockets;
+import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.PortRoute;

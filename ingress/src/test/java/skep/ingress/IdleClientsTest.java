@@ -436,8 +436,7 @@ class IdleClientsTest extends DataPathFixture {
       client.write(client.session().open(), get("plain", "/head"));
       long sent = i;
       passUntil(
-          "it is paused",
-          () -> path.routes().stream().anyMatch(route -> begun(route) == sent));
+          "it is paused", () -> path.routes().stream().anyMatch(route -> begun(route) == sent));
     }
 
     var next = client.next();

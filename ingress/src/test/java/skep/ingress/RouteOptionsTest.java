@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.ingress.table.IngressTable.Backend;
 
 /// Sticky cookies, fixed headers and stripped paths over real sockets.
@@ -73,6 +75,24 @@ class RouteOptionsTest extends ScriptedRouteFixture {
         httpRoute("a/admin", "80/http,forward-auth=http://127.0.0.1:" + auth.port(), "web", task));
 
     assertThat(head(request("GET /ADMIN/A?B HTTP/1.1"))).contains("x-seen: true");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "80/http",
+        "80/http,allow=192.0.2.1",
+        "80/http,auth=a:b",
+        "80/http,max-body=1",
+        "redirect=b,tls=off",
+        "80,hsts"
+      })
+  void the_proxys_own_responses_get_the_headers_that_suit_them(String label) throws IOException {
+    serveRoutes(httpRoute("a", label + ",header=X-A:b,header=Cache-Control:max-age=9", "web"));
+
+    assertThat(head(request("POST / HTTP/1.1|Content-Length: 2")))
+        .contains("x-a: b")
+        .noneMatch(line -> line.contains("max-age"));
   }
 
   @Test

@@ -1,6 +1,8 @@
 package skep.ingress.http;
 
 import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
 import java.util.regex.Pattern;
 
 /// A response that the proxy gives without a task: a refusal, a redirect or a line of text.
@@ -9,6 +11,12 @@ import java.util.regex.Pattern;
 /// @param text the body, one character for each byte
 public record OwnResponse(int status, String headerLines, String text) {
   private static final Pattern CONTENT_TYPE = Pattern.compile("(?im)^content-type:");
+
+  /// A route sets these for its task's pages. On an error page, they would garble it or let caches
+  /// keep it.
+  private static final Pattern OF_TASK =
+      Pattern.compile(
+          "(?i)content-(?!security).*|.*-encoding|.*(cache|surrogate)-control|.*expires|etag");
 
   /// An error whose body is the status and `reason`.
   public static OwnResponse refusal(int status, String reason) {
@@ -25,6 +33,22 @@ public record OwnResponse(int status, String headerLines, String text) {
     var lines = new StringBuilder();
     cookies.forEach(cookie -> lines.append("Set-Cookie: ").append(cookie).append("\r\n"));
     return new OwnResponse(status, lines + headerLines, text);
+  }
+
+  /// With those of a route's fixed headers that it does not have itself. HSTS is for HTTPS only
+  /// (RFC 6797, 7.2).
+  public OwnResponse withHeaders(SortedMap<String, String> fixed, boolean isTls) {
+    var lines = new StringBuilder(headerLines);
+    fixed.forEach(
+        (name, value) -> {
+          if (!value.isEmpty()
+              && !OF_TASK.matcher(name).matches()
+              && (isTls || !name.equals("strict-transport-security"))
+              && !("\n" + headerLines).toLowerCase(Locale.ROOT).contains("\n" + name + ":")) {
+            lines.append(name).append(": ").append(value.replaceAll("[^ -~]", "?")).append("\r\n");
+          }
+        });
+    return new OwnResponse(status, lines.toString(), text);
   }
 
   /// @param isToHead whether the request was a HEAD, whose response has no body

@@ -2,6 +2,7 @@ package skep.ingress.http;
 
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import skep.ingress.table.IngressTable.HttpPorts;
 import skep.model.RouteSpec;
 
@@ -22,12 +23,13 @@ public record Routing<R>(
     Function<String, Optional<String>> challenges) {
 
   /// What the proxy does with a request.
-  public sealed interface Decision<R> {}
+  public sealed interface Decision<R> {
+    /// The options of the request's route; null if it has none.
+    @Nullable RouteSpec spec();
+  }
 
   /// No task sees the request.
-  ///
-  /// @param isLogged whether it is for a route with an access log
-  public record Respond<R>(OwnResponse response, boolean isLogged) implements Decision<R> {}
+  public record Respond<R>(OwnResponse response, @Nullable RouteSpec spec) implements Decision<R> {}
 
   /// The request goes to a task, if it passes the route's access checks.
   ///
@@ -39,33 +41,32 @@ public record Routing<R>(
     // Also over TLS: a CA follows the redirect of a CDN to HTTPS.
     var challenge = challenges.apply(request.path());
     if (challenge.isPresent()) {
-      return new Respond<>(new OwnResponse(200, "", challenge.get()), false);
+      return new Respond<>(new OwnResponse(200, "", challenge.get()), null);
     }
     var found = table.find(request.host(), request.path(), origin.isTls());
     if (found.isEmpty()) {
-      return new Respond<>(OwnResponse.refusal(404, "no route has this host name and path"), false);
+      return new Respond<>(OwnResponse.refusal(404, "no route has this host name and path"), null);
     }
     var spec = specOf.apply(found.get());
-    boolean isLogged = spec.isLogged();
     var pages = pagesOf.apply(found.get());
     if (!spec.closed().isEmpty()) {
       var reason = "this route is closed; skep route ls says why";
-      return new Respond<>(pages.failure(503, reason, ErrorPages.isBrowser(request)), isLogged);
+      return new Respond<>(pages.failure(503, reason, ErrorPages.isBrowser(request)), spec);
     }
     if (!clients.admits(spec, origin)) {
-      return new Respond<>(OwnResponse.refusal(403, "this address is not allowed"), isLogged);
+      return new Respond<>(OwnResponse.refusal(403, "this address is not allowed"), spec);
     }
     if (spec.redirect().isEmpty() && spec.wantsTls() && !origin.isTls() && !spec.isPlainToo()) {
-      return new Respond<>(redirect(request, request.host(), request.path(), true), isLogged);
+      return new Respond<>(redirect(request, request.host(), request.path(), true), spec);
     }
     var maintenance = pages.maintenance(request, origin);
     if (maintenance.isPresent()) {
-      return new Respond<>(maintenance.get(), isLogged);
+      return new Respond<>(maintenance.get(), spec);
     }
     if (!spec.redirect().isEmpty()) {
       return new Respond<>(
           redirect(request, spec.redirect(), spec.redirected(request.path()), spec.wantsTls()),
-          isLogged);
+          spec);
     }
     return new Forward<>(found.get(), spec);
   }

@@ -13,6 +13,7 @@ import skep.ingress.http.ProxyProtocol;
 import skep.ingress.http.RequestOrigin;
 import skep.ingress.http.Routing;
 import skep.ingress.http2.Http2Session;
+import skep.model.RouteSpec;
 
 /// The server side of a client's HTTP/1 connection, or of one HTTP/2 stream. It reads one request
 /// head after the other, asks {@link Routing} what to do with it, and either responds itself or
@@ -52,6 +53,10 @@ final class ServerConnection extends HttpEnd {
   /// The other end of the socket, or the client that a PROXY protocol header has named.
   private RequestOrigin peer;
 
+  /// The route of the current request, and whether its client uses HTTPS.
+  private @Nullable RouteSpec route;
+
+  private boolean isSecure;
   private State state = State.HEAD;
   private @Nullable Exchange exchange;
   private long deadlineNanos;
@@ -316,7 +321,8 @@ final class ServerConnection extends HttpEnd {
   private void respond(OwnResponse response, boolean isLogged) {
     isLast |= !requestBody.isComplete();
     var writer = http.writer.clear();
-    response.write(writer, isHeadRequest, isLast);
+    var whole = route == null ? response : response.withHeaders(route.responseHeaders(), isSecure);
+    whole.write(writer, isHeadRequest, isLast);
     logged.answered(response.status(), "");
     logged.sent(writer.length());
     if (!isLogged) {
@@ -329,6 +335,7 @@ final class ServerConnection extends HttpEnd {
   /// The whole response was sent, or waits to be.
   void responseComplete() {
     logged.end(false);
+    route = null;
     dropExchange();
     state = isLast ? State.LAST : State.HEAD;
     deadlineNanos = loop.nowNanos() + http.timeouts.keepAlive().toNanos();
@@ -442,8 +449,9 @@ final class ServerConnection extends HttpEnd {
     }
     var routing = http.routes().routing();
     var decision = routing.decide(request, origin);
-    if ((decision instanceof Routing.Respond<?> own && own.isLogged())
-        || (decision instanceof Routing.Forward<?> forward && forward.spec().isLogged())) {
+    route = decision.spec();
+    isSecure = origin.isTls();
+    if (route != null && route.isLogged()) {
       int port = peer.isTls() ? routing.ports().tls() : routing.ports().plain();
       logged.keep(AccessLine.begin(request, origin.address(), port, !stream.isSocket()));
     }

@@ -276,7 +276,11 @@ public record RouteView(ClusterState state, IngressFacts facts) {
       options.add("compress");
     }
     // A value may be long, or a secret.
-    spec.responseHeaders().keySet().forEach(name -> options.add(name.equals("strict-transport-security") ? "hsts" : "header=" + name));
+    spec.responseHeaders()
+        .keySet()
+        .forEach(
+            name ->
+                options.add(name.equals("strict-transport-security") ? "hsts" : "header=" + name));
     if (spec.isLogged()) {
       options.add("access-log");
     }
@@ -330,7 +334,8 @@ public record RouteView(ClusterState state, IngressFacts facts) {
 
   private Optional<String> tooOld(Node node, RouteSpec spec) {
     if (node.description().level() >= Feature.ROUTE_GUARDS.level()) {
-      return Optional.of("ignores compress, access-log and a redirect's path until skep is upgraded there")
+      return Optional.of(
+              "ignores compress, access-log and a redirect's path until skep is upgraded there")
           .filter(_ -> !spec.forLevel(node.description().level()).equals(spec));
     }
     if (!spec.guards().isEmpty()) {

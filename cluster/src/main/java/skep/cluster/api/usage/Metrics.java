@@ -46,7 +46,9 @@ public record Metrics(
           new Metric("skep_route_requests_total", "counter", "Answered requests by status."),
           new Metric("skep_route_requests_open", "gauge", "Requests that are not answered yet."),
           new Metric(
-              "skep_route_requests_unanswered_total", "counter", "Requests without a complete response from a task."),
+              "skep_route_requests_unanswered_total",
+              "counter",
+              "Requests without a complete response from a task."),
           new Metric("skep_route_received_bytes_total", "counter", "Bytes from clients to tasks."),
           new Metric("skep_route_sent_bytes_total", "counter", "Bytes from tasks to clients."),
           new Metric(
