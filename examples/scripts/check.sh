@@ -22,6 +22,6 @@ report() {
 report 'select(.Ready | not) | "node \(.Hostname) is \(.Status)"' node ls
 report 'select(.Failing or (.RunningTasks < .DesiredTasks and (.Mode | contains("job") | not)))
   | "service \(.Name) runs \(.Replicas)"' service ls
-report "select(.FreeBytes != null and .FreeBytes < ${1:-2} * pow(2; 30))"'
-  | "node \(.Node) has \(.Free) free"' node df
+report 'if .FreeBytes == null then "the free space of node \(.Node) is unknown"
+  else select(.FreeBytes < '"${1:-2}"' * pow(2; 30)) | "node \(.Node) has \(.Free) free" end' node df
 exit "$code"
