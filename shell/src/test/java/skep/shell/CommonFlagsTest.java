@@ -130,4 +130,58 @@ final class CommonFlagsTest {
       swarm.skep("service ls --format {{.Name}},{{.DesiredTasks}}").prints("shop_web,1\nweb,1\n");
     }
   }
+
+  @Test
+  void p_reaches_nothing_outside_its_project() throws IOException {
+    Files.writeString(
+        home.resolve("compose.yaml"), "name: shop\nservices: {web: {image: registry.test/web}}");
+    var here = Map.of("HOME", home.toString(), "PWD", home.toString());
+    try (var swarm = new VirtualSwarm()) {
+      swarm.skep(here, "up").exits(0);
+      swarm.skep(here, "up -p shop_old").exits(0);
+      for (var name : List.of("shop", "shop_lone", "lone")) {
+        swarm.skep("service create --name " + name + " registry.test/web").exits(0);
+      }
+
+      assertThat(
+              List.of(
+                  "scale -p shop old_web=0",
+                  "scale -p shop lone=0",
+                  "restart -p shop old_web.1",
+                  "logs -p shop old_web",
+                  "logs -p shop old",
+                  "changes -p shop old",
+                  "changes -p lone",
+                  "changes -p node1",
+                  "stats -p lone",
+                  "stats -p node1"))
+          .allSatisfy(line -> swarm.skep(line).exits(3));
+      assertThat(swarm.skep("changes -p shop --format {{.Stack}}").exits(0).out().lines())
+          .containsOnly("shop");
+      swarm.skep("stats -p shop").exits(0);
+
+      swarm.skep(here, "down -p shop_old").exits(0);
+      swarm
+          .skep("changes -p shop_old --format wide")
+          .prints(swarm.skep("changes shop_old --format wide").out());
+      swarm.skep("changes -p shop_old web").exits(0);
+      assertThat(swarm.skep("logs -p shop_old web").err())
+          .as("the command looks for saved logs, of which this swarm has none")
+          .contains("no such task or service: shop_old_web");
+    }
+  }
+
+  @Test
+  void p_shows_the_numbers_of_a_removed_project_and_not_of_its_namesakes() {
+    var history =
+        """
+        {"Since":"%1$s","Until":"%1$s","Step":60000000000,"RecordedSince":"%1$s","Series":[
+          {"Kind":"node","Name":"shop","Total":{"Time":"%1$s"}},
+          {"Kind":"service","Name":"shop_web","Stack":"shop","Total":{"Time":"%1$s"}}]}
+        """
+            .formatted("2026-01-01T00:00:00Z");
+    var api = new FakeApi().on("GET /skep/stats/history", history);
+
+    Run.of(api, "stats -p shop --format name").exits(0).prints("shop_web\n");
+  }
 }

@@ -60,4 +60,9 @@ public final class ProjectScope {
   public static List<String> counted(long count, String noun, String rest) {
     return count == 0 ? List.of() : List.of(count + " " + noun + (count == 1 ? "" : "s") + rest);
   }
+
+  /// Whether `-p` is absent, or names this project.
+  public static boolean admits(Arguments arguments, String stack) {
+    return !arguments.has(NAME.name()) || arguments.text(NAME.name()).equals(stack);
+  }
 }

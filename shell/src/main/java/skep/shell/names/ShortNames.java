@@ -66,6 +66,13 @@ public final class ShortNames {
     return NameKind.STACK.exists(context, stack);
   }
 
+  public static void requireDeployed(CommandContext context, String stack) {
+    if (!isDeployed(context, stack)) {
+      throw new UserError(
+          Exit.NOT_FOUND, "project %s is not deployed".formatted(stack), "see `skep stack ls`");
+    }
+  }
+
   /// With `-p`, a name never stands for an object outside that project, and the directory plays no
   /// part.
   private Arguments inNamedProject() {
@@ -81,9 +88,8 @@ public final class ShortNames {
       throw UserError.usage("give only one of -p and --all", "");
     }
     // The saved logs of a project outlast it.
-    if (!command.path().contains("logs") && !isDeployed(context, stack)) {
-      throw new UserError(
-          Exit.NOT_FOUND, "project %s is not deployed".formatted(stack), "see `skep stack ls`");
+    if (!command.path().contains("logs")) {
+      requireDeployed(context, stack);
     }
     return NameSlots.map(arguments, this::inNamedProject);
   }
@@ -99,7 +105,13 @@ public final class ShortNames {
       return full;
     }
     // What follows a dot is the slot of a task.
-    return services.contains(word.split("\\.", 2)[0]) ? word : stack + "_" + word;
+    var name = services.contains(word.split("\\.", 2)[0]) ? word : stack + "_" + word;
+    // A name that nothing has may be that of a removed service, whose logs and history remain.
+    boolean isOwn = services.contains(name.split("\\.", 2)[0]) || !kinds.contains(NameKind.SERVICE);
+    if (!isOwn && kinds.stream().anyMatch(kind -> kind.exists(context, name))) {
+      throw new UserError(Exit.NOT_FOUND, "project " + stack + " has no service " + word, hint());
+    }
+    return name;
   }
 
   /// A daemon may run a command that only reads, so its handler cannot look for the directory's

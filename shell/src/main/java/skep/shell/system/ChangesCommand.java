@@ -1,6 +1,7 @@
 package skep.shell.system;
 
 import static skep.shell.kit.Command.Option.value;
+import static skep.shell.kit.ProjectScope.admits;
 
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -22,6 +23,8 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.OutputFlags;
+import skep.shell.kit.ProjectScope;
+import skep.shell.names.ShortNames;
 import skep.view.DisplayWidth;
 import skep.view.HistoryText;
 import skep.view.SafeText;
@@ -49,8 +52,9 @@ public record ChangesCommand(CommandContext context, Arguments arguments) {
     var tail = arguments.count("--tail");
     var name = arguments.positionals().stream().findFirst().orElse("");
     boolean isFolded = List.of("", "table").contains(arguments.text("--format"));
-    var path =
-        ChangeHistory.path(name, since, isFolded ? 0 : (int) Math.min(tail.orElse(0L), 1_000_000));
+    var project = arguments.text(ProjectScope.NAME.name());
+    long limit = isFolded || !project.isEmpty() ? 0 : Math.min(tail.orElse(0L), 1_000_000);
+    var path = ChangeHistory.path(name, since, (int) limit);
     var incidents =
         ApiPath.of("skep", "stats", "incidents")
             .with("since", "" + Math.max(0, since.map(Instant::getEpochSecond).orElse(0L)));
@@ -59,7 +63,10 @@ public record ChangesCommand(CommandContext context, Arguments arguments) {
     }
     var history = NewerManagers.require("history", () -> context.get(ChangeHistory.class, path));
     reportStart(history, since.orElse(Instant.MIN));
-    var entries = history.entries();
+    var entries = history.entries().stream().filter(it -> admits(arguments, it.stack())).toList();
+    if (entries.isEmpty() && !project.isEmpty()) {
+      ShortNames.requireDeployed(context, project);
+    }
     if (isFolded) {
       var start = since.or(history::changesSince).orElse(Instant.MAX);
       var routes = incidents(incidents).stream().filter(it -> it.until().isAfter(start)).toList();

@@ -1,6 +1,7 @@
 package skep.shell.system;
 
 import static skep.shell.kit.Command.Option.value;
+import static skep.shell.kit.ProjectScope.admits;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -31,7 +32,9 @@ import skep.shell.kit.Command;
 import skep.shell.kit.Command.Positionals;
 import skep.shell.kit.CommandContext;
 import skep.shell.kit.OutputFlags;
+import skep.shell.kit.ProjectScope;
 import skep.shell.kit.Terminals;
+import skep.shell.names.ShortNames;
 import skep.text.ClosestWord;
 import skep.text.JsonText;
 import skep.view.Plot;
@@ -108,9 +111,15 @@ public record StatsCommand(CommandContext context, Arguments arguments) {
   }
 
   private StatsHistory read(String name, Instant since, Instant until, int points) {
-    return NewerManagers.require(
-        "recorded numbers",
-        () -> context.get(StatsHistory.class, StatsHistory.path(name, since, until, points)));
+    var path = StatsHistory.path(name, since, until, points);
+    var all =
+        NewerManagers.require("recorded numbers", () -> context.get(StatsHistory.class, path));
+    var own = all.series().stream().filter(it -> admits(arguments, it.stack())).toList();
+    if (own.isEmpty() && arguments.has(ProjectScope.NAME.name())) {
+      ShortNames.requireDeployed(context, arguments.text(ProjectScope.NAME.name()));
+    }
+    return new StatsHistory(
+        all.since(), all.until(), all.step(), all.recordedSince(), all.notes(), own);
   }
 
   /// A name without numbers is an error if other names have some.
