@@ -179,7 +179,7 @@ class HttpsRoutesTest extends DataPathFixture {
     try (var socket = connect("c.test")) {
       assertThatThrownBy(socket::startHandshake)
           .isInstanceOf(SSLException.class)
-          .hasMessageContaining("unrecognized_name");
+          .hasMessageContaining("certification path");
     }
   }
 

@@ -7,10 +7,8 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import skep.base.Hashes;
 import skep.ingress.ca.WebKey;
@@ -39,7 +37,6 @@ public final class HostCertificates {
   private final boolean isAble;
   private @Nullable TlsLibrary library;
   private @Nullable TlsCertificate placeholder;
-  private volatile Set<String> routeHosts = Set.of();
   private volatile Known known = new Known("", new TreeMap<>(), new TreeMap<>(), List.of());
   private volatile CertificateChoice choice = new CertificateChoice(List.of());
 
@@ -92,7 +89,6 @@ public final class HostCertificates {
   /// Chooses among the certificates of a host as these routes ask for it.
   public void chooseFor(List<RouteSpec> routes) {
     choice = new CertificateChoice(routes);
-    routeHosts = routes.stream().map(route -> route.match().host()).collect(Collectors.toSet());
   }
 
   /// Loads the TLS library. The first connection would have to wait for that otherwise.
@@ -134,7 +130,7 @@ public final class HostCertificates {
 
   /// Begins a connection.
   ///
-  /// @throws TlsException when there is no certificate for the host of a route
+  /// @throws TlsException when a certificate cannot be loaded, or a CA asks without an order
   public TlsConnection accept(ClientHello hello) throws TlsException {
     if (hello.isAcme()) {
       return library()
@@ -148,18 +144,12 @@ public final class HostCertificates {
             .among(candidates, hello.host(), InstantSource.system().instant())
             .map(chosen -> current.byId().get(chosen.id()))
             .orElse(null);
-    if (usable == null && hasRoute(hello.host())) {
-      throw new TlsException("there is no certificate for " + hello.host());
-    }
     var certificate = usable == null ? placeholder() : usable.loaded(library());
     return library().accept(certificate, PROTOCOLS, hello.isVersion13());
   }
 
-  private boolean hasRoute(String host) {
-    return routeHosts.contains(host) || routeHosts.contains(Certificate.wildcard(host));
-  }
-
-  /// For health checks, which name no host or one of their own. Nobody trusts it.
+  /// For every name without a certificate. Nobody trusts it, but a balancer's health check or a CDN
+  /// that passes on a CA's challenge may not verify it.
   private synchronized TlsCertificate placeholder() throws TlsException {
     var loaded = placeholder;
     if (loaded == null) {
