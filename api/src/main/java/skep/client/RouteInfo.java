@@ -2,9 +2,13 @@ package skep.client;
 
 import io.avaje.jsonb.Json;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import skep.model.Certificate;
+import skep.model.CertificateChoice;
 import skep.model.Fields;
+import skep.model.RouteSpec;
 import skep.model.StatusTexts;
 
 /// One HTTP route with its tasks, and its traffic on each node (`GET /skep/routes`).
@@ -198,6 +202,24 @@ public record RouteInfo(
         tasks,
         nodes,
         "");
+  }
+
+  /// The route without its path.
+  public String host() {
+    return route.split("/", 2)[0];
+  }
+
+  /// The certificate that the route's clients get, which may have expired.
+  ///
+  /// @param routes all routes, in the API's order, because another one of the host may decide
+  public Optional<Certificate> certificate(
+      List<RouteInfo> routes, Collection<Certificate> all, Instant now) {
+    var host = host();
+    var specs =
+        routes.stream()
+            .filter(it -> !it.state.equals(UNUSED) && it.host().equals(host))
+            .map(it -> RouteSpec.of(new RouteSpec.Match(host, "/"), 0).withTls(it.tls));
+    return new CertificateChoice(specs.toList()).among(all, host, now).filter(_ -> !tls.isEmpty());
   }
 
   public boolean isInMaintenance() {

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import skep.client.IngressPort;
 import skep.client.RouteInfo;
 import skep.model.Certificate;
@@ -224,13 +226,11 @@ record IngressProblems(
         && (route.tasks().isEmpty() || health.get().trouble().isPresent())) {
       return Optional.empty();
     }
-    var host = route.route().replaceFirst("/.*", "");
-    var ofHost =
+    boolean isExplained =
         certificates.stream()
-            .filter(each -> isFor(each, host))
             .filter(each -> ofCertificates.stream().anyMatch(one -> one.id().equals(each.id())))
-            .toList();
-    if (!ofHost.isEmpty() && !isFailing && !state.equals(RouteInfo.CLOSED)) {
+            .anyMatch(each -> isFor(each, route));
+    if (isExplained && !isFailing && !state.equals(RouteInfo.CLOSED)) {
       return Optional.empty();
     }
     if (state.equals(RouteInfo.ORDERING) && isChangedWithin(ORDERING_TIME, route.service())) {
@@ -260,8 +260,16 @@ record IngressProblems(
             List.of()));
   }
 
-  private static boolean isFor(Certificate certificate, String host) {
-    return certificate.name().equals(host) || certificate.isFor(host);
+  /// Whether the route gets the certificate, or would prefer it if it were valid.
+  private boolean isFor(Certificate certificate, RouteInfo route) {
+    var name = certificate.name();
+    return (name.equals(route.host()) && !route.tls().isEmpty())
+        || (certificate.isFor(route.host())
+            && (name.equals(route.tls()) || served(route).anyMatch(certificate::equals)));
+  }
+
+  private Stream<Certificate> served(RouteInfo route) {
+    return route.certificate(reports.routes(), certificates, now).stream();
   }
 
   private Optional<Problem> certificate(Certificate certificate) {
@@ -273,24 +281,25 @@ record IngressProblems(
       return Optional.empty();
     }
     var name = certificate.name();
+    var routes = reports.routes().stream().filter(route -> isFor(certificate, route)).toList();
+    Predicate<RouteInfo> lacksOne = it -> served(it).noneMatch(one -> one.covers(it.host(), now));
+    var uncovered = routes.stream().filter(lacksOne).toList();
+    boolean isReplaced = !isValid && !routes.isEmpty() && uncovered.isEmpty();
+    var affected = uncovered.isEmpty() ? routes : uncovered;
     var status =
         endsSoon && !isRefused
             ? "valid, but expires in " + QuorumText.age(left.get())
-            : certificate.status(now);
+            : certificate.status(now) + (isReplaced ? "; another certificate serves instead" : "");
     return Optional.of(
         new Problem(
             ProblemKind.CERTIFICATE_FAILING,
             certificate.id(),
             name,
-            isValid ? Tone.WARNING : Tone.BAD,
+            isValid || isReplaced ? Tone.WARNING : Tone.BAD,
             "certificate: " + status,
             name + (isRefused && !isValid ? " is missing: " : " is ") + status,
             "skep certificate inspect " + name,
-            reports.routes().stream()
-                .filter(route -> isFor(certificate, route.route().replaceFirst("/.*", "")))
-                .map(RouteInfo::service)
-                .distinct()
-                .toList(),
+            affected.stream().map(RouteInfo::service).distinct().toList(),
             certificate.source() == CertificateSource.GIVEN
                 ? List.of(StepKind.ADD_CERTIFICATE.of(name))
                 : List.of()));

@@ -17,7 +17,6 @@ import skep.client.RouteInfo;
 import skep.client.StatsHistory;
 import skep.client.StatsSeries;
 import skep.model.Certificate;
-import skep.model.CertificateChoice;
 import skep.model.RouteLabels;
 import skep.model.SeriesKind;
 import skep.model.StatusTexts;
@@ -219,10 +218,9 @@ final class RouteCheck {
     }
     var valid = new ArrayList<Certificate>();
     for (var route : secure) {
-      var host = route.route().replaceFirst("/.*", "");
-      var best =
-          CertificateChoice.best(swarm.objects().certificates().values(), host, route.tls(), now)
-              .filter(certificate -> certificate.covers(host, now));
+      var host = route.host();
+      var all = swarm.objects().certificates().values();
+      var best = route.certificate(swarm.routes(), all, now).filter(it -> it.covers(host, now));
       if (best.isPresent()) {
         valid.add(best.get());
       } else if (route.state().equals(RouteInfo.ORDERING)) {

@@ -14,6 +14,7 @@ import skep.core.certificates.CertificateStep.PlaceOrder;
 import skep.core.certificates.CertificateStep.UpdateAccount;
 import skep.core.routing.IngressRouter;
 import skep.core.store.ClusterState;
+import skep.ingress.table.IngressTable.HttpRoute;
 import skep.model.AcmeAccount;
 import skep.model.AcmeBinding;
 import skep.model.Certificate;
@@ -28,27 +29,18 @@ import skep.model.RouteSpec;
 ///
 ///     no certificate, or time to renew -> PlaceOrder -> (all nodes serve the challenge) Ask
 ///
-/// A host without a route gets none, and its certificate is not renewed.
+/// A host's own certificate is renewed whatever else covers the host. A host without a route gets
+/// none, and its certificate is not renewed.
 public final class CertificateReconciler {
   /// How long a node that is ready may take to serve the challenge responses.
   private static final Duration NODE_TIMEOUT = Duration.ofSeconds(30);
 
-  /// Ends of names that no public CA knows (RFC 6761, RFC 6762, RFC 8375, and what routers use).
-  private static final List<String> PRIVATE =
-      List.of(
-          "arpa",
-          "corp",
-          "home",
-          "internal",
-          "intranet",
-          "invalid",
-          "lan",
-          "local",
-          "localhost",
-          "private",
-          "test");
+  /// The last days of a certificate, in which it is renewed although other hosts lose it. Its
+  /// expiry has been reported as a problem for some days by then.
+  private static final Duration LAST_DAYS = Duration.ofDays(3);
 
   private final ClusterState state;
+  private final CertificateChoice choice;
   private final long served;
   private final Instant now;
   private final ArrayList<CertificateStep> steps = new ArrayList<>();
@@ -66,6 +58,7 @@ public final class CertificateReconciler {
 
   private CertificateReconciler(ClusterState state, long served, Instant now) {
     this.state = state;
+    this.choice = choice(state);
     this.served = served;
     this.now = now;
   }
@@ -78,28 +71,46 @@ public final class CertificateReconciler {
   static CertificatePlan plan(
       ClusterState state, SortedMap<String, CertificateSource> hosts, long served, Instant now) {
     var reconciler = new CertificateReconciler(state, served, now);
-    var known = new TreeMap<String, Certificate>();
-    state.all(Certificate.KIND).values().forEach(each -> known.put(each.name(), each));
+    var known = byName(state);
     hosts.forEach(
         (host, source) -> reconciler.next(host, source, Optional.ofNullable(known.get(host))));
     reconciler.account();
     return new CertificatePlan(reconciler.steps, reconciler.wakeAt);
   }
 
-  /// Hosts of HTTPS routes, each with where its certificate comes from unless a user gives one.
+  static CertificateChoice choice(ClusterState state) {
+    return new CertificateChoice(
+        IngressRouter.httpRoutes(state).stream().map(HttpRoute::spec).toList());
+  }
+
+  private static SortedMap<String, Certificate> byName(ClusterState state) {
+    var known = new TreeMap<String, Certificate>();
+    state.all(Certificate.KIND).values().forEach(each -> known.put(each.name(), each));
+    return known;
+  }
+
+  /// Hosts of HTTPS routes, each with where its certificate comes from unless a user gives one. A
+  /// route that names a certificate counts only if its host already has an automatic one.
   static SortedMap<String, CertificateSource> hosts(ClusterState state) {
     boolean isPublicOnly = config(state).url().isEmpty();
+    var choice = choice(state);
+    var known = byName(state);
     var hosts = new TreeMap<String, CertificateSource>();
     for (var route : IngressRouter.httpRoutes(state)) {
-      var tls = route.spec().tls();
-      // Others name a certificate that is stored.
-      if (tls.equals(RouteSpec.AUTOMATIC) || tls.equals(RouteSpec.LOCAL)) {
-        var host = route.match().host();
-        boolean isLocal = tls.equals(RouteSpec.LOCAL) || (isPublicOnly && !isPublic(host));
-        hosts.merge(
-            host,
-            isLocal ? CertificateSource.LOCAL : CertificateSource.ACME,
-            (a, b) -> a == b ? a : CertificateSource.LOCAL);
+      var host = route.match().host();
+      var tls = choice.tlsOf(host);
+      var kept =
+          Optional.ofNullable(known.getOrDefault(host, known.get(tls)))
+              .filter(each -> each.name().equals(host) || each.isFor(host))
+              .map(Certificate::source)
+              .orElse(CertificateSource.GIVEN);
+      var spec = route.spec();
+      if (spec.namesCertificate() ? kept != CertificateSource.GIVEN : spec.wantsTls()) {
+        boolean isLocal =
+            tls.equals(RouteSpec.LOCAL)
+                || (!tls.equals(RouteSpec.AUTOMATIC) && kept == CertificateSource.LOCAL)
+                || (isPublicOnly && !CertificateChoice.isPublic(host));
+        hosts.put(host, isLocal ? CertificateSource.LOCAL : CertificateSource.ACME);
       }
     }
     return hosts;
@@ -148,13 +159,6 @@ public final class CertificateReconciler {
             && certificate.directory().map(directory::equals).orElse(true));
   }
 
-  /// Whether a CA on the Internet can know the host.
-  static boolean isPublic(String host) {
-    int dot = host.lastIndexOf('.');
-    var end = host.substring(dot + 1);
-    return dot > 0 && !PRIVATE.contains(end) && !end.matches("[0-9]+");
-  }
-
   private void next(String host, CertificateSource source, Optional<Certificate> known) {
     var waiting = known.flatMap(Certificate::nextTry).filter(now::isBefore);
     if (known.isPresent() && known.get().order().isPresent()) {
@@ -167,19 +171,19 @@ public final class CertificateReconciler {
     }
     var all = state.all(Certificate.KIND).values();
     var directory = config(state).directory();
-    boolean isFromOtherCa =
-        CertificateChoice.best(all, host, RouteSpec.AUTOMATIC, now)
-            .filter(best -> !fits(best, source, directory))
-            .isPresent();
+    boolean mayShare = !choice.tlsOf(host).equals(RouteSpec.LOCAL);
+    var shared = choice.among(all, host, now).filter(it -> mayShare || it.source() == source);
     var usable =
-        all.stream()
-            .filter(certificate -> fits(certificate, source, directory))
-            .filter(certificate -> certificate.covers(host, now))
-            .filter(
-                certificate -> !certificate.renewAt().map(at -> !now.isBefore(at)).orElse(false))
-            .findFirst();
-    if (usable.isPresent() && !isFromOtherCa) {
+        known
+            .filter(own -> own.source() != CertificateSource.GIVEN || own.covers(host, now))
+            .or(() -> shared)
+            .filter(it -> fits(it, source, directory) && it.covers(host, now))
+            .filter(it -> it.renewAt().map(now::isBefore).orElse(true));
+    var lastDays = known.flatMap(Certificate::notAfter).orElse(now).minus(LAST_DAYS);
+    if (usable.isPresent()) {
       keep(usable.get(), host);
+    } else if (now.isBefore(lastDays) && isNeededByOthers(known.orElseThrow())) {
+      wake(lastDays);
     } else if (waiting.isPresent()) {
       wake(waiting.get());
     } else if (source == CertificateSource.LOCAL) {
@@ -187,6 +191,15 @@ public final class CertificateReconciler {
     } else if (!host.startsWith("*")) {
       steps.add(new PlaceOrder(host, known));
     }
+  }
+
+  /// A renewal is for one name, so it takes an imported certificate away from its other hosts.
+  private boolean isNeededByOthers(Certificate own) {
+    var rest = state.all(Certificate.KIND).values().stream().filter(it -> !it.equals(own)).toList();
+    var renewed = own.withHosts(List.of(own.name()));
+    return choice.hosts().stream()
+        .filter(host -> own.isFor(host) && !renewed.isFor(host))
+        .anyMatch(host -> rest.stream().noneMatch(other -> other.covers(host, now)));
   }
 
   private void resume(Certificate certificate) {

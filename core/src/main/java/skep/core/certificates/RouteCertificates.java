@@ -1,14 +1,14 @@
 package skep.core.certificates;
 
+import static skep.core.certificates.CertificateReconciler.fits;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import skep.core.routing.IngressRouter;
 import skep.core.store.ClusterState;
-import skep.ingress.table.IngressTable.HttpRoute;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.CertificateChoice;
@@ -22,9 +22,9 @@ public final class RouteCertificates {
   private final String directory;
   private final Instant now;
 
-  /// Whether a handshake succeeds.
+  /// Whether clients get a valid certificate. The placeholder is none.
   public enum Coverage {
-    /// It does, or the route is plain HTTP.
+    /// They do, or the route is plain HTTP.
     COVERED,
     /// A certificate is on its way.
     ORDERING,
@@ -41,9 +41,7 @@ public final class RouteCertificates {
 
   public RouteCertificates(ClusterState state, Instant now) {
     this.all = state.all(Certificate.KIND).values();
-    this.choice =
-        new CertificateChoice(
-            IngressRouter.httpRoutes(state).stream().map(HttpRoute::spec).toList());
+    this.choice = CertificateReconciler.choice(state);
     this.sources = CertificateReconciler.hosts(state);
     this.directory = CertificateReconciler.config(state).directory();
     this.now = now;
@@ -64,16 +62,20 @@ public final class RouteCertificates {
     if (served.isPresent() && !isValid) {
       notes.add("certificate %s has expired".formatted(served.get().name()));
     }
-    if (route.namesCertificate()) {
-      if (served.filter(each -> each.name().equals(route.tls())).isEmpty()) {
-        notes.add(whyNot(route.tls(), host));
-        served.ifPresent(other -> notes.add("clients get certificate " + other.name()));
-      }
+    if (route.namesCertificate() && served.filter(it -> it.name().equals(route.tls())).isEmpty()) {
+      notes.add(whyNot(route.tls(), host));
+      served.ifPresent(other -> notes.add("clients get certificate " + other.name()));
+    }
+    var source = sources.get(host);
+    if (source == null) {
       return new CertificateHealth(isValid ? Coverage.COVERED : Coverage.MISSING, notes);
     }
-    var source = sources.getOrDefault(host, CertificateSource.ACME);
-    if (isValid && CertificateReconciler.fits(served.orElseThrow(), source, directory)) {
-      return new CertificateHealth(Coverage.COVERED, problem(served).stream().toList());
+    // The host's own certificate would not replace another one that a route names.
+    var tls = choice.tlsOf(host);
+    var replaceable = served.filter(it -> it.name().equals(host) || !it.name().equals(tls));
+    if (isValid && replaceable.stream().allMatch(it -> fits(it, source, directory))) {
+      problem(served).ifPresent(notes::add);
+      return new CertificateHealth(Coverage.COVERED, notes);
     }
     if (isValid) {
       notes.add("clients still get the certificate of " + served.orElseThrow().issuer());

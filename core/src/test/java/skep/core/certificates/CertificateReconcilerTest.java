@@ -15,6 +15,7 @@ import skep.model.AcmeAccount;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.Certificate.Order;
+import skep.model.CertificateChoice;
 import skep.model.ClusterSpec.AcmeConfig;
 
 class CertificateReconcilerTest {
@@ -147,7 +148,7 @@ class CertificateReconcilerTest {
     "10.0.0.1, false"
   })
   void a_name_is_public_or_not(String host, boolean isPublic) {
-    assertThat(CertificateReconciler.isPublic(host)).isEqualTo(isPublic);
+    assertThat(CertificateChoice.isPublic(host)).isEqualTo(isPublic);
   }
 
   @Test

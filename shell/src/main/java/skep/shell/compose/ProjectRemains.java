@@ -37,17 +37,13 @@ record ProjectRemains(List<String> variables, List<String> hosts, boolean isInMa
         List.copyOf(new SwarmVariables(context).of(stack).keySet()),
         routes(context).stream()
             .filter(route -> ids.contains(route.serviceId()))
-            .map(ProjectRemains::host)
+            .map(RouteInfo::host)
             .toList(),
         StackMaintenance.read(context).isOn(stack));
   }
 
   private static List<RouteInfo> routes(CommandContext context) {
     return context.list(RouteInfo.class, ApiPath.of("skep", "routes"));
-  }
-
-  private static String host(RouteInfo route) {
-    return route.route().replaceFirst("/.*", "");
   }
 
   void announce(CommandContext context, boolean isDry) {
@@ -75,7 +71,7 @@ record ProjectRemains(List<String> variables, List<String> hosts, boolean isInMa
     }
     var unused = new TreeSet<>(hosts);
     for (var route : routes(context)) {
-      unused.remove(host(route));
+      unused.remove(route.host());
       unused.remove(route.tls());
     }
     for (var certificate : context.list(Certificate.class, ApiPath.of("certificates"))) {

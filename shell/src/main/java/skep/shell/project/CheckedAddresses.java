@@ -174,7 +174,7 @@ final class CheckedAddresses {
         RouteLabels.read(service.labels(), new TreeMap<>()).routes().stream()
             .filter(each -> each.match().toString().equals(route.route()))
             .findFirst();
-    var host = route.route().replaceFirst("/.*", "");
+    var host = route.host();
     var path = route.route().substring(host.length());
     var plain = RouteSpec.of(new Match(host, path.isEmpty() ? "/" : path), route.targetPort());
     return ProbeRequest.of(spec.orElse(plain).withTls(route.tls()));

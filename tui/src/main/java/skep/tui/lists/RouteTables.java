@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import skep.client.RouteInfo;
 import skep.model.Certificate;
-import skep.model.CertificateChoice;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
@@ -105,11 +104,10 @@ public final class RouteTables {
 
   /// The one that clients get; else the one that is to be had.
   private static Optional<Certificate> certificateOf(RouteInfo route, DashRows sight) {
-    int slash = route.route().indexOf('/');
-    var host = slash < 0 ? route.route() : route.route().substring(0, slash);
     var all = sight.swarm().objects().certificates().values();
-    return CertificateChoice.best(all, host, route.tls(), sight.now())
-        .or(() -> all.stream().filter(each -> each.name().equals(host)).findFirst());
+    return route
+        .certificate(sight.swarm().routes(), all, sight.now())
+        .or(() -> all.stream().filter(each -> each.name().equals(route.host())).findFirst());
   }
 
   private static Cell note(RouteInfo route) {
