@@ -12,8 +12,10 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.client.RouteInfo;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.Certificate;
@@ -76,9 +78,48 @@ public final class CertificateCommands {
   private static Exit runAdd(CommandContext context, Arguments arguments) {
     var chain = file(arguments.positional(1));
     var key = arguments.positionals().size() == 2 ? chain : file(arguments.positional(2));
+    var before = uses(context);
     add(context, arguments.positional(0), CertificateSource.GIVEN, chain, key);
     context.line(arguments.positional(0));
+    reportChanges(context, before);
     return Exit.OK;
+  }
+
+  /// A route, and the name and content of the certificate that its clients get.
+  private record CertificateUse(String route, String host, String name, String chainPem) {}
+
+  /// Empty without a leader, which alone knows the routes.
+  private static Optional<List<CertificateUse>> uses(CommandContext context) {
+    try {
+      var all = context.list(Certificate.class, ApiPath.of(CERTIFICATES));
+      if (context.api().staleness().isPresent()) {
+        return Optional.empty();
+      }
+      var routes = context.list(RouteInfo.class, ApiPath.of("skep", "routes"));
+      var uses = new ArrayList<CertificateUse>();
+      for (var route : routes) {
+        var used = route.certificate(routes, all, context.pacer().now());
+        used.filter(_ -> !route.state().equals(RouteInfo.UNUSED))
+            .map(it -> new CertificateUse(route.route(), route.host(), it.name(), it.chainPem()))
+            .ifPresent(uses::add);
+      }
+      return Optional.of(uses);
+    } catch (ApiException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static void reportChanges(CommandContext context, Optional<List<CertificateUse>> before) {
+    for (var use : uses(context).orElse(List.of())) {
+      if (!before.orElse(List.of()).contains(use)) {
+        context.warn("route %s now has certificate %s".formatted(use.route(), use.name()));
+      }
+    }
+  }
+
+  private static String hosts(List<CertificateUse> uses, Certificate certificate) {
+    var own = uses.stream().filter(use -> use.name().equals(certificate.name()));
+    return String.join(", ", own.map(CertificateUse::host).distinct().toList());
   }
 
   private static void add(
@@ -127,6 +168,7 @@ public final class CertificateCommands {
           "it is the file that certificatesResolvers.NAME.acme.storage names in Traefik's"
               + " settings");
     }
+    var before = uses(context);
     int failures = 0;
     for (var entry : found) {
       var host = field(entry, "Domain.Main");
@@ -143,6 +185,7 @@ public final class CertificateCommands {
         context.warn(host + " is left out: " + ApiException.reason(e));
       }
     }
+    reportChanges(context, before);
     if (failures == 0) {
       return Exit.OK;
     }
@@ -163,6 +206,7 @@ public final class CertificateCommands {
     var certificates = new ArrayList<>(context.list(Certificate.class, path));
     certificates.sort(Comparator.comparing(Certificate::name, NaturalOrder.ORDER));
     var now = context.pacer().now();
+    var uses = uses(context);
     var listing =
         Listing.of(certificates)
             .column("Name", certificate -> certificate.name())
@@ -170,6 +214,7 @@ public final class CertificateCommands {
             .column("Issuer", certificate -> certificate.issuer())
             .column("Expires", certificate -> expires(certificate, now))
             .column("Status", certificate -> certificate.status(now))
+            .column("UsedBy", "USED BY", it -> uses.map(all -> hosts(all, it)).orElse("unknown"))
             .wide("ID", certificate -> certificate.id())
             .time("ExpiresAt", Certificate::notAfter);
     OutputFlags.list(context, arguments, listing);

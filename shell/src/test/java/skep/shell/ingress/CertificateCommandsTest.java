@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.Base64;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.base.testing.Await;
+import skep.cluster.sim.VirtualSwarm;
+import skep.ingress.ca.WebKey;
 import skep.shell.FakeApi;
 import skep.shell.Run;
 
@@ -97,5 +101,53 @@ class CertificateCommandsTest {
     api.on("GET /certificates/c1", "{\"ID\":\"c1\",\"Name\":\"shop.example.com\"}");
 
     Run.of(api, "certificate inspect --format {{.Name}} c1").exits(0).prints("shop.example.com\n");
+  }
+
+  @Test
+  void a_wildcard_changes_only_its_own_host_and_serves_new_ones() throws Exception {
+    try (var swarm = new VirtualSwarm()) {
+      swarm
+          .skep(
+              "service create --name web -l skep.route.www.z.test=80 -l skep.route.www.z.test/x=80 -l skep.route.git.z.test=80 registry.test/web")
+          .exits(0);
+      Await.await(
+          "both hosts have a certificate",
+          () -> swarm.skep("certificate ls -q").out().lines().count() == 2);
+      var keys = new WebKey(new SecureRandom());
+      var made = keys.issue(keys.createCa("cdn", swarm.now()), "*.z.test", swarm.now());
+      var add =
+          "certificate add www.z.test "
+              + file("chain.pem", made.chainPem())
+              + " "
+              + file("key.pem", made.keyPem());
+
+      swarm
+          .skep(add)
+          .exits(0)
+          .prints("www.z.test\n")
+          .complains(
+              """
+              route www.z.test now has certificate www.z.test
+              route www.z.test/x now has certificate www.z.test
+              """);
+      swarm.skep(add).exits(0).complains("");
+
+      swarm
+          .skep("service create --name new -l skep.route.new.z.test=80 registry.test/web")
+          .exits(0);
+      swarm
+          .skep("certificate ls --format {{.UsedBy}}")
+          .prints("git.z.test\nnew.z.test, www.z.test\n");
+      swarm
+          .skep("certificate ls -f source=given --format {{.UsedBy}}")
+          .prints("new.z.test, www.z.test\n");
+    }
+  }
+
+  @Test
+  void a_list_needs_no_leader() {
+    api.on("GET /certificates", CERTIFICATES).refuse("GET /skep/routes", 503, "no leader");
+
+    Run.of(api, "certificate ls --format {{.UsedBy}}").exits(0).prints("unknown\nunknown\n");
   }
 }
