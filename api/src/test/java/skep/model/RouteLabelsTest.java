@@ -240,6 +240,7 @@ class RouteLabelsTest {
           r.rule=Host(`a.test`) & r.middlewares=m & m.basicauth.users=ann:$$x ~ a.test -> 80 plain users=ann:$x
           r.rule=Host(`a.test`) & r.middlewares=m & m.stripprefix.prefixes=/x ~ a.test -> 80 plain strip=/x
           r.rule=Host(`a.test`) & r.middlewares=m & m.compress=true ~ a.test -> 80 plain gzip=yes
+          r.rule=Host(`a.test`) & r.tls=true & r.middlewares=m & m.compress=true & traefik.http.routers.p.rule=Host(`a.test`) ~ a.test -> 80 both gzip=yes
           r.rule=Host(`a.test`) & r.middlewares=m & m.compress=false ~ a.test -> 80 plain
           r.rule=Host(`a.test`) & r.middlewares=m & m.compress.excludedContentTypes=text/event-stream ~ a.test -> 80 plain gzip=yes
           r.rule=Host(`a.test`) & r.middlewares=m & m.headers.stsSeconds=5 & m.headers.customRequestHeaders.X-A=b ~ a.test -> 80 plain to={x-a=b} from={strict-transport-security=max-age=5}

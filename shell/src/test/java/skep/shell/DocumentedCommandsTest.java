@@ -41,6 +41,7 @@ class DocumentedCommandsTest {
           "curl",
           "docker",
           "export",
+          "goaccess",
           "journalctl",
           "man",
           "printf",

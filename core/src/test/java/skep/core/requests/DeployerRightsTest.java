@@ -163,6 +163,16 @@ class DeployerRightsTest extends DeployerFixture {
   }
 
   @Test
+  void a_path_of_another_project_is_taken_in_every_letter_case() {
+    ask(ADMIN, new CreateService(spec("blog_api", "Labels={'skep.route.b.shop.test/api':'80'}")));
+
+    refused(
+        DEPLOYER,
+        deploy(spec("shop_web", "Labels={'skep.route.b.shop.test/API/x':'80,allow=::/0'}")),
+        "overlaps a route of blog_api");
+  }
+
+  @Test
   void an_ordinary_service_passes() {
     ask(DEPLOYER, new CreateFile(Secret.KIND, file("shop", "shop_key", "YQ==")));
     ask(DEPLOYER, new CreateNetwork(network("shop", "shop_back", "")));
