@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import skep.core.history.FailureCause;
 import skep.model.ProjectMount;
 import skep.model.RouteLabels;
 import skep.model.SocketAccess;
 import skep.model.Volume;
 import skep.spec.ProjectBackup;
+import skep.text.KeyValue;
 import skep.text.Value;
 
 /// The fields of documents that are shown to those who may only read. Commands, options of drivers
@@ -279,7 +279,7 @@ public final class ShownFields {
 
   private static Value publicOptions(Value route) {
     return Value.of(
-        Stream.of(route.text().split(","))
+        KeyValue.split(route.text()).stream()
             .filter(PUBLIC_OPTION.asMatchPredicate())
             .collect(Collectors.joining(",")));
   }

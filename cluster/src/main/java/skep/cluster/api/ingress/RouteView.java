@@ -107,6 +107,7 @@ public record RouteView(ClusterState state, IngressFacts facts) {
       notes.add(whyNoTask(service));
     }
     notes.addAll(labelNotes);
+    ignoredOptions(spec).ifPresent(notes::add);
     boolean isServed = state.equals(RouteInfo.SERVING) || state.equals(RouteInfo.CLOSED);
     if (state.equals(RouteInfo.SERVING)) {
       var health = certificates.of(spec);
@@ -332,11 +333,19 @@ public record RouteView(ClusterState state, IngressFacts facts) {
         .toList();
   }
 
+  /// An older node still serves the route, so this is no fault of that node.
+  private Optional<String> ignoredOptions(RouteSpec spec) {
+    int level = Feature.RESPONSE_OPTIONS.level();
+    return Optional.of(
+            "nodes that are not upgraded ignore compress, access-log and a redirect's path")
+        .filter(_ -> !spec.forLevel(level - 1).equals(spec))
+        .filter(
+            _ -> state.nodes().values().stream().anyMatch(it -> it.description().level() < level));
+  }
+
   private Optional<String> tooOld(Node node, RouteSpec spec) {
     if (node.description().level() >= Feature.ROUTE_GUARDS.level()) {
-      return Optional.of(
-              "ignores compress, access-log and a redirect's path until skep is upgraded there")
-          .filter(_ -> !spec.forLevel(node.description().level()).equals(spec));
+      return Optional.empty();
     }
     if (!spec.guards().isEmpty()) {
       return Optional.of("closed until skep is upgraded there");

@@ -209,6 +209,19 @@ class RouteViewTest {
   }
 
   @Test
+  void options_that_older_nodes_ignore_get_a_note_and_no_value_of_a_header_is_shown() {
+    service(
+        "web",
+        Map.of("skep.route.a.test", "redirect=b.test/c,compress,hsts,header=X:y,access-log"));
+
+    var route = routes().getFirst();
+
+    assertThat(route.options())
+        .containsExactly("redirect=b.test/c", "compress", "hsts", "header=x", "access-log");
+    assertThat(route.notes()).anyMatch(note -> note.startsWith("nodes that are not upgraded"));
+  }
+
+  @Test
   void labels_of_traefik_sleep_while_it_runs_and_say_what_is_not_done() {
     service("traefik", Map.of(), PortConfig.of("tcp", 80, 80, "ingress"));
     service(
