@@ -1,5 +1,6 @@
 package skep.core.deployments;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,9 @@ import skep.model.UrlCheck.UrlBaseline;
 /// The time of the last good release before the one that a service runs. Outside a project, it is
 /// the time before the service's last update.
 public record GoodRelease(String stack, Instant from, Instant until) {
+
+  /// A burst this early in a release may be the responses that its predecessor's tasks have cut.
+  private static final Duration HANDOVER = Duration.ofMinutes(2);
 
   /// Empty if there is no release to blame.
   public static Optional<GoodRelease> before(ClusterState state, Service service) {
@@ -47,7 +51,9 @@ public record GoodRelease(String stack, Instant from, Instant until) {
     var usual = UsualErrors.of(recorded, from, latest);
     // A page that always fails may get only one visitor a day, so a burst of any age counts.
     var bursts =
-        Stream.concat(Stream.of(latest), recorded.stream().filter(it -> !it.time().isBefore(from)));
+        Stream.concat(
+            Stream.of(latest),
+            recorded.stream().filter(it -> !it.time().isBefore(from.plus(HANDOVER))));
     return baseline.filter(UrlBaseline::wasDown).isEmpty()
         && UsualErrors.areExceeded(usual, failure)
         && bursts.noneMatch(it -> UsualErrors.areRepeated(it.failed(), failure.failed()));
