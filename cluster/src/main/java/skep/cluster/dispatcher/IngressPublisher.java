@@ -112,7 +112,9 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
 
   private void record(RouteCounters counted) {
     var outcome = RouteOutcomes.Outcome.of(loop.now(), counted);
-    if (outcome.requests() + outcome.abandoned() > 0) {
+    // Responses that have only begun show that the route has visitors.
+    if (outcome.requests() + outcome.abandoned() > 0
+        || counted.times().stream().anyMatch(it -> it > 0)) {
       var before = outcomes.getOrDefault(counted.match(), RouteOutcomes.NONE);
       outcomes.put(counted.match(), before.with(outcome));
     }

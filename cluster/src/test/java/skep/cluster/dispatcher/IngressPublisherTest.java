@@ -163,6 +163,25 @@ class IngressPublisherTest {
   }
 
   @Test
+  void a_route_whose_responses_have_only_begun_has_visitors() {
+    var match = new Match("a.test", "/");
+    var link = joined("n1");
+    for (long begun : List.of(0L, 3L)) {
+      var counters =
+          new RouteCounters(match, begun, List.of(), 0, 0, 0, List.of(begun), Optional.empty());
+      link.say(new IngressTraffic(List.of(), List.of(), List.of(counters)));
+      settle();
+      world.runFor(Duration.ofSeconds(1));
+    }
+    var facts = dispatcher.ingress();
+    settle();
+
+    assertThat(facts.join().outcomes().getOrDefault(match, RouteOutcomes.NONE).reports())
+        .extracting(RouteOutcomes.Outcome::requests)
+        .containsExactly(0L);
+  }
+
+  @Test
   void a_new_leader_does_not_take_all_earlier_traffic_for_a_rate() {
     var port = new PortCounters(new PublishedPort(80, "tcp"), 9000, 0, 0, 0, 0, List.of());
     var responses = List.of(0L, 9000L, 0L, 0L, 0L);
