@@ -34,8 +34,8 @@ final class ResponseOptions {
       var option = KeyValue.unquoted(part);
       route =
           switch (option.key()) {
-            case "compress" -> route.withIsCompressed(option.isOn());
-            case "access-log" -> route.withIsLogged(option.isOn());
+            case "compress" -> route.withIsCompressed(isOn(option));
+            case "access-log" -> route.withIsLogged(isOn(option));
             case "hsts" -> withHsts(route, option.hasValue() ? option.value().strip() : "true");
             case "header" ->
                 withHeader(route, part.contains("\"") ? unquoted(part) : option.value());
@@ -43,6 +43,14 @@ final class ResponseOptions {
           };
     }
     return route;
+  }
+
+  private static boolean isOn(KeyValue option) {
+    try {
+      return option.isOn();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(e.getMessage() + "; write it without a value", e);
+    }
   }
 
   private static RouteSpec withHsts(RouteSpec route, String value) {
@@ -78,7 +86,8 @@ final class ResponseOptions {
     }
     var headers = new TreeMap<>(route.responseHeaders());
     if (headers.put(name, header.group(2).strip()) != null) {
-      throw new IllegalArgumentException("header %s is set twice; join the values".formatted(name));
+      throw new IllegalArgumentException(
+          "header %s is set twice; keep one option for it".formatted(name));
     }
     if (headers.size() > HEADERS_MAX || headers.toString().length() > CHARS_MAX) {
       throw new IllegalArgumentException("a route can set 50 headers, with 16 kB in all");

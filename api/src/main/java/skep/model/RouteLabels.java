@@ -233,7 +233,7 @@ public final class RouteLabels {
   }
 
   private static RouteSpec withRedirect(RouteSpec route, String place) {
-    if (place.matches("[^/]*:.*|.*[?#].*")) {
+    if (place.matches("(/.*)?|[^/]*:.*|.*[?#].*")) {
       throw new IllegalArgumentException(
           "write redirect=HOST[/PATH], without a scheme, port, query or fragment");
     }

@@ -21,7 +21,7 @@ public record RouteFlag(String label, String value) {
 
   /// Whether `text` asks for a route, not for a port.
   public static boolean isRoute(String text) {
-    return text.matches(".*/https?")
+    return text.matches(".*/https?|[^,=]*/https?,.*")
         || lacksScheme(text)
         || KeyValue.list(text).stream().anyMatch(RouteFlag::isHost);
   }
@@ -54,7 +54,8 @@ public record RouteFlag(String label, String value) {
     }
     if (KeyValue.list(text).stream().noneMatch(RouteFlag::isHost)) {
       throw new IllegalArgumentException(
-          "'%s' is not a route; write HOST[/PATH]:PORT/https".formatted(text));
+          "'%s' is not a route; write HOST[/PATH]:PORT/https, or host=HOST[/PATH],target=PORT,OPTION..."
+              .formatted(text));
     }
     return parseLong(text, files);
   }

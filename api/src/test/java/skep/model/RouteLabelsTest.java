@@ -149,6 +149,8 @@ class RouteLabelsTest {
           skep.route.a.test=80,forward-auth=http://x,auth-cookie=a;b ~ is not a cookie name
           skep.route.a.test=80,rate-limit=0/s ~ '0/s' is not a rate
           skep.route.a.test=redirect=https://b.test ~ without a scheme
+          skep.route.a.test=redirect=/new ~ write redirect=HOST[/PATH]
+          skep.route.a.test=80,compress=gzip ~ without a value
           skep.route.a.test=80/http,hsts ~ on a route with HTTPS
           skep.route.a.test=80,hsts=1y ~ hsts=SECONDS
           skep.route.a.test=80,hsts,header=Strict-Transport-Security:x ~ is set twice

@@ -25,7 +25,7 @@ import skep.ingress.linux.LinuxDataPath;
 import skep.ingress.linux.ListeningSockets;
 
 class CompressionTest extends ScriptedRouteFixture {
-  private static final String LABEL = "80/http,compress";
+  private static final String LABEL = "80/http,compress,header=Cache-Control:private";
 
   @ParameterizedTest
   @CsvSource(

@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import skep.model.Fields;
 
 /// Decides from the two heads whether a route with `compress` sends a response with gzip.
 ///
@@ -68,6 +69,7 @@ public record Compression(boolean isAccepted, boolean holdsStrongTag) {
     long length = response.statedLength();
     if (!(type.isEmpty() ? isUnchanged : TEXT.matcher(type).matches())
         || (!isUnchanged && length >= 0 && length < LENGTH_MIN)
+        || RequestHead.isSet(response.listOf("Cache-Control", Fields.map(null)), "no-transform")
         || RequestHead.isSet(values.apply("Cache-Control"), "no-transform")) {
       return added;
     }

@@ -276,16 +276,19 @@ public record RouteView(ClusterState state, IngressFacts facts) {
     if (spec.isCompressed()) {
       options.add("compress");
     }
-    // A value may be long, or a secret.
-    spec.responseHeaders()
-        .keySet()
-        .forEach(
-            name ->
-                options.add(name.equals("strict-transport-security") ? "hsts" : "header=" + name));
+    spec.responseHeaders().forEach((name, value) -> options.add(header(name, value)));
     if (spec.isLogged()) {
       options.add("access-log");
     }
     return options;
+  }
+
+  /// Leaves the value out, because it may be long, or a secret.
+  private static String header(String name, String value) {
+    if (name.equals("strict-transport-security") && value.matches("max-age=\\d+")) {
+      return value.replace("max-age", "hsts");
+    }
+    return "header=" + name + (value.isEmpty() ? ":" : ":...");
   }
 
   private static String rate(RateLimit limit) {

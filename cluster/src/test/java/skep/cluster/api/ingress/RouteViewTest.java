@@ -217,7 +217,8 @@ class RouteViewTest {
     var route = routes().getFirst();
 
     assertThat(route.options())
-        .containsExactly("redirect=b.test/c", "compress", "hsts", "header=x", "access-log");
+        .containsExactly(
+            "redirect=b.test/c", "compress", "hsts=31536000", "header=x:...", "access-log");
     assertThat(route.notes()).anyMatch(note -> note.startsWith("nodes that are not upgraded"));
   }
 
