@@ -21,17 +21,17 @@ import skep.ingress.proxy.ProxyMain;
 import skep.shell.Commands;
 import skep.shell.ContextFlag;
 import skep.shell.NodeEntries;
-import skep.shell.ProcessOutput;
 import skep.shell.Program;
-import skep.shell.SystemKeyboard;
 import skep.shell.Utf8Arguments;
+import skep.shell.command.QuorumFlag;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.context.KeeperProcess;
-import skep.shell.kit.Console;
-import skep.shell.kit.QuorumFlag;
-import skep.shell.kit.Shell;
-import skep.shell.kit.Terminals;
+import skep.shell.dispatch.Shell;
 import skep.shell.system.BuildVersion;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.ProcessOutput;
+import skep.shell.terminal.SystemKeyboard;
+import skep.shell.terminal.Terminals;
 import skep.view.SafeText;
 
 /// The program's entry point.

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import skep.cluster.api.ApiResponse.LineSource;
 import skep.shell.DaemonCommands.ElsewhereException;
-import skep.shell.kit.ScreenRows;
+import skep.shell.terminal.ScreenRows;
 
 /// The output of a command that runs in a daemon, as frames: one byte for the kind, four for the
 /// length, then the content. A reader that is slow makes the command wait; one that is gone ends

@@ -17,12 +17,11 @@ import skep.common.Pacer;
 import skep.common.UserError;
 import skep.common.WorkingDirectory;
 import skep.model.User.UserRole;
+import skep.shell.command.QuorumFlag;
 import skep.shell.context.ConnectionConsole;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.context.DockerOverSsh;
-import skep.shell.kit.Console;
-import skep.shell.kit.QuorumFlag;
-import skep.shell.kit.Shell;
+import skep.shell.dispatch.Shell;
 import skep.shell.line.Builtins.Builtin;
 import skep.shell.line.LastKnown;
 import skep.shell.line.LineShell.CommandRunner;
@@ -33,6 +32,7 @@ import skep.shell.prompt.SwarmConnection.Site;
 import skep.shell.prompt.SwarmConnection.Swarms;
 import skep.shell.system.BootUnit;
 import skep.shell.system.DaemonService;
+import skep.shell.terminal.Console;
 import skep.watch.SwarmWatch;
 
 /// The swarm that the lines of a script, a prompt or a dashboard are for. It is first the one that

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.shell.kit.Console;
-import skep.shell.kit.Console.Keyboard;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.Console.Keyboard;
 import skep.tui.live.Dashboard;
 import skep.tui.live.Dashboard.CommandRunner.Dialog;
 

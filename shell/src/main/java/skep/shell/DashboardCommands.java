@@ -12,13 +12,11 @@ import skep.client.UnreachableException;
 import skep.client.UserRequests;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.shell.command.Command;
+import skep.shell.command.CommandTable;
 import skep.shell.context.DaemonEndpoint;
+import skep.shell.dispatch.Shell;
 import skep.shell.flags.TimeFlag;
-import skep.shell.kit.Command;
-import skep.shell.kit.CommandTable;
-import skep.shell.kit.Console;
-import skep.shell.kit.Shell;
-import skep.shell.kit.SystemPacer.InterruptiblePacer;
 import skep.shell.line.Builtins;
 import skep.shell.line.Completer;
 import skep.shell.line.Completer.Candidate;
@@ -31,6 +29,8 @@ import skep.shell.line.Names;
 import skep.shell.line.ProcessShell;
 import skep.shell.line.StartupFile;
 import skep.shell.prompt.HistoryFile;
+import skep.shell.terminal.Console;
+import skep.shell.waits.SystemPacer.InterruptiblePacer;
 import skep.tui.lists.Fetched;
 import skep.tui.live.Dashboard;
 import skep.tui.model.Popup;
@@ -118,7 +118,7 @@ final class DashboardCommands implements Dashboard.CommandRunner {
     var program = swarm.now();
     var known = lines.builtinSummaries();
     known.putAll(habits.aliases());
-    var completer = new Completer(table, Shell.GLOBALS, known);
+    var completer = new Completer(table, CommandTable.GLOBALS, known);
     return completer
         .complete(
             line,

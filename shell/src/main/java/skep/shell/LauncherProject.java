@@ -3,7 +3,7 @@ package skep.shell;
 import java.util.Optional;
 import java.util.function.Predicate;
 import skep.shell.DaemonCommands.ElsewhereException;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.shell.names.ProjectFinder;
 import skep.shell.names.ShortNames;
 

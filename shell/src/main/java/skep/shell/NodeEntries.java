@@ -13,15 +13,15 @@ import skep.cluster.node.DaemonMain;
 import skep.cluster.node.Demo;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.shell.command.CommandContext;
+import skep.shell.command.CommandContext.NodeEntry;
 import skep.shell.context.ConnectionConsole;
 import skep.shell.context.DaemonApi;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.context.DaemonLink;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.CommandContext.NodeEntry;
-import skep.shell.kit.Console;
-import skep.shell.kit.Shell;
-import skep.shell.kit.SystemPacer;
+import skep.shell.dispatch.Shell;
+import skep.shell.terminal.Console;
+import skep.shell.waits.SystemPacer;
 
 /// Hands `daemon` and `demo` over to the node. Its classes are loaded only when asked for.
 public final class NodeEntries implements NodeEntry {

@@ -34,26 +34,26 @@ import skep.common.Pacer;
 import skep.common.UserDirectories;
 import skep.model.User.UserRole;
 import skep.shell.ShellCompletion.DaemonNames;
+import skep.shell.command.CommandContext;
+import skep.shell.command.CommandContext.DaemonStarter;
+import skep.shell.command.CommandResult;
+import skep.shell.command.CommandTable;
+import skep.shell.command.ContextListener;
 import skep.shell.context.ConnectionConsole;
 import skep.shell.context.DaemonApi;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.context.DaemonLink;
 import skep.shell.context.TrainingLogin;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.CommandContext.DaemonStarter;
-import skep.shell.kit.CommandResult;
-import skep.shell.kit.CommandTable;
-import skep.shell.kit.Console;
-import skep.shell.kit.Console.Keyboard;
-import skep.shell.kit.ContextListener;
-import skep.shell.kit.Shell;
-import skep.shell.kit.SystemPacer;
+import skep.shell.dispatch.Shell;
 import skep.shell.names.ProjectFinder;
 import skep.shell.names.ShortNames;
-import skep.shell.prompt.JLinePager;
 import skep.shell.system.BootUnit;
 import skep.shell.system.DaemonService;
 import skep.shell.system.DetachedDaemon;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.Console.Keyboard;
+import skep.shell.terminal.JLinePager;
+import skep.shell.waits.SystemPacer;
 
 /// The faces of the program, all over the same commands: one command, a script, a prompt, another
 /// shell's Tab. One command alone loads nothing of the others.

@@ -6,16 +6,16 @@ import java.util.List;
 import skep.base.Failures;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.shell.kit.Console;
-import skep.shell.kit.Console.Keyboard;
-import skep.shell.kit.Shell;
-import skep.shell.kit.SystemPacer;
-import skep.shell.kit.SystemPacer.InterruptiblePacer;
-import skep.shell.kit.Terminals;
+import skep.shell.command.CommandTable;
 import skep.shell.line.LineShell;
 import skep.shell.line.ProcessShell;
 import skep.shell.prompt.Repl;
 import skep.shell.prompt.Repl.ReplParts;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.Console.Keyboard;
+import skep.shell.terminal.Terminals;
+import skep.shell.waits.SystemPacer;
+import skep.shell.waits.SystemPacer.InterruptiblePacer;
 
 /// Scripts and the prompt.
 final class ScriptsAndPrompt {
@@ -73,7 +73,7 @@ final class ScriptsAndPrompt {
     var swarm = new CurrentContext(faces, InterruptiblePacer::new);
     return new ReplParts(
         faces.table(),
-        Shell.GLOBALS,
+        CommandTable.GLOBALS,
         swarm,
         swarm.builtins(),
         new ProcessShell(),

@@ -15,16 +15,15 @@ import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.shell.command.CommandContext;
+import skep.shell.command.CommandTable;
 import skep.shell.context.DaemonEndpoint;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.CommandTable;
-import skep.shell.kit.Console;
-import skep.shell.kit.Shell;
 import skep.shell.line.Completer;
 import skep.shell.line.LiveNames;
 import skep.shell.line.Names;
 import skep.shell.line.UserNames;
 import skep.shell.names.CurrentProject;
+import skep.shell.terminal.Console;
 import skep.watch.SwarmWatch;
 
 /// `skep __complete -- WORD... CURRENT`: what bash, zsh and fish ask at Tab. One candidate a line,
@@ -56,7 +55,7 @@ final class ShellCompletion {
     }
     var before = words.subList(0, words.size() - 1);
     var current = words.getLast();
-    var completer = new Completer(table, Shell.GLOBALS, new LinkedHashMap<>());
+    var completer = new Completer(table, CommandTable.GLOBALS, new LinkedHashMap<>());
     var found =
         completer.complete(before, current, wantsNames(before, current) ? names.get() : Names.NONE);
     for (var candidate : found) {

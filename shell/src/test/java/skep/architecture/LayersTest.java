@@ -148,7 +148,14 @@ final class LayersTest {
             shell.stack shell.swarm shell.system shell.volume
             """);
 
-    assertThat(usesOf(in(skep("shell.kit shell.format shell.flags")), nouns)).isEmpty();
+    var shared =
+        skep(
+            """
+            shell.command shell.dispatch shell.flags shell.format shell.help shell.logs shell.output
+            shell.terminal shell.waits
+            """);
+
+    assertThat(usesOf(in(shared), nouns)).isEmpty();
   }
 
   @Test
@@ -188,9 +195,9 @@ final class LayersTest {
     "org.bouncycastle..,        backup.. cluster.ca.. ingress.ca ingress.password.. ingress.pem",
     "org.eclipse.jetty..,       cluster.api.http.. cluster.transport.. ingress.auth ingress.http2..",
     "org.jgroups..,             cluster.raft.. cluster.transport..",
-    "org.jline..,               shell.prompt",
+    "org.jline..,               shell.prompt shell.terminal",
     "org.snakeyaml..,           bootstrap.inventory compose.. shell.ingress",
-    "picocli..,                 shell.kit"
+    "picocli..,                 shell.command"
   })
   void a_library_stays_behind_its_adapter(String library, String adapters) {
     var homes = skep(adapters);

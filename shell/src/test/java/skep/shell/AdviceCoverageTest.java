@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import skep.cluster.api.swarm.ManagerFaults;
 import skep.model.ModelJson;
 import skep.model.Node;
-import skep.shell.kit.Shell;
+import skep.shell.dispatch.Shell;
 import skep.view.Problem;
 import skep.view.ProblemKind;
 import skep.view.ProblemStep.StepKind;

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.Subprocess;
+import skep.shell.command.CommandTable;
 import skep.shell.docs.BashCompletion;
-import skep.shell.kit.Shell;
 
 /// The script in a real bash, which is given the words as Readline gives them: split at `=` and `:`
 /// too.
@@ -47,7 +47,7 @@ class BashCompletionTest {
   void completes(String words, String expected) throws Exception {
     assumeTrue(Files.isExecutable(BASH), "no bash here");
     var script = directory.resolve("skep.bash");
-    Files.writeString(script, BashCompletion.of(Commands.table(), Shell.GLOBALS));
+    Files.writeString(script, BashCompletion.of(Commands.table(), CommandTable.GLOBALS));
 
     assertThat(run(script, words)).isEqualTo(expected);
   }

@@ -14,9 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.model.User.UserRole;
 import skep.shell.context.DaemonEndpoint;
-import skep.shell.kit.CommandHints;
-import skep.shell.kit.Console;
-import skep.shell.kit.SystemPacer;
+import skep.shell.help.CommandHints;
+import skep.shell.terminal.Console;
+import skep.shell.waits.SystemPacer;
 
 final class CommandHintsTest {
   @TempDir static Path directory;

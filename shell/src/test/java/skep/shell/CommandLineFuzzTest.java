@@ -27,9 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.base.testing.Await;
 import skep.base.testing.Seeds;
 import skep.common.Exit;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Console;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.terminal.Console;
 import skep.view.SafeText;
 
 /// Wrong command lines, made by chance from the command table: whatever is typed, a command ends in

@@ -1,9 +1,8 @@
 package skep.shell;
 
 import java.util.List;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandTable;
-import skep.shell.kit.Shell;
+import skep.shell.command.Command.Option;
+import skep.shell.command.CommandTable;
 
 /// The real command table, for tests of the packages below it.
 public final class CommandsForTests {
@@ -17,6 +16,6 @@ public final class CommandsForTests {
   }
 
   public static List<Option> globals() {
-    return Shell.GLOBALS;
+    return CommandTable.GLOBALS;
   }
 }

@@ -10,9 +10,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.cluster.sim.VirtualSwarm;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.ProjectUse;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.ProjectUse;
 
 /// The commands of the first help page take the same flags for the same purposes.
 final class CommonFlagsTest {

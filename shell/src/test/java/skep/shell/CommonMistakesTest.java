@@ -8,8 +8,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.shell.dispatch.Shell;
 import skep.shell.flags.TimeFlag;
-import skep.shell.kit.Shell;
 
 /// What new users type is accepted, or answered with the right words.
 final class CommonMistakesTest {

@@ -19,10 +19,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.model.ModelJson;
 import skep.shell.context.DaemonEndpoint;
-import skep.shell.kit.Console;
-import skep.shell.kit.SystemPacer;
 import skep.shell.line.LineShell;
 import skep.shell.line.ProcessShell;
+import skep.shell.terminal.Console;
+import skep.shell.waits.SystemPacer;
 
 /// Two swarms on two sockets, known as `one` and `two`; `both` names a socket without a daemon
 /// first.

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.shell.context.DaemonEndpoint;
-import skep.shell.kit.Console;
+import skep.shell.terminal.Console;
 
 /// A daemon that hangs up in the middle of its response: one line says so, whatever it had sent.
 class DaemonGoneTest {

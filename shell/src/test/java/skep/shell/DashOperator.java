@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import skep.client.RevisionInfo;
 import skep.cluster.sim.VirtualSwarm;
 import skep.model.ModelJson;
-import skep.shell.kit.SystemPacer.InterruptiblePacer;
+import skep.shell.waits.SystemPacer.InterruptiblePacer;
 import skep.tui.lists.Fetched;
 import skep.tui.live.Dashboard.CommandRunner.Dialog;
 import skep.tui.model.DashCall;

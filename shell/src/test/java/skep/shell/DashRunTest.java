@@ -35,7 +35,7 @@ import skep.model.Cluster;
 import skep.model.ClusterObject.Version;
 import skep.model.ClusterSpec;
 import skep.model.ModelJson;
-import skep.shell.kit.Console;
+import skep.shell.terminal.Console;
 import skep.tui.cells.Area.Size;
 import skep.tui.keys.KeyMap;
 import skep.tui.live.Dashboard;

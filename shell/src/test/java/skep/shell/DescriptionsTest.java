@@ -13,16 +13,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import skep.common.Exit;
+import skep.shell.command.Command;
+import skep.shell.command.CommandTable;
 import skep.shell.docs.GeneratedDocs;
-import skep.shell.kit.Command;
-import skep.shell.kit.CommandTable;
-import skep.shell.kit.Shell;
+import skep.shell.help.ManualEntry;
 
 /// The descriptions fit the command table, and reach the help and the manual pages.
 final class DescriptionsTest {
   private static final CommandTable TABLE = CommandsForTests.table();
-  private static final Map<String, String> PAGES = GeneratedDocs.of(TABLE, Shell.GLOBALS);
-  private static final Path FILE = Path.of("src/main/resources/skep/shell/kit/descriptions.txt");
+  private static final Map<String, String> PAGES = GeneratedDocs.of(TABLE, CommandTable.GLOBALS);
+  private static final Path FILE = Path.of("src/main/resources/skep/shell/help/descriptions.txt");
 
   private static final List<String> SECTIONS =
       List.of("DESCRIPTION", "OUTPUT", "SCRIPTS", "ENVIRONMENT", "FILES");
@@ -46,7 +46,7 @@ final class DescriptionsTest {
         .hasSizeGreaterThan(60)
         .allSatisfy(
             path -> {
-              var description = CommandTable.description(path);
+              var description = ManualEntry.of(path);
               assertThat(description.paragraphs()).isNotEmpty();
               assertThat(description.items().keySet()).isNotEmpty().isSubsetOf(codes);
             });
@@ -80,7 +80,7 @@ final class DescriptionsTest {
   void the_commands_and_flags_in_descriptions_exist() throws IOException {
     var faults = new TreeSet<String>();
     for (var name : names()) {
-      var entry = CommandTable.description(words(name));
+      var entry = ManualEntry.of(words(name));
       var text = entry.paragraphs() + " " + entry.items().values();
       assertThat(entry.paragraphs()).as(name).allMatch(line -> line.matches("[A-Za-z`].*[.:`]"));
       assertThat(text.replaceAll("`[^`]+`", "")).as(name).doesNotContain("`", "--");
@@ -128,7 +128,7 @@ final class DescriptionsTest {
   void help_and_the_manual_page_show_the_same_description() {
     for (var name : List.of("status", "volume", "service exec")) {
       var help = Run.of(new FakeApi(), "help " + name).exits(0).out().replaceAll("\\s+", " ");
-      var entry = CommandTable.description(words(name));
+      var entry = ManualEntry.of(words(name));
       var texts = new ArrayList<>(entry.paragraphs());
       texts.addAll(entry.items().values());
 
@@ -144,7 +144,7 @@ final class DescriptionsTest {
             .filter(
                 it -> SECTIONS.contains(name) || it.fullName().matches("skep " + name + "( .*)?"))
             .flatMap(command -> command.options().stream());
-    return Stream.concat(own, Shell.GLOBALS.stream())
+    return Stream.concat(own, CommandTable.GLOBALS.stream())
         .anyMatch(option -> option.name().equals(flag) || option.letter().equals(flag));
   }
 

@@ -13,11 +13,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import skep.architecture.MainSource;
 import skep.common.UserError;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandLineReader;
-import skep.shell.kit.CommandTable;
-import skep.shell.kit.Shell;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.CommandLineReader;
+import skep.shell.command.CommandTable;
 import skep.text.ShellWords;
 
 /// Commands in README, CONTRIBUTING and docs/ are valid: `skep` lines pass the parser of their
@@ -135,7 +134,7 @@ var e = "`skep %s ls --wrong` and `skep compose -p %s down -x`";
       return Optional.empty();
     }
     if (words.getFirst().startsWith("-")) {
-      return unknownFlag(Shell.GLOBALS, words.getFirst());
+      return unknownFlag(CommandTable.GLOBALS, words.getFirst());
     }
     int length = TABLE.isNoun(words.getFirst()) ? 2 : 1;
     if (words.size() < length

@@ -3,7 +3,7 @@ package skep.shell;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import skep.shell.kit.Console.Keyboard;
+import skep.shell.terminal.Console.Keyboard;
 
 /// Types what it was given, line by line.
 final class FakeKeyboard implements Keyboard {

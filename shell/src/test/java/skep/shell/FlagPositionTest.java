@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import skep.shell.kit.CommandLineReader;
+import skep.shell.command.CommandLineReader;
 
 final class FlagPositionTest {
   @ParameterizedTest

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import skep.shell.command.CommandTable;
 import skep.shell.docs.GeneratedDocs;
-import skep.shell.kit.Shell;
 
 /// Completions and manual pages in the repository are those of the command table. With
 /// `-Dskep.rewrite=true` the test writes them instead.
@@ -26,7 +26,7 @@ class GeneratedDocsTest {
 
   @Test
   void completions_and_manual_pages_are_those_of_the_command_table() throws IOException {
-    var expected = GeneratedDocs.of(Commands.table(), Shell.GLOBALS);
+    var expected = GeneratedDocs.of(Commands.table(), CommandTable.GLOBALS);
     assertThat(ROOT.resolve("mvnw")).as("the project's root").exists();
 
     if (Boolean.getBoolean("skep.rewrite")) {
@@ -38,7 +38,7 @@ class GeneratedDocsTest {
 
   @Test
   void every_command_has_a_manual_page_that_names_its_flags() {
-    var files = GeneratedDocs.of(Commands.table(), Shell.GLOBALS);
+    var files = GeneratedDocs.of(Commands.table(), CommandTable.GLOBALS);
 
     for (var command : Commands.table().commands()) {
       var page = files.get("man/skep-" + String.join("-", command.path()) + ".1");
@@ -50,7 +50,7 @@ class GeneratedDocsTest {
 
   @Test
   void completion_prints_the_script_of_a_shell() {
-    var files = GeneratedDocs.of(Commands.table(), Shell.GLOBALS);
+    var files = GeneratedDocs.of(Commands.table(), CommandTable.GLOBALS);
 
     for (var shell : List.of("bash", "fish")) {
       Run.of(new FakeApi(), "completion " + shell)

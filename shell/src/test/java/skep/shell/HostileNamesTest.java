@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import skep.shell.kit.Console;
+import skep.shell.terminal.Console;
 import skep.text.JsonText;
 import skep.text.ShellWords;
 import skep.view.SafeText;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import skep.shell.kit.Command;
+import skep.shell.command.Command;
 import skep.shell.line.LineSafety;
 
 /// What read-only mode and the history learn from the real command table.

@@ -7,7 +7,7 @@ import skep.shell.context.ConnectionConsole;
 import skep.shell.context.Contexts;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.context.DaemonLink;
-import skep.shell.kit.Console;
+import skep.shell.terminal.Console;
 
 /// Builds the program around a client of a test.
 final class LocalProgram {

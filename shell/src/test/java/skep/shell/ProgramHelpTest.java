@@ -6,9 +6,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import skep.shell.kit.CommandTable;
-import skep.shell.kit.ProgramHelp;
-import skep.shell.kit.Shell;
+import skep.shell.command.CommandTable;
+import skep.shell.help.ProgramHelp;
 
 final class ProgramHelpTest {
   private static final CommandTable TABLE = CommandsForTests.table();
@@ -56,7 +55,7 @@ final class ProgramHelpTest {
         .commands()
         .forEach(
             command -> assertThat(help).contains("\n  " + String.join(" ", command.path()) + "  "));
-    Shell.GLOBALS.forEach(option -> assertThat(help).contains(" " + option.name() + " "));
+    CommandTable.GLOBALS.forEach(option -> assertThat(help).contains(" " + option.name() + " "));
     assertThat(help.lines()).allMatch(line -> line.length() <= 80);
     assertThat(printed("--help --all")).isEqualTo(help);
   }

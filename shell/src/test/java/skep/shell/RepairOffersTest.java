@@ -19,7 +19,7 @@ import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.ModelJson;
 import skep.model.VolumeInfo;
-import skep.shell.kit.CommandLineReader;
+import skep.shell.command.CommandLineReader;
 import skep.text.ShellWords;
 import skep.tui.lists.Ref;
 import skep.tui.lists.TroubleTable;

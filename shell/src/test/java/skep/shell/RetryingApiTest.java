@@ -25,7 +25,7 @@ import skep.common.RetryingApi;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.model.ModelJson;
-import skep.shell.kit.Failure;
+import skep.shell.command.Failure;
 
 /// Which failures a command that deploys waits out, and for how long, in virtual time.
 final class RetryingApiTest implements Api {

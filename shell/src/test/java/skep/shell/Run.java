@@ -17,14 +17,14 @@ import java.util.concurrent.locks.LockSupport;
 import skep.client.ApiClient;
 import skep.common.Api;
 import skep.common.Pacer;
-import skep.shell.kit.Command;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.CommandContext.NodeEntry;
-import skep.shell.kit.CommandTable;
-import skep.shell.kit.Console;
-import skep.shell.kit.Shell;
+import skep.shell.command.Command;
+import skep.shell.command.CommandContext;
+import skep.shell.command.CommandContext.NodeEntry;
+import skep.shell.command.CommandTable;
+import skep.shell.dispatch.Shell;
 import skep.shell.names.ProjectFinder;
 import skep.shell.names.ShortNames;
+import skep.shell.terminal.Console;
 import skep.text.ShellWords;
 
 /// One command line and what came of it, with a clock that only waiting moves.

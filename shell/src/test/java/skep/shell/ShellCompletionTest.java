@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.model.ModelJson;
 import skep.shell.context.DaemonEndpoint;
-import skep.shell.kit.Console;
+import skep.shell.terminal.Console;
 
 class ShellCompletionTest {
   @TempDir Path directory;

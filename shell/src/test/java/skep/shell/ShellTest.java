@@ -10,9 +10,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import skep.client.ApiClient;
 import skep.client.ApiPath;
+import skep.shell.command.Command;
 import skep.shell.context.DaemonApi;
-import skep.shell.kit.Command;
-import skep.shell.kit.HelpText;
+import skep.shell.help.HelpText;
 
 class ShellTest {
 

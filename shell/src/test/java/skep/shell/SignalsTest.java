@@ -30,10 +30,10 @@ import skep.client.ApiPath;
 import skep.cluster.node.RealSwarm;
 import skep.common.Api;
 import skep.common.Pacer;
+import skep.shell.command.CommandContext;
 import skep.shell.context.DaemonApi;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Console;
-import skep.shell.kit.Shell;
+import skep.shell.dispatch.Shell;
+import skep.shell.terminal.Console;
 
 /// Real signals and a closed pipe for a real process of skep, against a swarm in this process.
 @ExtendWith(RealSwarm.Shared.class)

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.cluster.sim.VirtualSwarm;
+import skep.shell.command.Command;
 import skep.shell.context.DaemonApi;
-import skep.shell.kit.Command;
 import skep.text.JsonText;
 
 /// What scripts get from the last of three managers, which has a worker too. Simulated managers

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.shell.terminal.SystemKeyboard;
 
 /// The questions of a single command, in a pseudo-terminal.
 final class SystemKeyboardTest {

@@ -10,10 +10,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import skep.shell.kit.Console;
-import skep.shell.kit.Console.Keyboard;
-import skep.shell.kit.ScreenRows;
-import skep.shell.kit.TerminalPager;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.Console.Keyboard;
+import skep.shell.terminal.ScreenRows;
+import skep.shell.terminal.TerminalPager;
 
 class TerminalPagerTest {
   private final ByteArrayOutputStream printed = new ByteArrayOutputStream();

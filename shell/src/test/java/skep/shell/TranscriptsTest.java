@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import skep.shell.kit.Command;
-import skep.shell.kit.Console;
+import skep.shell.command.Command;
+import skep.shell.terminal.Console;
 import skep.text.ShellWords;
 
 /// What every command of the table prints for help, when it is called wrongly, where it shows

@@ -1,6 +1,6 @@
 package skep.shell.backup;
 
-import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.command.Command.Option.flag;
 
 import java.time.Duration;
 import java.util.Comparator;
@@ -20,13 +20,13 @@ import skep.project.env.DeployRights;
 import skep.project.origin.OriginGuard;
 import skep.project.stack.FileFaults;
 import skep.project.volume.BackupClient;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.CommandResult;
-import skep.shell.kit.Confirmation;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
+import skep.shell.command.CommandResult;
+import skep.shell.command.Confirmation;
 import skep.shell.project.CommandProject;
 import skep.shell.project.ProjectFlags;
 import skep.shell.volume.BackupFlags;

@@ -1,7 +1,7 @@
 package skep.shell.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.value;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,10 +9,10 @@ import java.util.List;
 import skep.common.UserError;
 import skep.common.WorkingDirectory;
 import skep.model.BackupPlan.BackupRepository;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Console.Keyboard;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command.Option;
+import skep.shell.command.CommandContext;
+import skep.shell.terminal.Console.Keyboard;
 
 /// What `skep backup --setup` needs to know: from its flags, or else from the terminal. It asks
 /// also while the output goes to the Compose file.

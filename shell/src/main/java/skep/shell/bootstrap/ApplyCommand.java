@@ -32,8 +32,8 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.shell.bootstrap.HostRoster.HostSource;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.Arguments;
+import skep.shell.command.CommandContext;
 import skep.text.JsonText;
 
 /// `skep bootstrap apply`: inspects, shows the plan, asks once, applies and verifies from outside.

@@ -34,12 +34,11 @@ import skep.common.UserError;
 import skep.model.Node.NodeRole;
 import skep.shell.bootstrap.HostRoster.HostSource;
 import skep.shell.bootstrap.HostRoster.MatchedHost;
+import skep.shell.command.Arguments;
+import skep.shell.command.CommandContext;
 import skep.shell.context.AskedSecrets;
 import skep.shell.context.Contexts;
 import skep.shell.context.DaemonApi;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.OutputFlags;
 import skep.text.Value;
 
 /// One call of a bootstrap command: the hosts it is about, what was found there, and the operator
@@ -545,9 +544,7 @@ final class Bootstrap implements AutoCloseable {
     context
         .console()
         .out()
-        .print(
-            PreflightText.table(
-                sights, firewalls().relevant(tries), OutputFlags.width(context.console())));
+        .print(PreflightText.table(sights, firewalls().relevant(tries), context.console().width()));
     var legend = HostNames.legend(sights);
     if (!legend.isEmpty()) {
       context.line(legend);

@@ -1,6 +1,6 @@
 package skep.shell.bootstrap;
 
-import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.command.Command.Option.flag;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,14 +28,14 @@ import skep.common.Exit;
 import skep.common.UserDirectories;
 import skep.common.UserError;
 import skep.shell.bootstrap.HostRoster.HostSource;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.context.ContextCommands;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.ClusterWaits;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
 import skep.shell.volume.Evacuation;
+import skep.shell.waits.ClusterWaits;
 import skep.text.JsonText;
 
 /// `skep bootstrap ...`: from hosts with nothing but ssh to a swarm.

@@ -9,8 +9,8 @@ import skep.model.ClusterInfo.MemberInfo;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.project.volume.VolumeClient;
-import skep.shell.kit.ClusterWaits;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
+import skep.shell.waits.ClusterWaits;
 
 /// Offers to start the members of clusters empty on a new host, when the node with their data has
 /// been removed.

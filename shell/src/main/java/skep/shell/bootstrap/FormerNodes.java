@@ -10,7 +10,7 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.shell.bootstrap.RemovalRules.Claim;
 import skep.shell.bootstrap.SwarmOverSsh.NodeRow;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.view.NodeData;
 
 /// The dead nodes that a run removes before any host joins, because one more manager would raise

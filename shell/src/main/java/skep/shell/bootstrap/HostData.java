@@ -11,11 +11,11 @@ import skep.model.Task;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.project.volume.VolumeClient;
+import skep.shell.command.CommandContext;
 import skep.shell.context.DaemonApi;
 import skep.shell.context.RemoteDaemon.ApiOverSsh;
-import skep.shell.kit.ClusterWaits;
-import skep.shell.kit.CommandContext;
 import skep.shell.volume.Evacuation;
+import skep.shell.waits.ClusterWaits;
 import skep.view.NodeData;
 
 /// Names the data on a host that is about to leave the swarm.

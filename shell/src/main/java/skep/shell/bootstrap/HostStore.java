@@ -14,13 +14,13 @@ import skep.common.UserError;
 import skep.common.VersionConflicts;
 import skep.model.HostList;
 import skep.model.ModelJson;
+import skep.shell.command.CommandContext;
 import skep.shell.context.ConnectionConsole;
 import skep.shell.context.Contexts;
 import skep.shell.context.DaemonApi;
 import skep.shell.context.DaemonEndpoint;
 import skep.shell.context.DaemonLink;
 import skep.shell.context.RemoteDaemon.ApiOverSsh;
-import skep.shell.kit.CommandContext;
 
 /// The swarm's list of hosts, through one daemon's API.
 record HostStore(Api api) {

@@ -1,7 +1,7 @@
 package skep.shell.bootstrap;
 
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.value;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,10 +20,10 @@ import skep.bootstrap.inventory.PoolSettings;
 import skep.common.UserDirectories;
 import skep.common.UserError;
 import skep.shell.bootstrap.HostRoster.HostSource;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command.Option;
+import skep.shell.command.CommandContext;
 import skep.shell.context.ContextCommands;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandContext;
 
 /// The flags that bootstrap commands have in common, and the inventory they add up to.
 final class HostsOptions {

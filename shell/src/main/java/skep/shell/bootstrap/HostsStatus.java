@@ -10,9 +10,9 @@ import skep.bootstrap.run.Journal;
 import skep.bootstrap.run.SwarmAdmin;
 import skep.bootstrap.run.UndoRunner;
 import skep.common.Exit;
+import skep.shell.command.Arguments;
+import skep.shell.command.CommandContext;
 import skep.shell.format.TextTable;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.CommandContext;
 import skep.text.JsonText;
 import skep.text.Value;
 

@@ -24,9 +24,9 @@ import skep.common.Exit;
 import skep.common.UserDirectories;
 import skep.common.UserError;
 import skep.model.HostList;
+import skep.shell.command.Arguments;
+import skep.shell.command.CommandContext;
 import skep.shell.context.Contexts;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.CommandContext;
 
 /// The swarms that this operator has made with bootstrap: each has a context and an inventory. They
 /// keep `apply` from founding a second swarm by accident, and from writing over the first.

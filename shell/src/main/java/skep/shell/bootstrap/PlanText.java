@@ -13,7 +13,7 @@ import skep.bootstrap.plan.Preflight;
 import skep.bootstrap.plan.Runtimes;
 import skep.bootstrap.plan.Work;
 import skep.shell.format.TextTable;
-import skep.shell.kit.Console;
+import skep.shell.terminal.Console;
 import skep.text.JsonText;
 import skep.text.Value;
 

@@ -18,12 +18,12 @@ import skep.common.UserError.FileTrouble;
 import skep.shell.bootstrap.HostRoster.HostSource;
 import skep.shell.bootstrap.RebootPlan.RebootHost;
 import skep.shell.bootstrap.RebootPlan.Turn;
+import skep.shell.command.Arguments;
+import skep.shell.command.CommandContext;
 import skep.shell.format.TextTable;
 import skep.shell.ingress.RouteNames;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.ClusterWaits;
-import skep.shell.kit.CommandContext;
 import skep.shell.rehearse.RehearseCommand;
+import skep.shell.waits.ClusterWaits;
 import skep.text.JsonText;
 import skep.text.Value;
 

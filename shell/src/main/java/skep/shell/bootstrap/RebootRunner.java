@@ -36,7 +36,7 @@ import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
 import skep.shell.bootstrap.RebootPlan.RebootHost;
 import skep.shell.bootstrap.RebootPlan.Turn;
-import skep.shell.kit.ClusterWaits;
+import skep.shell.waits.ClusterWaits;
 
 /// Carries out a [RebootPlan], one host at a time. The leader decides which tasks leave a host, and
 /// ends a [RebootTurn] without this command, unless the node or a manager has an earlier version.

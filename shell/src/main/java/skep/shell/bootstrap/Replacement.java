@@ -12,7 +12,7 @@ import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.view.NodeData;
 
 /// Puts a new host in the place of another one. The order keeps the managers' quorum: an old host

@@ -14,9 +14,9 @@ import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.run.UndoRunner;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.shell.command.Arguments;
+import skep.shell.command.CommandContext;
 import skep.shell.context.Contexts;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.CommandContext;
 import skep.view.NodeData;
 
 /// `skep bootstrap reset`: takes back what bootstrap has done on hosts, and only that.

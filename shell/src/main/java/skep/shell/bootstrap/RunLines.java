@@ -10,9 +10,8 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import skep.bootstrap.run.RunContext.RunListener;
 import skep.common.Pacer;
-import skep.shell.kit.Console;
-import skep.shell.kit.OutputFlags;
-import skep.shell.kit.RedrawnLines;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.RedrawnLines;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -54,7 +53,7 @@ final class RunLines implements RunListener {
     this.detail = detail;
     this.shown = shown;
     this.isDrawn = console.isTerminal() && detail == Detail.HOSTS;
-    this.screen = new RedrawnLines(console, isDrawn ? OutputFlags.width(console) : 0);
+    this.screen = new RedrawnLines(console, isDrawn ? console.width() : 0);
     this.hosts = new HostLines(shown);
   }
 

@@ -21,8 +21,8 @@ import skep.common.Exit;
 import skep.common.UserDirectories;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
+import skep.shell.command.CommandContext;
 import skep.shell.context.Contexts;
-import skep.shell.kit.CommandContext;
 
 /// What the operator's machine stores about a swarm: inventory, context, runs and their lock.
 final class SavedSwarm {

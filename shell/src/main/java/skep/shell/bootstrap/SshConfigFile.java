@@ -7,10 +7,10 @@ import skep.base.AtomicFile;
 import skep.bootstrap.inventory.Inventory;
 import skep.common.UserDirectories;
 import skep.common.UserError;
+import skep.shell.command.Arguments;
+import skep.shell.command.CommandContext;
 import skep.shell.context.ContextCommands;
 import skep.shell.context.Contexts;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.CommandContext;
 
 /// The `--ssh-config` of a swarm. The context has it; a file beside the saved inventory has it too,
 /// because there is no context until the first run succeeds, and none after `reset`.

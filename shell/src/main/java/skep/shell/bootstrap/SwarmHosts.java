@@ -25,7 +25,7 @@ import skep.model.HostList.StoredHost;
 import skep.shell.bootstrap.HostRoster.HostSource;
 import skep.shell.bootstrap.HostRoster.ListedHost;
 import skep.shell.bootstrap.HostRoster.MatchedHost;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 
 /// Reads and writes the swarm's list of hosts for one command, through the managers that it has
 /// logged in to, or else through the context.

@@ -20,8 +20,8 @@ import skep.model.Task.ContainerStatus;
 import skep.model.Task.TaskState;
 import skep.project.stack.Stacks;
 import skep.project.up.UpOptions.ExitWatch;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.MergedLog;
+import skep.shell.command.Arguments;
+import skep.shell.logs.MergedLog;
 import skep.shell.service.TaskStart;
 
 /// `skep compose up` without `-d`: follows the logs until the containers have exited, and stops the

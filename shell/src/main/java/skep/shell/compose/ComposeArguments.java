@@ -1,7 +1,7 @@
 package skep.shell.compose;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.value;
 
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import skep.project.image.HostWork;
 import skep.project.up.UnderscoreNames;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Console;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.CommandContext;
 import skep.shell.project.StopTimeout;
+import skep.shell.terminal.Console;
 import skep.text.GoDuration;
 
 /// Flags that several commands of Compose have, and their translation into skep's.

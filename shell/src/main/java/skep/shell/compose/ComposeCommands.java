@@ -1,8 +1,8 @@
 package skep.shell.compose;
 
 import static java.util.Map.entry;
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.value;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,12 +14,12 @@ import skep.client.ApiException;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.ComposeLabels;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Failure;
-import skep.shell.kit.NounGrammar;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.CommandContext;
+import skep.shell.command.Failure;
+import skep.shell.command.NounGrammar;
 import skep.shell.project.ProjectFlags;
 import skep.shell.stack.ComposeFlags;
 import skep.text.JsonText;

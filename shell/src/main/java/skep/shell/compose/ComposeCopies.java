@@ -11,12 +11,12 @@ import skep.project.data.CopiedPath;
 import skep.project.origin.OriginList;
 import skep.project.volume.VolumeClient;
 import skep.project.volume.VolumeFiles;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Confirmation;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
+import skep.shell.command.Confirmation;
 import skep.tree.Utf8Paths;
 
 /// `skep compose fetch` and `replace`, which bring the data of a project's writable directories

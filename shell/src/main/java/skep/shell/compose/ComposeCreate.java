@@ -1,7 +1,7 @@
 package skep.shell.compose;
 
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.many;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.many;
 
 import java.time.Duration;
 import java.util.List;
@@ -16,9 +16,9 @@ import skep.model.SharedNetwork;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.project.up.UpOptions.ServiceOverrides;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
 import skep.shell.compose.ComposeEvent.EventAction;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
 import skep.shell.project.NameWarnings;
 import skep.shell.service.RunTable.RunStep;
 

@@ -1,7 +1,7 @@
 package skep.shell.compose;
 
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.value;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,12 +24,12 @@ import skep.project.origin.OriginList;
 import skep.project.stack.FileFaults;
 import skep.project.up.SiteMove;
 import skep.project.volume.VolumeClient;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
+import skep.shell.command.Confirmation;
 import skep.shell.compose.ComposeEvent.EventAction;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Confirmation;
 import skep.shell.project.DownCommand;
 import skep.shell.project.OneOffs;
 import skep.shell.stack.StackRemoval;

@@ -1,7 +1,7 @@
 package skep.shell.compose;
 
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.many;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.many;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,12 +14,12 @@ import skep.common.UserError;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.TaskCause.CauseKind;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.flags.Environment;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
 import skep.shell.project.OneOffs;
 import skep.shell.service.CopyPath;
 import skep.shell.service.ServiceExec;

@@ -1,8 +1,8 @@
 package skep.shell.compose;
 
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.many;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.many;
+import static skep.shell.command.Command.Option.value;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -28,13 +28,13 @@ import skep.project.image.ProjectImages;
 import skep.project.origin.OriginList;
 import skep.project.stack.FileFaults;
 import skep.project.stack.Stacks;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.compose.ComposeEvent.EventAction;
 import skep.shell.compose.ComposeEvent.PullPhase;
 import skep.shell.flags.Environment;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
 import skep.text.ImageName;
 
 /// `skep compose pull` and `build`. Both prepare images for the next `up`, and replace no task.

@@ -1,6 +1,6 @@
 package skep.shell.compose;
 
-import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.command.Command.Option.flag;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,11 +25,11 @@ import skep.model.Task;
 import skep.project.rollout.AwaitedService;
 import skep.project.rollout.RolloutWatch;
 import skep.project.up.EditedFiles;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.compose.ComposeEvent.EventAction;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
 import skep.shell.project.DownCommand;
 import skep.shell.service.InPlacePorts;
 import skep.shell.service.KeptContainers;

@@ -1,9 +1,9 @@
 package skep.shell.compose;
 
 import static java.util.stream.Collectors.joining;
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.many;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.many;
+import static skep.shell.command.Command.Option.value;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -18,12 +18,12 @@ import skep.model.ClusterObject;
 import skep.model.Service;
 import skep.model.Task;
 import skep.project.origin.OriginList;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.format.Listing;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.OutputFlags;
+import skep.shell.output.OutputFlags;
 import skep.shell.project.NameWarnings;
 import skep.shell.project.OneOffs;
 import skep.shell.stack.StackMaintenance;

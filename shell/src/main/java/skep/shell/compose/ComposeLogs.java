@@ -1,8 +1,8 @@
 package skep.shell.compose;
 
 import static java.util.stream.Collectors.joining;
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.value;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -21,13 +21,13 @@ import skep.common.UserError;
 import skep.common.Wait;
 import skep.model.Service;
 import skep.model.Task;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.MergedLog;
-import skep.shell.kit.SavedLogClient;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
+import skep.shell.logs.MergedLog;
+import skep.shell.logs.SavedLogClient;
 import skep.shell.service.TaskStart;
 
 /// Logs in Compose's layout, all on stdout: `skep compose logs`, and an attached `up`.

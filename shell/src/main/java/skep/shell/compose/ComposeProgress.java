@@ -14,12 +14,12 @@ import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.shell.command.Arguments;
+import skep.shell.command.CommandContext;
+import skep.shell.command.Failure;
 import skep.shell.compose.ComposeEvent.EventAction;
 import skep.shell.compose.ComposeEvent.PullPhase;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Console;
-import skep.shell.kit.Failure;
+import skep.shell.terminal.Console;
 import skep.text.JsonText;
 import skep.text.Value;
 

@@ -1,7 +1,7 @@
 package skep.shell.compose;
 
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.value;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -24,13 +24,13 @@ import skep.model.Task.ContainerStatus;
 import skep.model.TaskImage;
 import skep.model.VolumeInfo;
 import skep.project.volume.VolumeClient;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.format.HumanTime;
 import skep.shell.format.Listing;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.OutputFlags;
+import skep.shell.output.OutputFlags;
 import skep.text.ByteSize;
 import skep.text.ImageName;
 import skep.text.JsonText;

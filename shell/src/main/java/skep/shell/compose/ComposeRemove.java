@@ -1,6 +1,6 @@
 package skep.shell.compose;
 
-import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.command.Command.Option.flag;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -10,11 +10,11 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.VolumeInfo;
 import skep.project.volume.VolumeClient;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Confirmation;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
+import skep.shell.command.Confirmation;
 import skep.shell.project.DownCommand;
 import skep.shell.project.OneOffs;
 import skep.shell.service.TaskStart;

@@ -1,8 +1,8 @@
 package skep.shell.compose;
 
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.many;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.many;
+import static skep.shell.command.Command.Option.value;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,10 +20,10 @@ import skep.model.ServiceSpec.DependencyCondition;
 import skep.project.stack.SpecJson;
 import skep.project.up.UpOptions.OneOffRun;
 import skep.project.up.UpOptions.ServiceOverrides;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.project.OneOffs;
 import skep.shell.project.UpFlags;
 import skep.shell.service.ServiceRun;

@@ -1,6 +1,6 @@
 package skep.shell.compose;
 
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.value;
 
 import java.util.List;
 import java.util.function.Predicate;
@@ -8,11 +8,11 @@ import skep.client.ApiPath;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.Task;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.compose.ComposeEvent.EventAction;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
 import skep.shell.service.KeptContainers;
 import skep.shell.service.TaskStart;
 

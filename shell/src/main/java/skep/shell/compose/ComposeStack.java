@@ -23,8 +23,8 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.project.stack.FileFaults;
 import skep.project.stack.Stacks;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.Arguments;
+import skep.shell.command.CommandContext;
 import skep.shell.project.CommandProject;
 import skep.shell.service.KeptContainers;
 

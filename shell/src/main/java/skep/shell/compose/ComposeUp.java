@@ -1,9 +1,9 @@
 package skep.shell.compose;
 
 import static java.util.stream.Collectors.joining;
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.many;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.many;
+import static skep.shell.command.Command.Option.value;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -15,11 +15,11 @@ import skep.common.UserError;
 import skep.model.VolumeInfo;
 import skep.project.up.UpOptions.ServiceOverrides;
 import skep.project.volume.VolumeClient;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.project.UpCommand;
 import skep.shell.stack.WaitGoal;
 

@@ -25,7 +25,7 @@ import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
 import skep.shell.format.HumanTime;
 import skep.shell.format.Listing;
-import skep.shell.kit.OutputFlags;
+import skep.shell.output.OutputFlags;
 import skep.shell.service.TaskStart;
 import skep.text.ImageName;
 import skep.text.Value;

@@ -5,9 +5,9 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.project.origin.OriginList;
 import skep.project.origin.ThisNode;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.CommandContext;
 import skep.shell.project.UpFlags;
 
 /// What `skep compose` does differently when Docker's client runs it as `docker compose`. Scripts

@@ -14,7 +14,7 @@ import skep.common.UserError;
 import skep.common.Wait;
 import skep.model.Node;
 import skep.model.Node.NodeState;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 
 /// Scripts expect `docker compose` to work whenever Docker does. So it waits for a daemon that
 /// starts or is upgraded, for the leader, and for this node's agent. Used for one command.

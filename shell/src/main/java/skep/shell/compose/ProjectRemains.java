@@ -14,8 +14,8 @@ import skep.project.env.DeployedProject;
 import skep.project.env.SwarmVariables;
 import skep.project.env.VariablePlan;
 import skep.project.up.StepExecutor;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.Command.Option;
+import skep.shell.command.CommandContext;
 import skep.shell.stack.StackMaintenance;
 
 /// What outlasts the services and volumes of a project, until `compose down --purge`.

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import skep.bootstrap.ssh.Secrets;
-import skep.shell.kit.Console;
-import skep.shell.kit.Console.Keyboard;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.Console.Keyboard;
 
 /// Asks the operator, one thing at a time, and remembers the answers as long as the process lives.
 /// Without a terminal the only secret there is is the one that was given on standard input.

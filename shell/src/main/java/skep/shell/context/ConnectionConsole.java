@@ -2,7 +2,7 @@ package skep.shell.context;
 
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Supplier;
-import skep.shell.kit.Console;
+import skep.shell.terminal.Console;
 
 /// Where the connections of a process print their notes and ask for passwords. That changes while a
 /// connection lives, because the prompt and the dashboard take over the terminal. Thread-safe.

@@ -1,7 +1,7 @@
 package skep.shell.context;
 
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.value;
 
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -20,12 +20,12 @@ import skep.base.ProcessDirectory;
 import skep.bootstrap.relay.ConnectionBridge;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.format.Listing;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
 import skep.text.JsonText;
 
 /// `skep context ...`: swarms by name. Also the other end of an API call by sudo.

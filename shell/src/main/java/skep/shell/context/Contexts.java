@@ -16,8 +16,8 @@ import skep.bootstrap.inventory.InventoryReader;
 import skep.common.UserDirectories;
 import skep.common.UserError;
 import skep.model.User;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.ContextListener;
+import skep.shell.command.CommandContext;
+import skep.shell.command.ContextListener;
 import skep.text.JsonText;
 import skep.text.Value;
 

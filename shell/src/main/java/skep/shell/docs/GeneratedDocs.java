@@ -4,8 +4,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandTable;
+import skep.shell.command.Command.Option;
+import skep.shell.command.CommandTable;
 
 /// Documents that are generated from the command table and committed beside the sources.
 public final class GeneratedDocs {

@@ -6,10 +6,10 @@ import java.util.Locale;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import skep.common.Exit;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandTable;
-import skep.shell.kit.HelpText;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.CommandTable;
+import skep.shell.help.ManualEntry;
 
 /// Manual pages in the man macros of roff (groff_man(7)), without a date, so that the same table
 /// gives the same bytes.
@@ -55,7 +55,7 @@ final class ManPage {
     page.title(name(path), table.nouns().getOrDefault(noun, ""));
     page.section("SYNOPSIS");
     page.line(".B skep " + noun, flags.isEmpty() ? "COMMAND" : "[OPTIONS] COMMAND");
-    page.paragraphs("DESCRIPTION", CommandTable.description(path).paragraphs());
+    page.paragraphs("DESCRIPTION", ManualEntry.of(path).paragraphs());
     page.options("Options", flags);
     page.commands(table.under(noun));
     page.seeAlso(table, path);
@@ -64,7 +64,7 @@ final class ManPage {
 
   /// The page of one command.
   static String of(CommandTable table, Command command) {
-    var description = CommandTable.description(command.path());
+    var description = ManualEntry.of(command.path());
     var page = new ManPage(name(command.path()));
     page.title(name(command.path()), command.summary());
     page.section("SYNOPSIS");
@@ -90,7 +90,7 @@ final class ManPage {
 
   /// A section of skep(1).
   private void entry(String heading) {
-    var entry = CommandTable.description(List.of(heading));
+    var entry = ManualEntry.of(List.of(heading));
     paragraphs(heading, entry.paragraphs());
     entry.items().forEach(this::item);
   }
@@ -110,7 +110,7 @@ final class ManPage {
   /// Names the program, the noun, and the commands that the description mentions.
   private void seeAlso(CommandTable table, List<String> path) {
     var pages = new TreeSet<>(List.of("skep", name(path.subList(0, 1))));
-    var mentions = MENTION.matcher(String.join(" ", CommandTable.description(path).paragraphs()));
+    var mentions = MENTION.matcher(String.join(" ", ManualEntry.of(path).paragraphs()));
     while (mentions.find()) {
       var words = List.of(mentions.group(1).split(" "));
       pages.add(name(table.commandOf(words).map(Command::path).orElse(words.subList(0, 1))));
@@ -121,7 +121,7 @@ final class ManPage {
   }
 
   private static String behindName(Command command) {
-    return HelpText.usage(command).substring(command.fullName().length());
+    return command.usage().substring(command.fullName().length());
   }
 
   private String text() {

@@ -2,9 +2,9 @@ package skep.shell.docs;
 
 import java.util.ArrayList;
 import java.util.List;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandTable;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.CommandTable;
 
 /// Completion for zsh: asks skep, and knows commands and flags itself where that fails.
 public final class ZshCompletion {

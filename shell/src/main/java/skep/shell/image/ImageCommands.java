@@ -1,7 +1,7 @@
 package skep.shell.image;
 
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.value;
 
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -30,13 +30,13 @@ import skep.project.image.ImagePusher;
 import skep.project.image.ImagePusher.LocalVariant;
 import skep.project.image.SwarmImages;
 import skep.project.image.ZstdLayers;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.format.Listing;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.ForEachName;
-import skep.shell.kit.OutputFlags;
+import skep.shell.names.ForEachName;
+import skep.shell.output.OutputFlags;
 import skep.text.ByteSize;
 import skep.text.ImageName;
 import skep.view.NaturalOrder;

@@ -9,14 +9,14 @@ import skep.common.Exit;
 import skep.common.NewerManagers;
 import skep.common.UserError;
 import skep.model.RegistryLogin;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.format.HumanTime;
 import skep.shell.format.Listing;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.OutputFlags;
+import skep.shell.output.OutputFlags;
 import skep.text.Value;
 
 /// `skep registry ...`: logins that the swarm keeps for its nodes.

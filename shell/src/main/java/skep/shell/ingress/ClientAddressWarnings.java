@@ -16,8 +16,8 @@ import skep.model.PortConfig;
 import skep.model.PortConfig.IngressOptions;
 import skep.model.Service;
 import skep.model.Task;
+import skep.shell.command.CommandContext;
 import skep.shell.ingress.FirewallWarnings.Warning;
-import skep.shell.kit.CommandContext;
 import skep.view.SafeText;
 
 /// Tells where tasks see another address than their client's.

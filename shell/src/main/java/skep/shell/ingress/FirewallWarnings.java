@@ -17,7 +17,7 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.BlockedPort;
 import skep.client.UnreachableException;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.view.SafeText;
 
 /// Tells who has published a port or a route that firewalls of nodes block it, and how to open it.

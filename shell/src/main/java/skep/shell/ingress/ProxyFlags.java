@@ -3,8 +3,8 @@ package skep.shell.ingress;
 import java.util.List;
 import java.util.regex.Pattern;
 import skep.model.IpRange;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command.Option;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command.Option;
 import skep.text.Value;
 
 /// The flags of `swarm update` for a swarm behind a CDN or load balancer.

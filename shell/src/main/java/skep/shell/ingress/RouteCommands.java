@@ -7,14 +7,14 @@ import skep.client.RouteInfo;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.ModelJson;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.format.Listing;
 import skep.shell.format.TextTable;
 import skep.shell.format.TextTable.Lines;
 import skep.shell.ingress.IngressCommands.PrettyIngress;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.OutputFlags;
+import skep.shell.output.OutputFlags;
 import skep.text.JsonText;
 import skep.text.Value;
 

@@ -1,17 +1,17 @@
 package skep.shell.ingress;
 
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.value;
 
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import skep.client.ApiPath;
 import skep.client.LogLine;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.MergedLog;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
+import skep.shell.logs.MergedLog;
 
 /// `skep route logs`: the last requests for routes on all nodes, in the order of time.
 record RouteLogs(CommandContext context, Arguments arguments) implements MergedLog.Lines {

@@ -8,8 +8,8 @@ import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.shell.kit.Console;
-import skep.shell.kit.Terminals;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.Terminals;
 
 /// The commands that a shell started with `&`. A finished job keeps its exit code for `fg`.
 public final class BackgroundJobs {

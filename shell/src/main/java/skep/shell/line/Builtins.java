@@ -7,7 +7,7 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.shell.kit.Console;
+import skep.shell.terminal.Console;
 
 /// The builtins of every line: `alias`, `echo`, `set`, `unalias`, `why`.
 public final class Builtins {

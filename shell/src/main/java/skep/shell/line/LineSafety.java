@@ -3,9 +3,9 @@ package skep.shell.line;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import skep.shell.kit.Command;
-import skep.shell.kit.CommandTable;
-import skep.shell.kit.Shell;
+import skep.shell.command.Command;
+import skep.shell.command.CommandTable;
+import skep.shell.dispatch.Shell;
 
 /// What the command table says about a whole line: whether it only reads, and whether it may hold a
 /// secret.

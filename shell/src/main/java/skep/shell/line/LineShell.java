@@ -18,11 +18,11 @@ import java.util.SequencedMap;
 import skep.base.Failures;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.shell.kit.CommandTable;
-import skep.shell.kit.Console;
-import skep.shell.kit.Console.Keyboard;
-import skep.shell.kit.Failure;
+import skep.shell.command.CommandTable;
+import skep.shell.command.Failure;
 import skep.shell.line.Builtins.Builtin;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.Console.Keyboard;
 import skep.text.ShellWords;
 
 /// Runs lines and remembers what they change: aliases, settings, the last failure. One line at a

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.regex.Pattern;
 import skep.common.UserError;
-import skep.shell.kit.CommandTable;
+import skep.shell.command.CommandTable;
 import skep.text.ShellWords;
 
 /// Changes to the words of a command before it runs: the program's own name in front is swallowed,

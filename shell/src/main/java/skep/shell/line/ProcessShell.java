@@ -16,10 +16,10 @@ import java.util.concurrent.locks.LockSupport;
 import skep.base.Directories;
 import skep.base.Subprocess;
 import skep.common.Exit;
-import skep.shell.kit.Command;
-import skep.shell.kit.Console;
-import skep.shell.kit.TerminalProgram;
+import skep.shell.command.Command;
 import skep.shell.line.LineShell.LocalShell;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.TerminalProgram;
 
 /// `/bin/sh`, with this process's own terminal where a command prints to it.
 public final class ProcessShell implements LocalShell {

@@ -10,7 +10,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
 import java.util.Optional;
 import skep.common.Exit;
-import skep.shell.kit.Console;
+import skep.shell.terminal.Console;
 import skep.text.TextFile;
 
 /// Runs lines as they come, and stops at the first that fails, unless told to continue. Reports on

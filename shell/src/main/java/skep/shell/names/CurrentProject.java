@@ -18,7 +18,7 @@ import skep.compose.ComposeProject.Source;
 import skep.compose.ProjectOptions;
 import skep.project.data.ProjectName;
 import skep.project.data.VolumeCensus;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 
 /// The project that `skep up` without flags would deploy from the working directory. Reads only as
 /// much of its files as the name needs.

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import skep.client.ApiPath;
 import skep.project.stack.Stacks;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.text.Value;
 
 /// What a word of a command may name. Usage lines have these words.

@@ -2,7 +2,7 @@ package skep.shell.names;
 
 import java.util.Optional;
 import skep.project.stack.FileFaults;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 
 /// Tells the project of the user's directory. A daemon cannot read that directory, and has what the
 /// launcher tells it.

@@ -15,15 +15,14 @@ import skep.project.data.VolumeCensus;
 import skep.project.origin.OriginGuard;
 import skep.project.origin.OriginList;
 import skep.project.stack.Stacks;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Confirmation;
-import skep.shell.kit.NameResolver;
-import skep.shell.kit.NameResolver.Resolved;
-import skep.shell.kit.NamedContainer;
-import skep.shell.kit.ProjectScope;
-import skep.shell.kit.ProjectUse;
-import skep.shell.kit.SavedLogClient;
+import skep.shell.command.Arguments;
+import skep.shell.command.CommandContext;
+import skep.shell.command.Confirmation;
+import skep.shell.command.ProjectScope;
+import skep.shell.command.ProjectUse;
+import skep.shell.dispatch.NameResolver;
+import skep.shell.dispatch.NameResolver.Resolved;
+import skep.shell.logs.SavedLogClient;
 import skep.view.NaturalOrder;
 
 /// Reads `web` as `shop_web` in the directory of project `shop`. An exact name comes first, then

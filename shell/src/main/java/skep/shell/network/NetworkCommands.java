@@ -1,8 +1,8 @@
 package skep.shell.network;
 
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.many;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.many;
+import static skep.shell.command.Command.Option.value;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,14 +17,14 @@ import skep.common.UserError;
 import skep.model.Fields;
 import skep.model.IpRange;
 import skep.model.ModelJson;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.flags.Environment;
 import skep.shell.format.Listing;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.ForEachName;
-import skep.shell.kit.OutputFlags;
+import skep.shell.names.ForEachName;
+import skep.shell.output.OutputFlags;
 import skep.text.JsonText;
 import skep.text.Value;
 import skep.view.NaturalOrder;

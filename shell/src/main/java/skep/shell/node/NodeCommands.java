@@ -1,8 +1,8 @@
 package skep.shell.node;
 
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.many;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.many;
+import static skep.shell.command.Command.Option.value;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,16 +26,16 @@ import skep.model.NodeAbility;
 import skep.model.NodeDescription.Plugin;
 import skep.model.NodeDescription.TlsInfo;
 import skep.project.volume.VolumeClient;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.flags.Environment;
 import skep.shell.format.Listing;
 import skep.shell.format.TextTable.Lines;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.ForEachName;
-import skep.shell.kit.OutputFlags;
-import skep.shell.kit.TaskRows;
+import skep.shell.names.ForEachName;
+import skep.shell.output.OutputFlags;
+import skep.shell.output.TaskRows;
 import skep.text.ByteSize;
 import skep.text.Cpus;
 import skep.text.JsonText;

@@ -10,12 +10,12 @@ import skep.client.NodeDisks.DiskSpace;
 import skep.client.NodeDisks.EngineUsage;
 import skep.common.Exit;
 import skep.common.NewerManagers;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.format.Listing;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.OutputFlags;
+import skep.shell.output.OutputFlags;
 import skep.text.ByteSize;
 import skep.view.NaturalOrder;
 

@@ -1,7 +1,7 @@
 package skep.shell.node;
 
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.value;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -20,16 +20,16 @@ import skep.common.UserError;
 import skep.common.Wait;
 import skep.model.VolumeMove;
 import skep.project.volume.VolumeClient;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.ClusterWaits;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Confirmation;
-import skep.shell.kit.ConsoleInterface;
-import skep.shell.kit.Failure;
-import skep.shell.kit.ForEachName;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
+import skep.shell.command.Confirmation;
+import skep.shell.command.ConsoleInterface;
+import skep.shell.command.Failure;
+import skep.shell.names.ForEachName;
 import skep.shell.volume.Evacuation;
+import skep.shell.waits.ClusterWaits;
 import skep.text.GoDuration;
 import skep.text.Value;
 import skep.view.NodeData;

@@ -13,7 +13,7 @@ import skep.common.Wait;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeState;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.view.ManagerAdvice;
 import skep.view.ManagerChange;
 import skep.view.ManagerCount;

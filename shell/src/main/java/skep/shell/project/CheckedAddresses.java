@@ -33,7 +33,7 @@ import skep.model.RouteSpec;
 import skep.model.RouteSpec.Match;
 import skep.model.Service;
 import skep.model.Task;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.shell.project.AnswerWait.ProbeTarget;
 import skep.shell.project.ProjectAddresses.ProjectAddress;
 import skep.text.ShellWords;

@@ -11,10 +11,10 @@ import skep.project.origin.OriginGuard;
 import skep.project.origin.OriginList;
 import skep.project.stack.Stacks;
 import skep.project.up.UpTarget;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Confirmation;
-import skep.shell.kit.ProjectUse;
+import skep.shell.command.Arguments;
+import skep.shell.command.CommandContext;
+import skep.shell.command.Confirmation;
+import skep.shell.command.ProjectUse;
 import skep.shell.stack.ComposeFlags;
 
 /// The project that [ProjectFlags] and the working directory select. Commands get it only here, so

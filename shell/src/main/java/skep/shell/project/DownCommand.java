@@ -1,6 +1,6 @@
 package skep.shell.project;
 
-import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.command.Command.Option.flag;
 
 import java.util.List;
 import skep.common.Exit;
@@ -18,11 +18,11 @@ import skep.project.up.KeptChanges;
 import skep.project.up.StepExecutor;
 import skep.project.up.UpStep;
 import skep.project.volume.VolumeClient;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Confirmation;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.CommandContext;
+import skep.shell.command.Confirmation;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.stack.ComposeFlags;
 import skep.shell.stack.StackDeploy;

@@ -1,6 +1,6 @@
 package skep.shell.project;
 
-import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.command.Command.Option.flag;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -17,13 +17,13 @@ import skep.model.ProjectVariables;
 import skep.project.env.DeployedProject;
 import skep.project.env.SwarmVariables;
 import skep.project.stack.FileFaults;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.format.Listing;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.OutputFlags;
+import skep.shell.output.OutputFlags;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.stack.ComposeFlags;
 import skep.shell.stack.StackDeploy;

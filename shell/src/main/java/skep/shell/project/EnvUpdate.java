@@ -6,11 +6,11 @@ import java.util.TreeMap;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.project.up.VariableUpdate;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.LiveTable;
+import skep.shell.command.Arguments;
+import skep.shell.command.CommandContext;
 import skep.shell.stack.StackDeploy;
 import skep.shell.stack.WaitGoal;
+import skep.shell.terminal.LiveTable;
 
 /// Changes a project's variables together with the services that use them, and waits for these.
 record EnvUpdate(CommandContext context, Arguments arguments, String stack) {
@@ -41,12 +41,11 @@ record EnvUpdate(CommandContext context, Arguments arguments, String stack) {
       return Exit.OK;
     }
     try {
-      return LiveTable.around(
-          context,
+      return context.withLiveTable(
           arguments,
           live ->
               LiveTable.conclude(
-                  live,
+                  live.console(),
                   StackDeploy.await(
                       live,
                       UpRun.withTimeout(arguments, arguments.duration("--timeout")),

@@ -5,7 +5,7 @@ import skep.model.Task;
 import skep.model.Task.ContainerStatus;
 import skep.project.stack.Stacks;
 import skep.project.up.UpResult;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 
 /// Says which containers did not get the name that Compose would give them.
 public final class NameWarnings {

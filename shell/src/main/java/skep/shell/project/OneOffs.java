@@ -6,7 +6,7 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.core.orchestrator.ContainerLabels;
 import skep.model.Service;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.shell.service.LeftJobs;
 
 /// The jobs of `skep compose run`. They are in no stack, which would give it a revision for each,

@@ -10,9 +10,8 @@ import skep.project.up.PlannedStack;
 import skep.project.up.SiteChange;
 import skep.project.up.UpPlan;
 import skep.project.up.UpStep;
+import skep.shell.command.CommandContext;
 import skep.shell.format.TextTable;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.OutputFlags;
 import skep.shell.stack.StackDeploy;
 
 /// Prints the plans of one `up`. A dry run also names the steps that otherwise report when they are
@@ -67,14 +66,14 @@ final class PlanPrinter {
           service.name(),
           returns ? "removed first, and then created again" : "");
     }
-    context.console().out().print(table.fitted(OutputFlags.width(context.console())));
+    context.console().out().print(table.fitted(context.console().width()));
   }
 
   private void printFiles(PlannedStack plan) {
     if (!plan.files().rows().isEmpty()) {
       var table = new TextTable("FILES  BECOME  DETAIL");
       plan.files().rows().forEach(table::row);
-      context.console().out().print(table.fitted(OutputFlags.width(context.console())));
+      context.console().out().print(table.fitted(context.console().width()));
     }
   }
 

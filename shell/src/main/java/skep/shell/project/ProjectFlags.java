@@ -1,6 +1,6 @@
 package skep.shell.project;
 
-import skep.shell.kit.Command.Option;
+import skep.shell.command.Command.Option;
 
 /// Docker Compose's flags that select a project.
 public final class ProjectFlags {

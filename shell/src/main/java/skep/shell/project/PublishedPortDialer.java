@@ -16,7 +16,7 @@ import skep.client.UnreachableException;
 import skep.cluster.probe.HttpProbe;
 import skep.model.Task;
 import skep.model.Task.TaskState;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 
 /// Has a node connect to a published port of a service's task, as its proxy would. So neither this
 /// machine's network nor DNS matters. The running tasks take turns. Not thread-safe.

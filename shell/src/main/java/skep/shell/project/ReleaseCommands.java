@@ -6,11 +6,11 @@ import java.util.stream.Stream;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.compose.ComposeFaults.ComposeException;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.stack.StackCommands;
 
 /// `skep releases` and `skep rollback`: `stack revisions` and `stack rollback` for the project of

@@ -9,15 +9,15 @@ import java.util.function.Predicate;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.project.stack.Stacks;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.format.Listing;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Console;
-import skep.shell.kit.OutputFlags;
-import skep.shell.kit.TextStyle;
+import skep.shell.output.OutputFlags;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.TextStyle;
 import skep.text.Value;
 import skep.view.ProjectStatus;
 import skep.view.ProjectStatus.StatusEntry;
@@ -120,7 +120,7 @@ public final class StatusCommand {
         .append(TextStyle.of(status.state().tone()).on(console, status.summary()))
         .append('\n');
     var indent = "  ";
-    int width = Math.max(0, OutputFlags.width(console) - indent.length());
+    int width = Math.max(0, console.width() - indent.length());
     for (var row : only(status, status.name(), isShown).rows(width, false)) {
       text.append(indent + row.topic())
           .append(TextStyle.of(row.line().state().tone()).on(console, row.state()))

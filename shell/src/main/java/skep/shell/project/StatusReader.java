@@ -31,7 +31,7 @@ import skep.model.User.UserRole;
 import skep.model.VolumeInfo;
 import skep.project.stack.Stacks;
 import skep.project.volume.VolumeClient;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.view.ProjectStatus;
 import skep.view.ProjectStatus.StatusTopic;
 import skep.view.StackHealth;

@@ -14,8 +14,8 @@ import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
 import skep.project.stack.Stacks;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.Arguments;
+import skep.shell.command.CommandContext;
 import skep.text.GoDuration;
 
 /// A command's own grace period for the tasks that it stops: Compose's `--timeout`.

@@ -1,6 +1,6 @@
 package skep.shell.project;
 
-import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.command.Command.Option.flag;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -17,20 +17,19 @@ import skep.project.up.UpOptions.ServiceOverrides;
 import skep.project.up.UpPlan;
 import skep.project.up.UpStep;
 import skep.project.up.UpTarget;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.ClusterWaits;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.CommandResult;
-import skep.shell.kit.LiveTable;
-import skep.shell.kit.ReleaseReport;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
+import skep.shell.command.CommandResult;
+import skep.shell.command.ReleaseReport;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.service.KeptContainers;
 import skep.shell.stack.ComposeFlags;
 import skep.shell.stack.StackDeploy;
 import skep.shell.stack.WaitGoal;
+import skep.shell.waits.ClusterWaits;
 import skep.text.Value;
 
 /// `skep up`: builds a Compose project, sends its images and files, deploys it and prints its URLs.
@@ -134,7 +133,7 @@ public final class UpCommand {
     }
     var style = arguments.text("--progress");
     return switch (style) {
-      case "", "auto" -> LiveTable.around(context, arguments, live -> deploy(live, arguments));
+      case "", "auto" -> context.withLiveTable(arguments, live -> deploy(live, arguments));
       case "plain" -> deploy(context.with(context.console().plain()), arguments);
       default ->
           throw UserError.usage(

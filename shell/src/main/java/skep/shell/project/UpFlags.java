@@ -15,9 +15,9 @@ import skep.project.up.UpOptions.ImageOptions;
 import skep.project.up.UpOptions.PullMode;
 import skep.project.up.UpOptions.ServiceOverrides;
 import skep.project.up.UpOptions.SiteWish;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command.Option;
 import skep.shell.flags.TimeFlag;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command.Option;
 import skep.shell.stack.StackDeploy;
 
 /// Reads the flags that `up`, `compose up` and `compose run` share.

@@ -36,9 +36,8 @@ import skep.base.Failures;
 import skep.bootstrap.run.Journal.Entry;
 import skep.common.Exit;
 import skep.common.UserError.FileTrouble;
+import skep.shell.command.CommandTable;
 import skep.shell.context.ConnectionConsole;
-import skep.shell.kit.CommandTable;
-import skep.shell.kit.Console;
 import skep.shell.line.Builtins.Builtin;
 import skep.shell.line.Completer;
 import skep.shell.line.InputLine;
@@ -50,6 +49,11 @@ import skep.shell.line.LineWords;
 import skep.shell.line.StartupFile;
 import skep.shell.prompt.SwarmConnection.Swarms;
 import skep.shell.prompt.WordKinds.WordKind;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.Editor;
+import skep.shell.terminal.JLinePager;
+import skep.shell.terminal.SharedTerminal;
+import skep.shell.terminal.TerminalKeyboard;
 
 /// The loop of an interactive shell: reads a line, runs it, shows what became of it.
 public final class Repl implements AutoCloseable {
@@ -374,7 +378,7 @@ public final class Repl implements AutoCloseable {
   /// @param isAscii whether to keep to ASCII
   public record ReplParts(
       CommandTable table,
-      List<skep.shell.kit.Command.Option> globals,
+      List<skep.shell.command.Command.Option> globals,
       CommandRunner commands,
       List<Builtin> builtins,
       LocalShell local,

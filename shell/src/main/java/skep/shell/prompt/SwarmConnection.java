@@ -8,8 +8,8 @@ import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.model.User.UserRole;
 import skep.shell.context.ConnectionConsole;
-import skep.shell.kit.Console;
 import skep.shell.line.Names;
+import skep.shell.terminal.Console;
 import skep.watch.SwarmWatch;
 
 /// A swarm as the prompt reaches it.

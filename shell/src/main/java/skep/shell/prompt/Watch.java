@@ -15,10 +15,11 @@ import java.util.concurrent.TimeUnit;
 import org.jline.terminal.Terminal;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.shell.kit.Console;
-import skep.shell.kit.Console.Keyboard;
 import skep.shell.line.InputLine;
 import skep.shell.line.LineShell;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.Console.Keyboard;
+import skep.shell.terminal.Editor;
 import skep.text.ShellWords;
 import skep.view.SafeText;
 

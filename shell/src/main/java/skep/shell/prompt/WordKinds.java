@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import skep.shell.kit.Command;
-import skep.shell.kit.CommandTable;
+import skep.shell.command.Command;
+import skep.shell.command.CommandTable;
 import skep.shell.line.InputLine.Word;
 
 /// Finds the kind of each word of a line. Pure.

@@ -1,4 +1,4 @@
-/// The interactive prompt: its words are pure, its terminal is JLine's (only here).
+/// The interactive prompt: its loop, its status row, and its completion and history for JLine.
 @NullMarked
 package skep.shell.prompt;
 

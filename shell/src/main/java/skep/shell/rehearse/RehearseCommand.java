@@ -24,13 +24,13 @@ import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.RehearsalReport;
 import skep.model.RehearsalReport.FailureVerdict;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.ingress.RouteNames;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.OutputFlags;
+import skep.shell.output.OutputFlags;
 import skep.text.ClosestWord;
 import skep.text.JsonText;
 
@@ -190,7 +190,7 @@ public final class RehearseCommand {
   private static void print(
       CommandContext context, String format, ClusterState state, RehearsalReport report) {
     if (List.of("", "table", "wide").contains(format)) {
-      int columns = OutputFlags.width(context.console());
+      int columns = context.console().width();
       int width = columns == 0 ? WIDTH_WITHOUT_TERMINAL : Math.max(WIDTH_MIN, columns);
       context.console().out().print(RehearsalText.of(report, state, width));
     } else {

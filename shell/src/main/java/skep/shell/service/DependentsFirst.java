@@ -7,7 +7,7 @@ import java.util.TreeSet;
 import skep.client.ApiPath;
 import skep.model.ComposeOrder;
 import skep.model.Service;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 
 /// Orders the requests of a command that stops several services. The leader makes a service wait
 /// only for dependents that are stopping already.

@@ -1,16 +1,16 @@
 package skep.shell.service;
 
-import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.command.Command.Option.flag;
 
 import java.io.IOException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Console;
-import skep.shell.kit.Terminals;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command.Option;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.Terminals;
 
 /// Whether the command of `exec` or `run` gets the input and a terminal.
 ///

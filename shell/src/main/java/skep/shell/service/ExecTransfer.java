@@ -17,9 +17,9 @@ import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.UserError.PassedOnExit;
 import skep.model.ModelJson;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.RawTerminal;
+import skep.shell.command.CommandContext;
 import skep.shell.service.ServiceExec.ExecInput;
+import skep.shell.terminal.RawTerminal;
 
 /// A command's bytes over a transfer. Each method returns empty if the swarm cannot do that, as
 /// with nodes or managers of older versions; nothing has been started or printed then.

@@ -12,8 +12,8 @@ import skep.common.UserError;
 import skep.common.Wait;
 import skep.model.ServiceSpec;
 import skep.model.StatusTexts;
+import skep.shell.command.CommandContext;
 import skep.shell.ingress.FirewallWarnings;
-import skep.shell.kit.CommandContext;
 
 /// Waits until the host of services in place has closed or opened their published ports, because
 /// the next command of a script relies on that.

@@ -26,7 +26,7 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.project.stack.Stacks;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.shell.service.RunTable.RunCase;
 import skep.shell.service.RunTable.RunStep;
 import skep.shell.service.RunTable.RunVerb;

@@ -11,7 +11,7 @@ import skep.client.UnreachableException;
 import skep.model.ClusterObject;
 import skep.model.Service;
 import skep.model.Task;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 
 /// The jobs that `run` has left running when it lost its terminal or its connection.
 public final class LeftJobs {

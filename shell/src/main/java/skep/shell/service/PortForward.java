@@ -21,10 +21,10 @@ import skep.client.TransferStream;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 
 /// `skep forward`: listens on this machine's loopback address and carries each connection to a port
 /// of a task. The task is looked up for each connection, so a replaced one is followed.

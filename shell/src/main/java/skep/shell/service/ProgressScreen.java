@@ -5,9 +5,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import skep.core.deployments.RolloutJudge;
 import skep.model.Task.TaskState;
-import skep.shell.kit.Console;
-import skep.shell.kit.OutputFlags;
-import skep.shell.kit.RedrawnLines;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.RedrawnLines;
 import skep.view.ServiceHealth;
 import skep.view.TaskHealth;
 
@@ -29,7 +28,7 @@ public final class ProgressScreen {
   public ProgressScreen(Console console, boolean isQuiet) {
     this.console = console;
     this.isQuiet = isQuiet;
-    this.drawn = new RedrawnLines(console, isQuiet ? 0 : OutputFlags.width(console));
+    this.drawn = new RedrawnLines(console, isQuiet ? 0 : console.width());
   }
 
   /// @param verify the last line; empty: none yet

@@ -6,12 +6,12 @@ import skep.client.SavedLogs;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.ModelJson;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.SavedLogClient;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
+import skep.shell.logs.SavedLogClient;
 import skep.text.ByteSize;
 import skep.view.SafeText;
 

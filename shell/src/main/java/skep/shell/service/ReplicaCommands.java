@@ -16,15 +16,15 @@ import skep.model.RunState;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.project.rollout.AwaitedService;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.ClusterWaits;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.ForEachName;
-import skep.shell.kit.LiveTable;
-import skep.shell.kit.NamedContainer;
-import skep.shell.kit.TaskRows.TaskNames;
+import skep.shell.command.Arguments;
+import skep.shell.command.CommandContext;
+import skep.shell.names.ForEachName;
+import skep.shell.names.NamedContainer;
+import skep.shell.output.TaskRows.TaskNames;
 import skep.shell.service.RunTable.RunStep;
 import skep.shell.service.RunTable.RunVerb;
+import skep.shell.terminal.LiveTable;
+import skep.shell.waits.ClusterWaits;
 
 /// `service scale`, `restart`, `stop` and `start`, which change several services and then wait.
 final class ReplicaCommands {
@@ -74,12 +74,11 @@ final class ReplicaCommands {
       String participle,
       Function<CommandContext, Exit> command) {
     var result = String.join(", ", names) + (names.size() == 1 ? " was " : " were ") + participle;
-    return LiveTable.around(
-        context,
+    return context.withLiveTable(
         arguments,
         live -> {
           try {
-            return LiveTable.conclude(live, command.apply(live), result);
+            return LiveTable.conclude(live.console(), command.apply(live), result);
           } finally {
             live.console().table().ifPresent(LiveTable::keep);
           }

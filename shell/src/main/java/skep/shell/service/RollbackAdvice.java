@@ -7,7 +7,7 @@ import skep.client.ApiPath;
 import skep.common.UserError;
 import skep.model.Node;
 import skep.model.Service;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.shell.system.ProblemReader;
 import skep.view.ServiceHealth;
 

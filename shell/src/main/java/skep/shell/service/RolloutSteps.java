@@ -6,9 +6,9 @@ import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
 import skep.model.RolloutState;
 import skep.project.rollout.RolloutWatch.RolloutRow;
-import skep.shell.kit.Console;
-import skep.shell.kit.LiveTable.RowState;
-import skep.shell.kit.LiveTable.TableRow;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.LiveTable.RowState;
+import skep.shell.terminal.LiveTable.TableRow;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 

@@ -13,7 +13,7 @@ import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
 import skep.project.rollout.RolloutWatch;
 import skep.project.rollout.RolloutWatch.RolloutRow;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.view.RunningImages;
 import skep.view.SafeText;
 import skep.view.ScheduleText;

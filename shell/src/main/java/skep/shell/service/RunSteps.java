@@ -8,7 +8,7 @@ import skep.model.Service;
 import skep.model.ServiceMode;
 import skep.project.rollout.AwaitedService;
 import skep.project.stack.SpecJson;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.shell.service.RunTable.RunCase;
 import skep.shell.service.RunTable.RunStep;
 import skep.text.Value;

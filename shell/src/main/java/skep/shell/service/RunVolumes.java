@@ -15,7 +15,7 @@ import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeInfo.VolumeType;
 import skep.project.volume.VolumeClient;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.spec.DataMounts;
 import skep.text.JsonText;
 import skep.text.Value;

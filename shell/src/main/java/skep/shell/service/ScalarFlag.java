@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import skep.model.ContainerOption;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command.Option;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command.Option;
 import skep.spec.ServiceParts;
 import skep.text.Value;
 

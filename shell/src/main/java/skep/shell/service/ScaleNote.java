@@ -7,7 +7,7 @@ import skep.client.UnreachableException;
 import skep.common.UserError;
 import skep.model.Service;
 import skep.project.env.DeployedProject;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.spec.CommandChanges;
 
 /// Tells a person who has scaled a project's service that the next `up` will undo the change. It

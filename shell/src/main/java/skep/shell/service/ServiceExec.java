@@ -1,7 +1,7 @@
 package skep.shell.service;
 
-import static skep.shell.kit.Command.Option.many;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.many;
+import static skep.shell.command.Command.Option.value;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,13 +31,13 @@ import skep.common.UserError;
 import skep.common.UserError.PassedOnExit;
 import skep.model.ModelJson;
 import skep.model.Task;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Failure;
-import skep.shell.kit.RawTerminal;
-import skep.shell.kit.Terminals;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
+import skep.shell.command.Failure;
+import skep.shell.terminal.RawTerminal;
+import skep.shell.terminal.Terminals;
 
 /// `skep service exec`: runs a command in a task's container, wherever that is, and ends with the
 /// command's own exit code.

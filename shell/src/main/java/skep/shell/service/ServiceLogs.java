@@ -2,8 +2,8 @@ package skep.shell.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.groupingBy;
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.value;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,17 +21,17 @@ import skep.common.UserError;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Failure;
-import skep.shell.kit.MergedLog;
-import skep.shell.kit.OutputFlags;
-import skep.shell.kit.ProjectScope;
-import skep.shell.kit.SavedLogClient;
-import skep.shell.kit.TaskRows.TaskNames;
-import skep.shell.kit.Terminals;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
+import skep.shell.command.Failure;
+import skep.shell.command.ProjectScope;
+import skep.shell.logs.MergedLog;
+import skep.shell.logs.SavedLogClient;
+import skep.shell.output.OutputFlags;
+import skep.shell.output.TaskRows.TaskNames;
+import skep.shell.terminal.Terminals;
 import skep.view.SafeText;
 
 /// `skep service logs`: what all tasks of some services wrote, in the order of time.

@@ -1,14 +1,14 @@
 package skep.shell.service;
 
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.many;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.many;
+import static skep.shell.command.Command.Option.value;
 
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.OutputFlags;
+import skep.shell.command.Command.Option;
+import skep.shell.output.OutputFlags;
 
 /// The flags of `service create` and `service update`.
 final class ServiceOptions {

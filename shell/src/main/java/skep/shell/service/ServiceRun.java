@@ -1,9 +1,9 @@
 package skep.shell.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.many;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.many;
+import static skep.shell.command.Command.Option.value;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,11 +39,11 @@ import skep.model.Task.TaskState;
 import skep.project.image.RegistryAuth;
 import skep.project.stack.AddressFamilies;
 import skep.project.stack.SpecJson;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.text.ImageName;
 import skep.text.JsonText;
 import skep.text.ShellWords;

@@ -8,7 +8,7 @@ import skep.common.SpecUpdate;
 import skep.model.ModelJson;
 import skep.model.Service;
 import skep.project.rollout.AwaitedService;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.text.JsonText;
 import skep.text.Value;
 

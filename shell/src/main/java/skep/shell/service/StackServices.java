@@ -5,8 +5,8 @@ import java.util.List;
 import skep.client.ApiException;
 import skep.common.Exit;
 import skep.model.Service;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Failure;
+import skep.shell.command.CommandContext;
+import skep.shell.command.Failure;
 import skep.view.NaturalOrder;
 
 /// Lets commands that show services take the name of a stack.

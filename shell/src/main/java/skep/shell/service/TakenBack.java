@@ -17,7 +17,7 @@ import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
 import skep.project.stack.Stacks;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 

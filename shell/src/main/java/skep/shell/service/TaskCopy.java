@@ -1,7 +1,7 @@
 package skep.shell.service;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.command.Command.Option.flag;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -19,10 +19,10 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
 import skep.model.ModelJson;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.service.CopyPath.Found;
 import skep.tree.TarPacker;
 import skep.tree.TarUnpacker;

@@ -14,9 +14,9 @@ import skep.model.ComposeLabels;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.project.stack.Stacks;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Failure;
-import skep.shell.kit.TaskRows.TaskNames;
+import skep.shell.command.CommandContext;
+import skep.shell.command.Failure;
+import skep.shell.output.TaskRows.TaskNames;
 
 /// The task that a command works in.
 ///

@@ -6,7 +6,7 @@ import skep.common.UserError;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.model.Service;
 import skep.project.up.EditedFiles;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.shell.names.CurrentProject;
 
 /// Names the edited files that `skep restart` leaves here, when it runs in the project's directory.

@@ -19,9 +19,9 @@ import skep.compose.ComposeProject.Source;
 import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
 import skep.project.stack.FileFaults;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command.Option;
+import skep.shell.command.CommandContext;
 
 /// Flags that name compose files, and the reader of these files. Warnings go to stderr.
 public final class ComposeFlags {

@@ -1,6 +1,6 @@
 package skep.shell.stack;
 
-import static skep.shell.kit.Command.Option.flag;
+import static skep.shell.command.Command.Option.flag;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -20,22 +20,22 @@ import skep.project.rollout.AwaitedService;
 import skep.project.rollout.RolloutWatch;
 import skep.project.stack.FileFaults;
 import skep.project.stack.Stacks;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
+import skep.shell.command.CommandResult;
+import skep.shell.command.Confirmation;
 import skep.shell.format.Listing;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.ClusterWaits;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.CommandResult;
-import skep.shell.kit.Confirmation;
-import skep.shell.kit.ForEachName;
-import skep.shell.kit.LiveTable;
-import skep.shell.kit.OutputFlags;
-import skep.shell.kit.TaskRows;
+import skep.shell.names.ForEachName;
+import skep.shell.output.OutputFlags;
+import skep.shell.output.TaskRows;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.service.RevisionCommands;
 import skep.shell.service.ServiceCommands.ServiceRows;
+import skep.shell.terminal.LiveTable;
+import skep.shell.waits.ClusterWaits;
 import skep.text.ClosestWord;
 import skep.text.Value;
 import skep.text.YamlText;
@@ -204,8 +204,8 @@ public final class StackCommands {
 
   private static Exit runRollback(CommandContext context, Arguments arguments) {
     var result = arguments.positional(0) + " was rolled back";
-    return LiveTable.around(
-        context, arguments, live -> LiveTable.conclude(live, rollBack(live, arguments), result));
+    return context.withLiveTable(
+        arguments, live -> LiveTable.conclude(live.console(), rollBack(live, arguments), result));
   }
 
   private static Exit rollBack(CommandContext context, Arguments arguments) {

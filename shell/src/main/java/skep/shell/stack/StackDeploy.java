@@ -19,12 +19,11 @@ import skep.project.image.ImagePins.Resolve;
 import skep.project.rollout.AwaitedService;
 import skep.project.stack.Stacks;
 import skep.project.up.StackUpdate;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command.Option;
+import skep.shell.command.CommandContext;
 import skep.shell.format.TextTable;
 import skep.shell.ingress.FirewallWarnings;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.OutputFlags;
 import skep.view.DifferenceText;
 import skep.view.ServiceHealth.ServiceState;
 
@@ -212,6 +211,6 @@ public final class StackDeploy {
       lines.row(change.action().toLowerCase(Locale.ROOT), change.kind(), change.name(), first);
       details.stream().skip(1).forEach(more -> lines.row("", "", "", more));
     }
-    context.console().out().print(lines.fitted(OutputFlags.width(context.console())));
+    context.console().out().print(lines.fitted(context.console().width()));
   }
 }

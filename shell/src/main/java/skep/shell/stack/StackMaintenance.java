@@ -7,8 +7,8 @@ import java.util.function.Function;
 import skep.client.ApiException;
 import skep.client.MaintenanceInfo;
 import skep.model.Maintenance.MaintenanceScope;
+import skep.shell.command.CommandContext;
 import skep.shell.format.Listing;
-import skep.shell.kit.CommandContext;
 
 /// The maintenance of stacks, for commands that are about something else.
 public record StackMaintenance(List<MaintenanceInfo> all) {

@@ -16,8 +16,8 @@ import skep.model.Volume;
 import skep.project.stack.StackWrite;
 import skep.project.up.OlderNodes;
 import skep.project.up.StepExecutor;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.Arguments;
+import skep.shell.command.CommandContext;
 import skep.shell.service.ConvergenceWait;
 import skep.text.Value;
 

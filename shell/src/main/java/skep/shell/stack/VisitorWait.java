@@ -13,10 +13,10 @@ import skep.model.Comparison;
 import skep.model.Deployment;
 import skep.model.Deployment.ServiceRollout;
 import skep.model.UrlCheck;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.LiveTable.RowState;
-import skep.shell.kit.LiveTable.TableRow;
+import skep.shell.command.CommandContext;
 import skep.shell.service.RolloutText;
+import skep.shell.terminal.LiveTable.RowState;
+import skep.shell.terminal.LiveTable.TableRow;
 import skep.view.SafeText;
 
 /// The part of a [StackWait] that concerns the visitors: the leader's comparisons and its check of

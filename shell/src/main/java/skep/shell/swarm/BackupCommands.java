@@ -1,6 +1,6 @@
 package skep.shell.swarm;
 
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.value;
 
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -32,12 +32,12 @@ import skep.common.UserError.FileTrouble;
 import skep.model.Backup;
 import skep.model.Limits;
 import skep.model.ModelJson;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.format.HumanTime;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
 import skep.shell.volume.BackupFlags;
 import skep.spec.BackupOptions;
 import skep.text.ByteSize;

@@ -1,6 +1,6 @@
 package skep.shell.swarm;
 
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.value;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,9 +11,9 @@ import skep.model.Cluster;
 import skep.model.ClusterSpec.AcmeConfig;
 import skep.model.ClusterSpec.ExternalAccount;
 import skep.model.ModelJson;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command.Option;
+import skep.shell.command.CommandContext;
 import skep.text.JsonText;
 import skep.text.Value;
 

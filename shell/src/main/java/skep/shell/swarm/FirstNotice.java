@@ -6,7 +6,7 @@ import skep.client.SwarmStatus;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.Wait;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.view.ProblemKind;
 
 /// Waits until a webhook that was just set has received its first notice.

@@ -18,7 +18,7 @@ import skep.client.VolumeBackups.BackupSnapshot;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.VolumeBackup;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.shell.volume.SnapshotChoice;
 import skep.text.JsonText;
 import skep.text.Value;

@@ -1,16 +1,16 @@
 package skep.shell.swarm;
 
-import static skep.shell.kit.Command.Option.many;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.many;
+import static skep.shell.command.Command.Option.value;
 
 import skep.client.ApiPath;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.Cluster;
 import skep.model.ModelJson;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command.Option;
+import skep.shell.command.CommandContext;
 import skep.text.JsonText;
 
 /// The flags of `swarm update` that change the address pool.

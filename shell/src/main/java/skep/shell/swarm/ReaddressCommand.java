@@ -1,17 +1,17 @@
 package skep.shell.swarm;
 
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.many;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.many;
+import static skep.shell.command.Command.Option.value;
 
 import skep.client.ApiPath;
 import skep.client.ReaddressRequest;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.ModelJson;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.CommandContext;
 
 /// `skep swarm readdress`: for changes of addresses that a node cannot find out by itself.
 final class ReaddressCommand {

@@ -1,6 +1,6 @@
 package skep.shell.swarm;
 
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.value;
 
 import java.time.Duration;
 import java.util.List;
@@ -18,13 +18,13 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.model.ModelJson;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
+import skep.shell.command.Confirmation;
 import skep.shell.format.TextTable;
 import skep.shell.format.TextTable.Lines;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Confirmation;
 import skep.view.Problem;
 
 /// `skep swarm recover` and `skep swarm transfer-leader`: what can be done about a group of

@@ -14,7 +14,7 @@ import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.VolumeBackup;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.shell.volume.BackupFlags;
 import skep.spec.BackupOptions;
 import skep.text.ByteSize;

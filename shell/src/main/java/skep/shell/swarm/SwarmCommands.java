@@ -1,8 +1,8 @@
 package skep.shell.swarm;
 
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.many;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.many;
+import static skep.shell.command.Command.Option.value;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -19,16 +19,16 @@ import skep.common.UserError;
 import skep.model.AddressPool;
 import skep.model.Cluster.JoinTokens;
 import skep.model.Node.ManagerStatus;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
+import skep.shell.command.CommandContext.DaemonStarter;
+import skep.shell.command.Confirmation;
 import skep.shell.ingress.IngressCommands.IngressSettings;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.CommandContext.DaemonStarter;
-import skep.shell.kit.Confirmation;
-import skep.shell.kit.OutputFlags;
 import skep.shell.node.RoleChange;
+import skep.shell.output.OutputFlags;
 import skep.text.JsonText;
 import skep.text.Value;
 

@@ -1,7 +1,7 @@
 package skep.shell.swarm;
 
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.value;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,14 +27,14 @@ import skep.model.Node.NodeState;
 import skep.model.NodeDescription.TlsInfo;
 import skep.model.Service;
 import skep.model.SocketAccess;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.CommandContext;
+import skep.shell.help.HelpText;
 import skep.shell.ingress.IngressCommands.IngressSettings;
 import skep.shell.ingress.ProxyFlags;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Console.Keyboard;
-import skep.shell.kit.HelpText;
+import skep.shell.terminal.Console.Keyboard;
 import skep.text.GoDuration;
 import skep.text.Value;
 

@@ -1,7 +1,7 @@
 package skep.shell.system;
 
-import static skep.shell.kit.Command.Option.value;
-import static skep.shell.kit.ProjectScope.admits;
+import static skep.shell.command.Command.Option.value;
+import static skep.shell.command.ProjectScope.admits;
 
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -16,15 +16,15 @@ import skep.common.Exit;
 import skep.common.NewerManagers;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.Author;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
+import skep.shell.command.ProjectScope;
 import skep.shell.flags.TimeFlag;
 import skep.shell.format.Listing;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.OutputFlags;
-import skep.shell.kit.ProjectScope;
 import skep.shell.names.ShortNames;
+import skep.shell.output.OutputFlags;
 import skep.view.DisplayWidth;
 import skep.view.HistoryText;
 import skep.view.SafeText;
@@ -123,7 +123,7 @@ public record ChangesCommand(CommandContext context, Arguments arguments) {
             .wide("Login", author(Author::login))
             .wide("Via", author(Author::node))
             .wide("Person", author(author -> author.person().orElse("")));
-    int width = OutputFlags.width(context.console());
+    int width = context.console().width();
     if (width == 0
         || !arguments.text("--format").isEmpty()
         || listing

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import skep.base.Failures;
 import skep.common.UserError;
-import skep.shell.kit.CommandContext.DaemonStarter;
+import skep.shell.command.CommandContext.DaemonStarter;
 
 /// This host's daemon as a service: where systemd runs, its unit starts the daemon, now and at
 /// boot. Anywhere else the daemon is a detached process.

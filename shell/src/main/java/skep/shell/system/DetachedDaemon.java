@@ -22,7 +22,7 @@ import skep.common.Api;
 import skep.common.Exit;
 import skep.common.Pacer;
 import skep.common.UserError;
-import skep.shell.kit.CommandContext.DaemonStarter;
+import skep.shell.command.CommandContext.DaemonStarter;
 
 /// Starts `skep daemon` through the launcher, with the same Java and jar. It gets a session of its
 /// own, so that neither the terminal's interrupt nor its end reaches it.

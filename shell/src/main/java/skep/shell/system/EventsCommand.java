@@ -1,8 +1,8 @@
 package skep.shell.system;
 
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.many;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.many;
+import static skep.shell.command.Command.Option.value;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -26,10 +26,10 @@ import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Volume;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.CommandContext;
 import skep.shell.flags.TimeFlag;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.CommandContext;
 import skep.template.Template;
 import skep.text.JsonText;
 import skep.text.Value;

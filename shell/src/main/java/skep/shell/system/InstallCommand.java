@@ -20,13 +20,12 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
 import skep.shell.bootstrap.ProgramJar;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.CommandContext;
+import skep.shell.command.CommandTable;
 import skep.shell.docs.GeneratedDocs;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.CommandTable;
-import skep.shell.kit.Shell;
 
 /// `skep install`: puts this program where shells and man find it and its parts.
 final class InstallCommand {
@@ -170,7 +169,7 @@ final class InstallCommand {
   private static Map<String, String> texts(Path prefix, CommandTable table) {
     var texts = new TreeMap<String, String>();
     texts.put("bin/skep", launcher(prefix));
-    GeneratedDocs.of(table, Shell.GLOBALS)
+    GeneratedDocs.of(table, CommandTable.GLOBALS)
         .forEach(
             (file, text) ->
                 texts.put(

@@ -22,7 +22,7 @@ import skep.model.Task;
 import skep.model.VolumeInfo;
 import skep.project.stack.Stacks;
 import skep.project.volume.VolumeClient;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.view.Problem;
 import skep.view.ServiceHealth;
 import skep.watch.Diagnosis;

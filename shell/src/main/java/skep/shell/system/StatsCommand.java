@@ -1,7 +1,7 @@
 package skep.shell.system;
 
-import static skep.shell.kit.Command.Option.value;
-import static skep.shell.kit.ProjectScope.admits;
+import static skep.shell.command.Command.Option.value;
+import static skep.shell.command.ProjectScope.admits;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -25,16 +25,16 @@ import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.SeriesKind;
 import skep.model.Service;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
+import skep.shell.command.ProjectScope;
 import skep.shell.flags.TimeFlag;
 import skep.shell.format.Listing;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.OutputFlags;
-import skep.shell.kit.ProjectScope;
-import skep.shell.kit.Terminals;
 import skep.shell.names.ShortNames;
+import skep.shell.output.OutputFlags;
+import skep.shell.terminal.Terminals;
 import skep.text.ClosestWord;
 import skep.text.JsonText;
 import skep.view.Plot;
@@ -258,7 +258,7 @@ public record StatsCommand(CommandContext context, Arguments arguments) {
     }
     var peakTime = history.since().plus(history.step().multipliedBy(values.indexOf(peak)));
     var console = context.console();
-    int width = OutputFlags.width(console);
+    int width = console.width();
     context.line("");
     context.line(
         "%s of %s, %s %s at %s"

@@ -12,18 +12,17 @@ import skep.common.UserError;
 import skep.model.ClusterSpec;
 import skep.model.ClusterSpec.IngressConfig;
 import skep.model.ModelJson;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
+import skep.shell.command.CommandTable;
 import skep.shell.docs.BashCompletion;
 import skep.shell.docs.FishCompletion;
 import skep.shell.docs.ZshCompletion;
 import skep.shell.format.TextTable.Lines;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.CommandTable;
-import skep.shell.kit.OutputFlags;
-import skep.shell.kit.Shell;
+import skep.shell.output.OutputFlags;
 import skep.shell.swarm.SwarmStatusCommand;
 import skep.text.ByteSize;
 import skep.text.GoDuration;
@@ -79,9 +78,9 @@ public final class SystemCommands {
       CommandContext context, Arguments arguments, CommandTable table) {
     var script =
         switch (arguments.positional(0)) {
-          case "bash" -> BashCompletion.of(table, Shell.GLOBALS);
-          case "zsh" -> ZshCompletion.of(table, Shell.GLOBALS);
-          case "fish" -> FishCompletion.of(table, Shell.GLOBALS);
+          case "bash" -> BashCompletion.of(table, CommandTable.GLOBALS);
+          case "zsh" -> ZshCompletion.of(table, CommandTable.GLOBALS);
+          case "fish" -> FishCompletion.of(table, CommandTable.GLOBALS);
           case String other ->
               throw UserError.usage("unknown shell " + other, "use bash, zsh or fish");
         };

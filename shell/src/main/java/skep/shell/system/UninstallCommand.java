@@ -15,11 +15,11 @@ import skep.base.Subprocess;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Confirmation;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.CommandContext;
+import skep.shell.command.Confirmation;
 
 /// `skep uninstall`: removes skep from the operator's machine. It contacts no daemon and no host.
 final class UninstallCommand {

@@ -23,14 +23,14 @@ import skep.core.access.PublicKeys;
 import skep.model.ModelJson;
 import skep.model.User;
 import skep.model.UserKey;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.shell.format.Listing;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.ForEachName;
-import skep.shell.kit.OutputFlags;
+import skep.shell.names.ForEachName;
+import skep.shell.output.OutputFlags;
 import skep.text.TextFile;
 
 /// `skep user ...`: users, their keys and their grants.

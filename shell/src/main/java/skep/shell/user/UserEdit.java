@@ -13,8 +13,8 @@ import skep.model.User;
 import skep.model.User.UserRole;
 import skep.model.UserGrants;
 import skep.model.UserKey;
+import skep.shell.command.Arguments;
 import skep.shell.flags.TimeFlag;
-import skep.shell.kit.Arguments;
 
 /// What the flags of `skep user add` make of a user. A flag that is left out changes nothing. Pure.
 ///

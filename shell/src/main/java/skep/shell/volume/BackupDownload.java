@@ -16,7 +16,7 @@ import skep.base.ProcessDirectory;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 
 /// Writes a backup to stdout, or to a file that gets its name only when it is complete.
 ///

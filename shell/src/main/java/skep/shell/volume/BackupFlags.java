@@ -1,6 +1,6 @@
 package skep.shell.volume;
 
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.value;
 
 import java.util.Comparator;
 import java.util.List;
@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import skep.common.UserError;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command.Option;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command.Option;
 import skep.spec.BackupOptions;
 
 /// The flags that the commands about backups share.

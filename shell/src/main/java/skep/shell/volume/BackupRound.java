@@ -18,8 +18,8 @@ import skep.common.UserError;
 import skep.model.BackupResult;
 import skep.model.VolumeInfo;
 import skep.project.volume.BackupClient;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Failure;
+import skep.shell.command.CommandContext;
+import skep.shell.command.Failure;
 import skep.text.Value;
 
 /// Backs up and verifies several volumes, one after the other. A failure is shown at once, and does

@@ -10,8 +10,8 @@ import skep.model.VolumeInfo.VolumeType;
 import skep.model.VolumeMove;
 import skep.project.volume.MoveWait;
 import skep.project.volume.VolumeClient;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.Command.Option;
+import skep.shell.command.CommandContext;
 import skep.view.NodeData;
 
 /// Moves all volumes off a node before it is drained. The node stays active meanwhile, so a command

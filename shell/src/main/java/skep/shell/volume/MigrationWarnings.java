@@ -9,7 +9,7 @@ import skep.model.ComposeOrder;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 
 /// Tells that data comes back from before the last run of a migration.
 final class MigrationWarnings {

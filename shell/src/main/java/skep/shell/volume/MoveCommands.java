@@ -1,7 +1,7 @@
 package skep.shell.volume;
 
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.value;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -18,12 +18,12 @@ import skep.model.VolumeMove;
 import skep.project.volume.MoveWait;
 import skep.project.volume.RepositoryClient;
 import skep.project.volume.VolumeClient;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Confirmation;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Option;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
+import skep.shell.command.Confirmation;
 import skep.view.DivergedText;
 import skep.view.StandbyText;
 import skep.view.VolumeText;

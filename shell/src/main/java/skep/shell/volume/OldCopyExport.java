@@ -19,9 +19,9 @@ import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.project.volume.BackupClient;
 import skep.project.volume.VolumeClient;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command.Option;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command.Option;
+import skep.shell.command.CommandContext;
 import skep.spec.BackupOptions;
 import skep.text.ByteSize;
 

@@ -9,8 +9,8 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.BackupRetention;
 import skep.project.volume.SnapshotDoubt;
-import skep.shell.kit.Console;
-import skep.shell.kit.ConsoleInterface;
+import skep.shell.command.ConsoleInterface;
+import skep.shell.terminal.Console;
 
 /// Chooses the snapshot to restore. Staging and production often share a repository and their
 /// volumes' names, so "the newest" is a choice only while one swarm has made all of them, and

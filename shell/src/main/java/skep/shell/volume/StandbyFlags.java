@@ -6,8 +6,8 @@ import java.util.TreeMap;
 import skep.common.UserError;
 import skep.model.StandbyPolicy;
 import skep.project.volume.VolumeClient;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.Arguments;
+import skep.shell.command.CommandContext;
 import skep.view.StandbyText;
 
 /// `--standby` and `--max-pause` of `skep volume update`.

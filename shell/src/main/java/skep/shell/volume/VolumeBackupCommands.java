@@ -1,7 +1,7 @@
 package skep.shell.volume;
 
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.value;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,13 +27,13 @@ import skep.model.ModelJson;
 import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupSource;
 import skep.project.volume.BackupClient;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
+import skep.shell.command.Confirmation;
 import skep.shell.format.Listing;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Confirmation;
-import skep.shell.kit.OutputFlags;
+import skep.shell.output.OutputFlags;
 import skep.spec.BackupOptions;
 import skep.spec.ProjectVolume;
 import skep.view.BackupText;

@@ -1,8 +1,8 @@
 package skep.shell.volume;
 
-import static skep.shell.kit.Command.Option.flag;
-import static skep.shell.kit.Command.Option.many;
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.many;
+import static skep.shell.command.Command.Option.value;
 
 import java.util.List;
 import java.util.SortedMap;
@@ -22,14 +22,14 @@ import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeInfo.VolumeType;
 import skep.project.volume.VolumeClient;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
+import skep.shell.command.Confirmation;
 import skep.shell.flags.Environment;
 import skep.shell.format.Listing;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Confirmation;
-import skep.shell.kit.OutputFlags;
+import skep.shell.output.OutputFlags;
 import skep.text.JsonText;
 import skep.view.BackupText;
 import skep.view.DivergedText;

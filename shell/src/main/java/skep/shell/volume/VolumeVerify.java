@@ -1,6 +1,6 @@
 package skep.shell.volume;
 
-import static skep.shell.kit.Command.Option.value;
+import static skep.shell.command.Command.Option.value;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,10 +12,10 @@ import skep.common.UserError;
 import skep.model.BackupPlan;
 import skep.model.BackupVerification;
 import skep.project.volume.BackupClient;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.Command.Positionals;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
 import skep.spec.BackupOptions;
 import skep.view.BackupText;
 import skep.view.SafeText;

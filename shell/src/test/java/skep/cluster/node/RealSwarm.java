@@ -23,7 +23,7 @@ import skep.cluster.node.process.IngressRuntime;
 import skep.cluster.node.state.NodeSettings;
 import skep.common.Api;
 import skep.shell.Run;
-import skep.shell.kit.SystemPacer;
+import skep.shell.waits.SystemPacer;
 
 /// Real daemons in real time, with Raft, TLS and the proxy: the leader `node1`, the worker `node2`,
 /// and the manager `node3`, which takes the commands and serves the published ports.

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import skep.cluster.sim.SimProject.Release;
 import skep.shell.Operator;
 import skep.shell.Operator.Screen;
-import skep.shell.kit.Console.Keyboard;
+import skep.shell.terminal.Console.Keyboard;
 
 /// Runs the real commands of the users of the project `shop`, who agree to every question.
 final class ShopShell {

@@ -6,13 +6,13 @@ import java.util.Map;
 import skep.common.Api;
 import skep.common.Pacer;
 import skep.shell.Commands;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.CommandContext.NodeEntry;
-import skep.shell.kit.CommandTable;
-import skep.shell.kit.Console;
-import skep.shell.kit.Shell;
+import skep.shell.command.CommandContext;
+import skep.shell.command.CommandContext.NodeEntry;
+import skep.shell.command.CommandTable;
+import skep.shell.dispatch.Shell;
 import skep.shell.names.ProjectFinder;
 import skep.shell.names.ShortNames;
+import skep.shell.terminal.Console;
 import skep.text.ShellWords;
 
 /// Runs a real command over a [SimConnection].

@@ -24,7 +24,7 @@ import skep.common.UserError;
 import skep.shell.ClientApi;
 import skep.shell.Run;
 import skep.shell.bootstrap.ClusterSwarm.Shape;
-import skep.shell.kit.ClusterWaits;
+import skep.shell.waits.ClusterWaits;
 
 /// What the commands do and say about a cluster, one case for each rule.
 @SuppressWarnings("NullAway.Init") // set at the start of each test

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import skep.shell.FakePacer;
 import skep.shell.bootstrap.RunLines.Detail;
-import skep.shell.kit.Console;
+import skep.shell.terminal.Console;
 
 class RunLinesTest {
   private static final Map<String, String> NAMES = Map.of("m1", "web", "n2", "store");

@@ -15,8 +15,8 @@ import skep.bootstrap.inventory.InventoryText;
 import skep.common.UserDirectories;
 import skep.shell.FakeApi;
 import skep.shell.Run;
+import skep.shell.command.Arguments;
 import skep.shell.context.Contexts;
-import skep.shell.kit.Arguments;
 
 /// Which saved swarm and settings a bootstrap command uses. The hosts are closed loopback ports.
 class SavedSwarmTest {

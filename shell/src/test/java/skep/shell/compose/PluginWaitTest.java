@@ -11,8 +11,8 @@ import skep.client.ApiClient;
 import skep.client.UnreachableException;
 import skep.shell.FakeApi;
 import skep.shell.Run;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.CommandContext.DaemonStarter;
+import skep.shell.command.CommandContext;
+import skep.shell.command.CommandContext.DaemonStarter;
 
 /// What `docker compose` waits for, and for how long.
 final class PluginWaitTest {

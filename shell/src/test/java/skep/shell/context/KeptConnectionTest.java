@@ -39,7 +39,7 @@ import skep.shell.FakeDaemon;
 import skep.shell.Run;
 import skep.shell.context.Contexts.Context;
 import skep.shell.context.Contexts.Way;
-import skep.shell.kit.Console;
+import skep.shell.terminal.Console;
 
 /// Commands and a keeper in one process, with a login that leads to a local daemon.
 @Timeout(60)

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.common.UserDirectories;
 import skep.shell.FakeDaemon;
-import skep.shell.kit.Console;
+import skep.shell.terminal.Console;
 
 /// A context that bootstrap wrote for the manager `m` and the workers `a` and `b`.
 final class ManagerChoiceTest {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.shell.FakeDaemon;
-import skep.shell.kit.Console;
+import skep.shell.terminal.Console;
 
 /// A context of three managers, of which the first is dead.
 final class RemoteDaemonTest {

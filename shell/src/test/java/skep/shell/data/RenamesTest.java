@@ -23,7 +23,7 @@ import skep.model.VolumeInfo;
 import skep.project.data.ProjectName;
 import skep.project.data.VolumeCensus;
 import skep.shell.Run;
-import skep.shell.kit.Arguments;
+import skep.shell.command.Arguments;
 import skep.shell.project.UpCommand;
 import skep.shell.stack.ComposeFlags;
 

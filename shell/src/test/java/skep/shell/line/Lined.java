@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import skep.shell.CommandsForTests;
-import skep.shell.kit.Console;
-import skep.shell.kit.Console.Keyboard;
 import skep.shell.line.LineShell.CommandRunner;
 import skep.shell.line.LineShell.LocalShell;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.Console.Keyboard;
 
 /// A line shell over commands that print their words. `fail N` ends with code N, `note` keeps its
 /// words, `endless` prints until nobody reads.

@@ -25,11 +25,10 @@ import skep.common.Exit;
 import skep.shell.Commands;
 import skep.shell.FakeApi;
 import skep.shell.Run;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Command;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.CommandTable;
-import skep.shell.kit.Shell;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.CommandContext;
+import skep.shell.command.CommandTable;
 import skep.shell.line.Completer;
 import skep.shell.line.Names;
 import skep.shell.names.NameSlots.NameForm;
@@ -160,7 +159,7 @@ final class ShortNamesTest {
   void tab_offers_short_names_where_they_are_accepted() {
     var one = new LinkedHashMap<>(Map.of("shop_web", ""));
     var names = new Names(_ -> one).withProject(() -> Optional.of("shop"));
-    var completer = new Completer(TABLE, Shell.GLOBALS, new LinkedHashMap<>());
+    var completer = new Completer(TABLE, CommandTable.GLOBALS, new LinkedHashMap<>());
     for (var command : takingNames()) {
       assertThat(completer.complete(command.path(), "w", names).isEmpty())
           .as(command.fullName())

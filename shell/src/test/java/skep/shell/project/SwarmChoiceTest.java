@@ -15,9 +15,9 @@ import skep.client.VolumeBackups.BackupSnapshot;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.project.restore.SwarmChoice;
-import skep.shell.kit.Console;
-import skep.shell.kit.Console.Keyboard;
-import skep.shell.kit.ConsoleInterface;
+import skep.shell.command.ConsoleInterface;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.Console.Keyboard;
 
 final class SwarmChoiceTest {
   @Test

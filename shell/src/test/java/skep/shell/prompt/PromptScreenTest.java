@@ -29,12 +29,13 @@ import skep.shell.FakeDaemon;
 import skep.shell.SampleSwarm;
 import skep.shell.Views;
 import skep.shell.context.ConnectionConsole;
-import skep.shell.kit.Console;
 import skep.shell.line.Completer;
 import skep.shell.line.Names;
 import skep.shell.line.ProcessShell;
 import skep.shell.prompt.Repl.ReplParts;
 import skep.shell.prompt.SwarmConnection.Swarms;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.Editor;
 import skep.watch.SwarmView;
 
 class PromptScreenTest {

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.shell.CommandsForTests;
 import skep.shell.line.InputLine;
 import skep.shell.prompt.WordKinds.WordKind;
+import skep.shell.terminal.SharedTerminal;
 
 class ReplTest {
   @TempDir Path directory;

@@ -21,12 +21,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 import skep.base.Directories;
 import skep.shell.CommandsForTests;
 import skep.shell.SampleSwarm;
-import skep.shell.kit.Command;
-import skep.shell.kit.Console;
-import skep.shell.kit.Console.Keyboard;
+import skep.shell.command.Command;
 import skep.shell.line.LineShell;
 import skep.shell.line.LineShell.LocalShell;
 import skep.shell.line.ProcessShell;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.Console.Keyboard;
 import skep.text.ShellWords;
 
 /// Three faces, one output: every command's help and examples print the same bytes as one command,

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,11 +14,12 @@ import skep.client.ApiClient;
 import skep.shell.CommandsForTests;
 import skep.shell.SampleSwarm;
 import skep.shell.context.ConnectionConsole;
-import skep.shell.kit.Console;
 import skep.shell.line.LineShell.LocalShell;
 import skep.shell.line.ProcessShell;
 import skep.shell.prompt.Repl.ReplParts;
 import skep.shell.prompt.SwarmConnection.Swarms;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.TestTerminals;
 
 /// A shell at a terminal without any abilities, whose keys were all pressed before.
 ///
@@ -36,10 +36,7 @@ record Typed(int exit, String screen) {
     try (var terminal =
             new DumbTerminal(
                 "test", "dumb", new ByteArrayInputStream(keys.getBytes(UTF_8)), screen, UTF_8);
-        var repl =
-            new Repl(
-                parts(state, local),
-                new SharedTerminal(terminal, TtyState.UNKNOWN, InputStream.nullInputStream()))) {
+        var repl = new Repl(parts(state, local), TestTerminals.shared(terminal))) {
       int exit = repl.loop();
       terminal.flush();
       return new Typed(exit, screen.toString(UTF_8));

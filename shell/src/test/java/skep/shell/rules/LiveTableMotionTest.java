@@ -16,12 +16,11 @@ import skep.base.testing.Await;
 import skep.common.Exit;
 import skep.shell.FakeApi;
 import skep.shell.Run;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.CommandContext;
-import skep.shell.kit.Console;
-import skep.shell.kit.LiveTable;
-import skep.shell.kit.SystemPacer.InterruptiblePacer;
+import skep.shell.command.Arguments;
+import skep.shell.command.CommandContext;
 import skep.shell.stack.StackCommands;
+import skep.shell.terminal.Console;
+import skep.shell.waits.SystemPacer.InterruptiblePacer;
 
 /// The live table moves by itself, and draws over nothing that others print.
 final class LiveTableMotionTest implements Console.Keyboard {
@@ -34,14 +33,14 @@ final class LiveTableMotionTest implements Console.Keyboard {
   private void whileSending(Consumer<CommandContext> work) {
     var pacer = new InterruptiblePacer(() -> now, () -> ZoneOffset.UTC);
     var api = new FakeApi();
-    LiveTable.around(
-        new CommandContext(console, api, pacer, () -> {}, Run.of(api, "help"), () -> "1.2.3"),
-        new Arguments(StackCommands.rollback(), Map.of(), List.of()),
-        live -> {
-          live.ui().step("shop_web", "sending", "");
-          work.accept(live);
-          return Exit.OK;
-        });
+    new CommandContext(console, api, pacer, () -> {}, Run.of(api, "help"), () -> "1.2.3")
+        .withLiveTable(
+            new Arguments(StackCommands.rollback(), Map.of(), List.of()),
+            live -> {
+              live.ui().step("shop_web", "sending", "");
+              work.accept(live);
+              return Exit.OK;
+            });
   }
 
   @Test

@@ -29,7 +29,7 @@ import skep.shell.Operator;
 import skep.shell.Operator.End;
 import skep.shell.Operator.Screen;
 import skep.shell.Run;
-import skep.shell.kit.CommandContext;
+import skep.shell.command.CommandContext;
 import skep.shell.system.ProblemReader;
 import skep.view.Problem;
 import skep.view.ProblemKind;

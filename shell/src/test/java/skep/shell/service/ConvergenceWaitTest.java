@@ -11,7 +11,7 @@ import java.util.StringJoiner;
 import org.junit.jupiter.api.Test;
 import skep.shell.FakeApi;
 import skep.shell.Run;
-import skep.shell.kit.Console;
+import skep.shell.terminal.Console;
 import skep.text.JsonText;
 
 class ConvergenceWaitTest {

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.shell.kit.Arguments;
-import skep.shell.kit.Console;
+import skep.shell.command.Arguments;
+import skep.shell.terminal.Console;
 
 /// When `exec` and `run` send input, open a terminal, and warn.
 final class ExecStreamsTest {

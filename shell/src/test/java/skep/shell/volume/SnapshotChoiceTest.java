@@ -19,8 +19,8 @@ import skep.client.VolumeBackups.BackupSnapshot;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.BackupRetention;
-import skep.shell.kit.Console;
-import skep.shell.kit.Console.Keyboard;
+import skep.shell.terminal.Console;
+import skep.shell.terminal.Console.Keyboard;
 
 class SnapshotChoiceTest {
   private static final BackupSnapshot OLD = snapshot("a1", "db", "production");

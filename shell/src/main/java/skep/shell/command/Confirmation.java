@@ -1,0 +1,92 @@
+package skep.shell.command;
+
+import static skep.shell.command.Command.Option.flag;
+import static skep.shell.command.Command.Option.value;
+
+import java.util.List;
+import java.util.function.Predicate;
+import skep.common.Exit;
+import skep.common.UserError;
+import skep.project.origin.OriginOptions;
+import skep.shell.command.Command.Option;
+
+/// Asking before something severe: the name of what it happens to must be typed, never just a key.
+public final class Confirmation {
+  public static final Option CONFIRM = confirm("swarm");
+
+  /// The way past the origin check.
+  public static final Option ORIGIN =
+      value(
+          "--confirm",
+          "NAME",
+          "Go on with the stack of this name although its origin or swarm is another");
+
+  /// For a command whose only question is that of the origin check.
+  static final Option ORIGIN_YES =
+      flag("--yes", "-y", "Do not ask, unless the project came from another repository");
+
+  public static final Option YES = flag("--yes", "-y", "Do not ask for confirmation");
+
+  private Confirmation() {}
+
+  /// @param what is named: a swarm, a node
+  public static Option confirm(String what) {
+    return value(
+        "--confirm", "NAME", "Do not ask for confirmation if this is the name of the " + what);
+  }
+
+  /// Comes back when it was confirmed, or need not be since nothing is going to happen.
+  ///
+  /// @param what it happens to: a swarm, a node
+  /// @param aliases other names that confirm it too
+  /// @throws UserError with exit code 9 when it was not; nothing was changed then
+  public static void severe(
+      CommandContext context, Arguments arguments, String what, String name, String... aliases) {
+    Predicate<String> isName = typed -> typed.equals(name) || List.of(aliases).contains(typed);
+    if (arguments.has("--confirm")) {
+      if (!isName.test(arguments.text("--confirm"))) {
+        throw refused(
+            "\"%s\" is not the name of this %s".formatted(arguments.text("--confirm"), what));
+      }
+      return;
+    }
+    if (arguments.isOn("--yes") || arguments.isOn(DryRunFlag.NAME)) {
+      return;
+    }
+    var keyboard = context.console().keyboard();
+    if (!keyboard.isAttended()) {
+      throw new UserError(
+          Exit.NEEDS_CONFIRMATION,
+          "this has to be confirmed, and there is no terminal to ask on; nothing was changed",
+          "use --confirm " + name);
+    }
+    context.console().out().flush();
+    var question = "Type the name of the %s (%s) to go on: ".formatted(what, name);
+    if (!isName.test(keyboard.line(question))) {
+      throw refused("not confirmed");
+    }
+  }
+
+  /// Asks a question whose default is no.
+  ///
+  /// @throws UserError with exit code 9 and this hint unless the answer is yes
+  public static void ask(CommandContext context, String question, String hint) {
+    if (!new ConsoleInterface(context.console()).confirms(question)) {
+      throw new UserError(Exit.NEEDS_CONFIRMATION, "not confirmed; nothing was changed", hint);
+    }
+  }
+
+  private static UserError refused(String why) {
+    return new UserError(Exit.NEEDS_CONFIRMATION, why + "; nothing was changed", "");
+  }
+
+  public static OriginOptions ofOrigin(Arguments arguments) {
+    return new OriginOptions(
+        arguments.command().fullName(),
+        arguments.parsed(ORIGIN.name(), name -> name),
+        arguments.isOn(DryRunFlag.NAME),
+        arguments.isOn("--yes"),
+        arguments.isOn("--volumes"),
+        arguments.command().option("--project-name").isPresent());
+  }
+}

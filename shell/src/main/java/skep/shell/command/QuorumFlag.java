@@ -1,0 +1,60 @@
+package skep.shell.command;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import skep.common.Exit;
+import skep.common.UserError;
+import skep.shell.command.Command.Option;
+import skep.shell.terminal.Console;
+
+/// `--require-quorum`, which may stand before a command or among its flags, and its variable.
+public final class QuorumFlag {
+  static final String NAME = "--require-quorum";
+  static final Option OPTION =
+      Option.flag(NAME, "", "Exit with 6 after showing state that no leader has confirmed");
+  private static final String VARIABLE = "SKEP_REQUIRE_QUORUM";
+
+  private QuorumFlag() {}
+
+  /// A command line, and the console that it runs with.
+  public record LineAndConsole(List<String> words, Console console) {}
+
+  /// Replaces the flag before a command by the variable, which all lines of a script inherit.
+  public static LineAndConsole leading(List<String> words, Console console) {
+    for (int i = 0; i < words.size() && words.get(i).startsWith("-"); i++) {
+      if (words.get(i).equals(NAME)) {
+        var rest = new ArrayList<>(words);
+        rest.remove(i);
+        var environment = new TreeMap<>(console.environment());
+        environment.put(VARIABLE, "1");
+        return leading(rest, console.withEnvironment(environment));
+      }
+      for (var global : CommandTable.GLOBALS) {
+        if (!global.isSwitch() && List.of(global.name(), global.letter()).contains(words.get(i))) {
+          i++;
+          break;
+        }
+      }
+    }
+    return new LineAndConsole(words, console);
+  }
+
+  /// Call it when the command has ended. A command that may write keeps its exit code, because 6
+  /// says that nothing was done, and because a recovery has to read stale state.
+  ///
+  /// @throws UserError if the command has used stale state although a quorum is required
+  public static void check(CommandContext context, Arguments arguments) {
+    var stale = context.api().staleness();
+    if (stale.isEmpty() || arguments.command().safety().effect() != Command.Effect.NEVER) {
+      return;
+    }
+    boolean isSet = !context.environment().getOrDefault(VARIABLE, "").matches("|0|false");
+    if (arguments.has(NAME) ? arguments.isOn(NAME) : isSet) {
+      throw new UserError(
+          Exit.NO_LEADER,
+          "the state may be out of date, because the swarm has " + stale.get().why(),
+          "`skep swarm status` shows which managers are missing");
+    }
+  }
+}
