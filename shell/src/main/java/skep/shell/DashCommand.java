@@ -41,7 +41,7 @@ import skep.tui.keys.KeyMap;
 import skep.tui.keys.KeysFile;
 import skep.tui.live.Dashboard;
 import skep.tui.model.DashModel;
-import skep.tui.model.LocalProjects;
+import skep.tui.resources.LocalProjects;
 import skep.tui.terminal.DashScreen;
 import skep.tui.terminal.TerminalDevice;
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class PurityTest {
   private static final Packages OF_DAEMON = Layers.MODEL.and(Layers.STORE).and(Layers.DECISIONS);
   private static final Packages OF_DASHBOARD =
-      skep("tui.cells tui.keys tui.lists tui.logs tui.model tui.screens");
+      skep("tui.cells tui.keys tui.lists tui.logs tui.model tui.resources tui.screens");
   private static final Packages OF_BOOTSTRAP = skep("bootstrap.inventory bootstrap.plan");
   private static final List<MainClass> PURE =
       written(OF_DAEMON.and(OF_DASHBOARD).and(OF_BOOTSTRAP));

@@ -40,7 +40,7 @@ import skep.tui.cells.Area.Size;
 import skep.tui.keys.KeyMap;
 import skep.tui.live.Dashboard;
 import skep.tui.live.Dashboard.CommandRunner;
-import skep.tui.model.LocalProjects;
+import skep.tui.resources.LocalProjects;
 import skep.tui.terminal.DashScreen;
 
 /// The whole dashboard on a terminal of this test's, over a daemon of its own: what it says when

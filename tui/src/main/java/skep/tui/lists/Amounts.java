@@ -37,7 +37,7 @@ public final class Amounts {
   }
 
   /// `0.4`, `75`, `1.2k`: events per second.
-  static String rate(double perSecond) {
+  public static String rate(double perSecond) {
     if (perSecond >= 1000) {
       return String.format(Locale.ROOT, "%.1fk", perSecond / 1000);
     }

@@ -122,7 +122,7 @@ public final class AppTable {
         service.running(),
         service.desired(),
         new Cell(service.word(), Style.of(service.tone())),
-        ServiceTable.image(service),
+        SharedCells.image(service),
         List.of(service));
   }
 
@@ -285,9 +285,9 @@ public final class AppTable {
                   + (revision.deployment().filter(Deployment::isInCanary).isPresent()
                       ? ", canary"
                       : ", deploying"),
-              RevisionTable.style(verdict));
+              SharedCells.style(verdict));
       case FAILED, ROLLED_BACK, REPLACED ->
-          new Cell(name + next + verdict.wire().replace('-', ' '), RevisionTable.style(verdict));
+          new Cell(name + next + verdict.wire().replace('-', ' '), SharedCells.style(verdict));
     };
   }
 
@@ -365,7 +365,7 @@ public final class AppTable {
       return new Cell(address, isInMaintenance ? Style.WARN : Style.ACCENT);
     }
     var service = row.live().getFirst();
-    var progress = ServiceTable.progress(service);
+    var progress = SharedCells.progress(service);
     if (progress.isPresent()) {
       return new Cell(progress.get(), Style.WARN);
     }
@@ -415,10 +415,10 @@ public final class AppTable {
       parts.add(new Cell(VolumeText.shownState(volume), Style.of(tone)));
     }
     if (volume.standby().isPresent()) {
-      var standby = VolumeTable.standby(volume, sight);
+      var standby = SharedCells.standby(volume, sight);
       parts.add(new Cell(VolumeText.standbyAge(volume, sight.now()), standby.style()));
     }
-    var backup = VolumeTable.backup(volume, sight);
+    var backup = SharedCells.backup(volume, sight);
     parts.add(new Cell(VolumeText.backupAge(volume, sight.now()), backup.style()));
     // Last, because a narrow column cuts the end.
     parts.add(Cell.of("data " + VolumeText.location(volume)));

@@ -16,6 +16,7 @@ import skep.client.PastProblem;
 import skep.client.RouteInfo;
 import skep.client.SwarmStatus;
 import skep.client.SwarmStatus.ReportedHealth;
+import skep.model.ClusterObject;
 import skep.model.Network;
 import skep.model.Node;
 import skep.model.SeriesKind;
@@ -85,12 +86,12 @@ public record DashRows(
   }
 
   /// What an empty list says.
-  String whenEmpty() {
+  public String whenEmpty() {
     return time.isPast() && time.state().isEmpty() ? "not known" : "nothing here";
   }
 
   /// The same for a list that only the leader can give.
-  String whenLeaderHasNone(String text) {
+  public String whenLeaderHasNone(String text) {
     return swarm().isCurrent(now()) ? text : "not known without a leader";
   }
 
@@ -123,6 +124,11 @@ public record DashRows(
       case ROUTE -> Optional.of(SeriesKind.ROUTE);
       default -> Optional.empty();
     };
+  }
+
+  /// Finds the stored object that a row points at.
+  public Optional<ClusterObject> object(Ref ref) {
+    return swarm.objects().object(ref.kind().name(), ref.id());
   }
 
   public Rights rights() {
@@ -176,7 +182,7 @@ public record DashRows(
 
   /// @param name such as `80/tcp`
   public Optional<IngressPort> port(String name) {
-    return swarm.ports().stream().filter(port -> IngressTables.name(port).equals(name)).findFirst();
+    return swarm.ports().stream().filter(port -> Ref.of(port).id().equals(name)).findFirst();
   }
 
   /// What nodes report of a network, each with the node; also what concerns all networks.

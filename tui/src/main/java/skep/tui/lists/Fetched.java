@@ -142,7 +142,7 @@ public record Fetched(
   }
 
   /// Why rows may be missing; empty if they are complete.
-  String gap() {
+  public String gap() {
     if (request.isEmpty()) {
       return "loading ...";
     }

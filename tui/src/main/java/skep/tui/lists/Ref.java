@@ -1,5 +1,6 @@
 package skep.tui.lists;
 
+import skep.client.IngressPort;
 import skep.view.EventLine;
 import skep.view.NodeHealth;
 import skep.view.ServiceHealth;
@@ -85,6 +86,10 @@ public record Ref(Kind kind, String id) implements Comparable<Ref> {
 
   public static Ref of(TaskHealth row) {
     return task(row.task().id());
+  }
+
+  public static Ref of(IngressPort port) {
+    return new Ref(Kind.PORT, port.publishedPort() + "/" + port.protocol());
   }
 
   /// What an event happened to.

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /// Hides what may be a secret in a service's variables and command. It errs on the side of hiding.
-final class SecretText {
+public final class SecretText {
   private static final String HIDDEN = "[hidden]";
   private static final Pattern NAME =
       Pattern.compile(
@@ -30,7 +30,7 @@ final class SecretText {
   private SecretText() {}
 
   /// @param text `NAME=value` or any other word
-  static String word(String text) {
+  public static String word(String text) {
     var assignment = ASSIGNMENT.matcher(text);
     int equals = assignment.lookingAt() ? assignment.end() : 0;
     var name = text.substring(0, equals);
@@ -48,7 +48,7 @@ final class SecretText {
   }
 
   /// Also hides the word after a flag such as `--requirepass`.
-  static String command(List<String> words) {
+  public static String command(List<String> words) {
     var shown = new ArrayList<String>();
     var before = "";
     for (var word : words) {

@@ -71,14 +71,14 @@ public final class ServiceFacts {
   }
 
   /// Whether one of these services has a route in maintenance.
-  static boolean isInMaintenance(DashRows rows, List<ServiceHealth> services) {
+  public static boolean isInMaintenance(DashRows rows, List<ServiceHealth> services) {
     return services.stream()
         .flatMap(service -> routes(rows, service).stream())
         .anyMatch(RouteInfo::isInMaintenance);
   }
 
   /// Requests to its routes and new connections to its ports, per second; empty without either.
-  static Optional<Double> traffic(DashRows rows, ServiceHealth service) {
+  public static Optional<Double> traffic(DashRows rows, ServiceHealth service) {
     return Stream.concat(
             routes(rows, service).stream().map(RouteInfo::requestsPerSecond),
             published(rows, service).stream().map(IngressPort::connectionsPerSecond))
@@ -165,11 +165,11 @@ public final class ServiceFacts {
               .plus(others.isEmpty() ? "" : "  also on " + others, Style.DIM));
       var copies = Line.EMPTY;
       if (volume.standby().isPresent()) {
-        var standby = VolumeTable.standby(volume, rows);
+        var standby = SharedCells.standby(volume, rows);
         copies = copies.plus("standby ", Style.DIM).plus(standby.text() + "  ", standby.style());
       }
       if (volume.backup().isPresent()) {
-        var backup = VolumeTable.backup(volume, rows);
+        var backup = SharedCells.backup(volume, rows);
         copies = copies.plus("backup ", Style.DIM).plus(backup.text(), backup.style());
       }
       if (copies.width() > 0) {

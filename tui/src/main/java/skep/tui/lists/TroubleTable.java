@@ -161,7 +161,7 @@ public final class TroubleTable {
         : new Hint(Action.Do.REPAIR, "advice");
   }
 
-  static Ref ref(Problem problem) {
+  public static Ref ref(Problem problem) {
     return switch (problem.subject()) {
       case SERVICE, DATA -> Ref.service(problem.id());
       case NODE, DISK, RESOURCE, PROXY, NETWORK -> Ref.node(problem.id());

@@ -37,9 +37,9 @@ import skep.tui.model.DashUpdate;
 import skep.tui.model.DemoKeys;
 import skep.tui.model.DemoMode;
 import skep.tui.model.DemoTour;
-import skep.tui.model.LocalProjects;
 import skep.tui.model.Popup;
 import skep.tui.model.TimeKeys;
+import skep.tui.resources.LocalProjects;
 import skep.tui.screens.DashView;
 import skep.tui.terminal.DashScreen;
 

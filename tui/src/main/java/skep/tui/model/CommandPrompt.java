@@ -34,8 +34,11 @@ final class CommandPrompt {
       return switch (model.popup()) {
         case Popup.Command prompt -> Optional.of(new Field("", prompt, it -> it));
         case Popup.Ask ask ->
-            ask.verb()
-                .completedAfter(new ProposedActions(model).names(ask.targets()).getFirst())
+            ask.asked()
+                .completion()
+                .map(
+                    it ->
+                        it.replace("{}", Menus.selection(model, ask.targets()).names().getFirst()))
                 .map(before -> new Field(before, ask.field(), ask::with));
         default -> Optional.empty();
       };

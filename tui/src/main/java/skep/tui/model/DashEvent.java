@@ -11,6 +11,7 @@ import skep.tui.lists.RecordedData;
 import skep.tui.lists.Ref;
 import skep.tui.logs.LogBatch;
 import skep.tui.logs.LogFetch;
+import skep.tui.resources.LocalProjects;
 import skep.watch.SwarmView;
 
 /// Event of the dashboard.

@@ -19,6 +19,7 @@ import skep.tui.lists.Fetched;
 import skep.tui.lists.Ref;
 import skep.tui.lists.ShownTime;
 import skep.tui.logs.LogBook;
+import skep.tui.resources.LocalProjects;
 import skep.watch.SwarmView;
 
 /// State of the dashboard.

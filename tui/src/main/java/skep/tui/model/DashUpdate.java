@@ -15,6 +15,7 @@ import skep.tui.keys.Key;
 import skep.tui.lists.Fetched;
 import skep.tui.lists.Ref;
 import skep.tui.lists.TroubleTable;
+import skep.tui.resources.LocalProjects;
 import skep.view.SafeText;
 import skep.watch.SwarmView.DaemonConnection;
 

@@ -8,6 +8,7 @@ import skep.tui.cells.Style;
 import skep.tui.keys.Key;
 import skep.tui.lists.DashRows;
 import skep.tui.model.DashUpdate.DashStep;
+import skep.tui.resources.Resource;
 import skep.view.NodeHealth;
 
 /// The keys that only the demo has. They need no confirmation, because nothing real is at stake.
@@ -54,7 +55,7 @@ public final class DemoKeys {
     var rows = model.sight();
     var source = rows.swarm().status().map(SwarmStatus::source).orElse("");
     return Stream.concat(Panes.chosen(rows, model.here()).stream(), model.here().about().stream())
-        .flatMap(ref -> rows.health().node(Keys.Navigation.target(rows, ref).id()).stream())
+        .flatMap(ref -> rows.health().node(Resource.of(ref).inspected(rows, ref).id()).stream())
         // The map opens with the cursor on the node that cannot be killed.
         .filter(node -> model.here().view() != View.MAP || !node.name().equals(source))
         .findFirst()

@@ -7,6 +7,7 @@ import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 import skep.tui.keys.Key;
 import skep.tui.model.DashUpdate.DashStep;
+import skep.tui.resources.ProposedAction;
 
 /// The tour of the demo: one line that says what has happened and what the next key does. It goes
 /// on by what the swarm shows, so it does not matter which keys have brought that about.
@@ -130,8 +131,8 @@ public final class DemoTour {
     return new DashStep(isFirst ? next(shown) : shown, kill.calls());
   }
 
-  private static ProposedActions.ProposedAction badRelease() {
-    return ActionRequest.plain(
+  private static ProposedAction badRelease() {
+    return ProposedAction.plain(
         "ship a broken release of " + SERVICE,
         List.of("its new image crashes at once, and the old tasks go on serving"),
         List.of("service update --detach --image shop/web:crash " + SERVICE));

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
-import skep.tui.lists.HistoryTable;
 import skep.tui.lists.Ref;
 import skep.tui.lists.TimelineTable;
 import skep.tui.logs.LineId;
@@ -21,6 +20,7 @@ import skep.tui.logs.LogLayout;
 import skep.tui.logs.LogMarks;
 import skep.tui.logs.LogSubject;
 import skep.tui.model.DashUpdate.DashStep;
+import skep.tui.resources.ChangeResource;
 
 /// Keeps the log of the screen open, and turns what it needs into calls.
 public final class LogUpdate {
@@ -126,7 +126,7 @@ public final class LogUpdate {
     }
     return switch (row.kind()) {
       case CHANGE ->
-          HistoryTable.find(rows, row.id())
+          ChangeResource.find(rows, row.id())
               .map(entry -> opened(model, List.of(entry.name(), entry.stack()), entry.time()));
       // On a page of the past, the cursor may be on a moment long before the minute that is shown.
       case MOMENT ->

@@ -6,16 +6,16 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import skep.tui.lists.AppTable;
 import skep.tui.lists.DashRows;
-import skep.tui.lists.EventTable;
 import skep.tui.lists.Fetched;
-import skep.tui.lists.NodeTable;
-import skep.tui.lists.PastNodeTable;
 import skep.tui.lists.Ref;
-import skep.tui.lists.ServiceTable;
 import skep.tui.lists.Table;
-import skep.tui.lists.TaskTable;
 import skep.tui.lists.TimelineTable;
 import skep.tui.lists.TroubleTable;
+import skep.tui.resources.EventResource;
+import skep.tui.resources.NodeResource;
+import skep.tui.resources.PastNodeTable;
+import skep.tui.resources.ServiceResource;
+import skep.tui.resources.TaskResource;
 import skep.view.SwarmHealth;
 import skep.view.TaskHealth;
 
@@ -25,18 +25,18 @@ public final class Pane {
   public static final Pane TROUBLES = of("Problems", TroubleTable::of).alsoInThePast();
   public static final Pane APPS = of("Projects", AppTable::of).alsoInThePast();
   public static final Pane NODES =
-      of("Nodes", NodeTable::of).inThePast((rows, _) -> PastNodeTable.of(rows));
+      of("Nodes", NodeResource::of).inThePast((rows, _) -> PastNodeTable.of(rows));
   public static final Pane BRIEF_NODES =
-      of("Nodes", NodeTable::brief).inThePast((rows, _) -> PastNodeTable.of(rows));
+      of("Nodes", NodeResource::brief).inThePast((rows, _) -> PastNodeTable.of(rows));
   public static final Pane SERVICES =
-      of("Services", rows -> ServiceTable.of(rows, rows.services()))
+      of("Services", rows -> ServiceResource.of(rows, rows.services()))
           .inThePast((rows, _) -> AppTable.of(rows, row -> !row.isProject()));
   public static final Pane TIMELINE =
       of("Incidents and changes", rows -> TimelineTable.of(rows, "")).alsoInThePast();
   public static final Pane PLOTS = of("Plots", _ -> Table.NONE).alsoInThePast();
-  public static final Pane EVENTS = of("Events", EventTable::of);
-  public static final Pane EVENTS_OF = about("Events", EventTable::about);
-  public static final Pane MAP = of("Node map", NodeTable::of);
+  public static final Pane EVENTS = of("Events", EventResource::of);
+  public static final Pane EVENTS_OF = about("Events", EventResource::about);
+  public static final Pane MAP = of("Node map", NodeResource::of);
   public static final Pane TEXT = of("Text", _ -> Table.NONE);
   public static final Pane LOGS = of("Logs", _ -> Table.NONE).alsoInThePast();
 
@@ -86,7 +86,7 @@ public final class Pane {
     return new Pane(
         "Tasks",
         (all, place) ->
-            TaskTable.of(
+            TaskResource.of(
                 all,
                 tasks.apply(all.health(), place.about().map(Ref::id).orElse("")),
                 place.isAll()));

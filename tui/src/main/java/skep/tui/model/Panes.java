@@ -10,6 +10,8 @@ import skep.tui.lists.Ref;
 import skep.tui.lists.Table;
 import skep.tui.lists.TroubleTable;
 import skep.tui.lists.TroubleTable.Trouble;
+import skep.tui.resources.Resource;
+import skep.tui.resources.ServiceResource;
 import skep.view.ServiceHealth;
 
 /// Contents of a view's panes.
@@ -42,8 +44,8 @@ public final class Panes {
   /// What the keys act on: the object under the cursor or of the page; a task's or route's service.
   public static Optional<Ref> subject(DashRows sight, Place place) {
     return chosen(sight, place)
-        .flatMap(ref -> Keys.Navigation.subject(sight, ref))
-        .or(() -> place.about().flatMap(ref -> Keys.Navigation.subject(sight, ref)));
+        .flatMap(ref -> Resource.subjectOf(sight, ref))
+        .or(() -> place.about().flatMap(ref -> Resource.subjectOf(sight, ref)));
   }
 
   /// The problems on the screen whose key acts on them: the one of the object under the cursor,
@@ -66,8 +68,8 @@ public final class Panes {
               row ->
                   project.isEmpty()
                       || project.equals(
-                          Keys.Navigation.subject(sight, row.about())
-                              .flatMap(it -> ProjectActions.of(sight, it))))
+                          Resource.subjectOf(sight, row.about())
+                              .flatMap(it -> ServiceResource.project(sight, it))))
           .findFirst()
           .ifPresent(offering::add);
     }
@@ -104,7 +106,7 @@ public final class Panes {
     var near = Stream.concat(chosen(sight, place).stream(), place.about().stream()).toList();
     var services =
         near.stream()
-            .flatMap(ref -> Keys.Navigation.subject(sight, ref).stream())
+            .flatMap(ref -> Resource.subjectOf(sight, ref).stream())
             .flatMap(ref -> sight.health().service(ref.id()).stream())
             .map(ServiceHealth::name)
             .toList();

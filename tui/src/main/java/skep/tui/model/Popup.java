@@ -2,7 +2,9 @@ package skep.tui.model;
 
 import java.util.List;
 import skep.tui.lists.Ref;
-import skep.tui.model.ProposedActions.ProposedAction;
+import skep.tui.resources.MenuAction;
+import skep.tui.resources.MenuField;
+import skep.tui.resources.ProposedAction;
 
 /// Window over the view, which gets the keys.
 public sealed interface Popup {
@@ -45,26 +47,30 @@ public sealed interface Popup {
   record LogPrompt(boolean isTime, EditLine line, String complaint) implements Popup {}
 
   /// Menu of actions.
-  record Menu(String title, List<Ref> targets, List<Item> items, int index) implements Popup {
+  record Menu(String title, List<Item> items, int index) implements Popup {
     public Menu {
-      targets = List.copyOf(targets);
       items = List.copyOf(items);
     }
 
     /// @param refusal why it cannot be done now; empty: it can
-    public record Item(Verb verb, String refusal) {}
+    public record Item(MenuAction action, List<Ref> targets, String refusal) {}
   }
 
   /// Something has to be typed before it is clear what is to be done.
   ///
   /// @param field the answer, with its completions
-  record Ask(Verb verb, List<Ref> targets, Command field, String complaint) implements Popup {
+  record Ask(MenuAction action, List<Ref> targets, Command field, String complaint)
+      implements Popup {
     public Ask {
       targets = List.copyOf(targets);
     }
 
+    public MenuField asked() {
+      return action.field().orElseThrow();
+    }
+
     Ask with(Command changed) {
-      return new Ask(verb, targets, changed, "");
+      return new Ask(action, targets, changed, "");
     }
   }
 

@@ -1,6 +1,5 @@
 package skep.tui.model;
 
-import java.util.ArrayList;
 import java.util.List;
 import skep.client.LogPattern;
 import skep.tui.cells.Style;
@@ -8,6 +7,7 @@ import skep.tui.keys.Key;
 import skep.tui.lists.Filter;
 import skep.tui.lists.Ref;
 import skep.tui.model.DashUpdate.DashStep;
+import skep.tui.resources.ProposedAction;
 
 /// Keys while something lies over the view.
 final class PopupKeys {
@@ -71,13 +71,13 @@ final class PopupKeys {
           model.withPopup(moved(menu, Math.floorMod(menu.index() + 1, count)));
       case "Up", "k", "Shift-Tab" ->
           model.withPopup(moved(menu, Math.floorMod(menu.index() - 1, count)));
-      case "Enter" -> chosen(model, menu, menu.items().get(menu.index()));
+      case "Enter" -> chosen(model, menu.items().get(menu.index()));
       case "Esc", "q" -> model.withPopup(Popup.NONE);
       default ->
           menu.items().stream()
-              .filter(item -> key.name().equals(String.valueOf(item.verb().letter())))
+              .filter(item -> key.name().equals(String.valueOf(item.action().letter())))
               .findFirst()
-              .map(item -> chosen(model, menu, item))
+              .map(item -> chosen(model, item))
               .orElse(model);
     };
   }
@@ -89,13 +89,13 @@ final class PopupKeys {
       case "Tab" -> CommandPrompt.tab(model, 1);
       case "Shift-Tab" -> CommandPrompt.tab(model, -1);
       case "Enter" -> {
-        var typed = line.text().strip();
-        var complaint = ask.verb().complaint(typed);
+        var chosen = Menus.selection(model, ask.targets()).with(line.text().strip());
+        var complaint = ask.asked().complaint().apply(chosen);
         yield DashStep.of(
             complaint.isEmpty()
-                ? proposed(model, ask.verb(), ask.targets(), typed)
+                ? Navigation.take(model, ask.action().step().apply(chosen))
                 : model.withPopup(
-                    new Popup.Ask(ask.verb(), ask.targets(), ask.field(), complaint)));
+                    new Popup.Ask(ask.action(), ask.targets(), ask.field(), complaint)));
       }
       default ->
           DashStep.of(
@@ -142,7 +142,7 @@ final class PopupKeys {
     };
   }
 
-  private static DashStep started(DashModel model, ProposedActions.ProposedAction proposal) {
+  private static DashStep started(DashModel model, ProposedAction proposal) {
     var step = CommandRuns.run(model, proposal.commands());
     return proposal.isWatched() && !step.calls().isEmpty()
         ? new DashStep(step.model().withPopup(Popup.CommandWindow.OPEN), step.calls())
@@ -165,80 +165,12 @@ final class PopupKeys {
   }
 
   private static Popup moved(Popup.Menu menu, int index) {
-    return new Popup.Menu(menu.title(), menu.targets(), menu.items(), index);
+    return new Popup.Menu(menu.title(), menu.items(), index);
   }
 
-  private static DashModel chosen(DashModel model, Popup.Menu menu, Popup.Menu.Item item) {
-    if (!item.refusal().isEmpty()) {
-      return model.withPopup(Popup.NONE).saying("not possible: " + item.refusal(), Style.BAD);
-    }
-    var target = menu.targets().getFirst();
-    var closed = model.withPopup(Popup.NONE);
-    var project = new ProjectActions(model.sight(), target.id());
-    return switch (item.verb()) {
-      case PROJECT ->
-          ProjectActions.of(model.sight(), target)
-              .map(it -> Keys.menu(model, List.of(it)))
-              .orElse(closed);
-      case RELEASES -> ProjectActions.releases(closed, target);
-      case VARIABLES -> closed.withTrail(model.trail().down(Place.of(View.VARIABLES, target)));
-      case SET_VARIABLE -> model.withPopup(Popup.Command.of(project.line("env set") + " "));
-      case REMOVE_VARIABLE -> model.withPopup(Popup.Command.of(project.line("env rm") + " "));
-      default ->
-          asked(model, item.verb(), item.verb().isForSwarm() ? List.of(Ref.SWARM) : menu.targets());
-    };
-  }
-
-  /// Opens the verb's field if it has one, else its question.
-  static DashModel asked(DashModel model, Verb verb, List<Ref> targets) {
-    return verb.question().isEmpty()
-        ? proposed(model, verb, targets, "")
-        : model.withPopup(
-            new Popup.Ask(
-                verb, targets, Popup.Command.of(initial(model, targets.getFirst(), verb)), ""));
-  }
-
-  /// What it is now, to be changed.
-  private static String initial(DashModel model, Ref target, Verb verb) {
-    var id = target.id();
-    var ports = new PortActions(model.sight(), Texts.nameOf(model, target));
-    var spec = model.swarm().objects().service(id).map(service -> service.spec());
-    return switch (verb) {
-      case SCALE -> spec.map(known -> String.valueOf(known.mode().replicas())).orElse("");
-      case IMAGE -> spec.map(known -> known.taskTemplate().containerSpec().image()).orElse("");
-
-      case WITHDRAW ->
-          ports.published(Panes.chosen(model.sight(), model.here())).stream()
-              .findFirst()
-              .orElse("");
-      case FORWARD -> ports.targets().stream().findFirst().orElse("");
-      case DIFF_STACK, DEPLOY_STACK -> files(model.history(), id);
-      default -> "";
-    };
-  }
-
-  /// The files that the stack was last deployed from or compared with, as far as it was typed here.
-  private static String files(List<String> history, String stack) {
-    for (var line : history.reversed()) {
-      var words = List.of(line.split(" +"));
-      if (words.contains("stack") && words.contains(stack)) {
-        var files = new ArrayList<String>();
-        for (int i = 1; i < words.size(); i++) {
-          if (words.get(i - 1).equals("-c") || words.get(i - 1).equals("--compose-file")) {
-            files.add(words.get(i));
-          }
-        }
-        if (!files.isEmpty()) {
-          return String.join(" ", files);
-        }
-      }
-    }
-    return "";
-  }
-
-  private static DashModel proposed(DashModel model, Verb verb, List<Ref> targets, String typed) {
-    var proposal = new ProposedActions(model).proposal(verb, targets, typed);
-    return model.withPopup(new Popup.Confirm(proposal, EditLine.EMPTY));
+  private static DashModel chosen(DashModel model, Popup.Menu.Item item) {
+    return Menus.start(
+        model.withPopup(Popup.NONE), item.action(), Menus.selection(model, item.targets()));
   }
 
   private static DashModel cancelled(DashModel model) {

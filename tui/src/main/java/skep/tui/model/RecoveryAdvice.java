@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import skep.client.SwarmStatus;
 import skep.text.ShellWords;
 import skep.tui.cells.Style;
-import skep.tui.model.ProposedActions.ProposedAction;
+import skep.tui.resources.ProposedAction;
 import skep.view.Quorum;
 import skep.view.QuorumText;
 import skep.watch.SwarmView;

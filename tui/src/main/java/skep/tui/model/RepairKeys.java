@@ -10,7 +10,7 @@ import skep.tui.lists.RepairStep;
 import skep.tui.lists.TroubleTable;
 import skep.tui.lists.TroubleTable.Trouble;
 import skep.tui.model.DashUpdate.DashStep;
-import skep.tui.model.ProposedActions.ProposedAction;
+import skep.tui.resources.ProposedAction;
 
 /// The window that lists what can be done about an object's problems, and starts the chosen step.
 public final class RepairKeys {
@@ -39,9 +39,7 @@ public final class RepairKeys {
       return "not in the demo";
     }
     var forbidden = model.sight().rights().toTake(step);
-    return forbidden.isEmpty()
-        ? new ProposedActions(model).refusalOfChanges(model.settings().isReadOnly())
-        : forbidden;
+    return forbidden.isEmpty() ? Menus.selection(model, List.of()).refusal() : forbidden;
   }
 
   static DashModel open(DashModel model) {
@@ -79,7 +77,7 @@ public final class RepairKeys {
           confirming(
               started,
               new ProposedAction(step.title(), effects, commands, Texts.nameOf(model, about)));
-      case ROLL_BACK -> DashStep.of(Keys.rollBack(started, step.service().orElseThrow(), ""));
+      case ROLL_BACK -> DashStep.of(RowKeys.rollBack(started, step.service().orElseThrow(), ""));
     };
   }
 

@@ -3,14 +3,22 @@ package skep.tui.model;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import skep.text.ShellWords;
 import skep.tui.cells.Style;
 import skep.tui.keys.KeyMap;
+import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
+import skep.tui.lists.TroubleTable;
 import skep.tui.model.DashUpdate.DashStep;
-import skep.tui.model.ProposedActions.ProposedAction;
+import skep.tui.resources.ProjectResource;
+import skep.tui.resources.ProposedAction;
+import skep.tui.resources.Resource;
+import skep.tui.resources.ServicePorts;
+import skep.tui.resources.ServiceResource;
+import skep.tui.resources.TaskResource;
 
-/// Keys with which the user goes on from a row: to its port, its URL, or a command of their own.
+/// The keys that act on the chosen rows without a menu, and those of the user's own commands.
 final class RowKeys {
   /// What follows the task's name in the command that opens a shell.
   static final String SHELL = " sh -c 'command -v bash >/dev/null && exec bash; exec sh'";
@@ -19,7 +27,7 @@ final class RowKeys {
 
   /// Ends the forward of the row's service, or else offers to begin one.
   static DashModel forward(DashModel model, Ref row) {
-    var service = service(model, row);
+    var service = Resource.serviceOf(model.sight(), row);
     if (service.isEmpty()) {
       return model.saying("only a service's port can be forwarded", Style.DIM);
     }
@@ -29,25 +37,21 @@ final class RowKeys {
     if (!running.isEmpty()) {
       return Streams.stop(model, running);
     }
-    var targets = List.of(service.get());
-    var refusal =
-        new ProposedActions(model).refusal(Verb.FORWARD, targets, model.settings().isReadOnly());
-    if (!refusal.isEmpty()) {
-      return model.saying("not possible: " + refusal, Style.BAD);
-    }
-    var ports = new PortActions(model.sight(), name);
-    return ports.targets().size() == 1
-        ? confirming(model, ports.forward(ports.targets().getFirst()))
-        : PopupKeys.asked(model, Verb.FORWARD, targets);
+    var chosen = Menus.selection(model, List.of(service.get()));
+    var ports = ServicePorts.of(chosen).targets();
+    return Menus.start(
+        model,
+        ServiceResource.forwardAction(),
+        chosen.with(ports.size() == 1 ? ports.getFirst() : ""));
   }
 
   static DashStep copyUrl(DashModel model, Ref row) {
     var services =
         row.kind() == Ref.Kind.STACK
             ? model.sight().servicesOfStack(row.id()).stream().map(Ref::of)
-            : service(model, row).stream();
+            : Resource.serviceOf(model.sight(), row).stream();
     return services
-        .flatMap(it -> new PortActions(model.sight(), Texts.nameOf(model, it)).url(row).stream())
+        .flatMap(it -> new ServicePorts(model.sight(), Texts.nameOf(model, it)).url(row).stream())
         // A host name comes before an address.
         .min(Comparator.comparing(url -> url.matches("http://[\\d\\[].*")))
         .map(url -> DashStep.of(model.saying("copied " + url, Style.DIM), new DashCall.Copy(url)))
@@ -57,12 +61,12 @@ final class RowKeys {
   /// Asks before it runs a command of the keymap file for each chosen row.
   static DashModel own(DashModel model, String template) {
     var names =
-        Keys.targetsOrPage(model).stream()
+        targetsOrPage(model).stream()
             .map(
                 row ->
                     row.kind() == Ref.Kind.TASK
                         ? Texts.nameOf(model, row)
-                        : new ProposedActions(model).names(List.of(row)).getFirst())
+                        : Resource.of(row).name(model.sight(), row))
             .toList();
     boolean needsRow = template.contains(KeyMap.NAME);
     if (needsRow && names.isEmpty()) {
@@ -77,19 +81,128 @@ final class RowKeys {
     if (commands.size() > 1 && model.lines().isEndless(commands.getFirst())) {
       return model.saying("this is for one row; Esc unmarks all", Style.WARN);
     }
-    return confirming(
+    return Navigation.take(
         model,
-        ActionRequest.plain(
+        ProposedAction.plain(
             "run your command" + (needsRow ? " for " + String.join(" ", names) : ""),
             List.of("it comes from keys.yaml"),
             commands));
   }
 
-  private static DashModel confirming(DashModel model, ProposedAction proposal) {
-    return model.withPopup(new Popup.Confirm(proposal, EditLine.EMPTY));
+  /// The project under the cursor or of the page, else the problem that offers the key, else the
+  /// service under the cursor. A problem in a project is rolled back with its whole release.
+  static DashModel rollBack(DashModel model) {
+    var sight = model.sight();
+    var here = model.here();
+    var marked = subjects(sight, List.copyOf(here.list().marks()));
+    if (marked.size() == 1 && marked.getFirst().kind() == Ref.Kind.STACK) {
+      return rollBack(model, marked.getFirst(), "");
+    }
+    if (!here.list().marks().isEmpty()) {
+      return areServices(marked)
+          ? Menus.start(model, ServiceResource.rollBackAction(), Menus.selection(model, marked))
+          : model.saying("mark one project, or only services", Style.WARN);
+    }
+    var offered =
+        Panes.offering(sight, here).stream()
+            .filter(TroubleTable.Trouble::offersRollback)
+            .findFirst()
+            .flatMap(row -> Resource.subjectOf(sight, row.about()));
+    var blamed =
+        offered
+            .or(() -> here.pane() == Pane.TROUBLES ? service(model) : Optional.empty())
+            .flatMap(service -> sight.health().service(service.id()))
+            .map(sight::toRollBack);
+    return Panes.chosen(sight, here)
+        .filter(ref -> ref.kind() == Ref.Kind.STACK)
+        .or(here::project)
+        .or(() -> blamed)
+        .or(() -> service(model))
+        .map(target -> rollBack(model, target, ""))
+        .orElse(model.saying("only a project or a service can be rolled back", Style.DIM));
   }
 
-  private static Optional<Ref> service(DashModel model, Ref row) {
-    return Keys.Navigation.subject(model.sight(), row).filter(it -> it.kind() == Ref.Kind.SERVICE);
+  /// @param release the number of a project's release; empty: its last good one
+  static DashModel rollBack(DashModel model, Ref target, String release) {
+    var action =
+        target.kind() == Ref.Kind.STACK
+            ? ProjectResource.rollBackAction()
+            : ServiceResource.rollBackAction();
+    return Menus.start(model, action, Menus.selection(model, List.of(target)).with(release));
+  }
+
+  /// Restarts the tasks that are chosen, or else all tasks of the chosen services.
+  static DashModel restart(DashModel model) {
+    var sight = model.sight();
+    var rows = targetsOrPage(model);
+    var services = subjects(sight, rows);
+    if (!areServices(services)) {
+      return model.saying("only tasks and services are restarted", Style.DIM);
+    }
+    var tasks = rows.stream().flatMap(ref -> sight.health().task(ref.id()).stream()).toList();
+    var chosen = Menus.selection(model, services);
+    return tasks.size() == rows.size() && chosen.refusal().isEmpty()
+        ? Navigation.take(model, TaskResource.restarted(tasks))
+        : Menus.start(model, ServiceResource.restartAction(), chosen);
+  }
+
+  /// The editor takes the terminal; the command asks before it changes anything.
+  static DashStep edit(DashModel model, Ref row) {
+    var service = Resource.serviceOf(model.sight(), row);
+    var forbidden = service.map(model.sight().rights()::toChange).orElse("");
+    if (!forbidden.isEmpty()) {
+      return DashStep.of(Menus.refused(model, forbidden));
+    }
+    if (!DashUpdate.isWritable(model)) {
+      return DashStep.of(model.saying("not now: nothing can be changed from here", Style.BAD));
+    }
+    return service
+        .map(ref -> Resource.of(ref).name(model.sight(), ref))
+        .map(name -> Navigation.lend(model, "service edit --detach " + name))
+        .orElse(DashStep.of(model.saying("only a service can be edited", Style.DIM)));
+  }
+
+  static DashStep copyName(DashModel model) {
+    var targets = Panes.targets(model.sight(), model.here());
+    var names = Menus.selection(model, targets).list();
+    return targets.isEmpty()
+        ? DashStep.of(model)
+        : DashStep.of(model.saying("copied " + names, Style.DIM), new DashCall.Copy(names));
+  }
+
+  /// Runs an action that takes the terminal, and so can be for one row only.
+  static DashStep withOne(DashModel model, Function<Ref, DashStep> action) {
+    var rows = targetsOrPage(model);
+    return rows.size() == 1
+        ? action.apply(rows.getFirst())
+        : DashStep.of(
+            model.saying(
+                rows.isEmpty() ? "nothing here to act on" : "this is for one row; Esc unmarks all",
+                Style.WARN));
+  }
+
+  static List<Ref> subjects(DashRows sight, List<Ref> rows) {
+    return rows.stream()
+        .flatMap(ref -> Resource.subjectOf(sight, ref).stream())
+        .distinct()
+        .toList();
+  }
+
+  /// The service that the cursor is on, or that the view is of.
+  private static Optional<Ref> service(DashModel model) {
+    var sight = model.sight();
+    return Panes.chosen(sight, model.here())
+        .or(() -> model.here().about())
+        .flatMap(ref -> Resource.serviceOf(sight, ref));
+  }
+
+  private static boolean areServices(List<Ref> refs) {
+    return !refs.isEmpty() && refs.stream().allMatch(ref -> ref.kind() == Ref.Kind.SERVICE);
+  }
+
+  /// The rows that an action is for, or else the object of the page.
+  private static List<Ref> targetsOrPage(DashModel model) {
+    var targets = Panes.targets(model.sight(), model.here());
+    return targets.isEmpty() ? model.here().about().stream().toList() : targets;
   }
 }

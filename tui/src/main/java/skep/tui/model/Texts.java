@@ -2,14 +2,12 @@ package skep.tui.model;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import skep.model.ClusterObject;
 import skep.tui.keys.Action;
-import skep.tui.lists.Describe;
 import skep.tui.lists.Fetched;
 import skep.tui.lists.Ref;
+import skep.tui.resources.Describe;
+import skep.tui.resources.Resource;
 import skep.view.DisplayWidth;
-import skep.view.ServiceHealth;
 
 /// Contents of text views.
 public final class Texts {
@@ -28,7 +26,8 @@ public final class Texts {
     var here = model.here();
     return switch (here.view()) {
       case DESCRIBE -> here.about().map(ref -> Describe.of(model.sight(), ref)).orElse(List.of());
-      case YAML -> here.about().map(ref -> Describe.yaml(model.sight(), ref)).orElse(List.of());
+      case YAML ->
+          here.about().map(ref -> Resource.of(ref).yaml(model.sight(), ref)).orElse(List.of());
       case WHY ->
           here.text().lines().isEmpty()
               ? here.about().map(ref -> Describe.why(model.sight(), ref)).orElse(List.of())
@@ -80,20 +79,10 @@ public final class Texts {
 
   /// What a place is of, for its crumb; empty when it is gone.
   public static String nameOf(DashModel model, Ref ref) {
-    var swarm = model.held().orElse(model.swarm()).objects();
-    Optional<String> name =
-        switch (ref.kind()) {
-          case NODE -> Optional.of(swarm.nodeName(ref.id()));
-          case SERVICE -> swarm.service(ref.id()).map(service -> service.spec().name());
-          case TASK -> swarm.task(ref.id()).map(swarm::taskName);
-          case NETWORK, SECRET, CONFIG ->
-              swarm.object(ref.kind().name(), ref.id()).map(ClusterObject::name);
-          case IMAGE -> Optional.of(ServiceHealth.image(ref.id()));
-          case CHANGE -> Optional.of("change");
-          case REVISION -> Optional.of("release " + ref.id());
-          case SEARCH -> Optional.of("of all tasks" + (ref.id().isEmpty() ? "" : ": " + ref.id()));
-          default -> Optional.of(ref.id());
-        };
+    if (ref.kind() == Ref.Kind.SEARCH) {
+      return "of all tasks" + (ref.id().isEmpty() ? "" : ": " + ref.id());
+    }
+    var name = Resource.of(ref).title(model.sight(), ref);
     return name.orElse(model.time().isPast() ? ref.id() : "gone");
   }
 }

@@ -8,21 +8,21 @@ import skep.tui.lists.AppTable.AppRow;
 import skep.tui.lists.ContextTable;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Fetched.Request;
-import skep.tui.lists.HistoryTable;
-import skep.tui.lists.ImageTable;
-import skep.tui.lists.IngressTables;
 import skep.tui.lists.JobTable;
-import skep.tui.lists.ManagerTable;
-import skep.tui.lists.NetworkTables;
 import skep.tui.lists.OperationTable;
 import skep.tui.lists.Ref;
-import skep.tui.lists.RevisionTable;
-import skep.tui.lists.RouteTables;
-import skep.tui.lists.ServiceTable;
-import skep.tui.lists.StackTable;
-import skep.tui.lists.StoredFileTable;
-import skep.tui.lists.TaskTable;
-import skep.tui.lists.VolumeTable;
+import skep.tui.resources.ChangeResource;
+import skep.tui.resources.ImageResource;
+import skep.tui.resources.ManagerResource;
+import skep.tui.resources.NetworkResource;
+import skep.tui.resources.PortResource;
+import skep.tui.resources.ProjectResource;
+import skep.tui.resources.ReleaseResource;
+import skep.tui.resources.RouteResource;
+import skep.tui.resources.ServiceResource;
+import skep.tui.resources.StoredFileResource;
+import skep.tui.resources.TaskResource;
+import skep.tui.resources.VolumeResource;
 import skep.view.SwarmHealth;
 
 /// The registry of views. A new list is one row: its title, the words that open it after `:`, and
@@ -36,39 +36,39 @@ public enum View {
   INGRESS(
       "ingress",
       "in ingress ports",
-      Pane.of("Published ports", IngressTables::ports),
-      Pane.of("HTTP routes", RouteTables::routes)),
+      Pane.of("Published ports", PortResource::ports),
+      Pane.of("HTTP routes", RouteResource::routes)),
   EVENTS("events", "ev events", Pane.EVENTS),
-  MANAGERS("managers", "raft managers", Pane.of("Managers", ManagerTable::of)),
+  MANAGERS("managers", "raft managers", Pane.of("Managers", ManagerResource::of)),
   OPERATIONS("operations", "ops operations", Pane.of("Operations", OperationTable::of)),
   MAP("node map", "map", Pane.MAP),
-  NETWORKS("networks", "net network networks", Pane.of("Networks", NetworkTables::networks)),
+  NETWORKS("networks", "net network networks", Pane.of("Networks", NetworkResource::networks)),
   STACKS(
       "projects",
       "projects stack stacks",
-      Pane.of("Projects", StackTable::of)
+      Pane.of("Projects", ProjectResource::of)
           .inThePast((rows, _) -> AppTable.of(rows, AppRow::isProject))),
-  ROUTES("routes", "route routes", Pane.of("HTTP routes", RouteTables::routes)),
-  VOLUMES("volumes", "vol volume volumes", Pane.of("Volumes", VolumeTable::of)),
+  ROUTES("routes", "route routes", Pane.of("HTTP routes", RouteResource::routes)),
+  VOLUMES("volumes", "vol volume volumes", Pane.of("Volumes", VolumeResource::of)),
   SECRETS(
       "secrets",
       "sec secret secrets",
-      Pane.of("Secrets", StoredFileTable::secrets).fetching(_ -> new Request.FileUsers())),
+      Pane.of("Secrets", StoredFileResource::secrets).fetching(_ -> new Request.FileUsers())),
   CONFIGS(
       "configs",
       "cfg config configs",
-      Pane.of("Configs", StoredFileTable::configs).fetching(_ -> new Request.FileUsers())),
+      Pane.of("Configs", StoredFileResource::configs).fetching(_ -> new Request.FileUsers())),
   /// Earlier releases open the operations with `:jobs`, so they are here too.
   JOBS(
       "jobs", "job jobs", Pane.of("Jobs", JobTable::of), Pane.of("Operations", OperationTable::of)),
   IMAGES(
       "images",
       "img image images",
-      Pane.of("Images", ImageTable::of).fetching(_ -> new Request.Images())),
+      Pane.of("Images", ImageResource::of).fetching(_ -> new Request.Images())),
   HISTORY(
       "history",
       "history changes",
-      Pane.of("History", HistoryTable::of)
+      Pane.of("History", ChangeResource::of)
           .fetching(Request.Changes::new)
           .inThePast(Pane::timeline)),
   CONTEXTS(
@@ -88,32 +88,34 @@ public enum View {
       "service",
       "",
       Pane.tasks(SwarmHealth::tasksOfService),
-      Pane.about("Last changes", HistoryTable::ofService)
+      Pane.about("Last changes", ChangeResource::ofService)
           .fetching(Request.Changes::new)
           .inThePast(Pane::timeline)),
   /// A service's tasks while it is updated: before and after, side by side.
   ROLLOUT(
       "rollout",
       "",
-      Pane.about("Before the update", (rows, ref) -> TaskTable.ofRollout(rows, ref, true)),
-      Pane.about("Now", (rows, ref) -> TaskTable.ofRollout(rows, ref, false))),
+      Pane.about("Before the update", (rows, ref) -> TaskResource.ofRollout(rows, ref, true)),
+      Pane.about("Now", (rows, ref) -> TaskResource.ofRollout(rows, ref, false))),
   NETWORK(
       "network",
       "",
-      Pane.about("Services, as they are found by name", DashRows::network, NetworkTables::services),
-      Pane.about("Tasks and their addresses", DashRows::network, NetworkTables::tasks)),
+      Pane.about(
+          "Services, as they are found by name", DashRows::network, NetworkResource::services),
+      Pane.about("Tasks and their addresses", DashRows::network, NetworkResource::tasks)),
   STACK(
       "project",
       "",
-      Pane.about("Services", (rows, ref) -> ServiceTable.of(rows, rows.servicesOfStack(ref.id())))
+      Pane.about(
+              "Services", (rows, ref) -> ServiceResource.of(rows, rows.servicesOfStack(ref.id())))
           .inThePast(
               (rows, place) -> AppTable.ofStack(rows, place.about().map(Ref::id).orElse(""))),
-      Pane.about("Releases", RevisionTable::of).fetching(Request.Revisions::new)),
+      Pane.about("Releases", ReleaseResource::of).fetching(Request.Revisions::new)),
   PORT(
       "port",
       "",
-      Pane.about("Tasks behind it", DashRows::port, IngressTables::backends),
-      Pane.about("Nodes", DashRows::port, IngressTables::onNodes)),
+      Pane.about("Tasks behind it", DashRows::port, PortResource::backends),
+      Pane.about("Nodes", DashRows::port, PortResource::onNodes)),
   EVENTS_OF("events", "", Pane.EVENTS_OF),
   DESCRIBE("describe", "", Pane.TEXT),
   YAML("yaml", "", Pane.TEXT),

@@ -15,14 +15,15 @@ import skep.tui.lists.Ref;
 import skep.tui.model.DashModel;
 import skep.tui.model.DashUpdate;
 import skep.tui.model.DemoKeys;
+import skep.tui.model.Menus;
 import skep.tui.model.Pane;
 import skep.tui.model.Panes;
 import skep.tui.model.Popup;
 import skep.tui.model.RecoveryAdvice;
 import skep.tui.model.RepairKeys;
 import skep.tui.model.Streams;
-import skep.tui.model.Verb;
 import skep.tui.model.View;
+import skep.tui.resources.SwarmResource;
 import skep.view.DisplayWidth;
 
 /// The last lines: what was done, what is being typed, which keys there are.
@@ -276,7 +277,7 @@ final class Footer {
         && sight.rights().toAdminister().isEmpty()) {
       hints.add(new Hint("1-3", "ways out (ask first)"));
     }
-    if (Verb.adding(model).contains(Verb.BOOTSTRAP) && !isText) {
+    if (Menus.adding(model).contains(SwarmResource.bootstrap()) && !isText) {
       add(hints, model, Action.Do.ACTIONS, "make a swarm");
     }
     if (here.view() != View.OVERVIEW) {

@@ -9,7 +9,6 @@ import skep.tui.cells.Style;
 import skep.tui.lists.Amounts;
 import skep.tui.lists.AppTable;
 import skep.tui.lists.DashRows;
-import skep.tui.lists.Describe;
 import skep.tui.lists.ProjectFacts;
 import skep.tui.lists.Ref;
 import skep.tui.model.DashModel;
@@ -18,6 +17,7 @@ import skep.tui.model.Panes;
 import skep.tui.model.Place;
 import skep.tui.model.Texts;
 import skep.tui.model.View;
+import skep.tui.resources.Describe;
 import skep.view.ServiceHealth;
 
 /// One list or text, with the way that led to it; two of them where a view has two.

@@ -13,7 +13,7 @@ import skep.tui.model.DashModel;
 import skep.tui.model.DemoMode;
 import skep.tui.model.EditLine;
 import skep.tui.model.Popup;
-import skep.tui.model.ProposedActions.ProposedAction;
+import skep.tui.resources.ProposedAction;
 
 /// Windows over the view, drawn.
 final class Popups {
@@ -103,8 +103,8 @@ final class Popups {
     for (var item : menu.items()) {
       boolean isOff = !item.refusal().isEmpty();
       var line =
-          Line.of(" " + item.verb().letter() + "  ", isOff ? Style.DIM : Style.KEY)
-              .plus(item.verb().label(), isOff ? Style.DIM : Style.PLAIN);
+          Line.of(" " + item.action().letter() + "  ", isOff ? Style.DIM : Style.KEY)
+              .plus(item.action().label(), isOff ? Style.DIM : Style.PLAIN);
       lines.add(isOff ? line.plus("  - " + item.refusal(), Style.WARN) : line);
     }
     int rows = Math.min(lines.size(), area.height() - 2);
@@ -117,10 +117,10 @@ final class Popups {
   private static void ask(Frame frame, Area area, Popup.Ask ask) {
     var complaint = ask.complaint();
     var lines = new ArrayList<Line>();
-    lines.add(Line.of(ask.verb().question() + ":", Style.HEADING));
+    lines.add(Line.of(ask.asked().question() + ":", Style.HEADING));
     lines.add(Line.EMPTY);
     lines.add(Line.of(complaint, Style.BAD));
-    var title = ask.verb().label().replace(" ...", "");
+    var title = ask.action().label().replace(" ...", "");
     var inner = box(frame, area, title, lines);
     Prompts.typed(
         frame, new Area(inner.x(), inner.y() + 1, inner.width(), 1), "> ", ask.field().line());

@@ -18,8 +18,8 @@ import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.tui.model.DashModel;
 import skep.tui.model.DashUpdate;
+import skep.tui.model.Menus;
 import skep.tui.model.Panes;
-import skep.tui.model.Verb;
 import skep.tui.model.View;
 import skep.view.DisplayWidth;
 
@@ -68,7 +68,7 @@ final class TablePane {
           list.filter().isAll() ? table.whenEmpty() : "no row matches " + list.filter().text();
       heading(frame, area, table, widths(table, area.width(), List.of()), list);
       var line = Line.of(text, Style.DIM);
-      var adding = Verb.adding(model);
+      var adding = Menus.adding(model);
       if (hasFocus && list.filter().isAll() && !adding.isEmpty() && DashUpdate.isWritable(model)) {
         int verb = here.view() == View.ROUTES ? 1 : here.view() == View.INGRESS ? index : 0;
         line =

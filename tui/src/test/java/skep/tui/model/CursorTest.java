@@ -22,7 +22,9 @@ final class CursorTest {
     assertThat(pressed(all, "a").popup())
         .isInstanceOfSatisfying(
             Popup.Menu.class,
-            menu -> assertThat(menu.targets()).containsExactly(Ref.service("s-web")));
+            menu ->
+                assertThat(menu.items().getFirst().targets())
+                    .containsExactly(Ref.service("s-web")));
   }
 
   @Test

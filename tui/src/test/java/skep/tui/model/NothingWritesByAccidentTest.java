@@ -16,6 +16,7 @@ import skep.tui.keys.Key;
 import skep.tui.keys.KeyMap;
 import skep.tui.lists.Ref;
 import skep.tui.model.DashUpdate.DashStep;
+import skep.tui.resources.LocalProjects;
 import skep.view.SwarmObjects.ObjectChange;
 
 /// Goes through every key of every view: nothing that is pressed once, and no Enter after it, may

@@ -21,6 +21,7 @@ import skep.tui.cells.Style;
 import skep.tui.keys.Key;
 import skep.tui.lists.Ref;
 import skep.tui.logs.ErrorLines;
+import skep.tui.resources.LocalProjects;
 import skep.tui.screens.DashView;
 
 /// What the dashboard shows beside a project's rows, and for how long.

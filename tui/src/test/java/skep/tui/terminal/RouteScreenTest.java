@@ -17,10 +17,10 @@ import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
 import skep.tui.cells.Style;
 import skep.tui.keys.Key;
-import skep.tui.lists.RouteTables;
 import skep.tui.lists.Table;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
+import skep.tui.resources.RouteResource;
 import skep.view.SwarmObjects.ObjectChange;
 import skep.watch.SwarmView.SwarmNews;
 
@@ -90,7 +90,7 @@ final class RouteScreenTest {
 
   @Test
   void what_is_wrong_stands_out() {
-    Table<RouteInfo> table = RouteTables.routes(shown(new Size(200, 60)).sight());
+    Table<RouteInfo> table = RouteResource.routes(shown(new Size(200, 60)).sight());
 
     var cells =
         Stream.of(0, 1, 2, 3, 4)

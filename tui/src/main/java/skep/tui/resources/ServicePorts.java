@@ -1,4 +1,6 @@
-package skep.tui.model;
+package skep.tui.resources;
+
+import static skep.tui.resources.ProposedAction.plain;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -11,16 +13,40 @@ import skep.client.RouteInfo;
 import skep.model.PortConfig;
 import skep.text.ShellWords;
 import skep.tui.lists.DashRows;
-import skep.tui.lists.IngressTables;
 import skep.tui.lists.Ref;
-import skep.tui.model.ProposedActions.ProposedAction;
 import skep.view.NodeHealth;
 
-/// Entries of the actions menu for the ports and host names of one service.
-record PortActions(DashRows sight, String service) {
+/// The ports and host names of one service, with the fields and proposals that change them.
+public record ServicePorts(DashRows sight, String service) {
   /// The short form of a port, or a long form without a host name.
   private static final Pattern PORT =
       Pattern.compile("[\\d.:\\[\\]-]+(/\\w+)?|(?!(.*,)?host=).*=.*");
+
+  public static ServicePorts of(Selection chosen) {
+    return new ServicePorts(chosen.sight(), chosen.list());
+  }
+
+  static MenuField portField() {
+    return MenuField.of(
+        "published port and the container's, such as 8080:80", "\\S+", "type one word");
+  }
+
+  static MenuField nameField() {
+    return MenuField.of(
+        "name and container port, such as example.com:80/https, or /http", "\\S+", "type one word");
+  }
+
+  static MenuField withdrawalField() {
+    return MenuField.of("the container's port, or a host name", "\\S+", "type one word")
+        .completedAfter("service update {} --publish-rm ")
+        .startingWith(it -> of(it).published(it.cursor().get()).stream().findFirst().orElse(""));
+  }
+
+  static MenuField forwardField() {
+    return MenuField.of(
+            "the container's port, or LOCAL:PORT", "(\\d{1,5}:)?\\d{1,5}", "type a port")
+        .startingWith(it -> of(it).targets().stream().findFirst().orElse(""));
+  }
 
   /// @param what a port or a route, as `--publish` takes it
   ProposedAction publish(String what) {
@@ -38,7 +64,7 @@ record PortActions(DashRows sight, String service) {
     var effects = new ArrayList<String>();
     for (var port : ports()) {
       if (List.of(target(port), port.targetPort() + "/" + port.protocol()).contains(what)) {
-        effects.add("nobody answers port %s any more".formatted(IngressTables.name(port)));
+        effects.add("nobody answers port %s any more".formatted(Ref.of(port).id()));
       }
     }
     for (var route : routes()) {
@@ -54,7 +80,7 @@ record PortActions(DashRows sight, String service) {
   }
 
   ProposedAction forward(String port) {
-    return ActionRequest.plain(
+    return plain(
         "forward port %s of %s".formatted(port, service),
         List.of("a port of 127.0.0.1 on this machine leads to it, until you end that"),
         List.of("forward %s %s".formatted(service, port.contains(":") ? port : "0:" + port)));
@@ -64,7 +90,7 @@ record PortActions(DashRows sight, String service) {
     var command =
         "service update --detach %s %s %s"
             .formatted(flag, ShellWords.quoted(value), ShellWords.quoted(service));
-    return ActionRequest.plain(title, effects, List.of(command));
+    return plain(title, effects, List.of(command));
   }
 
   /// What can be withdrawn, with that of the given row first.
@@ -74,10 +100,10 @@ record PortActions(DashRows sight, String service) {
             ref ->
                 ref.kind() == Ref.Kind.ROUTE
                     ? Optional.of(ref.id())
-                    : sight.port(ref.id()).map(PortActions::target));
+                    : sight.port(ref.id()).map(ServicePorts::target));
     return Stream.of(
             chosen.stream(),
-            ports().stream().map(PortActions::target),
+            ports().stream().map(ServicePorts::target),
             routes().stream().map(RouteInfo::route))
         .flatMap(Function.identity())
         .distinct()
@@ -85,7 +111,7 @@ record PortActions(DashRows sight, String service) {
   }
 
   /// The container's TCP ports that the swarm knows of.
-  List<String> targets() {
+  public List<String> targets() {
     return Stream.concat(
             ports().stream()
                 .filter(port -> port.protocol().equals("tcp"))
@@ -97,7 +123,7 @@ record PortActions(DashRows sight, String service) {
   }
 
   /// The address of the row's route or port, else of the service's first one.
-  Optional<String> url(Ref row) {
+  public Optional<String> url(Ref row) {
     boolean isPort = row.kind() == Ref.Kind.PORT;
     return routes().stream()
         .filter(
@@ -107,7 +133,7 @@ record PortActions(DashRows sight, String service) {
         .or(
             () ->
                 ports().stream()
-                    .filter(port -> !isPort || IngressTables.ref(port).equals(row))
+                    .filter(port -> !isPort || Ref.of(port).equals(row))
                     .flatMap(
                         port ->
                             host(port)

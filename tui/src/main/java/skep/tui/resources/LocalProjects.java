@@ -1,4 +1,4 @@
-package skep.tui.model;
+package skep.tui.resources;
 
 import java.util.List;
 import java.util.Optional;

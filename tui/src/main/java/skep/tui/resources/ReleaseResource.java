@@ -1,4 +1,4 @@
-package skep.tui.lists;
+package skep.tui.resources;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,19 +6,38 @@ import java.util.Optional;
 import java.util.function.Function;
 import skep.client.RevisionInfo;
 import skep.model.Deployment;
-import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.StatusTexts;
 import skep.tui.cells.Style;
+import skep.tui.keys.Action.Inspect;
+import skep.tui.lists.DashRows;
+import skep.tui.lists.Fetched;
+import skep.tui.lists.Ref;
+import skep.tui.lists.SharedCells;
+import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.view.DifferenceText;
-import skep.view.Tone;
+import skep.view.SafeText;
 import skep.watch.ReleaseText;
 
 /// The releases of a project, newest first, as `skep releases` has them.
-public final class RevisionTable {
-  private RevisionTable() {}
+public final class ReleaseResource implements Resource {
+
+  @Override
+  public Optional<String> title(DashRows sight, Ref ref) {
+    return Optional.of("release " + ref.id());
+  }
+
+  @Override
+  public String name(DashRows sight, Ref ref) {
+    return ref.id();
+  }
+
+  @Override
+  public List<Inspect> keys() {
+    return List.of(Inspect.DESCRIBE, Inspect.LOGS);
+  }
 
   public static Table<RevisionInfo> of(DashRows rows, Ref stack) {
     var fetched = rows.fetched().to(new Fetched.Request.Revisions(stack.id()));
@@ -35,7 +54,7 @@ public final class RevisionTable {
             Column.text("WHEN", 7, 1, row -> Cell.dim(rows.relative(row.createdAt()))),
             Column.text("COMMIT", 6, 0, row -> Cell.of(text.apply(row).commit())),
             Column.text("AUTHOR", 6, 2, row -> Cell.of(text.apply(row).author())),
-            Column.text("OUTCOME", 7, 0, RevisionTable::outcome),
+            Column.text("OUTCOME", 7, 0, ReleaseResource::outcome),
             Column.wide("SUMMARY", 20, 0, row -> summary(row, text.apply(row))));
     var refusal = rows.rights().toRead(stack);
     var table =
@@ -81,18 +100,8 @@ public final class RevisionTable {
             deployment ->
                 new Cell(
                     StatusTexts.forPerson(row.outcome()),
-                    row.turnedOutBad() ? Style.BAD : style(deployment.verdict())))
+                    row.turnedOutBad() ? Style.BAD : SharedCells.style(deployment.verdict())))
         .orElse(Cell.of(""));
-  }
-
-  static Style style(DeploymentVerdict verdict) {
-    return Style.of(
-        switch (verdict) {
-          case SUCCEEDED -> Tone.GOOD;
-          case RUNNING -> Tone.WARNING;
-          case FAILED, ROLLED_BACK -> Tone.BAD;
-          case REPLACED -> Tone.FAINT;
-        });
   }
 
   static Optional<RevisionInfo> find(DashRows rows, String id) {
@@ -113,5 +122,24 @@ public final class RevisionTable {
 
   private static String id(RevisionInfo row) {
     return Long.toString(row.number());
+  }
+
+  @Override
+  public void describe(DashRows sight, Ref ref, Describe text) {
+    find(sight, ref.id()).ifPresent(it -> describe(it, text));
+  }
+
+  private static void describe(RevisionInfo revision, Describe text) {
+    var source = ReleaseText.source(revision);
+    text.add(
+        "Commit", source.commit() + (source.isUncommitted() ? " and uncommitted changes" : ""));
+    text.add("Subject", SafeText.line(source.subject().orElse("")));
+    text.add("Author", source.author());
+    text.add("Outcome", StatusTexts.forPerson(revision.outcome()));
+    revision
+        .deployment()
+        .ifPresent(deployment -> text.add("Reason", StatusTexts.forPerson(deployment.reason())));
+    text.add("Note", revision.summary(""));
+    changes(revision).forEach(change -> text.add("Change", change));
   }
 }

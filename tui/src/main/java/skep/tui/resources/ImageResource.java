@@ -1,4 +1,4 @@
-package skep.tui.lists;
+package skep.tui.resources;
 
 import java.util.Comparator;
 import java.util.List;
@@ -12,13 +12,19 @@ import skep.model.Node.NodeState;
 import skep.model.PushedImage;
 import skep.text.ImageName;
 import skep.tui.cells.Style;
+import skep.tui.keys.Action.Inspect;
+import skep.tui.lists.Amounts;
+import skep.tui.lists.DashRows;
+import skep.tui.lists.Fetched;
+import skep.tui.lists.Ref;
+import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.view.NaturalOrder;
 import skep.view.ServiceHealth;
 
 /// The images that services run, and those that were pushed to the swarm.
-public final class ImageTable {
+public final class ImageResource implements Resource {
   /// @param reference as in a service's spec
   /// @param nodes that run it or, of a pushed image, the Ready ones that have it
   record SwarmImage(
@@ -28,7 +34,20 @@ public final class ImageTable {
       SortedSet<String> services,
       SortedSet<String> nodes) {}
 
-  private ImageTable() {}
+  @Override
+  public Optional<String> title(DashRows sight, Ref ref) {
+    return Optional.of(ServiceHealth.image(ref.id()));
+  }
+
+  @Override
+  public String name(DashRows sight, Ref ref) {
+    return ref.id();
+  }
+
+  @Override
+  public List<Inspect> keys() {
+    return List.of(Inspect.DESCRIBE);
+  }
 
   public static Table<SwarmImage> of(DashRows rows) {
     List<Column<SwarmImage>> columns =
@@ -41,9 +60,10 @@ public final class ImageTable {
                 2,
                 image -> size(image) == 0 ? Cell.dim("-") : Cell.of(Amounts.bytes(size(image))),
                 image -> (double) size(image)),
-            Column.number("NODES", 5, 0, ImageTable::nodes, image -> (double) image.nodes().size()),
+            Column.number(
+                "NODES", 5, 0, ImageResource::nodes, image -> (double) image.nodes().size()),
             Column.text("DIGEST", 12, 3, image -> Cell.dim(shortDigest(image.reference()))),
-            Column.wide("USED BY", 12, 0, ImageTable::usedBy));
+            Column.wide("USED BY", 12, 0, ImageResource::usedBy));
     var gap = fetched(rows).gap();
     return Table.of(columns, images(rows), image -> new Ref(Ref.Kind.IMAGE, image.reference()))
         .whenEmpty(gap.isEmpty() ? "no images; `skep image push IMAGE` sends one to the nodes" : "")
@@ -146,5 +166,24 @@ public final class ImageTable {
           image.pushed().filter(ImageUse::isNamed).isPresent() ? "an earlier revision" : "unused");
     }
     return Cell.of(String.join(", ", image.services()));
+  }
+
+  @Override
+  public void describe(DashRows sight, Ref ref, Describe text) {
+    find(sight, ref.id()).ifPresent(it -> describe(it, text));
+  }
+
+  private static void describe(SwarmImage image, Describe text) {
+    text.add("Name", image.name());
+    text.add("Digest", image.reference().replaceFirst("^[^@]*@?", "").replace("sha256:", ""));
+    text.add("From", source(image));
+    image.pushed().stream()
+        .flatMap(use -> use.image().variants().stream())
+        .forEach(
+            variant ->
+                text.add(
+                    "Platform", variant.platformName() + ", " + Amounts.bytes(variant.size())));
+    text.add("Used by", String.join(", ", image.services()));
+    text.add("On nodes", String.join(", ", image.nodes()));
   }
 }

@@ -1,17 +1,35 @@
-package skep.tui.lists;
+package skep.tui.resources;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import skep.model.Service;
 import skep.tui.cells.Style;
+import skep.tui.lists.DashRows;
+import skep.tui.lists.Ref;
+import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.view.EventLine;
 import skep.view.ServiceHealth;
 
-/// Table of events, newest first.
-public final class EventTable {
-  private EventTable() {}
+/// The events. The keys of a row act on the object to which the event happened.
+public final class EventResource implements Resource {
+
+  @Override
+  public Optional<Ref> subject(DashRows sight, Ref ref) {
+    return object(sight, ref).flatMap(it -> Resource.subjectOf(sight, it));
+  }
+
+  @Override
+  public Ref inspected(DashRows sight, Ref ref) {
+    return object(sight, ref).orElse(ref);
+  }
+
+  @Override
+  public Optional<NextStep> open(DashRows sight, Ref ref) {
+    return object(sight, ref).flatMap(it -> Resource.of(it).open(sight, it));
+  }
 
   public static Table<EventLine> of(DashRows sight) {
     return of(sight, sight.swarm().events());
@@ -54,5 +72,12 @@ public final class EventTable {
 
   private static String time(DashRows sight, EventLine line) {
     return sight.clock().isAbsolute() ? sight.since(line.time()) : sight.timeOfDay(line.time());
+  }
+
+  private static Optional<Ref> object(DashRows sight, Ref ref) {
+    return sight.swarm().events().stream()
+        .filter(line -> String.valueOf(line.number()).equals(ref.id()))
+        .map(Ref::of)
+        .findFirst();
   }
 }

@@ -1,4 +1,4 @@
-package skep.tui.lists;
+package skep.tui.resources;
 
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -9,15 +9,33 @@ import java.util.Optional;
 import skep.client.ChangeHistory;
 import skep.model.HistoryEntry;
 import skep.tui.cells.Style;
+import skep.tui.keys.Action.Inspect;
+import skep.tui.lists.DashRows;
+import skep.tui.lists.Fetched;
+import skep.tui.lists.Ref;
+import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.view.HistoryText;
 
-/// Changes and failures, newest first, as `skep changes` has them.
-public final class HistoryTable {
+/// The changes and failures, newest first, as `skep changes` has them.
+public final class ChangeResource implements Resource {
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss");
 
-  private HistoryTable() {}
+  @Override
+  public Optional<String> title(DashRows sight, Ref ref) {
+    return Optional.of("change");
+  }
+
+  @Override
+  public String name(DashRows sight, Ref ref) {
+    return ref.id();
+  }
+
+  @Override
+  public List<Inspect> keys() {
+    return List.of(Inspect.DESCRIBE, Inspect.LOGS);
+  }
 
   public static Table<HistoryEntry> of(DashRows rows) {
     var fetched = rows.fetched().to(new Fetched.Request.Changes(""));
@@ -40,7 +58,7 @@ public final class HistoryTable {
         Column.text("WHEN", 7, 0, (HistoryEntry entry) -> Cell.dim(rows.relative(entry.time())))
             .sortedBy(Comparator.comparing(HistoryEntry::time).reversed()));
     columns.add(Column.text("WHO", 6, 1, entry -> Cell.of(entry.who())));
-    columns.add(Column.text("ACTION", 6, 0, HistoryTable::action));
+    columns.add(Column.text("ACTION", 6, 0, ChangeResource::action));
     if (hasNames) {
       columns.add(Column.text("OBJECT", 12, 0, entry -> Cell.of(object(entry))));
     }
@@ -104,5 +122,20 @@ public final class HistoryTable {
                                 .formatted(time(rows, changes), time(rows, failures)))
                     .orElse("the history begins at " + time(rows, changes)))
         .orElse("");
+  }
+
+  @Override
+  public void describe(DashRows sight, Ref ref, Describe text) {
+    find(sight, ref.id()).ifPresent(it -> describe(sight, it, text));
+  }
+
+  private static void describe(DashRows sight, HistoryEntry entry, Describe text) {
+    text.add("Time", time(sight, entry.time()));
+    text.add("Who", entry.who());
+    text.add("Action", entry.action());
+    text.add("Object", object(entry));
+    text.add("Project", entry.stack());
+    text.line("");
+    text.lines(details(sight, entry));
   }
 }

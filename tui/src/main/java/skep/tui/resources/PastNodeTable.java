@@ -1,4 +1,4 @@
-package skep.tui.lists;
+package skep.tui.resources;
 
 import java.util.Comparator;
 import java.util.List;
@@ -7,6 +7,10 @@ import skep.client.PastMinute.PastNode;
 import skep.client.StatsPoint;
 import skep.model.SeriesKind;
 import skep.tui.cells.Style;
+import skep.tui.lists.Amounts;
+import skep.tui.lists.DashRows;
+import skep.tui.lists.Ref;
+import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.view.NaturalOrder;
@@ -24,7 +28,7 @@ public final class PastNodeTable {
     List<Column<PastNode>> columns =
         List.of(
             Column.text("NAME", 4, 0, node -> Cell.of(node.name())),
-            Column.text("ROLE", 7, 1, node -> NodeTable.role(node.role())),
+            Column.text("ROLE", 7, 1, node -> NodeResource.role(node.role())),
             Column.text("STATE", 5, 0, PastNodeTable::state),
             Column.number("TASKS", 5, 4, node -> Cell.of(node.tasks()), n -> (double) n.tasks()),
             Column.number("CPU", 4, 1, node -> cell(cpu(sight, node)), node -> cpu(sight, node)),

@@ -1,4 +1,4 @@
-package skep.tui.lists;
+package skep.tui.resources;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -6,21 +6,42 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.model.ClusterObject;
 import skep.model.StoredFile;
 import skep.model.VolumeBackup;
+import skep.tui.keys.Action.Inspect;
+import skep.tui.lists.DashRows;
+import skep.tui.lists.Fetched;
+import skep.tui.lists.Ref;
+import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.view.NaturalOrder;
 import skep.view.ServiceHealth;
 
-/// Secrets and configs, with their users. Never their data.
-public final class StoredFileTable {
+/// The secrets and configs: their columns, users and actions. Their data is never shown.
+public final class StoredFileResource implements Resource {
   /// A service's use of a secret or config.
   ///
   /// @param isCurrent whether the service has the newest data
   record FileUse(String service, String path, boolean isCurrent) {}
 
-  private StoredFileTable() {}
+  @Override
+  public Optional<String> title(DashRows sight, Ref ref) {
+    return sight.object(ref).map(ClusterObject::name);
+  }
+
+  @Override
+  public List<Inspect> keys() {
+    return List.of(Inspect.DESCRIBE);
+  }
+
+  @Override
+  public List<MenuAction> menu() {
+    return List.of(
+        MenuAction.of('r', "remove", StoredFileResource::remove)
+            .refusedBy(StoredFileResource::used));
+  }
 
   public static Table<StoredFile> secrets(DashRows rows) {
     return of(rows, Ref.Kind.SECRET, rows.swarm().objects().secrets().values())
@@ -32,16 +53,12 @@ public final class StoredFileTable {
         .whenEmpty("no configs; `skep config create NAME FILE` stores one");
   }
 
-  public static Optional<StoredFile> find(DashRows rows, Ref ref) {
-    return rows.swarm()
-        .objects()
-        .object(ref.kind().name(), ref.id())
-        .filter(StoredFile.class::isInstance)
-        .map(StoredFile.class::cast);
+  private static Optional<StoredFile> find(DashRows rows, Ref ref) {
+    return rows.object(ref).filter(StoredFile.class::isInstance).map(StoredFile.class::cast);
   }
 
   /// The secrets and configs that a service's containers get.
-  public static List<StoredFile.FileReference> filesOf(ServiceHealth service) {
+  private static List<StoredFile.FileReference> filesOf(ServiceHealth service) {
     var container = service.service().spec().taskTemplate().containerSpec();
     var files = new ArrayList<StoredFile.FileReference>(container.secrets());
     files.addAll(container.configs());
@@ -49,7 +66,7 @@ public final class StoredFileTable {
   }
 
   /// The services, error pages and backups that use the file.
-  public static List<String> users(DashRows rows, StoredFile file) {
+  private static List<String> users(DashRows rows, StoredFile file) {
     var services =
         uses(rows, file).stream()
             .map(use -> use.service() + (use.isCurrent() ? "" : " (earlier version)"));
@@ -57,12 +74,12 @@ public final class StoredFileTable {
   }
 
   /// Whether the managers have reported the users that are not services.
-  public static boolean knowsAllUsers(DashRows rows) {
+  private static boolean knowsAllUsers(DashRows rows) {
     return fetched(rows).gap().isEmpty();
   }
 
   /// Without the services' containers, which [#uses] knows sooner and in more detail.
-  static Stream<String> otherUsers(DashRows rows, StoredFile file) {
+  private static Stream<String> otherUsers(DashRows rows, StoredFile file) {
     return fetched(rows).fileUsers().stream()
         .filter(user -> user.fileId().equals(file.id()) && !user.kind().equals("service"))
         .map(
@@ -80,7 +97,7 @@ public final class StoredFileTable {
     return rows.fetched().to(new Fetched.Request.FileUsers());
   }
 
-  static List<FileUse> uses(DashRows rows, StoredFile file) {
+  private static List<FileUse> uses(DashRows rows, StoredFile file) {
     var uses = new ArrayList<FileUse>();
     for (var service : rows.services()) {
       for (var used : filesOf(service)) {
@@ -114,5 +131,44 @@ public final class StoredFileTable {
       return Cell.dim(knowsAllUsers(rows) ? "unused" : "no service");
     }
     return Cell.of(String.join(", ", users));
+  }
+
+  @Override
+  public void describe(DashRows sight, Ref ref, Describe text) {
+    find(sight, ref).ifPresent(it -> describe(sight, it, text));
+  }
+
+  private static void describe(DashRows sight, StoredFile file, Describe text) {
+    text.add("Name", file.name());
+    text.add("ID", file.id());
+    text.add("Changed", sight.age(file.updatedAt()) + " ago");
+    text.labels("Labels", file.labels());
+    for (var use : uses(sight, file)) {
+      text.add(
+          "Used by",
+          "%s as %s%s"
+              .formatted(use.service(), use.path(), use.isCurrent() ? "" : ", an earlier version"));
+    }
+    otherUsers(sight, file).forEach(user -> text.add("Used by", user));
+  }
+
+  private static ProposedAction remove(Selection chosen) {
+    var noun = chosen.first().kind() == Ref.Kind.SECRET ? "secret" : "config";
+    return chosen.removal(
+        List.of(
+            knowsAllUsers(chosen.sight())
+                ? "nothing uses it now"
+                : "no service has it now; the swarm refuses if a backup or an error page needs it",
+            "its data is deleted, unless a service can be rolled back to it"),
+        List.of(noun + " rm " + chosen.list()));
+  }
+
+  private static String used(Selection chosen) {
+    return chosen.targets().stream()
+        .flatMap(ref -> find(chosen.sight(), ref).stream())
+        .flatMap(file -> users(chosen.sight(), file).stream())
+        .findFirst()
+        .map(name -> "in use by " + name)
+        .orElse("");
   }
 }

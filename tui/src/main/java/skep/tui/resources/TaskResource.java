@@ -1,4 +1,6 @@
-package skep.tui.lists;
+package skep.tui.resources;
+
+import static skep.tui.resources.ProposedAction.plain;
 
 import java.util.Collections;
 import java.util.Comparator;
@@ -9,7 +11,13 @@ import java.util.TreeMap;
 import java.util.function.DoubleFunction;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import skep.model.Task;
 import skep.tui.cells.Style;
+import skep.tui.keys.Action.Inspect;
+import skep.tui.lists.Amounts;
+import skep.tui.lists.DashRows;
+import skep.tui.lists.Ref;
+import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.view.OomText;
@@ -18,9 +26,33 @@ import skep.view.SwarmObjects;
 import skep.view.TaskHealth;
 import skep.watch.SwarmUsage.TaskLoad;
 
-/// The list of tasks: of all, of a service or of a node.
-public final class TaskTable {
-  private TaskTable() {}
+/// The tasks: their columns and keys. A task's menu is that of its service.
+public final class TaskResource implements Resource {
+
+  @Override
+  public Optional<String> title(DashRows sight, Ref ref) {
+    return sight.swarm().objects().task(ref.id()).map(sight.swarm().objects()::taskName);
+  }
+
+  @Override
+  public String name(DashRows sight, Ref ref) {
+    return ref.id();
+  }
+
+  @Override
+  public Optional<Ref> subject(DashRows sight, Ref ref) {
+    return sight.swarm().objects().task(ref.id()).map(task -> Ref.service(task.serviceId()));
+  }
+
+  @Override
+  public Optional<NextStep> open(DashRows sight, Ref ref) {
+    return Optional.of(ResourcePage.LOGS.of(ref));
+  }
+
+  @Override
+  public List<Inspect> keys() {
+    return List.of(Inspect.DESCRIBE, Inspect.LOGS, Inspect.SHELL, Inspect.WHY);
+  }
 
   /// @param isAll also tasks that others have taken the place of
   public static Table<TaskHealth> of(DashRows sight, List<TaskHealth> rows, boolean isAll) {
@@ -54,8 +86,8 @@ public final class TaskTable {
             Column.text("NAME", 10, 0, (TaskHealth row) -> Cell.of(row.name()))
                 .sortedBy(TaskHealth.BY_NAME),
             Column.text("NODE", 8, 0, row -> Cell.of(row.node().isEmpty() ? "-" : row.node())),
-            Column.text("STATE", 9, 0, TaskTable::state),
-            Column.wide("NOTE", 10, 2, TaskTable::note)),
+            Column.text("STATE", 9, 0, TaskResource::state),
+            Column.wide("NOTE", 10, 2, TaskResource::note)),
         rows,
         Ref::of);
   }
@@ -71,23 +103,23 @@ public final class TaskTable {
     Comparator<TaskHealth> byAge =
         Comparator.comparing((TaskHealth row) -> row.task().status().timestamp()).reversed();
     return List.of(
-        Column.text("NAME", 10, 0, (TaskHealth row) -> name(row, sight))
+        Column.text("NAME", 10, 0, (TaskHealth row) -> nameCell(row, sight))
             .sortedBy(TaskHealth.BY_NAME),
         Column.text("NODE", 8, 0, row -> Cell.of(row.node().isEmpty() ? "-" : row.node())),
-        Column.text("STATE", 9, 0, TaskTable::state),
+        Column.text("STATE", 9, 0, TaskResource::state),
         Column.text("SINCE", 6, 1, (TaskHealth row) -> since(row, sight)).sortedBy(byAge),
-        usage("CPU", 4, 2, sight, TaskLoad::cpuPercent, TaskTable::percent),
-        usage("MEM", 5, 2, sight, TaskLoad::memoryBytes, TaskTable::bytes),
-        usage("NET", 6, 4, sight, TaskLoad::bytesPerSecond, TaskTable::bytes),
+        usage("CPU", 4, 2, sight, TaskLoad::cpuPercent, TaskResource::percent),
+        usage("MEM", 5, 2, sight, TaskLoad::memoryBytes, TaskResource::bytes),
+        usage("NET", 6, 4, sight, TaskLoad::bytesPerSecond, TaskResource::bytes),
         Column.text(
             "IMAGE",
             10,
             3,
             row -> Cell.dim(ServiceHealth.image(row.task().spec().containerSpec().image()))),
-        Column.wide("NOTE", 12, 1, TaskTable::note));
+        Column.wide("NOTE", 12, 1, TaskResource::note));
   }
 
-  private static Cell name(TaskHealth row, DashRows sight) {
+  private static Cell nameCell(TaskHealth row, DashRows sight) {
     if (!row.isCurrent()) {
       return Cell.dim(" \\_ " + row.name());
     }
@@ -150,5 +182,69 @@ public final class TaskTable {
         .service(row.task().serviceId())
         .map(service -> service.spec().labels())
         .orElseGet(() -> Collections.unmodifiableSortedMap(new TreeMap<String, String>()));
+  }
+
+  @Override
+  public void describe(DashRows sight, Ref ref, Describe text) {
+    sight.swarm().objects().task(ref.id()).ifPresent(it -> describe(sight, it, text));
+  }
+
+  private static void describe(DashRows sight, Task task, Describe text) {
+    var row = sight.health().task(task.id()).orElseThrow();
+    text.add("Name", row.name());
+    text.add("ID", task.id());
+    text.add(
+        "State", row.mark() + " " + row.word() + " for " + sight.age(task.status().timestamp()));
+    text.add("Desired", task.desiredState().wire());
+    text.add("Message", task.status().message());
+    text.add("Error", OomText.withError(task));
+    text.add("Node", task.nodeId().map(sight.swarm().objects()::nodeName).orElse("none yet"));
+    text.add("Image", task.spec().containerSpec().image());
+    task.status()
+        .containerStatus()
+        .ifPresent(
+            container -> {
+              text.add("Container", container.containerId());
+              text.add("Exit code", Describe.positive(container.exitCode()));
+            });
+    text.add("Attempt", Describe.positive(task.attempt()));
+    text.add("Created", sight.age(task.createdAt()) + " ago");
+    var others =
+        sight.health().tasksOfService(task.serviceId()).stream()
+            .filter(other -> other.isInSlotOf(task) && !other.task().id().equals(task.id()))
+            .toList();
+    if (!others.isEmpty()) {
+      text.line("");
+      text.line("Others in this slot");
+      others.forEach(other -> text.line("  " + text.brief(other)));
+    }
+  }
+
+  @Override
+  public void why(DashRows sight, Ref ref, Describe text) {
+    for (var task : sight.swarm().objects().task(ref.id()).stream().toList()) {
+      var all = sight.health().tasksOfService(task.serviceId());
+      text.whyTasks(all.stream().filter(row -> row.isInSlotOf(task)).toList());
+    }
+  }
+
+  public static ProposedAction restarted(List<TaskHealth> rows) {
+    return plain(
+        "restart " + String.join(" ", rows.stream().map(TaskHealth::name).toList()),
+        rows.stream()
+            .map(
+                row ->
+                    "%s%s stops, and a new task takes its place"
+                        .formatted(row.name(), row.node().isEmpty() ? "" : " on " + row.node()))
+            .toList(),
+        List.of(
+            "service restart --detach "
+                + String.join(" ", rows.stream().map(TaskResource::uniqueName).toList())));
+  }
+
+  /// A task of a global service is named by its node's id, since names of nodes need not be unique.
+  private static String uniqueName(TaskHealth row) {
+    var task = row.task();
+    return task.number() > 0 ? row.name() : task.serviceName() + "." + task.nodeId().orElse("");
   }
 }

@@ -1,37 +1,49 @@
-package skep.tui.lists;
+package skep.tui.resources;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import skep.client.IngressPort;
 import skep.client.IngressPort.OnNode;
 import skep.tui.cells.Style;
+import skep.tui.keys.Action.Inspect;
+import skep.tui.lists.Amounts;
+import skep.tui.lists.DashRows;
+import skep.tui.lists.Ref;
+import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 
-/// Published ports, the tasks behind one and how each node does with it.
-public final class IngressTables {
-  private IngressTables() {}
+/// The published ports, the tasks behind one, and how each node does with it. A port's menu is that
+/// of its service.
+public final class PortResource implements Resource {
 
-  public static Ref ref(IngressPort port) {
-    return new Ref(Ref.Kind.PORT, name(port));
+  @Override
+  public Optional<Ref> subject(DashRows sight, Ref ref) {
+    return sight.port(ref.id()).map(port -> Ref.service(port.serviceId()));
   }
 
-  /// `80/tcp`
-  public static String name(IngressPort port) {
-    return port.publishedPort() + "/" + port.protocol();
+  @Override
+  public Optional<NextStep> open(DashRows sight, Ref ref) {
+    return Optional.of(ResourcePage.PORT.of(ref));
+  }
+
+  @Override
+  public List<Inspect> keys() {
+    return List.of(Inspect.LOGS, Inspect.WHY);
   }
 
   public static Table<IngressPort> ports(DashRows sight) {
     return Table.of(
             List.of(
-                Column.text("PORT", 9, 0, port -> Cell.of(name(port))),
+                Column.text("PORT", 9, 0, port -> Cell.of(Ref.of(port).id())),
                 Column.text("SERVICE", 8, 0, port -> Cell.of(port.service())),
                 Column.text(
                     "TARGET", 7, 2, port -> Cell.dim(port.targetPort() + "/" + port.protocol())),
                 Column.number(
-                    "TASKS", 5, 0, IngressTables::tasks, port -> (double) port.backends().size()),
-                Column.number("NODES", 5, 1, IngressTables::nodes, port -> (double) serving(port)),
+                    "TASKS", 5, 0, PortResource::tasks, port -> (double) port.backends().size()),
+                Column.number("NODES", 5, 1, PortResource::nodes, port -> (double) serving(port)),
                 Column.number(
                     "CONN/S",
                     6,
@@ -40,9 +52,9 @@ public final class IngressTables {
                     IngressPort::connectionsPerSecond),
                 Column.number(
                     "ACTIVE", 6, 1, port -> Cell.of(port.active()), port -> (double) port.active()),
-                Column.wide("NOTE", 10, 1, IngressTables::note)),
+                Column.wide("NOTE", 10, 1, PortResource::note)),
             sight.swarm().ports(),
-            IngressTables::ref)
+            Ref::of)
         .whenEmpty(sight.whenLeaderHasNone("no service publishes a port"));
   }
 
@@ -57,8 +69,8 @@ public final class IngressTables {
                 "TAKEN", 6, 0, one -> Cell.of(one.accepted()), one -> (double) one.accepted()),
             Column.number(
                 "ACTIVE", 6, 0, one -> Cell.of(one.active()), one -> (double) one.active()),
-            Column.number("FAILED", 6, 0, IngressTables::failed, one -> (double) one.failed()),
-            Column.wide("NOTE", 8, 2, IngressTables::ejected)),
+            Column.number("FAILED", 6, 0, PortResource::failed, one -> (double) one.failed()),
+            Column.wide("NOTE", 8, 2, PortResource::ejected)),
         port.backends(),
         one -> Ref.task(one.taskId()));
   }

@@ -1,4 +1,6 @@
-package skep.tui.lists;
+package skep.tui.resources;
+
+import static skep.tui.resources.ProposedAction.plain;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -7,13 +9,37 @@ import java.util.Optional;
 import skep.client.SwarmStatus;
 import skep.client.SwarmStatus.Manager;
 import skep.tui.cells.Style;
+import skep.tui.lists.DashRows;
+import skep.tui.lists.Ref;
+import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.view.QuorumText;
 
-/// The manager group.
-public final class ManagerTable {
-  private ManagerTable() {}
+/// The managers: their columns and actions. The keys of a row show the manager's node.
+public final class ManagerResource implements Resource {
+
+  @Override
+  public String name(DashRows sight, Ref ref) {
+    return sight.swarm().status().map(status -> status.nameOf(ref.id())).orElse(ref.id());
+  }
+
+  @Override
+  public Ref inspected(DashRows sight, Ref ref) {
+    return node(sight, ref).orElse(ref);
+  }
+
+  @Override
+  public Optional<NextStep> open(DashRows sight, Ref ref) {
+    return node(sight, ref).map(ResourcePage.NODE::of);
+  }
+
+  @Override
+  public List<MenuAction> menu() {
+    return List.of(
+        MenuAction.of('t', "make it the leader", ManagerResource::lead)
+            .refusedIf(ManagerResource::leads, "is the leader"));
+  }
 
   public static Table<Manager> of(DashRows sight) {
     var status = sight.swarm().status();
@@ -26,14 +52,15 @@ public final class ManagerTable {
   private static List<Column<Manager>> columns(Instant now, String self) {
     return List.of(
         Column.text("MANAGER", 8, 0, manager -> Cell.of(manager.name() + mark(manager, self))),
-        Column.text("ROLE", 7, 0, ManagerTable::role),
-        Column.text("ANSWERS", 11, 0, ManagerTable::answers),
+        Column.text("ROLE", 7, 0, ManagerResource::role),
+        Column.text("ANSWERS", 11, 0, ManagerResource::answers),
         Column.number(
             "INDEX", 7, 1, manager -> number(manager.lastIndex()), m -> value(m.lastIndex())),
-        Column.number("LAG", 4, 0, ManagerTable::lag, manager -> value(manager.lag())),
+        Column.number("LAG", 4, 0, ManagerResource::lag, manager -> value(manager.lag())),
         Column.text("LAST CONTACT", 12, 1, manager -> contact(manager, now)),
         Column.text("ADDRESS", 12, 2, manager -> Cell.dim(manager.addr())),
-        Column.number("CLOCK", 6, 3, ManagerTable::skew, manager -> value(manager.clockSkewMs())),
+        Column.number(
+            "CLOCK", 6, 3, ManagerResource::skew, manager -> value(manager.clockSkewMs())),
         Column.wide("CERTIFICATE", 8, 4, manager -> certificate(manager, now)));
   }
 
@@ -98,5 +125,29 @@ public final class ManagerTable {
                     ? new Cell("EXPIRED", Style.BAD)
                     : Cell.dim("for " + QuorumText.age(Duration.between(now, end))))
         .orElse(Cell.dim("-"));
+  }
+
+  private static ProposedAction lead(Selection chosen) {
+    return plain(
+        "make " + chosen.list() + " the leader",
+        List.of("changes wait for a moment while the leadership moves"),
+        List.of("swarm transfer-leader " + chosen.list()));
+  }
+
+  private static boolean leads(Selection chosen) {
+    var leader = chosen.sight().swarm().status().flatMap(SwarmStatus::leader);
+    return leader.equals(Optional.of(chosen.first().id()));
+  }
+
+  private static Optional<Ref> node(DashRows sight, Ref manager) {
+    return sight.nodes().stream()
+        .filter(
+            row ->
+                row.node()
+                    .managerStatus()
+                    .filter(status -> status.raftId().equals(manager.id()))
+                    .isPresent())
+        .map(row -> Ref.of(row))
+        .findFirst();
   }
 }

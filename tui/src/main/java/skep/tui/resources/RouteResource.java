@@ -1,4 +1,4 @@
-package skep.tui.lists;
+package skep.tui.resources;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -6,53 +6,76 @@ import java.util.List;
 import java.util.Optional;
 import skep.client.RouteInfo;
 import skep.model.Certificate;
+import skep.text.ShellWords;
 import skep.tui.cells.Style;
+import skep.tui.keys.Action.Inspect;
+import skep.tui.lists.DashRows;
+import skep.tui.lists.Ref;
+import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.watch.ProblemList;
 
-/// HTTP routes: who answers a host name, by which certificate, and how well.
-public final class RouteTables {
-  private RouteTables() {}
+/// The HTTP routes: who answers a host name, by which certificate, and how well. A route's menu is
+/// that of its service.
+public final class RouteResource implements Resource {
+
+  @Override
+  public Optional<Ref> subject(DashRows sight, Ref ref) {
+    return sight.swarm().routes().stream()
+        .filter(route -> route.route().equals(ref.id()))
+        .map(route -> Ref.service(route.serviceId()))
+        .findFirst();
+  }
+
+  /// Only administrators may read requests. Others get the route's service.
+  @Override
+  public Optional<NextStep> open(DashRows sight, Ref ref) {
+    var requests = "route logs -f --tail 50 " + ShellWords.quoted(ref.id());
+    return !ref.id().isEmpty() && sight.rights().toAdminister().isEmpty()
+        ? Optional.of(new NextStep.OpenStream(requests))
+        : subject(sight, ref).flatMap(service -> Resource.of(service).open(sight, service));
+  }
+
+  @Override
+  public List<Inspect> keys() {
+    return List.of(Inspect.LOGS, Inspect.WHY);
+  }
+
+  @Override
+  public List<String> whyCommand(DashRows sight, Ref ref) {
+    return List.of("route", "inspect", "--pretty", ref.id());
+  }
 
   public static Table<RouteInfo> routes(DashRows sight) {
-    return Table.of(
+    return Table.<RouteInfo>of(
             List.of(
-                Column.text("ROUTE", 12, 0, (RouteInfo route) -> Cell.of(name(route))),
-                Column.text("SERVICE", 8, 0, (RouteInfo route) -> Cell.of(route.service())),
+                Column.text("ROUTE", 12, 0, route -> Cell.of(place(route))),
+                Column.text("SERVICE", 8, 0, route -> Cell.of(route.service())),
                 Column.number(
-                    "TASKS",
-                    5,
-                    2,
-                    RouteTables::tasks,
-                    (RouteInfo route) -> (double) route.tasks().size()),
-                Column.text("CERTIFICATE", 11, 0, (RouteInfo route) -> certificate(route, sight)),
+                    "TASKS", 5, 2, RouteResource::tasks, route -> (double) route.tasks().size()),
+                Column.text("CERTIFICATE", 11, 0, route -> certificate(route, sight)),
                 Column.number(
                     "REQ/S",
                     6,
                     0,
-                    (RouteInfo route) -> Cell.of(IngressTables.rate(route.requestsPerSecond())),
+                    route -> Cell.of(PortResource.rate(route.requestsPerSecond())),
                     RouteInfo::requestsPerSecond),
                 Column.number(
-                    "ERR/S",
-                    5,
-                    0,
-                    RouteTables::errors,
-                    (RouteInfo route) -> route.errorsPerSecond()),
+                    "ERR/S", 5, 0, RouteResource::errors, route -> route.errorsPerSecond()),
                 Column.number(
                     "P95",
                     7,
                     1,
-                    (RouteInfo route) ->
-                        Cell.of(route.p95Millis() == 0 ? "" : "<" + route.p95Millis() + "ms"),
+                    route -> Cell.of(route.p95Millis() == 0 ? "" : "<" + route.p95Millis() + "ms"),
                     route -> (double) route.p95Millis()),
-                Column.wide("NOTE", 10, 1, (RouteInfo route) -> note(route))),
+                Column.wide("NOTE", 10, 1, route -> note(route))),
             sight.swarm().routes(),
             route -> new Ref(Ref.Kind.ROUTE, route.route()))
         .whenEmpty(sight.whenLeaderHasNone(sight.whenEmpty()));
   }
 
-  private static String name(RouteInfo route) {
+  private static String place(RouteInfo route) {
     return route.route().isEmpty() ? "-" : route.route();
   }
 
@@ -71,7 +94,7 @@ public final class RouteTables {
 
   private static Cell errors(RouteInfo route) {
     return new Cell(
-        IngressTables.rate(route.errorsPerSecond()),
+        PortResource.rate(route.errorsPerSecond()),
         route.errorsPerSecond() > 0 ? Style.BAD : Style.PLAIN);
   }
 

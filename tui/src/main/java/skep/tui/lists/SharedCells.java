@@ -1,0 +1,60 @@
+package skep.tui.lists;
+
+import java.util.Optional;
+import skep.model.Deployment.DeploymentVerdict;
+import skep.model.VolumeInfo;
+import skep.tui.cells.Style;
+import skep.tui.lists.Table.Cell;
+import skep.view.BackupText;
+import skep.view.ServiceHealth;
+import skep.view.ServiceHealth.ServiceState;
+import skep.view.StandbyText;
+import skep.view.TaskHealth;
+import skep.view.Tone;
+
+/// The cells that the table of a resource shares with the overview.
+public final class SharedCells {
+  private static final int BAR = 6;
+
+  private SharedCells() {}
+
+  /// How far its update is; empty without one.
+  public static Optional<String> progress(ServiceHealth row) {
+    var bar = Amounts.bar(row.updated(), row.desired(), BAR);
+    return row.state() == ServiceState.UPDATING || row.state() == ServiceState.PAUSED
+        ? Optional.of("%s %d of %d new".formatted(bar, row.updated(), row.desired()))
+        : Optional.empty();
+  }
+
+  /// Names the old image too while only tasks of that one run, as after a failed update.
+  public static String image(ServiceHealth row) {
+    var running =
+        row.tasks().stream()
+            .filter(TaskHealth::isRunning)
+            .map(task -> ServiceHealth.image(task.task().spec().containerSpec().image()))
+            .toList();
+    boolean isOld =
+        row.service().rollout().isPaused() && !running.isEmpty() && !running.contains(row.image());
+    return isOld ? running.getFirst() + ", not " + row.image() : row.image();
+  }
+
+  public static Cell standby(VolumeInfo volume, DashRows rows) {
+    boolean isWrong = StandbyText.trouble(volume, rows.now()).isPresent();
+    return new Cell(StandbyText.brief(volume, rows.now()), isWrong ? Style.WARN : Style.PLAIN);
+  }
+
+  public static Cell backup(VolumeInfo volume, DashRows rows) {
+    boolean isWrong = !BackupText.problems(volume, rows.now()).isEmpty();
+    return new Cell(BackupText.last(volume, rows.now()), isWrong ? Style.WARN : Style.PLAIN);
+  }
+
+  public static Style style(DeploymentVerdict verdict) {
+    return Style.of(
+        switch (verdict) {
+          case SUCCEEDED -> Tone.GOOD;
+          case RUNNING -> Tone.WARNING;
+          case FAILED, ROLLED_BACK -> Tone.BAD;
+          case REPLACED -> Tone.FAINT;
+        });
+  }
+}

@@ -1,0 +1,153 @@
+package skep.tui.model;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import skep.tui.cells.Style;
+import skep.tui.keys.Action;
+import skep.tui.lists.DashRows;
+import skep.tui.lists.Ref;
+import skep.tui.model.DashUpdate.DashStep;
+import skep.tui.resources.NextStep;
+import skep.tui.resources.ProposedAction;
+import skep.tui.resources.Resource;
+import skep.tui.resources.ResourcePage;
+
+/// The keys that open and inspect objects. The row's [Resource] says where they lead.
+final class Navigation {
+  private Navigation() {}
+
+  /// Enter: cluster, then node or service, then its tasks, then one task.
+  static DashModel open(DashModel model) {
+    var sight = model.sight();
+    var chosen = Panes.chosen(sight, model.here());
+    var release = chosen.filter(ref -> ref.kind() == Ref.Kind.REVISION);
+    var project = model.here().project().filter(it -> sight.rights().toChange(it).isEmpty());
+    if (release.isPresent() && project.isPresent() && DashUpdate.isWritable(model)) {
+      return RowKeys.rollBack(model, project.get(), release.get().id());
+    }
+    if (chosen.isEmpty()) {
+      return model;
+    }
+    var row = chosen.get();
+    if (row.kind() == Ref.Kind.VIEW) {
+      return down(model, Place.of(View.valueOf(row.id())));
+    }
+    return TimeKeys.open(model, row)
+        .or(() -> Resource.of(row).open(sight, row).map(step -> take(model, step)))
+        .orElse(model);
+  }
+
+  /// Takes the step that a resource has named for a row or an action.
+  static DashModel take(DashModel model, NextStep step) {
+    return switch (step) {
+      case ProposedAction proposal -> model.withPopup(new Popup.Confirm(proposal, EditLine.EMPTY));
+      case NextStep.OpenMenu(var about) -> Menus.open(model, List.of(about));
+      case NextStep.OpenPrompt(var text) -> model.withPopup(Popup.Command.of(text));
+      case NextStep.OpenStream(var line) -> Streams.start(model, line);
+      case NextStep.OpenPage(var page, var about) when page == ResourcePage.RELEASES -> {
+        var releases = Place.of(View.STACK, about).focused(1).zoomed();
+        yield model.here().view() == View.STACK ? model.with(releases) : down(model, releases);
+      }
+      case NextStep.OpenPage(var page, var about) ->
+          down(model, Place.of(View.valueOf(page.name()), about));
+    };
+  }
+
+  static DashStep inspect(DashModel model, Action.Inspect action) {
+    var sight = model.sight();
+    var chosen = Panes.chosen(sight, model.here()).or(() -> model.here().about());
+    var logsThen = chosen.flatMap(row -> LogUpdate.openedAt(model, row, action));
+    if (logsThen.isPresent()) {
+      return DashStep.of(logsThen.get());
+    }
+    if (chosen.filter(row -> row.kind() == Ref.Kind.MOMENT).isPresent()) {
+      chosen = model.here().about();
+    }
+    if (chosen.isEmpty()) {
+      return DashStep.of(model);
+    }
+    var current = sight.time().isPast() ? sight.current(chosen.get()) : chosen.get();
+    var ref = Resource.of(current).inspected(sight, current);
+    return switch (action) {
+      case DESCRIBE -> DashStep.of(down(model, Place.of(View.DESCRIBE, ref)));
+      case YAML -> DashStep.of(down(model, Place.of(View.YAML, ref)));
+      case WHY -> why(model, sight, ref);
+      case EVENTS_OF -> DashStep.of(down(model, Place.of(View.EVENTS_OF, ref)));
+      case LOGS -> DashStep.of(logs(model, sight, ref, false));
+      case SERVICE_LOGS -> DashStep.of(logs(model, sight, ref, true));
+      case SHELL ->
+          model.here().list().marks().isEmpty()
+              ? shell(model, sight, ref)
+              : RowKeys.withOne(model, row -> shell(model, sight, row));
+    };
+  }
+
+  /// What a command explains is explained by it, here too.
+  private static DashStep why(DashModel model, DashRows sight, Ref ref) {
+    var place = down(model, Place.of(View.WHY, ref));
+    var command = Resource.of(ref).whyCommand(sight, ref);
+    return command.isEmpty()
+        ? DashStep.of(place)
+        : DashStep.of(place, new DashCall.Explain(ref, command));
+  }
+
+  /// @param isWhole of the whole service, also where one of its tasks is meant
+  private static DashModel logs(DashModel model, DashRows sight, Ref ref, boolean isWhole) {
+    if ((ref.kind() == Ref.Kind.CHANGE || ref.kind() == Ref.Kind.REVISION)
+        && model.here().about().filter(it -> !it.equals(ref)).isPresent()) {
+      return logs(model, sight, model.here().about().orElseThrow(), true);
+    }
+    var about =
+        ref.kind() == Ref.Kind.TASK && !isWhole ? ref : Resource.subjectOf(sight, ref).orElse(ref);
+    return List.of(Ref.Kind.TASK, Ref.Kind.SERVICE, Ref.Kind.STACK).contains(about.kind())
+        ? down(model, Place.of(View.LOGS, about))
+        : model.saying("logs are of projects, services and tasks", Style.DIM);
+  }
+
+  /// A shell in a task, or in one of a service's, which takes the terminal; it changes nothing of
+  /// the swarm's own.
+  private static DashStep shell(DashModel model, DashRows sight, Ref ref) {
+    if (model.settings().isReadOnly()) {
+      return DashStep.of(model.saying("read-only: no shell", Style.BAD));
+    }
+    var forbidden = sight.rights().toChange(ref);
+    if (!forbidden.isEmpty()) {
+      return DashStep.of(model.saying("no shell: " + forbidden, Style.BAD));
+    }
+    var resource = Resource.of(ref);
+    var found =
+        resource.keys().contains(Action.Inspect.SHELL)
+            ? resource.title(sight, ref)
+            : Optional.<String>empty();
+    return found
+        .map(name -> lend(model, "service exec -it " + name + RowKeys.SHELL))
+        .orElse(DashStep.of(model.saying("a shell is opened in a task or a service", Style.DIM)));
+  }
+
+  /// Runs a command that has the terminal until it ends.
+  static DashStep lend(DashModel model, String line) {
+    var echo =
+        new DashModel.Echo(
+            "skep " + line,
+            "",
+            Style.PLAIN,
+            model.echo().running(),
+            Place.Text.NONE,
+            Instant.EPOCH);
+    return DashStep.of(model.withEcho(echo), new DashCall.Lend(line));
+  }
+
+  /// Saves what a text view shows.
+  static DashStep save(DashModel model) {
+    if (model.here().pane() != Pane.TEXT) {
+      return DashStep.of(model);
+    }
+    var lines = Texts.lines(model);
+    return DashStep.of(model, new DashCall.Save(Texts.fileName(model), lines));
+  }
+
+  private static DashModel down(DashModel model, Place place) {
+    return model.withTrail(model.trail().down(place));
+  }
+}

@@ -1,0 +1,114 @@
+package skep.tui.resources;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import skep.text.JsonText;
+import skep.text.YamlText;
+import skep.tui.lists.DashRows;
+import skep.tui.lists.Ref;
+import skep.view.OomText;
+import skep.view.TaskHealth;
+
+/// The lines that describe one object to people. The object's [Resource] writes them.
+public final class Describe {
+  private static final int LABEL = 16;
+
+  private final DashRows sight;
+  private final List<String> lines = new ArrayList<>();
+
+  private Describe(DashRows sight) {
+    this.sight = sight;
+  }
+
+  /// For people; says so when it is gone.
+  public static List<String> of(DashRows sight, Ref ref) {
+
+    var describe = new Describe(sight);
+    Resource.of(ref).describe(sight, ref, describe);
+    return describe.lines.isEmpty() ? List.of("It no longer exists.") : describe.lines;
+  }
+
+  /// Why it is not as it should be: the reasons the swarm gave, newest first.
+  public static List<String> why(DashRows sight, Ref ref) {
+    var describe = new Describe(sight);
+    Resource.of(ref).why(sight, ref, describe);
+    return describe.lines.isEmpty()
+        ? List.of("Nothing is wrong with it, as far as the swarm knows.")
+        : describe.lines;
+  }
+
+  void line(String line) {
+    lines.add(line);
+  }
+
+  void lines(List<String> more) {
+    lines.addAll(more);
+  }
+
+  void add(String label, String text) {
+    if (!text.isBlank()) {
+      lines.add((label + ":" + " ".repeat(LABEL)).substring(0, LABEL) + text);
+    }
+  }
+
+  void labels(String label, SortedMap<String, String> labels) {
+    add(
+        label,
+        labels.entrySet().stream()
+            .map(entry -> entry.getKey() + "=" + entry.getValue())
+            .collect(Collectors.joining(", ")));
+  }
+
+  void tasks(List<TaskHealth> rows) {
+    lines.add("");
+    lines.add("Tasks: " + rows.size());
+    rows.forEach(row -> lines.add("  " + brief(row)));
+  }
+
+  String brief(TaskHealth row) {
+    var error = OomText.withError(row.task());
+    return "%s %-10s %-16s %-12s %s ago%s"
+        .formatted(
+            row.mark(),
+            row.word(),
+            row.name(),
+            row.node().isEmpty() ? "-" : row.node(),
+            sight.age(row.task().status().timestamp()),
+            error.isEmpty() ? "" : "  " + error.replace('\n', ' '));
+  }
+
+  void whyTasks(List<TaskHealth> rows) {
+    for (var row : rows) {
+      var error = OomText.withError(row.task());
+      if (error.isEmpty()) {
+        continue;
+      }
+      lines.add(
+          "%s %s  %s%s, %s ago"
+              .formatted(
+                  row.mark(),
+                  row.name(),
+                  row.word(),
+                  row.node().isEmpty() ? "" : " on " + row.node(),
+                  sight.age(row.task().status().timestamp())));
+      error.lines().forEach(line -> lines.add("    " + line));
+    }
+  }
+
+  static String positive(long number) {
+    return number > 0 ? String.valueOf(number) : "";
+  }
+
+  /// Quotes less than YAML for programs would: it is only read by people.
+  static List<String> yaml(String json) {
+    UnaryOperator<String> text =
+        raw ->
+            raw.matches("[A-Za-z0-9_./*][-A-Za-z0-9_./:@+=>* ]*") && !raw.endsWith(" ")
+                ? raw
+                : '"' + raw.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + '"';
+    return List.of(YamlText.write(JsonText.read(json), text).split("\n"));
+  }
+}

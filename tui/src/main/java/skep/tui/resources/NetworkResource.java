@@ -1,0 +1,189 @@
+package skep.tui.resources;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import skep.model.ClusterObject;
+import skep.tui.cells.Style;
+import skep.tui.keys.Action.Inspect;
+import skep.tui.lists.DashRows;
+import skep.tui.lists.Ref;
+import skep.tui.lists.Table;
+import skep.tui.lists.Table.Cell;
+import skep.tui.lists.Table.Column;
+import skep.view.NetworkHealth;
+import skep.view.NetworkHealth.ServiceInNetwork;
+import skep.view.NetworkHealth.TaskInNetwork;
+
+/// The overlay networks: their columns, keys and actions, and the services and tasks in one.
+public final class NetworkResource implements Resource {
+
+  @Override
+  public Optional<String> title(DashRows sight, Ref ref) {
+    return sight.object(ref).map(ClusterObject::name);
+  }
+
+  @Override
+  public Optional<NextStep> open(DashRows sight, Ref ref) {
+    return Optional.of(ResourcePage.NETWORK.of(ref));
+  }
+
+  @Override
+  public List<Inspect> keys() {
+    return List.of(Inspect.DESCRIBE, Inspect.WHY);
+  }
+
+  @Override
+  public List<MenuAction> menu() {
+    return List.of(
+        MenuAction.of('r', "remove", NetworkResource::remove).refusedBy(NetworkResource::used));
+  }
+
+  public static Table<NetworkHealth> networks(DashRows sight) {
+    return Table.<NetworkHealth>of(
+            List.of(
+                Column.text("NAME", 8, 0, row -> Cell.of(row.network().name())),
+                Column.text("SUBNET", 13, 0, row -> Cell.of(row.subnets())),
+                Column.number(
+                    "SERVICES",
+                    8,
+                    0,
+                    row -> Cell.of(row.services().size()),
+                    row -> (double) row.services().size()),
+                Column.number(
+                    "TASKS",
+                    5,
+                    0,
+                    row -> Cell.of(row.tasks().size()),
+                    row -> (double) row.tasks().size()),
+                Column.number(
+                    "NODES",
+                    5,
+                    1,
+                    row -> Cell.of(row.network().members().size()),
+                    row -> (double) row.network().members().size()),
+                Column.wide("NOTE", 10, 1, row -> note(row, sight))),
+            sight.networks(),
+            row -> Ref.network(row.network().id()))
+        .labelled(row -> row.network().labels());
+  }
+
+  public static Table<ServiceInNetwork> services(NetworkHealth network) {
+    return Table.of(
+        List.of(
+            Column.text("SERVICE", 8, 0, row -> Cell.of(row.service().name())),
+            Column.text("ADDRESS", 13, 0, NetworkResource::address),
+            Column.number(
+                "BACKENDS", 8, 0, NetworkResource::backends, row -> (double) row.backends()),
+            Column.wide(
+                "ALSO CALLED",
+                11,
+                1,
+                row -> Cell.of(String.join(" ", row.names().subList(1, row.names().size()))))),
+        network.services(),
+        row -> Ref.of(row.service()));
+  }
+
+  public static Table<TaskInNetwork> tasks(NetworkHealth network) {
+    return Table.of(
+        List.of(
+            Column.text("TASK", 10, 0, (TaskInNetwork row) -> Cell.of(row.task().name())),
+            Column.text("ADDRESS", 13, 0, row -> Cell.of(row.addresses())),
+            Column.text(
+                "NODE",
+                8,
+                0,
+                row -> Cell.of(row.task().node().isEmpty() ? "-" : row.task().node())),
+            Column.wide(
+                "STATE",
+                9,
+                0,
+                row ->
+                    new Cell(
+                        row.task().mark() + " " + row.task().word(), Style.of(row.task().tone())))),
+        network.tasks(),
+        row -> Ref.of(row.task()));
+  }
+
+  /// Problems come first.
+  private static Cell note(NetworkHealth row, DashRows sight) {
+    var problems = sight.problems(row.network());
+    return problems.isEmpty()
+        ? Cell.dim(String.join(" ", row.options()))
+        : new Cell(String.join("; ", problems), Style.WARN);
+  }
+
+  private static Cell address(ServiceInNetwork row) {
+    return row.address().isEmpty() ? Cell.dim("its tasks'") : Cell.of(row.address());
+  }
+
+  private static Cell backends(ServiceInNetwork row) {
+    return new Cell(
+        row.backends() + "/" + row.service().desired(),
+        row.backends() == 0 && row.service().desired() > 0
+            ? Style.BAD
+            : row.backends() < row.service().desired() ? Style.WARN : Style.PLAIN);
+  }
+
+  @Override
+  public void describe(DashRows sight, Ref ref, Describe text) {
+    sight.network(ref.id()).ifPresent(it -> describe(sight, it, text));
+  }
+
+  private static void describe(DashRows sight, NetworkHealth row, Describe text) {
+    var network = row.network();
+    text.add("Name", network.name());
+    text.add("ID", network.id());
+    text.add("Subnet", row.subnets());
+    text.add("Options", String.join(", ", row.options()));
+    text.add("VXLAN id", String.valueOf(network.vxlanId()));
+    text.labels("Labels", network.labels());
+    text.add("Created", sight.age(network.createdAt()) + " ago");
+    sight.problems(network).forEach(problem -> text.add("Problem", problem));
+    text.line("");
+    text.line("Nodes, and where each resolves names: " + network.members().size());
+    network
+        .members()
+        .forEach(
+            (id, member) ->
+                text.line(
+                    "  %-16s %s"
+                        .formatted(
+                            sight.swarm().objects().nodeName(id),
+                            String.join(" ", member.legs()))));
+    text.line("");
+    text.line("Services: " + row.services().size());
+    for (var service : row.services()) {
+      text.line(
+          "  %-16s %-16s %s"
+              .formatted(
+                  service.service().name(),
+                  service.address(),
+                  String.join(" ", service.names().subList(1, service.names().size()))));
+    }
+  }
+
+  @Override
+  public void why(DashRows sight, Ref ref, Describe text) {
+    sight.network(ref.id()).ifPresent(row -> text.lines(sight.problems(row.network())));
+  }
+
+  private static ProposedAction remove(Selection chosen) {
+    return chosen.removal(
+        List.of("no service and no task is in it"), List.of("network rm " + chosen.list()));
+  }
+
+  /// What the first network that is in use is used by; empty: all are free.
+  private static String used(Selection chosen) {
+    return chosen.targets().stream()
+        .flatMap(ref -> chosen.sight().network(ref.id()).stream())
+        .flatMap(
+            row ->
+                Stream.concat(
+                    row.services().stream().map(each -> each.service().name()),
+                    row.tasks().stream().map(each -> each.task().name())))
+        .findFirst()
+        .map(name -> "in use by " + name)
+        .orElse("");
+  }
+}

@@ -1,0 +1,319 @@
+package skep.tui.resources;
+
+import static skep.tui.resources.ProposedAction.plain;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import skep.client.RouteInfo;
+import skep.text.ShellWords;
+import skep.tui.cells.Style;
+import skep.tui.keys.Action.Inspect;
+import skep.tui.lists.DashRows;
+import skep.tui.lists.Fetched.Request.Printout;
+import skep.tui.lists.Ref;
+import skep.tui.lists.ServiceFacts;
+import skep.tui.lists.Table;
+import skep.tui.lists.Table.Cell;
+import skep.tui.lists.Table.Column;
+import skep.view.ServiceHealth;
+import skep.view.StackHealth;
+
+/// The projects: their columns, keys and actions. Each command names its project, so it works in
+/// any directory.
+public final class ProjectResource implements Resource {
+
+  @Override
+  public Optional<NextStep> open(DashRows sight, Ref ref) {
+    return Optional.of(ResourcePage.STACK.of(ref));
+  }
+
+  @Override
+  public List<Inspect> keys() {
+    return List.of(Inspect.DESCRIBE, Inspect.LOGS, Inspect.WHY);
+  }
+
+  @Override
+  public List<MenuAction> menu() {
+    Predicate<Selection> isOneProject = it -> it.isOne() && hasProject(it);
+    var files =
+        MenuField.of("compose files", ".+", "a file, please")
+            .completedAfter("stack deploy -c ")
+            .startingWith(it -> files(it.history(), it.first().id()));
+    return List.of(
+        MenuAction.of('l', "list its releases", it -> ResourcePage.RELEASES.of(it.first()))
+            .when(Selection::isOne)
+            .refusedOnlyBy(it -> it.sight().rights().toRead(it.first())),
+        rollBackAction(),
+        MenuAction.of('f', "restart its services", ProjectResource::restart)
+            .when(it -> it.isOne() && !restartable(it).isEmpty()),
+        MenuAction.of('m', "turn maintenance on", ProjectResource::maintenanceOn)
+            .when(it -> it.isOne() && !routes(it).isEmpty() && maintenances(it).isEmpty()),
+        MenuAction.of('m', "turn maintenance off", ProjectResource::maintenanceOff)
+            .when(it -> it.isOne() && !maintenances(it).isEmpty()),
+        MenuAction.of('c', "back up its volumes now", ProjectResource::backUp).when(isOneProject),
+        MenuAction.of('v', "list its variables", it -> ResourcePage.VARIABLES.of(it.first()))
+            .when(isOneProject)
+            .refusedOnlyBy(it -> it.sight().rights().toChange(it.first())),
+        MenuAction.of('s', "set a variable ...", it -> prompt(it, "env set")).when(isOneProject),
+        MenuAction.of('x', "remove a variable ...", it -> prompt(it, "env rm")).when(isOneProject),
+        MenuAction.of('d', "show what a deploy would change ...", ProjectResource::diffStack)
+            .when(it -> !hasProject(it))
+            .asking(files),
+        MenuAction.of('u', "deploy again ...", ProjectResource::deployStack)
+            .when(it -> !hasProject(it))
+            .asking(files),
+        MenuAction.of('d', "show what `up` would change", ProjectResource::previewUp)
+            .when(ProjectResource::hasProject)
+            .refusedBy(ProjectResource::refusalOfUp),
+        MenuAction.of('u', "build and deploy again with `up`", ProjectResource::up)
+            .when(ProjectResource::hasProject)
+            .refusedBy(ProjectResource::refusalOfUp),
+        MenuAction.of('r', "remove", ProjectResource::remove));
+  }
+
+  public static MenuAction rollBackAction() {
+    return MenuAction.of('b', "roll back to the last good release", ProjectResource::rollBack)
+        .when(Selection::isOne);
+  }
+
+  public static Table<StackHealth> of(DashRows sight) {
+    return Table.of(columns(sight), sight.stacks(), row -> Ref.stack(row.name()));
+  }
+
+  private static List<Column<StackHealth>> columns(DashRows sight) {
+    return List.of(
+        Column.text("NAME", 8, 0, row -> Cell.of(row.name())),
+        Column.number(
+            "SERVICES",
+            8,
+            0,
+            row -> Cell.of(row.services().size()),
+            row -> (double) row.services().size()),
+        Column.number("TASKS", 5, 0, ProjectResource::tasks, row -> (double) row.running()),
+        Column.text(
+            "STATE", 8, 0, row -> new Cell(row.state().word(), Style.of(row.state().tone()))),
+        Column.wide("PORTS/NOTE", 10, 1, row -> note(sight, row)));
+  }
+
+  private static Cell tasks(StackHealth row) {
+    return new Cell(
+        row.running() + "/" + row.desired(),
+        row.running() == row.desired() ? Style.PLAIN : Style.of(row.state().tone()));
+  }
+
+  /// Why it is not as it should be comes first.
+  private static Cell note(DashRows sight, StackHealth row) {
+    if (ServiceFacts.isInMaintenance(sight, row.services())) {
+      var reason = row.reason().isEmpty() ? "" : "; " + row.reason();
+      return new Cell("maintenance" + reason, Style.WARN);
+    }
+    return row.reason().isEmpty()
+        ? Cell.of(row.ports())
+        : new Cell(row.reason(), Style.of(row.state().tone()));
+  }
+
+  @Override
+  public void describe(DashRows sight, Ref ref, Describe text) {
+    for (var row : sight.servicesOfStack(ref.id())) {
+      text.line("%-20s %-6s %-9s %s".formatted(row.name(), row.count(), row.word(), row.image()));
+    }
+  }
+
+  @Override
+  public void why(DashRows sight, Ref ref, Describe text) {
+    sight.servicesOfStack(ref.id()).forEach(row -> text.whyTasks(row.tasks()));
+  }
+
+  @Override
+  public List<String> whyCommand(DashRows sight, Ref ref) {
+    // The command would explain a service of the same name instead.
+    boolean isAmbiguous = sight.services().stream().anyMatch(it -> it.name().equals(ref.id()));
+    return isAmbiguous ? List.of() : List.of("service", "why", ref.id());
+  }
+
+  @Override
+  public List<String> yaml(DashRows sight, Ref ref) {
+    return sight.servicesOfStack(ref.id()).stream()
+        .map(row -> new ServiceResource().yaml(sight, Ref.of(row)))
+        .flatMap(lines -> Stream.concat(Stream.of("---"), lines.stream()))
+        .toList();
+  }
+
+  /// Whether `skep up` has deployed the stack.
+  private static boolean isProject(Selection chosen, Ref stack) {
+    return chosen.sight().servicesOfStack(stack.id()).stream()
+        .anyMatch(row -> row.service().rules().usesProjectFiles());
+  }
+
+  private static boolean hasProject(Selection chosen) {
+    return chosen.targets().stream().anyMatch(ref -> isProject(chosen, ref));
+  }
+
+  private static String refusalOfUp(Selection chosen) {
+    var known = chosen.projects().upFlags();
+    return chosen.targets().stream()
+            .allMatch(it -> isProject(chosen, it) && known.containsKey(it.id()))
+        ? ""
+        : "only from its directory";
+  }
+
+  private static NextStep prompt(Selection chosen, String command) {
+    return new NextStep.OpenPrompt(line(chosen, command) + " ");
+  }
+
+  /// The dialog shows the command's dry run, which has its changes and its warnings. The typed text
+  /// is the release's number, or empty for the last good release.
+  private static ProposedAction rollBack(Selection chosen) {
+    var release = chosen.typed();
+    var command = release.isEmpty() ? "rollback" : "rollback --to " + release;
+    return watched(
+            "roll back " + chosen.list() + (release.isEmpty() ? "" : " to release " + release),
+            List.of(),
+            line(chosen, command))
+        .previewing(Printout.of(chosen.list(), command + " --dry-run"));
+  }
+
+  private static ProposedAction restart(Selection chosen) {
+    var names = restartable(chosen);
+    return watched(
+        "restart " + chosen.list(),
+        List.of("New tasks replace those of %s.".formatted(String.join(", ", names))),
+        "restart " + String.join(" ", names));
+  }
+
+  private static ProposedAction maintenanceOn(Selection chosen) {
+    return watched(
+        "put " + chosen.list() + " into maintenance",
+        List.of("Visitors of its routes get a maintenance page (503). Its services keep running."),
+        line(chosen, "maintenance on"));
+  }
+
+  private static ProposedAction maintenanceOff(Selection chosen) {
+    return watched(
+        "end the maintenance of " + chosen.list(),
+        List.of("Visitors reach its services again."),
+        maintenances(chosen).stream()
+            .map(it -> "maintenance off " + ShellWords.quoted(it))
+            .collect(Collectors.joining(" && ")));
+  }
+
+  private static ProposedAction backUp(Selection chosen) {
+    return watched(
+        "back up " + chosen.list(),
+        List.of("Each volume that has a backup plan is saved to its repository now."),
+        line(chosen, "backup"));
+  }
+
+  /// The command, with the flag that names the project.
+  private static String line(Selection chosen, String command) {
+    return command + " -p " + ShellWords.quoted(chosen.list());
+  }
+
+  /// Jobs and stopped services have no tasks to replace.
+  private static List<String> restartable(Selection chosen) {
+    return chosen.sight().servicesOfStack(chosen.list()).stream()
+        .filter(row -> !row.service().spec().mode().isJob() && row.desired() > 0)
+        .map(ServiceHealth::name)
+        .toList();
+  }
+
+  private static List<RouteInfo> routes(Selection chosen) {
+    var ids =
+        chosen.sight().servicesOfStack(chosen.list()).stream()
+            .map(row -> row.service().id())
+            .toList();
+    return chosen.sight().swarm().routes().stream()
+        .filter(route -> ids.contains(route.serviceId()))
+        .toList();
+  }
+
+  /// The names of the project, or of its hosts, that are in maintenance.
+  private static List<String> maintenances(Selection chosen) {
+    return routes(chosen).stream()
+        .filter(RouteInfo::isInMaintenance)
+        .map(RouteInfo::maintenance)
+        .distinct()
+        .toList();
+  }
+
+  private static ProposedAction diffStack(Selection chosen) {
+    return plain(
+        "compare " + chosen.list() + " with " + chosen.typed(),
+        List.of("shows what a deploy would change, and changes nothing"),
+        stacks("diff", chosen));
+  }
+
+  private static ProposedAction deployStack(Selection chosen) {
+    return plain(
+        "deploy " + chosen.list() + " from " + chosen.typed(),
+        List.of(
+            "services that differ from the file are updated, one task after the other, as"
+                + " their update settings say"),
+        stacks("deploy --detach", chosen));
+  }
+
+  private static ProposedAction previewUp(Selection chosen) {
+    return plain(
+        "compare " + chosen.list() + " with its files",
+        List.of("shows what `up` would change, and changes nothing"),
+        upCommands(chosen, "--dry-run"));
+  }
+
+  private static ProposedAction up(Selection chosen) {
+    return plain(
+        "deploy " + chosen.list() + " again",
+        List.of("builds its images, and updates the services that differ from its files"),
+        upCommands(chosen, "--no-wait"));
+  }
+
+  private static List<String> upCommands(Selection chosen, String mode) {
+    return chosen.targets().stream()
+        .map(stack -> chosen.projects().upFlags().getOrDefault(stack.id(), List.of()))
+        .map(
+            flags ->
+                flags.stream()
+                    .map(word -> " " + ShellWords.quoted(word))
+                    .collect(Collectors.joining("", "up " + mode, "")))
+        .toList();
+  }
+
+  private static ProposedAction remove(Selection chosen) {
+    var effects = new ArrayList<String>();
+    for (var ref : chosen.targets()) {
+      effects.addAll(ServiceEffects.remove(chosen, chosen.sight().servicesOfStack(ref.id())));
+    }
+    effects.add("networks, secrets and configs of the project go too; volumes stay");
+    return chosen.removal(effects, List.of("stack rm " + chosen.list()));
+  }
+
+  private static List<String> stacks(String verb, Selection chosen) {
+    return chosen.each("stack " + verb + " -c " + String.join(" -c ", chosen.typed().split(" +")));
+  }
+
+  /// The files that the stack was last deployed from or compared with, as far as it was typed here.
+  private static String files(List<String> history, String stack) {
+    for (var line : history.reversed()) {
+      var words = List.of(line.split(" +"));
+      if (words.contains("stack") && words.contains(stack)) {
+        var files = new ArrayList<String>();
+        for (int i = 1; i < words.size(); i++) {
+          if (words.get(i - 1).equals("-c") || words.get(i - 1).equals("--compose-file")) {
+            files.add(words.get(i));
+          }
+        }
+        if (!files.isEmpty()) {
+          return String.join(" ", files);
+        }
+      }
+    }
+    return "";
+  }
+
+  private static ProposedAction watched(String title, List<String> effects, String command) {
+    return new ProposedAction(title, effects, List.of(command), "", Optional.empty(), true);
+  }
+}

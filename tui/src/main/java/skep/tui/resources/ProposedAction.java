@@ -1,0 +1,55 @@
+package skep.tui.resources;
+
+import java.util.List;
+import java.util.Optional;
+import skep.tui.lists.Fetched;
+import skep.tui.lists.Fetched.Request;
+
+/// A change that waits for a yes.
+///
+/// @param title verb and object: `drain node4`
+/// @param effects what it does, computed from what is known, one sentence each
+/// @param commands the one-shot commands that do it, in order
+/// @param name what has to be typed for it; empty: a `y` is enough
+/// @param preview a rehearsal or a dry run, whose result is shown with the effects
+/// @param isWatched whether the commands run in a window that shows their output
+public record ProposedAction(
+    String title,
+    List<String> effects,
+    List<String> commands,
+    String name,
+    Optional<Request> preview,
+    boolean isWatched)
+    implements NextStep {
+  public ProposedAction {
+    effects = List.copyOf(effects);
+    commands = List.copyOf(commands);
+  }
+
+  public ProposedAction(String title, List<String> effects, List<String> commands, String name) {
+    this(title, effects, commands, name, Optional.empty(), false);
+  }
+
+  /// Proposes commands for which a `y` is enough.
+  public static ProposedAction plain(String title, List<String> effects, List<String> commands) {
+    return new ProposedAction(title, effects, commands, "");
+  }
+
+  /// Whether only a dry run says what it changes, and that has not arrived.
+  public boolean isUnexplained(Fetched fetched) {
+    return effects.isEmpty()
+        && preview.filter(it -> fetched.to(it).request().isEmpty()).isPresent();
+  }
+
+  ProposedAction previewing(Request request) {
+    return new ProposedAction(title, effects, commands, name, Optional.of(request), isWatched);
+  }
+
+  public ProposedAction watched() {
+    return new ProposedAction(title, effects, commands, name, preview, true);
+  }
+
+  public boolean isSevere() {
+    return !name.isEmpty();
+  }
+}

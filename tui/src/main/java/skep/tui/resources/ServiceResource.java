@@ -1,0 +1,392 @@
+package skep.tui.resources;
+
+import static skep.tui.resources.ProposedAction.plain;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import skep.model.ClusterObject;
+import skep.model.Service;
+import skep.model.ServiceSpec;
+import skep.text.ShellWords;
+import skep.tui.cells.Style;
+import skep.tui.keys.Action.Inspect;
+import skep.tui.lists.Amounts;
+import skep.tui.lists.DashRows;
+import skep.tui.lists.Ref;
+import skep.tui.lists.SecretText;
+import skep.tui.lists.ServiceFacts;
+import skep.tui.lists.SharedCells;
+import skep.tui.lists.Table;
+import skep.tui.lists.Table.Cell;
+import skep.tui.lists.Table.Column;
+import skep.view.CauseText;
+import skep.view.SafeText;
+import skep.view.ScheduleText;
+import skep.view.ServiceHealth;
+import skep.view.TaskHealth;
+import skep.view.VolumeText;
+import skep.watch.SwarmUsage.LoadHistory;
+
+/// The services: their columns, keys and actions.
+public final class ServiceResource implements Resource {
+  private static final String TRAFFIC = "TRAFFIC";
+
+  private static final int SAMPLES = 8;
+  private static final double CORE = 100;
+
+  @Override
+  public Optional<String> title(DashRows sight, Ref ref) {
+    return sight.object(ref).map(ClusterObject::name);
+  }
+
+  @Override
+  public Optional<NextStep> open(DashRows sight, Ref ref) {
+    var rollout = sight.health().service(ref.id()).map(row -> row.service().rollout());
+    boolean isUpdating = rollout.filter(it -> it.isUpdating() || it.isPaused()).isPresent();
+    return Optional.of((isUpdating ? ResourcePage.ROLLOUT : ResourcePage.SERVICE).of(ref));
+  }
+
+  @Override
+  public List<Inspect> keys() {
+    return List.of(Inspect.DESCRIBE, Inspect.LOGS, Inspect.SHELL, Inspect.WHY);
+  }
+
+  @Override
+  public List<MenuAction> menu() {
+    return List.of(
+        MenuAction.of('s', "scale ...", ServiceResource::scale)
+            .refusedBy(ServiceResource::refusalOfGlobal)
+            .asking(
+                MenuField.of("replicas", "\\d{1,6}", "a number, please")
+                    .startingWith(current(spec -> String.valueOf(spec.mode().replicas())))),
+        MenuAction.of('i', "change the image ...", ServiceResource::setImage)
+            .asking(
+                MenuField.of("image", "\\S+", "type an image")
+                    .completedAfter("service update {} --image ")
+                    .startingWith(current(spec -> spec.taskTemplate().containerSpec().image()))),
+        rollBackAction(),
+        restartAction(),
+        MenuAction.of('v', "set a variable ...", ServiceResource::setVariable)
+            .asking(MenuField.of("NAME=value (not for secrets)", "[^\\s=]+=.*", "type NAME=value")),
+        MenuAction.of('p', "stop", ServiceResource::stop)
+            .when(any(row -> row.desired() > 0 && isReplicated(row)))
+            .refusedBy(ServiceResource::refusalOfGlobal),
+        MenuAction.of('t', "start", ServiceResource::start)
+            .when(any(row -> row.desired() == 0 && isReplicated(row)))
+            .refusedBy(ServiceResource::refusalOfGlobal),
+        MenuAction.of('c', "run a command in a new task ...", ServiceResource::runOnce)
+            .when(Selection::isOne)
+            .asking(MenuField.of("command", ".+", "type a command")),
+        MenuAction.of('n', "run the job now", ServiceResource::runJob)
+            .when(ServiceResource::areJobs),
+        MenuAction.of('l', "publish a port ...", it -> ServicePorts.of(it).publish(it.typed()))
+            .when(ServiceResource::canListen)
+            .asking(ServicePorts.portField()),
+        MenuAction.of('h', "publish a host name ...", it -> ServicePorts.of(it).publish(it.typed()))
+            .when(ServiceResource::canListen)
+            .asking(ServicePorts.nameField()),
+        MenuAction.of(
+                'w',
+                "withdraw a port or a host name ...",
+                it -> ServicePorts.of(it).withdraw(it.typed()))
+            .when(it -> it.isOne() && !ServicePorts.of(it).published(Optional.empty()).isEmpty())
+            .asking(ServicePorts.withdrawalField()),
+        forwardAction(),
+        MenuAction.of('r', "remove", ServiceResource::remove),
+        MenuAction.of(
+                'o',
+                "its project: releases, maintenance, backup ...",
+                it -> new NextStep.OpenMenu(project(it.sight(), it.first()).orElse(it.first())))
+            .when(it -> it.isOne() && project(it.sight(), it.first()).isPresent())
+            .refusedOnlyBy(it -> it.sight().rights().toRead(it.first())));
+  }
+
+  public static MenuAction rollBackAction() {
+    return MenuAction.of('b', "roll back to the version before", ServiceResource::rollBack)
+        .refusedIf(any(row -> row.service().previousSpec().isEmpty()), "no earlier version");
+  }
+
+  public static MenuAction restartAction() {
+    return MenuAction.of('f', "replace every task (update --force)", ServiceResource::restart);
+  }
+
+  public static MenuAction forwardAction() {
+    return MenuAction.of(
+            'd',
+            "forward a port to this machine ...",
+            it -> ServicePorts.of(it).forward(it.typed()))
+        .when(ServiceResource::canListen)
+        .asking(ServicePorts.forwardField());
+  }
+
+  /// The project of a service, if it has one.
+  public static Optional<Ref> project(DashRows sight, Ref service) {
+    return sight
+        .health()
+        .service(service.id())
+        .map(row -> row.service().stack())
+        .filter(stack -> !stack.isEmpty())
+        .map(Ref::stack);
+  }
+
+  public static Table<ServiceHealth> of(DashRows sight, List<ServiceHealth> rows) {
+    var columns = new ArrayList<>(columns(sight));
+    if (sight.swarm().ports().isEmpty() && sight.swarm().routes().isEmpty()) {
+      columns.removeIf(column -> column.title().equals(TRAFFIC));
+    }
+    return Table.of(columns, rows, Ref::of).labelled(row -> row.service().spec().labels());
+  }
+
+  private static List<Column<ServiceHealth>> columns(DashRows sight) {
+    return List.of(
+        Column.text("NAME", 8, 0, row -> Cell.of(row.name())),
+        Column.number("READY", 5, 0, ServiceResource::replicas, row -> (double) row.running()),
+        Column.text("STATE", 8, 0, row -> new Cell(row.word(), Style.of(row.tone()))),
+        Column.text("IMAGE", 10, 2, row -> Cell.of(SharedCells.image(row))),
+        Column.number(
+            TRAFFIC,
+            7,
+            2,
+            row ->
+                ServiceFacts.traffic(sight, row)
+                    .map(rate -> Cell.of(Amounts.rate(rate) + "/s"))
+                    .orElse(Cell.dim("-")),
+            row -> ServiceFacts.traffic(sight, row).orElse(-1.0)),
+        Column.number(
+            "CPU",
+            4,
+            3,
+            row -> last(load(row, sight).cpu(), cpu -> Math.round(cpu) + "%"),
+            row -> newest(load(row, sight).cpu())),
+        Column.number(
+            "MEM",
+            5,
+            3,
+            row -> last(load(row, sight).memory(), bytes -> Amounts.bytes(bytes.longValue())),
+            row -> newest(load(row, sight).memory())),
+        Column.text("LOAD", SAMPLES, 4, row -> Cell.dim(spark(load(row, sight).cpu()))),
+        Column.text("MODE", 10, 5, row -> Cell.dim(mode(row))),
+        Column.wide("PORTS/NOTE", 18, 1, row -> note(row, sight)));
+  }
+
+  private static LoadHistory load(ServiceHealth row, DashRows sight) {
+    return sight.swarm().usage().history(row.service().id());
+  }
+
+  private static double newest(List<Double> samples) {
+    return samples.isEmpty() ? 0 : samples.getLast();
+  }
+
+  private static Cell last(List<Double> samples, Function<Double, String> text) {
+    return samples.isEmpty() ? Cell.dim("-") : Cell.of(text.apply(samples.getLast()));
+  }
+
+  /// The last samples; a full column is a core, or the most that was used if that is more.
+  private static String spark(List<Double> cpu) {
+    double most = cpu.stream().mapToDouble(value -> value).max().orElse(0);
+    return Amounts.spark(
+        cpu.subList(Math.max(0, cpu.size() - SAMPLES), cpu.size()), Math.max(CORE, most));
+  }
+
+  private static Cell replicas(ServiceHealth row) {
+    var text = row.running() + "/" + row.desired();
+    return new Cell(text, row.running() == row.desired() ? Style.PLAIN : Style.of(row.tone()));
+  }
+
+  private static String addresses(ServiceHealth row, DashRows sight) {
+    return Stream.concat(ServiceFacts.urls(sight, row).stream(), Stream.of(row.ports()))
+        .filter(text -> !text.isEmpty())
+        .collect(Collectors.joining(", "));
+  }
+
+  private static String mode(ServiceHealth row) {
+    var mode = row.service().spec().mode();
+    return mode.isJob() ? "job" : mode.isReplicated() ? "replicated" : "global";
+  }
+
+  /// Why it is not as it should be comes first.
+  private static Cell note(ServiceHealth row, DashRows sight) {
+    var nodes = sight.swarm().objects().nodes().values();
+    var cause = CauseText.behindLink(row, nodes).orElseGet(() -> CauseText.of(row));
+    var progress = SharedCells.progress(row);
+    if (progress.isPresent()) {
+      return new Cell(progress.get() + (cause.isEmpty() ? "" : " " + cause), Style.WARN);
+    }
+    var calm =
+        row.service()
+            .scheduleStatus()
+            .map(ScheduleText::summary)
+            .orElseGet(() -> addresses(row, sight));
+    return cause.isEmpty() ? Cell.of(calm) : new Cell(cause, Style.of(row.tone()));
+  }
+
+  @Override
+  public void describe(DashRows sight, Ref ref, Describe text) {
+    sight.swarm().objects().service(ref.id()).ifPresent(it -> describe(sight, it, text));
+  }
+
+  private static void describe(DashRows sight, Service service, Describe text) {
+    var row = sight.health().service(service.id());
+    var spec = service.spec();
+    var template = spec.taskTemplate();
+    text.add("Name", spec.name());
+    text.add("ID", service.id());
+    text.add(
+        "State",
+        row.map(known -> known.word() + " " + known.running() + "/" + known.desired()).orElse(""));
+    text.add("Reason", row.map(ServiceHealth::reason).orElse(""));
+    var mode = spec.mode();
+    text.add("Mode", mode.word() + (mode.isReplicated() ? ", " + mode.replicas() : ""));
+    text.add("Image", template.containerSpec().image());
+    var container = template.containerSpec();
+    text.add(
+        "Command",
+        SecretText.command(
+            Stream.concat(container.command().stream(), container.args().stream()).toList()));
+    text.add("Ports", row.map(ServiceHealth::ports).orElse(""));
+    for (var mount : container.mounts()) {
+      text.add(
+          "Mount",
+          "%s at %s%s"
+              .formatted(
+                  (mount.type() + " " + mount.source()).strip(),
+                  mount.target(),
+                  mount.readOnly() ? ", read-only" : ""));
+    }
+    container
+        .env()
+        .forEach(variable -> text.add("Variable", SafeText.line(SecretText.word(variable))));
+    for (var volume : sight.swarm().data().volumesOf(spec.name())) {
+      text.add("Volume", volume.name() + ", " + VolumeText.location(volume));
+    }
+    text.add("Constraints", String.join(", ", template.placement().constraints()));
+    text.add("Max per node", Describe.positive(template.placement().maxReplicas()));
+    spec.updateConfig()
+        .ifPresent(
+            update ->
+                text.add(
+                    "Update",
+                    "%d at a time, %s, on failure %s"
+                        .formatted(update.parallelism(), update.order(), update.failureAction())));
+    text.labels("Labels", spec.labels());
+    text.add("Created", sight.age(service.createdAt()) + " ago");
+    text.add("Changed", sight.age(service.updatedAt()) + " ago");
+    text.tasks(
+        sight.health().tasksOfService(service.id()).stream()
+            .filter(TaskHealth::isCurrent)
+            .toList());
+  }
+
+  @Override
+  public void why(DashRows sight, Ref ref, Describe text) {
+    text.whyTasks(sight.health().tasksOfService(ref.id()));
+  }
+
+  private static Predicate<Selection> any(Predicate<ServiceHealth> test) {
+    return it -> it.services().stream().anyMatch(test);
+  }
+
+  /// Presets a field with a part of the first service's spec.
+  private static Function<Selection, String> current(Function<ServiceSpec, String> part) {
+    return it ->
+        it.sight()
+            .swarm()
+            .objects()
+            .service(it.first().id())
+            .map(Service::spec)
+            .map(part)
+            .orElse("");
+  }
+
+  private static boolean isReplicated(ServiceHealth row) {
+    return row.service().spec().mode().isReplicated();
+  }
+
+  private static String refusalOfGlobal(Selection chosen) {
+    return chosen.services().stream().allMatch(ServiceResource::isReplicated) ? "" : "global";
+  }
+
+  private static boolean canListen(Selection chosen) {
+    return chosen.isOne() && !areJobs(chosen);
+  }
+
+  private static boolean areJobs(Selection chosen) {
+    return chosen.services().stream().allMatch(row -> row.service().spec().mode().isJob());
+  }
+
+  private static ProposedAction scale(Selection chosen) {
+    var pairs = chosen.names().stream().map(name -> name + "=" + chosen.typed()).toList();
+    return plain(
+        "scale " + chosen.list() + " to " + chosen.typed(),
+        ServiceEffects.scale(chosen),
+        List.of("service scale --detach " + String.join(" ", pairs)));
+  }
+
+  private static ProposedAction setImage(Selection chosen) {
+    return plain(
+        "update " + chosen.list(),
+        ServiceEffects.replace(chosen, "with image " + chosen.typed()),
+        chosen.each("service update --detach --image " + ShellWords.quoted(chosen.typed())));
+  }
+
+  private static ProposedAction setVariable(Selection chosen) {
+    return plain(
+        "update " + chosen.list(),
+        ServiceEffects.replace(chosen, "with " + chosen.typed()),
+        chosen.each("service update --detach --env-add " + ShellWords.quoted(chosen.typed())));
+  }
+
+  private static ProposedAction stop(Selection chosen) {
+    return plain(
+        "stop " + chosen.list(),
+        List.of("all tasks stop; `start` brings back as many as there were"),
+        List.of("service stop --detach " + chosen.list()));
+  }
+
+  private static ProposedAction start(Selection chosen) {
+    return plain(
+        "start " + chosen.list(),
+        List.of("as many tasks start as there were before it was stopped"),
+        List.of("service start --detach " + chosen.list()));
+  }
+
+  private static ProposedAction runOnce(Selection chosen) {
+    return plain(
+        "run a command as " + chosen.list(),
+        List.of("a new task with its image, settings and data runs it once"),
+        List.of("run " + chosen.list() + " " + chosen.typed()));
+  }
+
+  private static ProposedAction runJob(Selection chosen) {
+    return plain(
+        "run " + chosen.list() + " now",
+        List.of("starts a run; the schedule stays as it is"),
+        chosen.each("job run --detach"));
+  }
+
+  private static ProposedAction rollBack(Selection chosen) {
+    return plain(
+        "roll back " + chosen.list(),
+        chosen.services().stream()
+            .flatMap(row -> ServiceEffects.rollback(chosen, row).stream())
+            .toList(),
+        chosen.each("service rollback --detach"));
+  }
+
+  private static ProposedAction restart(Selection chosen) {
+    return plain(
+        "replace every task of " + chosen.list(),
+        ServiceEffects.replace(chosen, "one after the other, as its update settings say"),
+        chosen.each("service update --detach --force"));
+  }
+
+  private static ProposedAction remove(Selection chosen) {
+    return chosen.removal(
+        ServiceEffects.remove(chosen, chosen.services()), List.of("service rm " + chosen.list()));
+  }
+}

@@ -1,0 +1,230 @@
+package skep.tui.resources;
+
+import static skep.tui.resources.ProposedAction.plain;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import skep.model.ModelJson;
+import skep.model.VolumeInfo;
+import skep.model.VolumeInfo.CopyInfo;
+import skep.model.VolumeInfo.CopyRole;
+import skep.model.VolumeInfo.VolumeType;
+import skep.text.ShellWords;
+import skep.tui.cells.Style;
+import skep.tui.keys.Action.Inspect;
+import skep.tui.lists.Amounts;
+import skep.tui.lists.DashRows;
+import skep.tui.lists.Ref;
+import skep.tui.lists.SharedCells;
+import skep.tui.lists.Table;
+import skep.tui.lists.Table.Cell;
+import skep.tui.lists.Table.Column;
+import skep.view.StandbyText;
+import skep.view.VolumeText;
+
+/// The named volumes of all nodes: their columns, keys and actions. An action that gives up data
+/// needs the volume's name typed.
+public final class VolumeResource implements Resource {
+
+  @Override
+  public List<Inspect> keys() {
+    return List.of(Inspect.DESCRIBE, Inspect.WHY);
+  }
+
+  @Override
+  public List<MenuAction> menu() {
+    var notLocal = refusal(it -> it.type() == VolumeType.LOCAL ? "" : "is " + it.type().wire());
+    return List.of(
+        MenuAction.of('m', "move it to another node ...", it -> move(it.list(), it.typed()))
+            .refusedBy(notLocal)
+            .asking(
+                MenuField.of(
+                        "node (empty: skep chooses)", "(\\w[\\w.-]*)?", "type the name of a node")
+                    .completedAfter("volume mv {} ")),
+        MenuAction.of('b', "back it up ...", it -> backUp(it.list(), it.typed()))
+            .refusedBy(notLocal)
+            .asking(
+                MenuField.of(
+                        "tar file to write (empty: to its repository)",
+                        "(?!-).*",
+                        "type the name of a file")
+                    .completedAfter("volume backup {} ")),
+        MenuAction.of('s', "continue from its standby copy", VolumeResource::promote)
+            .refusedBy(refusal(it -> it.standby().isEmpty() ? "has none" : ""))
+            .refusedBy(
+                refusal(it -> StandbyText.isPromotable(it) ? "" : "only when its home is lost")),
+        MenuAction.of('h', "choose its home ...", VolumeResource::chooseHome)
+            .refusedBy(notLocal)
+            .asking(
+                MenuField.of("node with the right copy", "\\w[\\w.-]*", "type the name of a node")
+                    .completedAfter("volume home {} ")),
+        MenuAction.of('p', "delete the copies set aside", VolumeResource::prune)
+            .refusedBy(
+                refusal(
+                    it ->
+                        it.copies().stream().anyMatch(CopyInfo::isPrunable)
+                            ? ""
+                            : "none to delete")),
+        MenuAction.of('r', "delete with its data", VolumeResource::remove)
+            .refusedBy(
+                refusal(
+                    it -> it.services().isEmpty() ? "" : "in use by " + it.services().getFirst())));
+  }
+
+  public static Table<VolumeInfo> of(DashRows rows) {
+    var volumes = rows.swarm().data().volumes();
+    var columns =
+        new ArrayList<Column<VolumeInfo>>(
+            List.of(
+                Column.text("NAME", 8, 0, row -> Cell.of(row.name())),
+                Column.text("HOME", 6, 0, VolumeResource::home),
+                Column.number(
+                    "SIZE",
+                    6,
+                    1,
+                    row -> Cell.of(VolumeText.sizeBytes(row).map(Amounts::bytes).orElse("-")),
+                    row -> (double) VolumeText.sizeBytes(row).orElse(-1L)),
+                Column.text(
+                    "STATE",
+                    7,
+                    0,
+                    row -> new Cell(VolumeText.shownState(row), Style.of(VolumeText.tone(row))))));
+    if (volumes.stream().anyMatch(volume -> volume.standby().isPresent())) {
+      columns.add(Column.text("STANDBY", 7, 0, row -> SharedCells.standby(row, rows)));
+    }
+    if (volumes.stream().anyMatch(volume -> volume.backup().isPresent())) {
+      columns.add(Column.text("BACKUP", 6, 0, row -> SharedCells.backup(row, rows)));
+    }
+    columns.add(Column.text("USED BY", 8, 2, row -> Cell.of(String.join(" ", row.services()))));
+    columns.add(Column.wide("OTHER COPIES", 12, 1, VolumeResource::otherCopies));
+    return Table.of(columns, volumes, row -> Ref.volume(row.name())).labelled(VolumeInfo::labels);
+  }
+
+  private static Cell home(VolumeInfo volume) {
+    var homes = VolumeText.homes(volume);
+    return homes.isEmpty()
+        ? Cell.dim(volume.type() == VolumeType.LOCAL ? "-" : volume.type().wire())
+        : Cell.of(homes);
+  }
+
+  private static Cell otherCopies(VolumeInfo volume) {
+    return new Cell(
+        VolumeText.otherCopies(volume),
+        volume.copies(CopyRole.LEFTOVER).isEmpty() ? Style.DIM : Style.WARN);
+  }
+
+  @Override
+  public void describe(DashRows sight, Ref ref, Describe text) {
+    var volume = sight.swarm().data().volume(ref.id());
+    volume.ifPresent(it -> text.lines(VolumeText.description(it, sight.now())));
+  }
+
+  @Override
+  public void why(DashRows sight, Ref ref, Describe text) {
+    describe(sight, ref, text);
+  }
+
+  @Override
+  public List<String> whyCommand(DashRows sight, Ref ref) {
+    return List.of("volume", "inspect", "--pretty", ref.id());
+  }
+
+  @Override
+  public List<String> yaml(DashRows sight, Ref ref) {
+    var json = sight.swarm().data().volume(ref.id()).map(ModelJson::write);
+    return json.map(Describe::yaml).orElseGet(() -> Describe.of(sight, ref));
+  }
+
+  private static Optional<VolumeInfo> volume(Selection chosen) {
+    return chosen.sight().swarm().data().volume(chosen.first().id());
+  }
+
+  private static Function<Selection, String> refusal(Function<VolumeInfo, String> reason) {
+    return it ->
+        it.isOne() ? volume(it).map(reason).orElse("no longer exists") : "one volume at a time";
+  }
+
+  /// @param node empty if the leader chooses
+  private static ProposedAction move(String name, String node) {
+    return plain(
+            "move %s to %s".formatted(name, node.isEmpty() ? "another node" : node),
+            List.of(
+                "its services stop until its last changes are copied, and then run there",
+                "the old copy is set aside, not deleted"),
+            List.of(("volume mv " + quoted(name) + " " + node).strip()))
+        .watched();
+  }
+
+  /// @param file empty for the repository of the volume's backup plan
+  private static ProposedAction backUp(String name, String file) {
+    return plain(
+            "back up " + name,
+            List.of(
+                "its files are saved to "
+                    + (file.isEmpty() ? "its repository" : file + " on this machine"),
+                "its tasks may be frozen for a moment"),
+            List.of(
+                "volume backup "
+                    + quoted(name)
+                    + (file.isEmpty() ? "" : " " + ShellWords.quoted(file))))
+        .watched();
+  }
+
+  private static ProposedAction chooseHome(Selection chosen) {
+    var name = chosen.list();
+    return new ProposedAction(
+        "make %s the home of %s".formatted(chosen.typed(), name),
+        effects(chosen, "tasks continue from its copy; the others are set aside", _ -> true),
+        List.of("volume home %s %s".formatted(quoted(name), chosen.typed())),
+        name);
+  }
+
+  /// The command says what is lost, and asks for the name.
+  private static ProposedAction promote(Selection chosen) {
+    var name = chosen.list();
+    var offer = volume(chosen).flatMap(it -> StandbyText.offer(it, chosen.sight().now()));
+    return new ProposedAction(
+        "promote the standby copy of " + name,
+        offer.map(text -> text + "; what was written since is lost").stream().toList(),
+        List.of("volume promote " + quoted(name)),
+        "");
+  }
+
+  private static ProposedAction prune(Selection chosen) {
+    var name = chosen.list();
+    return new ProposedAction(
+        "prune " + name,
+        effects(chosen, "these copies are deleted for good", CopyInfo::isPrunable),
+        List.of("volume prune --yes " + quoted(name)),
+        name);
+  }
+
+  private static ProposedAction remove(Selection chosen) {
+    var name = chosen.list();
+    return new ProposedAction(
+        "delete " + name,
+        effects(chosen, "its data is deleted for good, on all nodes", _ -> true),
+        List.of("volume rm --yes " + quoted(name)),
+        name);
+  }
+
+  /// Names come from the nodes, and a plugin's may contain any character.
+  private static String quoted(String name) {
+    return name.matches("\\w[\\w.-]*") ? name : "-- '" + name.replace("'", "'\\\\''") + "'";
+  }
+
+  private static List<String> effects(
+      Selection chosen, String first, Predicate<CopyInfo> isAffected) {
+    var copies = volume(chosen).map(VolumeInfo::copies).orElse(List.of());
+    return Stream.concat(
+            Stream.of(first),
+            copies.stream()
+                .filter(isAffected)
+                .map(copy -> VolumeText.copy(copy, chosen.sight().now())))
+        .toList();
+  }
+}
