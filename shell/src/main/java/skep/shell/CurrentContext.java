@@ -2,14 +2,15 @@ package skep.shell;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
@@ -53,8 +54,8 @@ final class CurrentContext implements CommandRunner, Swarms {
   /// The shell of a job. It follows what the job does to contexts while both are for one swarm.
   private Optional<CurrentContext> parent = Optional.empty();
 
-  /// Each with its own connection, which stays.
-  private final List<Program> all = new ArrayList<>();
+  /// Each with its own connection, which stays. All copies of this context share the list.
+  private List<Program> all = new CopyOnWriteArrayList<>();
 
   private final Map<ProjectPlace, LastKnown<Optional<String>>> stacks = new ConcurrentHashMap<>();
 
@@ -65,6 +66,11 @@ final class CurrentContext implements CommandRunner, Swarms {
 
   /// Whether a command has removed the context. Commands then fail until another one is chosen.
   private boolean isRemoved;
+
+  private boolean hasMoved;
+
+  /// The number of the pin's switches when this copy was made; empty once it chooses for itself.
+  private Optional<Integer> boundSwitches = Optional.empty();
 
   /// @param pacers one for each command
   CurrentContext(Program first, Supplier<Pacer> pacers) {
@@ -175,6 +181,7 @@ final class CurrentContext implements CommandRunner, Swarms {
 
   /// The context in use by other processes may be another swarm, for which no line was meant.
   private synchronized Program usable(String noun) {
+    requireSameSwarm();
     if (isRemoved && !noun.equals("context") && !noun.equals("help")) {
       throw new UserError(
           Exit.NOT_FOUND,
@@ -211,6 +218,7 @@ final class CurrentContext implements CommandRunner, Swarms {
     parent.ifPresent(shell -> shell.contextRemoved(name));
     if (name.equals(program.endpoint().context())) {
       isRemoved = true;
+      hasMoved = true;
       if (!isChosen) {
         Optional.of(DaemonEndpoint.of(List.of(), environment))
             .filter(next -> next.context().isEmpty())
@@ -224,16 +232,46 @@ final class CurrentContext implements CommandRunner, Swarms {
   }
 
   @Override
-  public synchronized CommandRunner fork() {
-    var fork = new CurrentContext(program, pacers);
-    fork.all.addAll(all);
-    fork.isChosen = isChosen;
-    fork.isRemoved = isRemoved;
-    fork.environment = environment;
-    fork.inJobs = inJobs;
-    fork.isJob = true;
+  public CommandRunner fork() {
+    var fork = copy(UnaryOperator.identity());
     fork.parent = Optional.of(this);
     return fork;
+  }
+
+  /// A context that stays with the current swarm and directory, and whose commands do not move this
+  /// one.
+  synchronized CurrentContext copy(UnaryOperator<Map<String, String>> variables) {
+    var copy = new CurrentContext(program, pacers);
+    copy.all = all;
+    copy.environment = variables.apply(environment);
+    copy.inJobs = inJobs;
+    copy.isJob = true;
+    copy.boundSwitches = Optional.of(program.link().pin().switches());
+    copy.follow(this);
+    return copy;
+  }
+
+  /// Takes over the other context's choice of a swarm.
+  synchronized void follow(CurrentContext other) {
+    program = other.program;
+    isChosen = other.isChosen;
+    isRemoved = other.isRemoved;
+  }
+
+  /// Whether a command has chosen a swarm for this context, or has removed its own.
+  synchronized boolean hasMoved() {
+    return hasMoved;
+  }
+
+  /// @throws UserError if this is a copy, and the user has accepted another swarm under its name
+  synchronized void requireSameSwarm() {
+    var pin = program.link().pin();
+    if (boundSwitches.orElse(pin.switches()) != pin.switches()) {
+      throw new UserError(
+          Exit.CONFLICT,
+          program.endpoint().title() + " has become another swarm since this line began",
+          "run it again if it is meant for the new one");
+    }
   }
 
   @Override
@@ -286,6 +324,7 @@ final class CurrentContext implements CommandRunner, Swarms {
     boolean isSame = name.equals(endpoint.title()) && !contexts().containsKey(name) && !isRemoved;
     change(isSame ? endpoint : named(name));
     isChosen = false;
+    hasMoved = true;
   }
 
   synchronized Program now() {
@@ -294,6 +333,8 @@ final class CurrentContext implements CommandRunner, Swarms {
 
   /// Takes whichever swarm answers there now.
   private synchronized void change(DaemonEndpoint to) {
+    hasMoved |= isRemoved || !to.isSameAs(program.endpoint());
+    boundSwitches = Optional.empty();
     program = of(to);
     isRemoved = false;
     program.link().remote().followContext();
@@ -302,9 +343,10 @@ final class CurrentContext implements CommandRunner, Swarms {
 
   private synchronized Program of(DaemonEndpoint wanted) {
     var known = all.stream().filter(it -> it.endpoint().isSameAs(wanted)).findFirst();
+    var found = known.orElseGet(() -> program.with(wanted).pinned());
     if (known.isEmpty()) {
-      all.add(program.with(wanted).pinned());
+      all.add(found);
     }
-    return known.orElseGet(all::getLast);
+    return found;
   }
 }

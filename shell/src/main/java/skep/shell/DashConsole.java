@@ -32,9 +32,20 @@ final class DashConsole implements Keyboard {
     this.questions = questions;
   }
 
+  /// @param afterAnswer throws if the command must not go on
   static Dashboard.CommandRunner.Outcome run(
-      ToIntFunction<Console> command, Map<String, String> environment, Dialog dialog) {
-    var console = new DashConsole(dialog::printed, dialog::ask);
+      ToIntFunction<Console> command,
+      Map<String, String> environment,
+      Dialog dialog,
+      Runnable afterAnswer) {
+    var console =
+        new DashConsole(
+            dialog::printed,
+            (prompt, isSecret) -> {
+              var answer = dialog.ask(prompt, isSecret);
+              afterAnswer.run();
+              return answer;
+            });
     try {
       return captured(command, environment, console, console::printed);
     } finally {

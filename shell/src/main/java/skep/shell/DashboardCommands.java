@@ -5,12 +5,14 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.client.UserRequests;
 import skep.common.Exit;
+import skep.common.TakenTerminal;
 import skep.common.UserError;
 import skep.shell.command.Command;
 import skep.shell.command.CommandTable;
@@ -51,21 +53,38 @@ final class DashboardCommands implements Dashboard.CommandRunner {
   private final CurrentContext swarm;
   private final Console terminal;
   private final CommandTable table = Commands.table();
-  private final LineShell lines;
+  private final LastFailure lastFailure = new LastFailure();
   private final LineSafety safety = new LineSafety(table);
 
   /// The user's aliases and settings. They apply only to what the user types, so that an action
   /// runs exactly the command that its question has shown.
   private final LineWords habits = new LineWords(table);
 
+  /// The swarm on the screen. A job of the shell may have moved [#swarm] since.
+  private volatile CurrentContext shown;
+
+  /// Bound lines are numbered, so that a slow one cannot undo the switch of a later one.
+  private int lastBound;
+
+  private int lastSwitch;
+
   /// @param terminal for commands that take the screen
   DashboardCommands(CurrentContext swarm, Console terminal) {
     this.swarm = swarm;
     this.terminal = terminal;
-    this.lines = new LineShell(table, this::command, new Behind());
+    this.shown = swarm.copy(UnaryOperator.identity());
+  }
+
+  private LineShell shell(CurrentContext bound) {
+    var lines =
+        new LineShell(
+            new LineWords(table),
+            (words, console) -> command(bound, words, console),
+            new Behind(),
+            lastFailure);
     var own = new Builtins(habits, new LastFailure()).all();
     Stream.of("alias", "unalias", "set").map(own::get).forEach(lines::add);
-    lines.add(swarm.builtin());
+    lines.add(bound.builtin());
     lines
         .jobs()
         .printTo(
@@ -74,24 +93,49 @@ final class DashboardCommands implements Dashboard.CommandRunner {
                   "the dashboard cannot show the output of a job",
                   "use --detach, or & at the prompt");
             });
+    return lines;
+  }
+
+  private CurrentContext behindScreen() {
+    return shown.copy(TakenTerminal::mark);
   }
 
   @Override
-  public Outcome run(String line, Dialog dialog) {
-    return DashConsole.run(console -> typed(line, console), terminal.environment(), dialog);
+  public BoundShell bind() {
+    var bound = behindScreen();
+    int number = ++lastBound;
+    return new BoundShell() {
+      @Override
+      public Outcome run(String line, Dialog dialog) {
+        return DashConsole.run(
+            console -> typed(bound, line, console),
+            terminal.environment(),
+            dialog,
+            bound::requireSameSwarm);
+      }
+
+      @Override
+      public void applySwitch() {
+        if (bound.hasMoved() && number > lastSwitch) {
+          lastSwitch = number;
+          swarm.follow(bound);
+        }
+      }
+    };
   }
 
   /// A connection that needs a password meanwhile asks where the command does. Its notes are
   /// dropped, because the header shows which manager answers.
-  private int typed(String line, Console console) {
+  private int typed(CurrentContext bound, String line, Console console) {
     try (var _ = swarm.noteTo(DashCommand.silent(terminal).with(console.keyboard()))) {
-      return swarm.connectingAfter(() -> lines.typed(line, console));
+      return bound.connectingAfter(() -> shell(bound).typed(line, console));
     }
   }
 
   @Override
   public Dashboard.Connection connection() {
-    var program = swarm.now();
+    shown = swarm.copy(UnaryOperator.identity());
+    var program = shown.now();
     var quiet = program.context(DashCommand.silent(swarm.here(terminal)), new InterruptiblePacer());
     return new Dashboard.Connection(
         program.client(),
@@ -104,19 +148,20 @@ final class DashboardCommands implements Dashboard.CommandRunner {
 
   @Override
   public Outcome ask(List<String> command) {
-    return DashConsole.run(console -> command(command, console), terminal.environment());
+    return DashConsole.run(
+        console -> command(behindScreen(), command, console), terminal.environment());
   }
 
   @Override
   public Outcome lend(String line) {
-    int exit = typed(line, terminal);
-    return new Outcome(exit, "", exit == 0 ? "" : lines.lastErrors());
+    int exit = typed(shown.copy(UnaryOperator.identity()), line, terminal);
+    return new Outcome(exit, "", exit == 0 ? "" : lastFailure.message());
   }
 
   @Override
   public List<Popup.Candidate> complete(String line) {
     var program = swarm.now();
-    var known = lines.builtinSummaries();
+    var known = shell(shown).builtinSummaries();
     known.putAll(habits.aliases());
     var completer = new Completer(table, CommandTable.GLOBALS, known);
     return completer
@@ -157,7 +202,7 @@ final class DashboardCommands implements Dashboard.CommandRunner {
 
   @Override
   public int stream(String line, Consumer<List<String>> output) {
-    var own = new LineShell(table, swarm, new Behind());
+    var own = new LineShell(table, behindScreen(), new Behind());
     return DashConsole.stream(console -> own.typed(line, console), terminal.environment(), output);
   }
 
@@ -194,7 +239,7 @@ final class DashboardCommands implements Dashboard.CommandRunner {
     }
   }
 
-  private int command(List<String> words, Console console) {
+  private int command(CurrentContext bound, List<String> words, Console console) {
     if (!words.isEmpty() && FACES.contains(words.getFirst())) {
       console.warn("error: " + words.getFirst() + " does not run inside the dashboard");
       return Exit.USAGE.code();
@@ -209,7 +254,7 @@ final class DashboardCommands implements Dashboard.CommandRunner {
       console.warn("error: the editor needs the terminal; select the service and press E");
       return Exit.USAGE.code();
     }
-    return swarm.run(words, console);
+    return bound.run(words, console);
   }
 
   private Names names(Program program) {

@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,6 +25,8 @@ import skep.shell.line.LineShell;
 import skep.shell.line.ProcessShell;
 import skep.shell.terminal.Console;
 import skep.shell.waits.SystemPacer;
+import skep.tui.live.Dashboard.CommandRunner.BoundShell;
+import skep.tui.live.Dashboard.CommandRunner.Dialog;
 
 /// Two swarms on two sockets, known as `one` and `two`; `both` names a socket without a daemon
 /// first.
@@ -109,6 +113,87 @@ class CurrentContextTest {
 
   private String output() {
     return err.toString(UTF_8);
+  }
+
+  private DashboardCommands dashboard() {
+    var shell = open("--context", "one");
+    return new DashboardCommands(shell, shell.now().console());
+  }
+
+  /// Runs the line as the dashboard's loop does, and returns what it has printed.
+  private static String finish(DashboardCommands dashboard, BoundShell action, String line) {
+    var outcome = action.run(line, new AnsweringDialog(() -> "y"));
+    action.applySwitch();
+    var _ = dashboard.connection();
+    return outcome.out() + outcome.err();
+  }
+
+  private record AnsweringDialog(Supplier<String> answers) implements Dialog {
+    @Override
+    public void printed(List<String> lines) {}
+
+    @Override
+    public Optional<String> ask(String prompt, boolean isSecret) {
+      return Optional.of(answers.get());
+    }
+  }
+
+  @Test
+  void an_action_of_the_dashboard_stays_with_the_swarm_that_was_shown() {
+    var dashboard = dashboard();
+    var before = dashboard.bind();
+    var switching = dashboard.bind();
+    assertThat(switching.run("use two", new AnsweringDialog(() -> "")).exit()).isZero();
+    var meanwhile = dashboard.bind();
+    switching.applySwitch();
+
+    assertThat(dashboard.connection().context()).isEqualTo("two");
+    assertThat(finish(dashboard, before, NAMES)).isEqualTo("one\n");
+    assertThat(finish(dashboard, meanwhile, NAMES)).isEqualTo("one\n");
+    assertThat(finish(dashboard, dashboard.bind(), NAMES)).isEqualTo("two\n");
+  }
+
+  @Test
+  void a_slow_switch_of_the_dashboard_does_not_undo_a_later_one() {
+    var dashboard = dashboard();
+    var slow = dashboard.bind();
+    finish(dashboard, dashboard.bind(), "use two");
+    finish(dashboard, slow, "use both");
+
+    assertThat(dashboard.connection().context()).isEqualTo("two");
+  }
+
+  @Test
+  void an_answer_does_not_count_for_another_swarm_of_the_same_name() {
+    var dashboard = dashboard();
+    finish(dashboard, dashboard.bind(), NAMES);
+    one.answer("/info", info("one", "locked"));
+    var waiting = dashboard.bind();
+    var dialog =
+        new AnsweringDialog(
+            () -> {
+              one.answer("/swarm", swarm("rebuilt"));
+              finish(dashboard, dashboard.bind(), "use one");
+              return "one";
+            });
+
+    assertThat(dashboard.bind().run("swarm unlock", dialog).err())
+        .contains("has become another swarm");
+    assertThat(finish(dashboard, waiting, NAMES)).contains("has become another swarm");
+    assertThat(finish(dashboard, dashboard.bind(), NAMES)).isEqualTo("one\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "secret create key -",
+    "certificate add shop -",
+    "stack config -c -",
+    "bootstrap plan -f -"
+  })
+  void an_action_does_not_read_the_keys_of_the_dashboard(String line) {
+    var dashboard = dashboard();
+
+    assertThat(finish(dashboard, dashboard.bind(), line)).contains("cannot read standard input");
   }
 
   @Test

@@ -67,7 +67,7 @@ final class DashDriver {
   List<String> takeCommands() {
     var lines = new ArrayList<String>();
     for (var call : calls) {
-      if (call instanceof DashCall.Run(var line)) {
+      if (call instanceof DashCall.Run(_, var line)) {
         lines.add(line);
       }
     }

@@ -70,26 +70,27 @@ final class DashOperator {
   String press(String keys, String... answers) {
     var lines = dash.type(keys).takeCommands();
     assertThat(lines).as(dash.screen()).hasSize(1);
+    int id = dash.model().runs().lastId();
     var left = new ArrayDeque<>(List.of(answers));
     var screens = new StringBuilder();
     var dialog =
         new Dialog() {
           @Override
           public void printed(List<String> printed) {
-            dash.handle(new DashEvent.Printed(printed));
+            dash.handle(new DashEvent.Printed(id, printed));
           }
 
           @Override
           public Optional<String> ask(String prompt, boolean isSecret) {
             screens.append(
-                dash.handle(new DashEvent.Asked(new Question(prompt, isSecret))).screen());
+                dash.handle(new DashEvent.Asked(id, new Question(prompt, isSecret))).screen());
             assertThat(left).as(dash.screen()).isNotEmpty();
             dash.type(left.remove() + "\n");
             return Optional.of(((DashCall.Answer) dash.calls.getLast()).text());
           }
         };
-    var outcome = commands().run(lines.getFirst(), dialog);
-    dash.handle(new DashEvent.Ran(lines.getFirst(), outcome.exit(), outcome.out(), outcome.err()));
+    var outcome = commands().bind().run(lines.getFirst(), dialog);
+    dash.handle(new DashEvent.Ran(id, outcome.exit(), outcome.out(), outcome.err()));
     assertThat(left).as(outcome.err()).isEmpty();
     return screens.toString();
   }

@@ -100,7 +100,7 @@ final class DashProjectsTest {
         .doesNotContain("Releases 0");
     operator.press("y");
 
-    assertThat(dash.model().transcript().exit()).as(dash.screen()).contains(0);
+    assertThat(dash.model().runs().all().getLast().exit()).as(dash.screen()).contains(0);
     dash.type("\n");
     operator.awaitScreen("HEALTHY");
     assertThat(dash.screen()).containsPattern(" 3 +yes .*succeeded");
@@ -148,7 +148,7 @@ final class DashProjectsTest {
     assertThat(dash.screen()).contains("project shop writes no volume");
 
     operator.press("\nafy");
-    assertThat(dash.model().transcript().exit()).as(dash.screen()).contains(0);
+    assertThat(dash.model().runs().all().getLast().exit()).as(dash.screen()).contains(0);
 
     assertThat(operator.press("\nasTOKEN\n", "hunter2")).contains("Value of TOKEN");
     assertThat(dash.type("\nav").screen()).doesNotContain("hunter2");

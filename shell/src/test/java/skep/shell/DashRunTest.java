@@ -274,6 +274,25 @@ final class DashRunTest {
   }
 
   @Test
+  void an_action_ends_while_an_earlier_one_still_waits_for_the_daemon() {
+    var release = new CompletableFuture<String>();
+    answer("/networks/slow", "{}");
+    daemon.orElseThrow().when("/networks/slow", release::join);
+    open();
+    terminal.await("HEALTHY");
+    try {
+      List.of(":network rm slow", "\n").forEach(terminal::type);
+      terminal.awaitRedrawn("running ...");
+      List.of(":context rm nowhere", "\n").forEach(terminal::type);
+      terminal.awaitRedrawn("no context nowhere");
+      terminal.forget();
+      terminal.awaitRedrawn("running ...");
+    } finally {
+      release.complete("");
+    }
+  }
+
+  @Test
   void a_late_event_of_the_old_swarm_is_dropped_after_a_switch() throws Exception {
     var late = new CompletableFuture<String>();
     var connection = new AtomicReference<>(connection("old", late));
@@ -282,10 +301,18 @@ final class DashRunTest {
         (proxy, method, arguments) ->
             switch (method.getName()) {
               case "connection" -> connection.get();
-              case "run" -> {
-                connection.set(next);
-                yield new CommandRunner.Outcome(0, "switched", "");
-              }
+              case "bind" ->
+                  new CommandRunner.BoundShell() {
+                    @Override
+                    public CommandRunner.Outcome run(String line, CommandRunner.Dialog dialog) {
+                      return new CommandRunner.Outcome(0, "switched", "");
+                    }
+
+                    @Override
+                    public void applySwitch() {
+                      connection.set(next);
+                    }
+                  };
               default ->
                   method.isDefault()
                       ? InvocationHandler.invokeDefault(proxy, method, arguments)

@@ -56,9 +56,7 @@ public final class BadUpdate {
     var running = pressed(later(asked, 13), "y");
     var well =
         SampleSwarm.changed(
-            SampleSwarm.after(
-                later(running, 15),
-                new DashEvent.Ran("service rollback --detach pay", 0, "pay\n", "")),
+            SampleSwarm.after(later(running, 15), new DashEvent.Ran(1, 0, "pay\n", "")),
             change(service("shop/pay:8")),
             recovered(1, "n4"),
             recovered(2, "n5"));

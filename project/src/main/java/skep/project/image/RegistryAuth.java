@@ -16,6 +16,7 @@ import skep.base.Failures;
 import skep.base.ProcessResult.Ending;
 import skep.common.Exit;
 import skep.common.ReadingProgram;
+import skep.common.TakenTerminal;
 import skep.common.UserError;
 import skep.model.Limits;
 import skep.text.ImageName;
@@ -134,7 +135,7 @@ public final class RegistryAuth {
             .findFirst()
             .orElseThrow(() -> failed(helper, registry, "it is not on the PATH"));
     try {
-      var response = JsonText.read(ask(program, registry));
+      var response = JsonText.read(ask(program, registry, environment));
       return login(response.get("Username").text(), response.get("Secret").text());
     } catch (IOException e) {
       throw failed(helper, registry, Failures.message(e));
@@ -147,11 +148,13 @@ public final class RegistryAuth {
   }
 
   /// The response of a helper; an empty document when it has no login.
-  private static String ask(Path program, String registry)
+  private static String ask(Path program, String registry, Map<String, String> environment)
       throws IOException, InterruptedException {
+    boolean isTaken = TakenTerminal.isMarked(environment);
     var result =
         ReadingProgram.of(List.of(program.toString(), "get"))
-            .stderr(Redirect.INHERIT)
+            .environment(isTaken ? environment : Map.of())
+            .stderr(isTaken ? Redirect.PIPE : Redirect.INHERIT)
             .input(registry)
             .timeout(HELPER_LIMIT)
             .run();
@@ -165,7 +168,11 @@ public final class RegistryAuth {
     if (response.startsWith("credentials not found")) {
       return "{}";
     }
-    var reason = response.lines().findFirst().orElse("it ends with code " + result.code());
+    var reason =
+        (response + result.stderr())
+            .lines()
+            .findFirst()
+            .orElse("it ends with code " + result.code());
     throw new IOException(Limits.shortened(reason));
   }
 

@@ -1,8 +1,10 @@
 package skep.project.volume;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.ProcessBuilder.Redirect;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -95,30 +97,30 @@ public record VolumeFiles(ProjectContext context, String volume) {
           ModelJson.write(new ExportSpec(source, BackupOptions.DEFAULT_MAX_PAUSE.toMillis(), "")));
       var _ = stream.readText();
       var archive = new CheckedArchive(stream.in(), true);
-      var tar = tar(directory, "-xpf", "-", volume).stdin(Redirect.PIPE).start();
+      var tar = tar(directory, "-xpf", "-", volume);
       try {
         feed(archive, tar);
         archive.verify();
         await(tar);
       } finally {
-        tar.destroy();
+        tar.process().destroy();
       }
     }
   }
 
   /// tar may end at the archive's end marker, before the checksum, or with an error of its own.
-  private static void feed(InputStream archive, Process tar) throws IOException {
+  private static void feed(InputStream archive, RunningTar tar) throws IOException {
     var buffer = new byte[64 << 10];
     for (int count = archive.read(buffer); count >= 0; count = archive.read(buffer)) {
       try {
-        tar.getOutputStream().write(buffer, 0, count);
-        tar.getOutputStream().flush();
+        tar.process().getOutputStream().write(buffer, 0, count);
+        tar.process().getOutputStream().flush();
       } catch (IOException _) {
         await(tar);
         return;
       }
     }
-    tar.getOutputStream().close();
+    tar.process().getOutputStream().close();
   }
 
   /// Makes the directory the volume's data. Its services restart, and their data is set aside.
@@ -129,13 +131,13 @@ public record VolumeFiles(ProjectContext context, String volume) {
     var request = new TransferRequest(node.id(), VolumeBackups.IMPORT, Map.of());
     try (var stream = context.api().transfer(request)) {
       stream.writeText(ModelJson.write(new RestoreSpec("", sources)));
-      var tar = tar(directory, "-cf", "-", ".").stdin(Subprocess.NO_INPUT).start();
+      var tar = tar(directory, "-cf", "-", ".");
       try {
-        tar.getInputStream().transferTo(stream.out());
+        tar.process().getInputStream().transferTo(stream.out());
         // tar completes the archive also without a file that it cannot read.
         await(tar);
       } finally {
-        tar.destroy();
+        tar.process().destroy();
       }
       stream.out().close();
       copy = stream.readText();
@@ -146,19 +148,30 @@ public record VolumeFiles(ProjectContext context, String volume) {
   }
 
   /// Without the variable, macOS adds a file with the attributes of each file.
-  private static Subprocess tar(Path directory, String... arguments) {
+  private RunningTar tar(Path directory, String... arguments) throws IOException {
     var words = new ArrayList<>(List.of("tar", "--numeric-owner"));
     words.addAll(List.of(arguments));
-    return Subprocess.of(words)
-        .in(directory)
-        .environment(Map.of("COPYFILE_DISABLE", "1"))
-        .stderr(Redirect.INHERIT);
+    var process =
+        Subprocess.of(words).in(directory).environment(Map.of("COPYFILE_DISABLE", "1")).start();
+    Runnable warn =
+        () -> {
+          try (var errors = process.errorReader(UTF_8)) {
+            errors.lines().forEach(context::warn);
+          } catch (IOException | UncheckedIOException _) {
+            // The pipe is closed when tar is ended early.
+          }
+        };
+    return new RunningTar(process, Thread.ofPlatform().daemon().name("skep-tar").start(warn));
   }
 
-  private static void await(Process tar) throws IOException {
+  /// @param errors passes the messages of the process on to the command's console
+  private record RunningTar(Process process, Thread errors) {}
+
+  private static void await(RunningTar tar) throws IOException {
     try {
-      if (tar.waitFor() != 0) {
-        throw new IOException("tar has failed with exit code " + tar.exitValue());
+      tar.errors().join();
+      if (tar.process().waitFor() != 0) {
+        throw new IOException("tar has failed with exit code " + tar.process().exitValue());
       }
     } catch (InterruptedException _) {
       throw UserError.interrupted("interrupted", "the volume is unchanged");

@@ -17,6 +17,7 @@ import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
 import skep.bootstrap.inventory.Inventory.InventoryException;
 import skep.bootstrap.inventory.InventoryReader;
 import skep.bootstrap.inventory.PoolSettings;
+import skep.common.TakenTerminal;
 import skep.common.UserDirectories;
 import skep.common.UserError;
 import skep.shell.bootstrap.HostRoster.HostSource;
@@ -182,7 +183,7 @@ final class HostsOptions {
       var isPiped = file.toString().equals("-");
       return InventoryReader.read(
           isPiped ? "stdin" : file.toString(),
-          isPiped ? System.in.readAllBytes() : Files.readAllBytes(file),
+          isPiped ? TakenTerminal.stdin(environment).readAllBytes() : Files.readAllBytes(file),
           name -> variable(environment, name));
     } catch (IOException _) {
       throw UserError.usage(

@@ -17,6 +17,7 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.RouteInfo;
 import skep.common.Exit;
+import skep.common.TakenTerminal;
 import skep.common.UserError;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
@@ -76,8 +77,8 @@ public final class CertificateCommands {
   }
 
   private static Exit runAdd(CommandContext context, Arguments arguments) {
-    var chain = file(arguments.positional(1));
-    var key = arguments.positionals().size() == 2 ? chain : file(arguments.positional(2));
+    var chain = file(context, arguments.positional(1));
+    var key = arguments.positionals().size() == 2 ? chain : file(context, arguments.positional(2));
     var before = uses(context);
     add(context, arguments.positional(0), CertificateSource.GIVEN, chain, key);
     context.line(arguments.positional(0));
@@ -133,10 +134,13 @@ public final class CertificateCommands {
             .with("KeyPem", key));
   }
 
-  private static String file(String name) {
+  private static String file(CommandContext context, String name) {
     try {
       return new String(
-          name.equals("-") ? System.in.readAllBytes() : Files.readAllBytes(Path.of(name)), UTF_8);
+          name.equals("-")
+              ? TakenTerminal.stdin(context.environment()).readAllBytes()
+              : Files.readAllBytes(Path.of(name)),
+          UTF_8);
     } catch (IOException e) {
       throw UserError.unreadable(name, e, "");
     }
@@ -153,7 +157,7 @@ public final class CertificateCommands {
     var name = arguments.positional(0);
     var found = new ArrayList<Value>();
     try {
-      var store = JsonText.read(file(name));
+      var store = JsonText.read(file(context, name));
       // Version 1 has no resolvers.
       var resolvers =
           store.get("Certificates").isPresent() ? List.of(store) : store.fields().values();

@@ -16,7 +16,8 @@ public final class LastFailure {
     this.message = message.strip();
   }
 
-  synchronized String message() {
+  /// The beginning of what the line wrote to stderr.
+  public synchronized String message() {
     return message;
   }
 

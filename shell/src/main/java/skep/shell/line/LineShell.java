@@ -33,17 +33,20 @@ public final class LineShell {
   private final CommandRunner commands;
   private final LocalShell local;
   private final LineWords words;
-  private final LastFailure lastFailure = new LastFailure();
+  private final LastFailure lastFailure;
   private final SequencedMap<String, Builtin> builtins;
   private final BackgroundJobs jobs = new BackgroundJobs();
   private volatile boolean isOver;
 
   /// @param commands runs what is in the table
   public LineShell(CommandTable table, CommandRunner commands, LocalShell local) {
-    this(new LineWords(table), commands, local);
+    this(new LineWords(table), commands, local, new LastFailure());
   }
 
-  private LineShell(LineWords words, CommandRunner commands, LocalShell local) {
+  /// @param lastFailure may be shared with shells that run beside this one
+  public LineShell(
+      LineWords words, CommandRunner commands, LocalShell local, LastFailure lastFailure) {
+    this.lastFailure = lastFailure;
     this.commands = commands;
     this.local = local;
     this.words = words;
@@ -76,11 +79,6 @@ public final class LineShell {
 
   public BackgroundJobs jobs() {
     return jobs;
-  }
-
-  /// The beginning of what the last failed line wrote to stderr.
-  public String lastErrors() {
-    return lastFailure.message();
   }
 
   /// Whether `exit` was entered.
@@ -131,7 +129,7 @@ public final class LineShell {
     if (!list.isBackground()) {
       return runInOrder(list, console);
     }
-    var subshell = new LineShell(words.copy(), commands.fork(), local);
+    var subshell = new LineShell(words.copy(), commands.fork(), local, new LastFailure());
     subshell.commands.builtins().forEach(subshell::add);
     builtins.forEach(subshell.builtins::putIfAbsent);
     try {

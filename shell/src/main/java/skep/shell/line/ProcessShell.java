@@ -52,10 +52,10 @@ public final class ProcessShell implements LocalShell {
     var waiting = directory.resolve("waiting");
     try {
       Files.createFile(waiting);
-      Subprocess.of("mkfifo", output.toString(), errors.toString())
-          .inheritStreams()
-          .run()
-          .requireExit();
+      var fifos = Subprocess.of("mkfifo", output.toString(), errors.toString()).run().requireExit();
+      if (!fifos.isOk()) {
+        throw new IOException(fifos.why());
+      }
       // A pipe hides the stand-in's failure, and not every /bin/sh has `pipefail`.
       var line = new StringBuilder(rest);
       ShellRest.condition(rest).ifPresent(at -> line.insert(at, " && " + STATUS));

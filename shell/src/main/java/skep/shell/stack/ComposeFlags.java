@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import skep.common.TakenTerminal;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
 import skep.common.WorkingDirectory;
@@ -48,7 +49,7 @@ public final class ComposeFlags {
         WorkingDirectory.of(context.console().environment()).toString(),
         new TreeMap<>(context.console().environment()),
         arguments.texts(PROFILE.name()),
-        new LocalFiles());
+        new LocalFiles(context.environment()));
   }
 
   /// The merged file.
@@ -85,6 +86,12 @@ public final class ComposeFlags {
     /// A project is read more than once, and a pipe gives its content only once.
     private final Map<String, Optional<byte[]>> contents = new TreeMap<>();
 
+    private final Map<String, String> environment;
+
+    LocalFiles(Map<String, String> environment) {
+      this.environment = environment;
+    }
+
     @Override
     public Optional<byte[]> read(String path) {
       return contents.computeIfAbsent(path, this::content);
@@ -93,7 +100,7 @@ public final class ComposeFlags {
     private Optional<byte[]> content(String path) {
       try {
         if (path.equals("-")) {
-          return Optional.of(bounded(System.in));
+          return Optional.of(bounded(TakenTerminal.stdin(environment)));
         }
         if (WorkingDirectory.isUnnameable(Path.of(path))) {
           throw UserError.invalidPath(path);

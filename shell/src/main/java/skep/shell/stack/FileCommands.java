@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import skep.client.ApiPath;
 import skep.common.Exit;
 import skep.common.SpecUpdate;
+import skep.common.TakenTerminal;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
 import skep.model.ModelJson;
@@ -105,7 +106,7 @@ public record FileCommands(String noun) {
         Value.noFields()
             .with("Name", Value.of(arguments.positional(0)))
             .with("Labels", new Value.Fields(labels))
-            .with("Data", Value.of(data(arguments.positional(1))));
+            .with("Data", Value.of(data(context, arguments.positional(1))));
     if (arguments.has("--template-driver")) {
       spec = spec.with("Templating.Name", Value.of(arguments.text("--template-driver")));
     }
@@ -113,9 +114,12 @@ public record FileCommands(String noun) {
     return Exit.OK;
   }
 
-  private static String data(String file) {
+  private static String data(CommandContext context, String file) {
     try {
-      var bytes = file.equals("-") ? System.in.readAllBytes() : Files.readAllBytes(Path.of(file));
+      var bytes =
+          file.equals("-")
+              ? TakenTerminal.stdin(context.environment()).readAllBytes()
+              : Files.readAllBytes(Path.of(file));
       return Base64.getEncoder().encodeToString(bytes);
     } catch (IOException e) {
       throw new UserError(
@@ -179,7 +183,7 @@ public record FileCommands(String noun) {
     var update = SpecUpdate.of(noun + "s", context.get(noun + "s", name));
     var spec = update.spec();
     if (arguments.positionals().size() == 2) {
-      spec = spec.with("Data", data(arguments.positional(1)));
+      spec = spec.with("Data", data(context, arguments.positional(1)));
     }
     update.send(context, spec, path -> isRolled ? path.with("roll", "1") : path);
     context.line(name);

@@ -24,6 +24,7 @@ import skep.client.VolumeBackups;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.client.VolumeBackups.RestoreSpec;
 import skep.common.Exit;
+import skep.common.TakenTerminal;
 import skep.common.UserError;
 import skep.core.volumes.InPlaceVolumes;
 import skep.model.Cluster;
@@ -128,7 +129,7 @@ final class VolumeRestore {
     SortedMap<String, String> sources;
     String copy;
     boolean isNewer;
-    try (var raw = open(file)) {
+    try (var raw = open(context, file)) {
       var in = decompressed(raw);
       var manifest = VolumeArchive.peek(in);
       if (manifest.isEmpty()) {
@@ -156,9 +157,9 @@ final class VolumeRestore {
     return RepositoryClient.install(context, node, sources, copy, isNewer);
   }
 
-  private static InputStream open(String file) throws IOException {
+  private static InputStream open(CommandContext context, String file) throws IOException {
     return file.equals("-")
-        ? CloseShieldInputStream.wrap(System.in)
+        ? CloseShieldInputStream.wrap(TakenTerminal.stdin(context.environment()))
         : Files.newInputStream(Path.of(file));
   }
 

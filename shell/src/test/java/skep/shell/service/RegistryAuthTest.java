@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.common.TakenTerminal;
 import skep.common.UserError;
 import skep.project.image.RegistryAuth;
 
@@ -54,5 +55,22 @@ class RegistryAuthTest {
     assertThatThrownBy(() -> login("r.test/a", file, "{secret"))
         .isInstanceOf(UserError.class)
         .hasMessageNotContaining("secret");
+  }
+
+  @Test
+  void in_the_dashboard_a_helper_has_no_terminal(@TempDir Path tools) throws IOException {
+    Files.writeString(tools.resolve("config.json"), "{\"credsStore\":\"pass\"}");
+    var script = "#!/bin/sh\necho \"cannot ask on $GPG_TTY\" >&2; exit 1\n";
+    assertThat(
+            Files.writeString(tools.resolve("docker-credential-pass"), script)
+                .toFile()
+                .setExecutable(true))
+        .isTrue();
+    var variables =
+        Map.of(
+            "DOCKER_CONFIG", tools.toString(), "PATH", tools.toString(), "GPG_TTY", "/dev/pts/1");
+
+    assertThatThrownBy(() -> RegistryAuth.of("reg.test/web", TakenTerminal.mark(variables)))
+        .hasMessageEndingWith("cannot ask on /dev/null");
   }
 }

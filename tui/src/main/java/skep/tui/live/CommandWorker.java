@@ -1,81 +1,110 @@
 package skep.tui.live;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import skep.tui.model.DashEvent;
 import skep.tui.model.Transcript;
 
-/// Runs the user's command, and carries its output and its questions to the dashboard's loop.
-final class CommandWorker {
+/// Runs each of the user's commands on a thread of its own, and carries their output and their
+/// questions to the dashboard's loop. Only that loop calls it.
+final class CommandWorker implements AutoCloseable {
   private final Dashboard.CommandRunner runner;
-  private final Executor executor;
   private final Consumer<DashEvent> sink;
-  private Optional<Running> running = Optional.empty();
+  private final Map<Integer, Running> running = new TreeMap<>();
+  private volatile boolean isClosed;
 
-  CommandWorker(Dashboard.CommandRunner runner, Executor executor, Consumer<DashEvent> sink) {
+  CommandWorker(Dashboard.CommandRunner runner, Consumer<DashEvent> sink) {
     this.runner = runner;
-    this.executor = executor;
     this.sink = sink;
   }
 
-  void run(String line) {
-    executor.execute(() -> sink.accept(ran(line)));
+  void run(int id, String line) {
+    var command = new Running(id, line);
+    running.put(id, command);
+    command.thread.start();
   }
 
-  synchronized void answer(String text) {
-    running.ifPresent(command -> command.answer.complete(Optional.of(text)));
+  synchronized void answer(int id, String text) {
+    requireNonNull(running.get(id)).answer.complete(Optional.of(text));
   }
 
-  /// Ends the running command as Ctrl-C does at the prompt.
-  synchronized void stop() {
-    running.ifPresent(
-        command -> {
-          command.isStopped = true;
-          if (!command.answer.complete(Optional.empty())) {
-            command.thread.interrupt();
-          }
-        });
-  }
-
-  private DashEvent ran(String line) {
-    runner.remember(line);
-    var command = new Running();
-    synchronized (this) {
-      running = Optional.of(command);
+  /// Ends a command as Ctrl-C does at the prompt.
+  synchronized void stop(int id) {
+    var command = requireNonNull(running.get(id));
+    boolean isAsking = command.answer.complete(Optional.empty());
+    command.isStopped = true;
+    if (!isAsking && !command.hasEnded) {
+      command.thread.interrupt();
     }
-    try {
-      var outcome = runner.run(line, command);
-      return new DashEvent.Ran(line, outcome.exit(), outcome.out(), outcome.err());
-    } catch (RuntimeException | LinkageError | StackOverflowError bug) {
-      // Its stack trace is not shown on the screen.
-      return new DashEvent.Ran(line, 1, "", "error: this is a bug in skep: " + bug);
-    } finally {
-      synchronized (this) {
-        command.isStopped = true;
-        command.answer.complete(Optional.empty());
-        running = Optional.empty();
-        // An interrupted thread could not post the result.
-        var _ = Thread.interrupted();
-      }
+  }
+
+  /// The loop has taken the command's result.
+  void ended(int id) {
+    requireNonNull(running.remove(id)).bound.applySwitch();
+  }
+
+  /// Cancels all questions. It interrupts nothing, because an interrupt means Ctrl-C, which stops
+  /// services or a job, and a closed terminal must not.
+  @Override
+  public synchronized void close() {
+    isClosed = true;
+    running.values().forEach(command -> command.answer.complete(Optional.empty()));
+  }
+
+  private void post(DashEvent event) {
+    if (!isClosed) {
+      sink.accept(event);
     }
   }
 
   private final class Running implements Dashboard.CommandRunner.Dialog {
-    private final Thread thread = Thread.currentThread();
+    private final int id;
+    private final Dashboard.CommandRunner.BoundShell bound = runner.bind();
+    private final Thread thread;
 
     /// Complete unless a question is open.
     private CompletableFuture<Optional<String>> answer =
         CompletableFuture.completedFuture(Optional.empty());
 
     private boolean isStopped;
+    private boolean hasEnded;
+
+    Running(int id, String line) {
+      this.id = id;
+      this.thread =
+          Thread.ofPlatform().daemon().name("dash-command").unstarted(() -> post(ran(line)));
+    }
+
+    private DashEvent ran(String line) {
+      try {
+        runner.remember(line);
+        var outcome = bound.run(line, this);
+        return new DashEvent.Ran(id, outcome.exit(), outcome.out(), outcome.err());
+      } catch (RuntimeException | LinkageError | StackOverflowError bug) {
+        // Its stack trace is not shown on the screen.
+        var error = "error: this is a bug in skep: " + bug;
+        printed(List.of(error));
+        return new DashEvent.Ran(id, 1, "", error);
+      } finally {
+        synchronized (CommandWorker.this) {
+          hasEnded = true;
+          answer.complete(Optional.empty());
+          // An interrupted thread could not post the result.
+          var _ = Thread.interrupted();
+        }
+      }
+    }
 
     @Override
     public void printed(List<String> lines) {
-      sink.accept(new DashEvent.Printed(lines));
+      post(new DashEvent.Printed(id, lines));
     }
 
     /// One at a time: the threads for several hosts may each ask for a password.
@@ -83,12 +112,12 @@ final class CommandWorker {
     public synchronized Optional<String> ask(String prompt, boolean isSecret) {
       var awaited = new CompletableFuture<Optional<String>>();
       synchronized (CommandWorker.this) {
-        if (isStopped) {
+        if (isStopped || hasEnded || isClosed) {
           return Optional.empty();
         }
         answer = awaited;
       }
-      sink.accept(new DashEvent.Asked(new Transcript.Question(prompt, isSecret)));
+      post(new DashEvent.Asked(id, new Transcript.Question(prompt, isSecret)));
       try {
         return awaited.get();
       } catch (InterruptedException _) {

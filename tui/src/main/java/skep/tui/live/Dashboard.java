@@ -111,9 +111,7 @@ public final class Dashboard {
   private final LinkedBlockingQueue<Posted> events = new LinkedBlockingQueue<>(QUEUE);
   private final CommandWorker worker;
   private final StreamWorker streams;
-  private final ExecutorService commands = workers("dash-commands", 1);
 
-  /// What is only read does not wait for a command that takes long.
   private final ExecutorService questions = workers("dash-questions", AT_ONCE_ASKED);
 
   private final ExecutorService demoKeys = workers("dash-demo", 1);
@@ -131,7 +129,7 @@ public final class Dashboard {
   private Dashboard(Setup setup, DashScreen screen) {
     this.setup = setup;
     this.screen = screen;
-    this.worker = new CommandWorker(setup.desk(), commands, this::post);
+    this.worker = new CommandWorker(setup.desk(), this::post);
     this.streams = new StreamWorker(setup.desk(), this::postOutput);
     this.feeds = feeds(setup.desk().connection());
     var settings =
@@ -162,10 +160,11 @@ public final class Dashboard {
 
   /// Moves to the swarm that commands are for, if this command has changed that.
   private void ended(DashEvent.Ran command) throws IOException {
+    worker.ended(command.id());
     var connection = setup.desk().connection();
     if (connection.isSameAs(feeds.connection)) {
       update(command);
-      if (!model.lines().isReading(command.line())) {
+      if (!model.lines().isReading(model.runs().find(command.id()).orElseThrow().command())) {
         feeds.findProjects();
       }
       return;
@@ -242,7 +241,10 @@ public final class Dashboard {
 
   private void post(Posted event) {
     try {
-      events.put(event);
+      // A command that is being stopped still prints, and `put` refuses an interrupted thread.
+      if (!events.offer(event)) {
+        events.put(event);
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -282,8 +284,7 @@ public final class Dashboard {
     } finally {
       feeds.close();
       streams.close();
-      // An interrupt means Ctrl-C, which stops services or a job. A closed terminal must not.
-      commands.shutdown();
+      worker.close();
       questions.shutdownNow();
       // An interrupt would leave a node half stopped.
       demoKeys.shutdown();
@@ -313,6 +314,7 @@ public final class Dashboard {
           DashEvent.Resized _,
           DashEvent.Completed _,
           DashEvent.Ran _,
+          DashEvent.Returned _,
           DashEvent.Switched _,
           DashEvent.ProjectsFound _,
           DashEvent.Identified _,
@@ -367,10 +369,10 @@ public final class Dashboard {
 
   private void carryOut(DashCall call) throws IOException {
     switch (call) {
-      case DashCall.Run(var line) -> worker.run(line);
+      case DashCall.Run(var id, var line) -> worker.run(id, line);
       case DashCall.Streaming(var lines) -> streams.runOnly(lines);
-      case DashCall.Answer(var text) -> worker.answer(text);
-      case DashCall.Stop _ -> worker.stop();
+      case DashCall.Answer(var id, var text) -> worker.answer(id, text);
+      case DashCall.Stop(var id) -> worker.stop(id);
       case DashCall.Complete(var line) -> questions.execute(() -> complete(line));
       case DashCall.Read read -> feeds.carryOut(read);
       case DashCall.Copy(var text) -> screen.copy(text);
@@ -420,17 +422,12 @@ public final class Dashboard {
   }
 
   private void lend(String line) throws IOException {
-    if (!setup.desk().connection().isSameAs(feeds.connection)) {
-      // A running line has switched already, and the rows are still those of the old swarm.
-      update(new DashEvent.Noticed("not run, because the swarm is being switched"));
-      return;
-    }
     // A command that Ctrl-C does not end is left behind, and has no outcome.
     var outcome = new AtomicReference<>(new CommandRunner.Outcome(CommandRuns.INTERRUPTED, "", ""));
     screen.lend(() -> outcome.set(setup.desk().lend(line)));
     update(new DashEvent.Resized(screen.size()));
     var result = requireNonNull(outcome.get());
-    ended(new DashEvent.Ran(line, result.exit(), "", result.err(), true));
+    update(new DashEvent.Returned(line, result.exit(), result.err()));
   }
 
   /// The stack trace is not shown on the screen.
@@ -466,13 +463,23 @@ public final class Dashboard {
       Optional<String> ask(String prompt, boolean isSecret);
     }
 
-    /// The swarm that commands are for now.
+    /// The swarm to show now. Commands are for that swarm until the next call.
     Connection connection();
 
-    /// Runs one command line, without its leading `skep`, to its end.
-    Outcome run(String line, Dialog dialog);
+    /// A shell for one line, which stays with its swarm and its project whatever other lines do.
+    interface BoundShell {
+      /// Runs the line, without its leading `skep`, to its end.
+      Outcome run(String line, Dialog dialog);
 
-    /// Runs a command that only reads, given as words, to its end. May run beside [#run].
+      /// Makes [#connection] follow the ended line if that has chosen another swarm, unless a later
+      /// line has chosen one already. Does not block.
+      void applySwitch();
+    }
+
+    /// Binds a shell to the swarm of [#connection]. Does not block.
+    BoundShell bind();
+
+    /// Runs a command that only reads, given as words, to its end.
     Outcome ask(List<String> command);
 
     /// Runs a command that has the terminal until it ends, on the calling thread.
@@ -480,7 +487,7 @@ public final class Dashboard {
     /// @return its exit code, and its errors if it failed
     Outcome lend(String line);
 
-    /// Runs an endless command until its thread is interrupted. May run beside [#run].
+    /// Runs an endless command until its thread is interrupted.
     ///
     /// @return its exit code
     int stream(String line, Consumer<List<String>> output);

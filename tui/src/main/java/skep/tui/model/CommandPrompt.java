@@ -111,7 +111,9 @@ final class CommandPrompt {
       return DashStep.of(closed);
     }
     if (line.equals("q") || line.equals("quit") || line.equals("exit")) {
-      return DashStep.of(closed, new DashCall.Quit());
+      return model.runs().running().isEmpty()
+          ? DashStep.of(closed, new DashCall.Quit())
+          : DashStep.of(model.withPopup(new Popup.Leave()));
     }
     var view = View.named(line);
     if (view.isPresent()) {

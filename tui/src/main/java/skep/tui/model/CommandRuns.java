@@ -1,17 +1,17 @@
 package skep.tui.model;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import skep.text.ShellWords;
 import skep.tui.cells.Style;
-import skep.tui.keys.Key;
 import skep.tui.model.DashUpdate.DashStep;
+import skep.tui.resources.ProposedAction;
 
-/// Commands that the dashboard runs: their start, their questions and their result.
+/// Commands that the dashboard runs: their start, their questions and their result. Each starts at
+/// once, whatever else runs.
 public final class CommandRuns {
   /// How the shell begins the line of an error.
   public static final Pattern ERROR = Pattern.compile("^(error|Error response from daemon): ");
@@ -28,14 +28,17 @@ public final class CommandRuns {
   private static final Duration AWAITED = Duration.ofSeconds(3);
 
   public static final int INTERRUPTED = 130;
-  private static final int PAGE = 10;
+
+  /// The footer takes at most one in this many rows for commands.
+  private static final int ROWS_PER_COMMAND = 6;
 
   /// The exit codes of a program that the Engine could not start.
   private static final List<Integer> NOT_STARTED = List.of(126, 127);
 
   private CommandRuns() {}
 
-  /// Runs commands in order, until one fails; after the running one, if there is one.
+  /// Runs commands in order, until one fails. A line that no question has shown gets one if it
+  /// overlaps with a running command.
   static DashStep run(DashModel model, List<String> lines) {
     var line = String.join(" && ", lines);
     if (isRefused(model, line)) {
@@ -46,40 +49,24 @@ public final class CommandRuns {
     if (model.lines().isEndless(line)) {
       return DashStep.of(Streams.start(closed, line));
     }
-    if (isSwitch(line) && model.transcript().question().isPresent()) {
-      // The question was about the swarm that the user leaves.
-      var stopped = model.transcript().answered("").withQueue(List.of(line));
-      return DashStep.of(closed.withTranscript(stopped), new DashCall.Stop());
+    if (!(model.popup() instanceof Popup.Confirm) && !Overlaps.warnings(model, line).isEmpty()) {
+      var proposal = new ProposedAction("run it now", List.of(), lines, "");
+      return DashStep.of(closed.withPopup(new Popup.Confirm(proposal, EditLine.EMPTY)));
     }
-    if (model.transcript().isRunning()) {
-      return DashStep.of(
-          closed
-              .withTranscript(model.transcript().queuing(line))
-              .saying("still running; `%s` follows".formatted(shown(line)), Style.WARN));
-    }
-    return start(closed, Transcript.of(line, List.of()));
+    var run = next(model, line);
+    return DashStep.of(
+        closed
+            .withRuns(model.runs().unwatched().plus(run, Optional.empty()))
+            .withEcho(DashModel.Echo.NOTHING.withCommand(pasteable(line))),
+        new DashCall.Run(run.id(), line));
   }
 
-  private static boolean isRefused(DashModel model, String line) {
+  private static Transcript next(DashModel model, String line) {
+    return Transcript.of(model.runs().lastId() + 1, model.settings().context(), line, model.now());
+  }
+
+  static boolean isRefused(DashModel model, String line) {
     return model.settings().isReadOnly() && !model.isReading(line);
-  }
-
-  private static boolean isSwitch(String line) {
-    return line.startsWith("use ");
-  }
-
-  private static DashStep start(DashModel model, Transcript transcript) {
-    var line = transcript.command();
-    var echo =
-        new DashModel.Echo(
-            pasteable(line),
-            "running ...",
-            Style.DIM,
-            1,
-            Place.Text.NONE,
-            // What a command that only reads prints is why it was typed.
-            model.isReading(line) ? model.now().plus(AWAITED) : Instant.EPOCH);
-    return DashStep.of(model.withTranscript(transcript).withEcho(echo), new DashCall.Run(line));
   }
 
   /// The line without the values that it gives to a project's variables.
@@ -95,136 +82,120 @@ public final class CommandRuns {
 
   /// The window opens only for a user who waits for the command: keys that were meant for something
   /// else must not become the answer.
-  static DashStep asked(DashModel model, Transcript.Question question) {
-    var asking = model.withTranscript(model.transcript().asking(question));
-    if (model.popup() instanceof Popup.CommandWindow
-        || (model.popup() instanceof Popup.None && model.transcript().isWatched())) {
-      return DashStep.of(asking.withPopup(Popup.CommandWindow.OPEN));
+  static DashStep asked(DashModel model, int id, Transcript.Question question) {
+    var run = model.runs().find(id).filter(Transcript::isRunning);
+    if (run.isEmpty()) {
+      return DashStep.of(model);
+    }
+    var asking = model.withRun(id, it -> it.asking(question));
+    if (model.openRun().equals(run)
+        || (model.popup() instanceof Popup.None && run.get().isWatched())) {
+      return DashStep.of(asking.withPopup(Popup.CommandWindow.of(id)));
     }
     return DashStep.of(
-        asking.saying("waits for your answer", Style.WARN),
-        new DashCall.Alert(
-            "skep %s has a question".formatted(shown(model.transcript().command()))));
+        asking, new DashCall.Alert("skep %s has a question".formatted(shown(run.get().command()))));
   }
 
-  /// The window stays after an answer, so that a password that is typed early reaches no view.
-  static DashStep pressed(DashModel model, Popup.CommandWindow window, Key key) {
-    var transcript = model.transcript();
-    int rows =
-        switch (key.name()) {
-          case "Up" -> 1;
-          case "Down" -> -1;
-          case "PageUp" -> PAGE;
-          case "PageDown" -> -PAGE;
-          default -> 0;
-        };
-    if (rows != 0) {
-      int back = Math.clamp((long) window.back() + rows, 0, transcript.lines().size());
-      return DashStep.of(model.withPopup(new Popup.CommandWindow(window.line(), back)));
-    }
-    boolean isEscape = key.name().equals("Esc");
-    if (transcript.question().isEmpty()) {
-      boolean closes = isEscape || (key.equals(Key.ENTER) && !transcript.isRunning());
-      return DashStep.of(
-          closes
-              ? model.withPopup(Popup.NONE).withTranscript(transcript.withIsWatched(false))
-              : model);
-    }
-    if (!isEscape && !key.equals(Key.ENTER)) {
-      return DashStep.of(model.withPopup(new Popup.CommandWindow(window.line().typed(key), 0)));
-    }
-    if (!isEscape && isRefused(model, transcript.command())) {
-      return DashStep.of(model.saying("read-only: Esc stops this command", Style.BAD));
-    }
-    var answer = isEscape ? "" : window.line().text();
-    return DashStep.of(
-        model
-            .withTranscript(transcript.answered(answer))
-            .withPopup(isEscape ? Popup.NONE : Popup.CommandWindow.OPEN)
-            .saying("running ...", Style.DIM),
-        isEscape ? new DashCall.Stop() : new DashCall.Answer(answer));
-  }
-
-  /// What a command printed. One line is shown in the message line. More waits there for a key, and
-  /// is opened at once only for a person who still waits for it. Advice is awaited until a key is
+  /// One line of the result is shown in the footer. More is opened at once only for a person who
+  /// still waits for it: for a moment if the command only reads, and for advice until a key is
   /// pressed.
-  static DashStep ran(DashModel model, DashEvent.Ran ran) {
-    var queue = ran.isLent() ? List.<String>of() : model.transcript().queue();
-    if (!queue.isEmpty()
-        && !isRefused(model, queue.getFirst())
-        && (ran.exit() == 0 || isSwitch(queue.getFirst()))) {
-      var next = Transcript.of(queue.getFirst(), queue.subList(1, queue.size()));
-      return start(model, next.withIsWatched(false));
-    }
-    return ended(model, ran);
+  static DashModel ended(DashModel model, DashEvent.Ran ran) {
+    var before = model.runs().find(ran.id()).orElseThrow();
+    boolean isOpen = model.openRun().equals(Optional.of(before));
+    var run = result(before, ran, isOpen);
+    boolean isReading = model.isReading(run.command());
+    boolean isTrouble = run.status().style() != Style.GOOD && ran.exit() != INTERRUPTED;
+    // Beside other commands, the next result could replace this output before anybody has seen it.
+    boolean isAlone = run.id() == model.runs().lastId() && model.runs().running().size() == 1;
+    var after =
+        withResult(
+            model, run.withIsUnread(!isReading && (isTrouble || (!isAlone && hasMore(run)))));
+    boolean isAwaited =
+        (isReading && model.now().isBefore(run.started().plus(AWAITED)))
+            || run.lines().stream().anyMatch(ADVICE.asPredicate());
+    return isAwaited && run.isWatched() && hasMore(run) && model.popup() instanceof Popup.None
+        ? CommandWindowKeys.asView(after, run)
+        : after;
   }
 
-  /// The same, without the commands that are queued.
-  static DashStep ended(DashModel model, DashEvent.Ran ran) {
-    var queue = ran.isLent() ? List.<String>of() : model.transcript().queue();
-    var all =
-        new ArrayList<>(
-            (ran.out() + (ran.err().isBlank() ? "" : "\n" + ran.err())).strip().lines().toList());
-    // After a failure they would hide its error, and may depend on what has failed.
-    queue.forEach(line -> all.add("not run: skep " + shown(line)));
-    var error = ran.err().lines().filter(ERROR.asPredicate()).findFirst();
-    boolean hasMore = all.size() > (ran.exit() == 0 || error.isPresent() ? 1 : 0);
-    var echo = model.echo();
-    var done =
-        new DashModel.Echo(
-            pasteable(ran.line()),
-            "",
-            Style.PLAIN,
-            ran.isLent() ? echo.running() : 0,
-            hasMore ? new Place.Text("skep " + shown(ran.line()), all) : Place.Text.NONE,
-            Instant.EPOCH);
-    var after =
-        model
-            .withEcho(result(done, ran, error, model.popup() instanceof Popup.CommandWindow))
-            .withTranscript(
-                ran.isLent() ? model.transcript() : model.transcript().ended(ran.exit()));
-    boolean isAwaited =
-        model.now().isBefore(echo.awaitedUntil())
-            || (model.transcript().isWatched() && all.stream().anyMatch(ADVICE.asPredicate()));
-    return DashStep.of(
-        isAwaited && hasMore && model.popup() instanceof Popup.None ? opened(after) : after);
+  /// A shell in a task leaves a result only if it could not be opened, because its exit code is
+  /// that of the user's last command.
+  static DashModel returned(DashModel model, DashEvent.Returned lent) {
+    boolean isShell = lent.line().endsWith(RowKeys.SHELL);
+    var begun = next(model, lent.line().replace(RowKeys.SHELL, " sh"));
+    var run = result(begun, new DashEvent.Ran(begun.id(), lent.exit(), "", lent.err()), false);
+    if (isShell && NOT_STARTED.contains(lent.exit())) {
+      var advice =
+          "if the image has no shell, run its programs with :exec, and copy files with :cp";
+      return withResult(model, run.saying("exit " + lent.exit() + ": " + advice, Style.BAD));
+    }
+    return isShell && lent.err().isBlank()
+        ? model.withEcho(DashModel.Echo.NOTHING.withCommand(pasteable(run.command())))
+        : withResult(model, run);
+  }
+
+  private static DashModel withResult(DashModel model, Transcript run) {
+    return model.withRuns(model.runs().plus(run, model.openRun())).withEcho(echo(model, run));
   }
 
   /// Of a failed command only an error is quoted: its other lines say what it was going to do.
-  private static DashModel.Echo result(
-      DashModel.Echo echo, DashEvent.Ran ran, Optional<String> error, boolean isWindow) {
+  private static Transcript result(Transcript running, DashEvent.Ran ran, boolean isWindow) {
+    var output = ran.out() + (ran.err().isBlank() ? "" : "\n" + ran.err());
+    var run = running.ended(ran.exit(), output.strip().lines().toList());
+    var error = ran.err().lines().filter(ERROR.asPredicate()).findFirst();
     if (ran.exit() == INTERRUPTED) {
-      return echo.saying("stopped", Style.WARN);
-    }
-    if (ran.line().endsWith(RowKeys.SHELL) && NOT_STARTED.contains(ran.exit())) {
-      return echo.saying(
-          "exit %d: if the image has no shell, run its programs with :exec, and copy files with :cp"
-              .formatted(ran.exit()),
-          Style.BAD);
+      return run.saying("stopped", Style.WARN);
     }
     if (ran.exit() != 0) {
-      return echo.saying("exit %d: %s".formatted(ran.exit(), error.orElse("failed")), Style.BAD);
+      return run.saying("exit %d: %s".formatted(ran.exit(), error.orElse("failed")), Style.BAD);
     }
     // The first of several lines usually says what the command was about to do.
     var out = ran.out().strip();
     var only = Optional.of(out).filter(_ -> !isWindow && out.lines().count() == 1);
     return error
         .or(() -> ran.err().lines().filter(line -> line.startsWith("warning:")).findFirst())
-        .map(warning -> echo.saying(warning, Style.WARN))
-        .orElse(echo.saying(only.orElse("done"), Style.GOOD));
+        .map(warning -> run.saying(warning, Style.WARN))
+        .orElse(run.saying(only.orElse("done"), Style.GOOD));
   }
 
-  /// Shows the running command, or else what the last one printed.
-  static DashModel output(DashModel model) {
-    return model.transcript().isRunning()
-        ? model.withPopup(Popup.CommandWindow.OPEN)
-        : opened(model);
+  /// Whether an ended command has printed more than its status quotes.
+  private static boolean hasMore(Transcript run) {
+    return !run.isRunning() && !run.lines().stream().allMatch(run.status().text()::contains);
   }
 
-  private static DashModel opened(DashModel model) {
-    var output = model.echo().output();
-    return output.lines().isEmpty()
-        ? model.saying("no command has printed more than this line", Style.DIM)
-        : model.withTrail(model.trail().down(Place.of(View.OUTPUT, output)));
+  private static DashModel.Echo echo(DashModel model, Transcript run) {
+    var title = run.title(model.settings().context());
+    int lines = hasMore(run) ? run.lines().size() : 0;
+    return new DashModel.Echo(title, run.status().text(), run.status().style(), lines, true);
+  }
+
+  /// The footer's rows: each command that runs or whose result is unread, and then the last
+  /// message. There is at least one.
+  public static List<DashModel.Echo> rows(DashModel model) {
+    var rows = new ArrayList<DashModel.Echo>();
+    model.runs().pending().forEach(run -> rows.add(echo(model, run)));
+    rows.remove(model.echo());
+    boolean hasMessage = rows.isEmpty() || !model.echo().text().isEmpty();
+    int room = Math.max(2, model.size().height() / ROWS_PER_COMMAND) - (hasMessage ? 1 : 0);
+    if (rows.size() > room) {
+      var more = "%d more commands are running or unread".formatted(rows.size() - room + 1);
+      rows.subList(room - 1, rows.size()).clear();
+      rows.add(DashModel.Echo.NOTHING.saying(more, Style.WARN));
+    }
+    if (hasMessage) {
+      rows.add(model.echo());
+    }
+    return rows;
+  }
+
+  /// What the key for the output does, if a command needs attention.
+  public static Optional<String> offer(DashModel model) {
+    return model.runs().pending().stream()
+        .findFirst()
+        .map(
+            run ->
+                run.question().isPresent()
+                    ? "ANSWER THE QUESTION"
+                    : run.isUnread() ? "read and dismiss" : "watch or stop it");
   }
 }

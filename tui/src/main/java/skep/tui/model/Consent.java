@@ -20,9 +20,8 @@ public final class Consent {
         switch (model.popup()) {
           case Popup.Confirm(var proposal, _) ->
               List.of(proposal, proposal.isUnexplained(model.fetched()));
-          // The lines tell two questions with the same words apart.
-          case Popup.CommandWindow _ ->
-              List.of(model.transcript().question(), model.transcript().lines());
+          // The id and the lines tell two questions with the same words apart.
+          case Popup.CommandWindow _ -> model.openRun().stream().toList();
           case Popup.Repair(var about) ->
               RepairKeys.steps(model, about).stream().map(RepairStep::command).toList();
           case Popup.None _ ->
@@ -37,15 +36,12 @@ public final class Consent {
   public static boolean isNeeded(DashModel before, DashStep step) {
     var after = step.model();
     boolean isUnlocked = before.settings().isReadOnly() && !after.settings().isReadOnly();
-    boolean isQueued = after.transcript().queue().size() > before.transcript().queue().size();
-    return isUnlocked
-        || (isQueued && !before.isReading(after.transcript().queue().getLast()))
-        || step.calls().stream().anyMatch(call -> isNeeded(before, call));
+    return isUnlocked || step.calls().stream().anyMatch(call -> isNeeded(before, call));
   }
 
   private static boolean isNeeded(DashModel model, DashCall call) {
     return switch (call) {
-      case DashCall.Run(var line) -> !model.isReading(line);
+      case DashCall.Run(_, var line) -> !model.isReading(line);
       case DashCall.Answer _, DashCall.Lend _, DashCall.Save _ -> true;
       case DashCall.Streaming(var lines) ->
           lines.stream()

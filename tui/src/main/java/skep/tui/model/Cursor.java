@@ -34,7 +34,7 @@ final class Cursor {
     var pinned = position < 0 ? list : list.at(table.refAt(position), position);
     var after = model.with(here.with(pinned.withMarks(marks)));
     int dropped = list.marks().size() - marks.size();
-    return dropped == 0 || model.echo().running() > 0
+    return dropped == 0
         ? after
         : after.saying(
             "unmarked %d %s hidden or gone"

@@ -12,16 +12,16 @@ public sealed interface DashCall {
   sealed interface Read extends DashCall {}
 
   /// A command line, without the leading `skep`. Nothing else can change the swarm.
-  record Run(String line) implements DashCall {}
+  record Run(int id, String line) implements DashCall {}
 
   /// Runs these endless commands, and stops all others; answered by [DashEvent.Streamed].
   record Streaming(List<String> lines) implements DashCall {}
 
-  /// The answer to the running command's question.
-  record Answer(String text) implements DashCall {}
+  /// The answer to a running command's question.
+  record Answer(int id, String text) implements DashCall {}
 
-  /// Ends the running command.
-  record Stop() implements DashCall {}
+  /// Ends a running command.
+  record Stop(int id) implements DashCall {}
 
   /// Request for completions of the line; answered by [DashEvent.Completed].
   record Complete(String line) implements DashCall {}

@@ -65,26 +65,24 @@ public sealed interface DashEvent {
     }
   }
 
-  /// Output of the running command, on stdout or stderr.
-  record Printed(List<String> lines) implements DashEvent {}
+  /// Output of a running command, on stdout or stderr.
+  record Printed(int id, List<String> lines) implements DashEvent {}
 
   /// Output of an endless command.
   record Streamed(String line, List<String> output) implements DashEvent {}
 
   record StreamEnded(String line, int exit) implements DashEvent {}
 
-  /// The running command waits for a [DashCall.Answer] or a [DashCall.Stop].
-  record Asked(Transcript.Question question) implements DashEvent {}
+  /// A running command waits for a [DashCall.Answer] or a [DashCall.Stop].
+  record Asked(int id, Transcript.Question question) implements DashEvent {}
 
   /// A command has ended.
   ///
   /// @param exit code, as a shell would see it
-  /// @param isLent whether it had the terminal; another command may be running meanwhile
-  record Ran(String line, int exit, String out, String err, boolean isLent) implements DashEvent {
-    public Ran(String line, int exit, String out, String err) {
-      this(line, exit, out, err, false);
-    }
-  }
+  record Ran(int id, int exit, String out, String err) implements DashEvent {}
+
+  /// The command of a [DashCall.Lend] has given the terminal back.
+  record Returned(String line, int exit, String err) implements DashEvent {}
 
   /// @param line what was completed, up to the cursor
   record Completed(String line, List<Popup.Candidate> candidates) implements DashEvent {

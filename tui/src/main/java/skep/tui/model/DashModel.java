@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import skep.base.LoginProgress;
 import skep.tui.cells.Area.Size;
 import skep.tui.cells.Style;
@@ -40,7 +41,7 @@ public record DashModel(
     Trail trail,
     Popup popup,
     Echo echo,
-    Transcript transcript,
+    Runs runs,
     Optional<Ref> repairing,
     DashUser user,
     LogBook logs,
@@ -69,46 +70,15 @@ public record DashModel(
   ///
   /// @param command as it can be pasted; empty: nothing was done yet
   /// @param text what came of it
-  /// @param running commands that have not ended
-  /// @param output what the last one printed, if that is more than a line
-  /// @param awaitedUntil until when the user waits for the output; [Instant#EPOCH] if not at all
+  /// @param lines how many the command has printed; 0 if the text has them all
   /// @param isOfCommand whether the text is about the command, so that both are shown together
   @RecordBuilder
-  public record Echo(
-      String command,
-      String text,
-      Style style,
-      int running,
-      Place.Text output,
-      Instant awaitedUntil,
-      boolean isOfCommand)
+  public record Echo(String command, String text, Style style, int lines, boolean isOfCommand)
       implements EchoBuilder.With {
-    public Echo(
-        String command,
-        String text,
-        Style style,
-        int running,
-        Place.Text output,
-        Instant awaitedUntil) {
-      this(command, text, style, running, output, awaitedUntil, true);
-    }
+    public static final Echo NOTHING = new Echo("", "", Style.PLAIN, 0, false);
 
-    public static final Echo NOTHING =
-        new Echo("", "", Style.PLAIN, 0, Place.Text.NONE, Instant.EPOCH);
-
-    public Echo saying(String text, Style style) {
-      return withText(text).withStyle(style);
-    }
-
-    Echo expired() {
-      boolean isOnlyRecord = style == Style.BAD && !command.isEmpty() && output.lines().isEmpty();
-      var kept = isOnlyRecord ? new Place.Text(command, List.of(text)) : output;
-      return saying("", Style.PLAIN).withOutput(kept);
-    }
-
-    /// The user has moved on.
-    Echo ignored() {
-      return awaitedUntil.equals(Instant.EPOCH) ? this : withAwaitedUntil(Instant.EPOCH);
+    Echo saying(String text, Style style) {
+      return new Echo(command, text, style, 0, false);
     }
   }
 
@@ -144,7 +114,7 @@ public record DashModel(
         Trail.START,
         Popup.NONE,
         Echo.NOTHING,
-        Transcript.NONE,
+        Runs.NONE,
         Optional.empty(),
         DashUser.OPERATOR,
         LogBook.CLOSED,
@@ -165,7 +135,7 @@ public record DashModel(
         LoginProgress.NONE);
   }
 
-  /// Keeps only what belongs to the user: the settings, and the command that has switched.
+  /// Keeps only what belongs to the user: the settings and the commands.
   DashModel switched(String context, String hint, DemoMode demo) {
     var fresh =
         start(size, keys, settings.withContext(context).withHint(hint).withDemo(demo), now)
@@ -173,7 +143,7 @@ public record DashModel(
             .withHidesLogPane(hidesLogPane)
             .withLines(lines)
             .withEcho(echo)
-            .withTranscript(transcript);
+            .withRuns(runs);
     return popup instanceof Popup.CommandWindow ? fresh.withPopup(popup) : fresh;
   }
 
@@ -220,7 +190,21 @@ public record DashModel(
 
   /// Says something in the last line but one.
   public DashModel saying(String text, Style style) {
-    return withEcho(echo.saying(text, style).withIsOfCommand(echo.running() > 0));
+    return withEcho(echo.saying(text, style));
+  }
+
+  /// The command whose window is open.
+  public Optional<Transcript> openRun() {
+    return popup instanceof Popup.CommandWindow window ? runs.find(window.id()) : Optional.empty();
+  }
+
+  DashModel withRun(int id, UnaryOperator<Transcript> change) {
+    return withRuns(runs.changed(id, change));
+  }
+
+  /// The height of the screen without the rows that the footer takes for further commands.
+  public int usableHeight() {
+    return size.height() + 1 - CommandRuns.rows(this).size();
   }
 
   /// Pauses or resumes the screen.

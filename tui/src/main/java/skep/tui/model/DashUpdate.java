@@ -50,23 +50,25 @@ public final class DashUpdate {
   /// An old message leaves the screen. That of a command can still be opened as its output.
   private static DashModel withFreshEcho(DashModel before, DashModel model) {
     var echo = model.echo();
-    if (!echo.text().equals(before.echo().text())
-        || echo.running() > 0
-        || model.popup() instanceof Popup.CommandWindow) {
+    if (!echo.equals(before.echo()) || model.popup() instanceof Popup.CommandWindow) {
       return model.withEchoedAt(model.now());
     }
     return echo.text().isEmpty() || model.now().isBefore(model.echoedAt().plus(MESSAGE_SHOWN))
         ? model
-        : model.withEcho(echo.expired());
+        : model.saying("", Style.PLAIN);
   }
 
   private static DashStep happened(DashModel model, DashEvent event) {
     return switch (event) {
       case DashEvent.Pressed(var key) -> pressed(model, key);
       case DashEvent.Pasted(var text) -> DashStep.of(pasted(model, text));
-      // The commands that are queued were meant for the old swarm.
       case DashEvent.Switched(var ran, var context, var hint, var demo) ->
-          CommandRuns.ended(model.switched(context, hint, demo), ran);
+          DashStep.of(
+              CommandRuns.ended(
+                  model
+                      .switched(context, hint, demo)
+                      .withRun(ran.id(), it -> it.withContext(context)),
+                  ran));
       case DashEvent.ProjectsFound(var projects) -> DashStep.of(inProject(model, projects));
       case DashEvent.Identified(var user) -> DashStep.of(model.withUser(user));
       case DashEvent.Clicked(ClickTarget.KeyHint(var key)) ->
@@ -87,17 +89,18 @@ public final class DashUpdate {
           DashStep.of(LogUpdate.logged(model, fetch, batch));
       case DashEvent.RecordRead(var data) -> DashStep.of(TimeKeys.recorded(model, data));
       case DashEvent.Polled(var fetched) -> DashStep.of(polled(model, fetched));
-      case DashEvent.Ran ran -> CommandRuns.ran(model, ran);
-      case DashEvent.Printed(var lines) ->
-          DashStep.of(model.withTranscript(model.transcript().plus(lines)));
+      case DashEvent.Ran ran -> DashStep.of(CommandRuns.ended(model, ran));
+      case DashEvent.Returned lent -> DashStep.of(CommandRuns.returned(model, lent));
+      case DashEvent.Printed(var id, var lines) ->
+          DashStep.of(model.withRun(id, run -> run.plus(lines)));
       case DashEvent.Streamed(var line, var output) ->
           DashStep.of(Streams.printed(model, line, output));
       case DashEvent.StreamEnded(var line, var exit) ->
           DashStep.of(Streams.ended(model, line, exit));
-      case DashEvent.Asked(var question) -> CommandRuns.asked(model, question);
+      case DashEvent.Asked(var id, var question) -> CommandRuns.asked(model, id, question);
       case DashEvent.Completed(var line, var candidates) ->
           DashStep.of(CommandPrompt.completed(model, line, candidates));
-      case DashEvent.Noticed(var text) -> DashStep.of(noticed(model, text));
+      case DashEvent.Noticed(var text) -> DashStep.of(model.saying(text, Style.WARN));
     };
   }
 
@@ -108,13 +111,6 @@ public final class DashUpdate {
     var services = isDue ? TroubleTable.servicesOfFailingRoutes(model.sight()) : List.<String>of();
     return new DashStep(
         model.at(now), services.stream().<DashCall>map(DashCall.ReadErrorLine::new).toList());
-  }
-
-  /// The news of a demo's node is not the result of the last command, so it replaces that.
-  private static DashModel noticed(DashModel model, String text) {
-    return model.echo().running() > 0 || !model.settings().demo().isOn()
-        ? model.saying(text, Style.WARN)
-        : model.withEcho(DashModel.Echo.NOTHING).saying(text, Style.WARN);
   }
 
   /// The manager that answers, or the failed attempt to reach one.
@@ -290,18 +286,17 @@ public final class DashUpdate {
     if (key.name().length() > 1 && model.keys().keys(Action.Do.CLOSE).contains(key)) {
       return Keys.act(model, Action.Do.CLOSE);
     }
-    var calm =
-        model.withSettings(model.settings().withIsLeaving(false)).withEcho(model.echo().ignored());
+    var calm = model.withSettings(model.settings().withIsLeaving(false));
     return switch (calm.popup()) {
       case Popup.None _ when calm.time().isPast() ->
           LogKeys.pressed(calm, key).orElseGet(() -> TimeKeys.pressedInThePast(calm, key));
       case Popup.None _ -> {
-        var unwatched = calm.withTranscript(calm.transcript().withIsWatched(false));
+        var unwatched = calm.withRuns(calm.runs().unwatched());
         yield LogKeys.pressed(unwatched, key).orElseGet(() -> Keys.pressed(unwatched, key));
       }
       case Popup.LogPrompt prompt -> DashStep.of(LogKeys.typed(calm, prompt, key));
       case Popup.Repair window -> RepairKeys.pressed(calm, window, key);
-      case Popup.CommandWindow window -> CommandRuns.pressed(calm, window, key);
+      case Popup.CommandWindow window -> CommandWindowKeys.pressed(calm, window, key);
       case Popup.Command prompt -> CommandPrompt.pressed(calm, prompt, key);
       case Popup.FilterPrompt prompt -> PopupKeys.filter(calm, prompt, key);
       case Popup.SearchPrompt prompt -> DashStep.of(PopupKeys.search(calm, prompt, key));
@@ -332,7 +327,7 @@ public final class DashUpdate {
           case Popup.Command _, Popup.FilterPrompt _, Popup.SearchPrompt _, Popup.Ask _ -> true;
           case Popup.LogPrompt _ -> true;
           case Popup.Confirm confirm -> confirm.proposal().isSevere();
-          case Popup.CommandWindow _ -> model.transcript().question().isPresent();
+          case Popup.CommandWindow _ -> model.openRun().flatMap(Transcript::question).isPresent();
           default -> false;
         };
     if (!isField || model.isTooSmall()) {
@@ -353,9 +348,9 @@ public final class DashUpdate {
 
   /// Once: closes what is open and stops the command in it, twice: leaves.
   private static DashStep interrupted(DashModel model) {
-    if (model.popup() instanceof Popup.CommandWindow && model.transcript().isRunning()) {
-      return DashStep.of(
-          model.withPopup(Popup.NONE).saying("stopping ...", Style.WARN), new DashCall.Stop());
+    var open = model.openRun().filter(Transcript::isRunning);
+    if (open.isPresent()) {
+      return CommandWindowKeys.stop(model, open.get());
     }
     if (model.popup() instanceof Popup.None && !Streams.forwards(model).isEmpty()) {
       return DashStep.of(Streams.stop(model, Streams.forwards(model)));

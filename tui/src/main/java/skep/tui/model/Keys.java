@@ -136,7 +136,7 @@ final class Keys {
       case COPY_NAME -> RowKeys.copyName(model);
       case COPY_URL -> RowKeys.withOne(model, row -> RowKeys.copyUrl(model, row));
       case FORWARD -> RowKeys.withOne(model, row -> DashStep.of(RowKeys.forward(model, row)));
-      case OUTPUT -> DashStep.of(CommandRuns.output(model));
+      case OUTPUT -> DashStep.of(CommandWindowKeys.open(model));
       case REFRESH -> DashStep.of(model.saying("reloading", Style.DIM), new DashCall.Refresh());
       case PAUSE -> DashStep.of(model.paused());
       case READ_ONLY ->
@@ -160,7 +160,7 @@ final class Keys {
               ? DashStep.of(model.withPopup(new Popup.Leave()))
               : DashStep.of(model.withTrail(model.trail().up()));
       case CLOSE ->
-          model.transcript().isRunning() && !settings.demo().isOn()
+          !model.runs().running().isEmpty() && !settings.demo().isOn()
               ? DashStep.of(model.withPopup(new Popup.Leave()))
               : DashStep.of(model, new DashCall.ToPrompt());
       case INTERRUPT -> DashStep.of(model);

@@ -178,7 +178,7 @@ public final class LogUpdate {
   }
 
   static int height(DashModel model) {
-    return Math.max(1, model.size().height() - ROWS_AROUND - (model.tour().isPresent() ? 1 : 0));
+    return Math.max(1, model.usableHeight() - ROWS_AROUND - (model.tour().isPresent() ? 1 : 0));
   }
 
   /// The layout of the log view.

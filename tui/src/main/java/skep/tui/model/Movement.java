@@ -24,7 +24,7 @@ final class Movement {
       return model.with(isGone ? next.focused(next.focus() + step) : next);
     }
     if (here.view() == View.STREAM) {
-      int last = Math.max(0, Texts.rows(model).size() - model.size().height() + AROUND - 1);
+      int last = Math.max(0, Texts.rows(model).size() - model.usableHeight() + AROUND - 1);
       int line = target(model, action, Math.min(here.list().index(), last), last);
       return model.with(here.with(at(here, line == last ? END : line)));
     }
@@ -69,7 +69,7 @@ final class Movement {
   }
 
   private static int target(DashModel model, Action.Move action, int from, int last) {
-    int page = Math.max(1, model.size().height() - AROUND);
+    int page = Math.max(1, model.usableHeight() - AROUND);
     int to =
         switch (action) {
           case UP, LEFT -> from - 1;

@@ -1,6 +1,5 @@
 package skep.tui.model;
 
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import skep.tui.cells.Style;
@@ -127,15 +126,7 @@ final class Navigation {
 
   /// Runs a command that has the terminal until it ends.
   static DashStep lend(DashModel model, String line) {
-    var echo =
-        new DashModel.Echo(
-            "skep " + line,
-            "",
-            Style.PLAIN,
-            model.echo().running(),
-            Place.Text.NONE,
-            Instant.EPOCH);
-    return DashStep.of(model.withEcho(echo), new DashCall.Lend(line));
+    return DashStep.of(model, new DashCall.Lend(line));
   }
 
   /// Saves what a text view shows.

@@ -90,14 +90,16 @@ public sealed interface Popup {
   ///
   /// @param line the answer to its question
   /// @param back number of lines by which it is scrolled up
-  record CommandWindow(EditLine line, int back) implements Popup {
-    static final CommandWindow OPEN = new CommandWindow(EditLine.EMPTY, 0);
+  record CommandWindow(int id, EditLine line, int back) implements Popup {
+    static CommandWindow of(int id) {
+      return new CommandWindow(id, EditLine.EMPTY, 0);
+    }
   }
 
-  /// Before the dashboard is left.
+  /// The question before the dashboard is left.
   record Leave() implements Popup {}
 
-  /// Before changes are possible again.
+  /// The question before read-only mode ends.
   record Unlock() implements Popup {}
 
   /// Completion of what was typed.

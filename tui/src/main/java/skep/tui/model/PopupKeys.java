@@ -145,7 +145,9 @@ final class PopupKeys {
   private static DashStep started(DashModel model, ProposedAction proposal) {
     var step = CommandRuns.run(model, proposal.commands());
     return proposal.isWatched() && !step.calls().isEmpty()
-        ? new DashStep(step.model().withPopup(Popup.CommandWindow.OPEN), step.calls())
+        ? new DashStep(
+            step.model().withPopup(Popup.CommandWindow.of(step.model().runs().lastId())),
+            step.calls())
         : step;
   }
 

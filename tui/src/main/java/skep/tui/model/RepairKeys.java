@@ -101,13 +101,13 @@ public final class RepairKeys {
     if (model.repairing().isEmpty() || !(model.popup() instanceof Popup.None)) {
       return model;
     }
-    if (model.transcript().isRunning() && !before.transcript().isRunning()) {
-      return model.withPopup(Popup.CommandWindow.OPEN);
+    if (model.runs().lastId() != before.runs().lastId()) {
+      return model.withPopup(Popup.CommandWindow.of(model.runs().lastId()));
     }
     var about = model.repairing().get();
     boolean goesOn =
         about.kind() == Ref.Kind.NODE
-            && !model.transcript().isRunning()
+            && before.openRun().filter(Transcript::isRunning).isEmpty()
             && !model.settings().isLeaving()
             && !troubles(model, about).isEmpty();
     return goesOn

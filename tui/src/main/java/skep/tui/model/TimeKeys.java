@@ -160,7 +160,7 @@ public final class TimeKeys {
         .withTime(model.time().at(at))
         .withHeld(Optional.empty())
         .withRepairing(Optional.empty())
-        .withEcho(model.echo().running() > 0 ? model.echo() : DashModel.Echo.NOTHING);
+        .withEcho(DashModel.Echo.NOTHING);
   }
 
   /// Goes to the newest incident that began before the last ten minutes.

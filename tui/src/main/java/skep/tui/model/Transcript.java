@@ -1,67 +1,95 @@
 package skep.tui.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.tui.cells.Line;
+import skep.tui.cells.Style;
 
-/// What the running or last command has printed and asked, in the order of a terminal.
+/// One command of the dashboard, with what it has printed and asked.
 ///
-/// @param command without the leading `skep`; empty: none was run yet
+/// @param context the swarm for which it was confirmed
+/// @param command without the leading `skep`
 /// @param question that the command waits for
 /// @param exit its exit code; empty while it runs
+/// @param status what the footer says about it
 /// @param isWatched whether the user has pressed no key in a view since the command began
-/// @param queue command lines that are run after it
+/// @param isUnread whether its result stays in the footer until the user opens it
 @RecordBuilder
 public record Transcript(
+    int id,
+    String context,
     String command,
+    Instant started,
     List<String> lines,
     Optional<Question> question,
     Optional<Integer> exit,
+    Line.Span status,
     boolean isWatched,
-    List<String> queue)
+    boolean isUnread)
     implements TranscriptBuilder.With {
   private static final int KEPT_LINES = 1000;
-
-  static final Transcript NONE = of("", List.of()).ended(0);
+  private static final Line.Span RUNNING = new Line.Span("running ...", Style.DIM);
 
   /// @param isSecret whether the answer must not be shown
   public record Question(String prompt, boolean isSecret) {}
 
-  public Transcript {
-    lines = List.copyOf(lines.subList(Math.max(0, lines.size() - KEPT_LINES), lines.size()));
-    queue = List.copyOf(queue);
-  }
-
-  static Transcript of(String command, List<String> queue) {
-    return new Transcript(command, List.of(), Optional.empty(), Optional.empty(), true, queue);
+  static Transcript of(int id, String context, String command, Instant now) {
+    return new Transcript(
+        id,
+        context,
+        command,
+        now,
+        List.of(),
+        Optional.empty(),
+        Optional.empty(),
+        RUNNING,
+        true,
+        false);
   }
 
   public boolean isRunning() {
     return exit.isEmpty();
   }
 
-  Transcript plus(List<String> more) {
-    return withLines(Stream.concat(lines.stream(), more.stream()).toList());
+  boolean isPending() {
+    return isRunning() || isUnread;
   }
 
-  Transcript queuing(String line) {
-    return withQueue(Stream.concat(queue.stream(), Stream.of(line)).toList());
+  /// The command, after the name of its swarm if the dashboard shows another one.
+  public String title(String shownContext) {
+    return (context.equals(shownContext) ? "" : "[" + context + "] ")
+        + CommandRuns.pasteable(command);
+  }
+
+  Transcript saying(String text, Style style) {
+    return withStatus(new Line.Span(text, style));
+  }
+
+  Transcript plus(List<String> more) {
+    int excess = Math.max(0, lines.size() + more.size() - KEPT_LINES);
+    return withLines(Stream.concat(lines.stream(), more.stream()).skip(excess).toList());
   }
 
   /// All lines of the prompt but the last become text.
   Transcript asking(Question asked) {
     var parts = List.of(asked.prompt().split("\n", -1));
     return plus(parts.subList(0, parts.size() - 1))
-        .withQuestion(Optional.of(new Question(parts.getLast(), asked.isSecret())));
+        .withQuestion(Optional.of(new Question(parts.getLast(), asked.isSecret())))
+        .saying("waits for your answer", Style.WARN);
   }
 
   Transcript answered(String answer) {
     var echo = question.map(asked -> asked.prompt() + (asked.isSecret() ? "" : answer));
-    return plus(echo.stream().toList()).withQuestion(Optional.empty());
+    return plus(echo.stream().toList()).withQuestion(Optional.empty()).withStatus(RUNNING);
   }
 
-  Transcript ended(int code) {
-    return new Transcript(command, lines, Optional.empty(), Optional.of(code), false, List.of());
+  /// @param output all that it has printed, which replaces a transcript that lacks lines
+  Transcript ended(int code, List<String> output) {
+    return withExit(Optional.of(code))
+        .withQuestion(Optional.empty())
+        .withLines(lines.isEmpty() || lines.size() == KEPT_LINES ? output : lines);
   }
 }

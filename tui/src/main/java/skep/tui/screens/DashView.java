@@ -47,7 +47,7 @@ public final class DashView {
     Header.draw(frame, model, sight);
     var tour = DemoTour.line(model);
     var content =
-        new Area(0, 1, size.width(), size.height() - 1 - FOOT - (tour.isPresent() ? 1 : 0));
+        new Area(0, 1, size.width(), model.usableHeight() - 1 - FOOT - (tour.isPresent() ? 1 : 0));
     // The overview has more lists that need the room.
     int share = model.here().view() == View.OVERVIEW ? 7 : 4;
     int logRows = LogPreview.hasPane(model) ? content.height() / share + 1 : 0;

@@ -1,6 +1,5 @@
 package skep.tui.screens;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import skep.tui.cells.Area;
@@ -12,6 +11,7 @@ import skep.tui.keys.Action;
 import skep.tui.keys.Key;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
+import skep.tui.model.CommandRuns;
 import skep.tui.model.DashModel;
 import skep.tui.model.DashUpdate;
 import skep.tui.model.DemoKeys;
@@ -41,10 +41,6 @@ final class Footer {
   }
 
   private static final int GAP = 2;
-  private static final int LEAST_COMMAND = 20;
-  private static final int WHOLE_ERROR_ROWS = 4;
-  private static final Duration WHOLE_ERROR_SHOWN = Duration.ofSeconds(10);
-
   private static final List<Hint> DEMO_HINTS =
       List.of(
           new Hint(DemoKeys.KILL.name(), "kill a node"),
@@ -55,25 +51,27 @@ final class Footer {
 
   static void draw(Frame frame, Area whole, DashModel model, DashRows sight) {
     int bottom = whole.bottom() - 1;
-    frame.horizontal(0, whole.right() - 1, bottom - 3);
+    int rule = model.usableHeight() - 4;
+    frame.horizontal(0, whole.right() - 1, rule);
     int limit = whole.right() - 2;
     if (model.time().isPast()) {
       Line.of(" THE PAST: nothing can be changed here ", Style.MATCH)
           .plus(
               !model.settings().demo().isOn() ? "" : " made up before the demo's start ",
               Style.WARN)
-          .draw(frame, 2, bottom - 3, limit);
+          .draw(frame, 2, rule, limit);
     } else if (model.settings().demo().isOn()) {
-      int x = frame.put(2, bottom - 3, " DEMO: containers are simulated  ", Style.WARN);
+      int x = frame.put(2, rule, " DEMO: containers are simulated  ", Style.WARN);
       frame.put(
           x,
-          bottom - 3,
+          rule,
           limit,
           " ".repeat(DEMO_HINTS.stream().mapToInt(Hint::width).sum() - 1),
           Style.PLAIN);
-      hints(frame, x, bottom - 3, limit, DEMO_HINTS);
+      hints(frame, x, rule, limit, DEMO_HINTS);
     }
-    forwards(frame, bottom - 3, limit, model);
+    forwards(frame, rule, limit, model);
+    CommandRows.drawOthers(frame, rule, limit, model);
     switch (model.popup()) {
       case Popup.Command prompt ->
           Prompts.command(frame, new Area(2, bottom - 2, limit - 2, 1), prompt);
@@ -83,18 +81,7 @@ final class Footer {
           Prompts.search(frame, new Area(2, bottom - 2, limit - 2, 1), prompt);
       case Popup.LogPrompt prompt ->
           Prompts.log(frame, new Area(2, bottom - 2, limit - 2, 1), prompt);
-      // The window has the command and its result, and takes the keys that this line offers.
-      case Popup.CommandWindow _ -> {}
-      case Popup.None _,
-          Popup.Help _,
-          Popup.Menu _,
-          Popup.Ask _,
-          Popup.SortMenu _,
-          Popup.Confirm _,
-          Popup.Repair _,
-          Popup.Leave _,
-          Popup.Unlock _ ->
-          echo(frame, bottom - 2, limit, model);
+      default -> CommandRows.drawLast(frame, rule, limit, model);
     }
     hints(frame, 2, bottom - 1, limit, hints(model, sight));
   }
@@ -118,72 +105,12 @@ final class Footer {
     }
   }
 
-  /// Shows a new error whole above the footer, if its one line cuts it.
-  private static void wholeError(Frame frame, int y, int limit, DashModel model) {
-    var echo = model.echo();
-    if (echo.style() != Style.BAD
-        || !(model.popup() instanceof Popup.None)
-        || model.now().isAfter(model.echoedAt().plus(WHOLE_ERROR_SHOWN))) {
-      return;
-    }
-    var rows = TablePane.wrapped(echo.text(), limit - 2).stream().limit(WHOLE_ERROR_ROWS).toList();
-    int top = y - 1 - rows.size();
-    frame.clear(new Area(1, top - 1, limit, rows.size() + 1));
-    frame.horizontal(0, limit + 1, top - 1);
-    for (int i = 0; i < rows.size(); i++) {
-      frame.put(2, top + i, limit, rows.get(i), Style.BAD);
-    }
-  }
-
   /// The actions that the last line offers in this view, also those for which it has no room.
   static List<Action> actions(DashModel model) {
     return hints(model.withPopup(Popup.NONE), model.sight()).stream()
         .flatMap(hint -> Key.parse(hint.keys()).flatMap(model.keys()::action).stream())
         .distinct()
         .toList();
-  }
-
-  private static void echo(Frame frame, int y, int limit, DashModel model) {
-    var echo = model.echo();
-    int x = 2;
-    int end = limit;
-    if (echo.isOfCommand() && !echo.command().isEmpty() && !echo.text().isEmpty()) {
-      int lines = echo.output().lines().size();
-      var keys = Line.EMPTY;
-      if (lines > 0 && model.here().view() != View.OUTPUT) {
-        keys =
-            keys.plus(model.keys().key(Action.Do.OUTPUT), Style.KEY)
-                .plus(" all %d lines  ".formatted(lines), Style.DIM);
-      }
-      var copy =
-          Line.of(model.keys().key(Action.Do.COPY_COMMAND), Style.KEY)
-              .plus(" copy command", Style.DIM);
-      var command = Line.of("$ ", Style.DIM).plus(echo.command(), Style.STRONG);
-      // A failure or a warning gets its room first: the hint to copy goes, then most of the
-      // command.
-      int messageWidth =
-          echo.style() == Style.BAD || echo.style() == Style.WARN
-              ? DisplayWidth.of(echo.text())
-              : 0;
-      if (messageWidth == 0
-          || 2 + command.width() + GAP + messageWidth + GAP + keys.width() + copy.width()
-              <= limit) {
-        keys = keys.plus(copy);
-      }
-      end = limit - keys.width() - GAP;
-      keys.draw(frame, limit - keys.width(), y, limit);
-      x =
-          command.draw(
-                  frame,
-                  x,
-                  y,
-                  Math.max(x + LEAST_COMMAND, messageWidth == 0 ? end : end - messageWidth - GAP))
-              + GAP;
-    }
-    Line.of(echo.text(), echo.style()).draw(frame, x, y, end);
-    if (x + DisplayWidth.of(echo.text()) > end) {
-      wholeError(frame, y, limit, model);
-    }
   }
 
   /// Those that fit, and those that are kept: who does not know the keys must find the help.
@@ -238,9 +165,9 @@ final class Footer {
               new Hint("Enter", "go on (asks first)"),
               new Hint("Tab", "complete"),
               new Hint("Esc", "cancel"));
-      case Popup.CommandWindow _ when model.transcript().question().isPresent() ->
+      case Popup.CommandWindow _ when model.openRun().orElseThrow().question().isPresent() ->
           List.of(new Hint("Enter", "answer"), new Hint("Esc", "cancel the command"));
-      case Popup.CommandWindow _ when model.transcript().isRunning() ->
+      case Popup.CommandWindow _ when model.openRun().orElseThrow().isRunning() ->
           List.of(
               new Hint("Esc", "let it run in the background"),
               new Hint(model.keys().key(Action.Do.INTERRUPT), "stop it"));
@@ -268,10 +195,7 @@ final class Footer {
     var hints = new ArrayList<Hint>();
     var here = model.here();
     boolean isText = here.pane() == Pane.TEXT;
-    if (model.transcript().isRunning()) {
-      boolean isAsking = model.transcript().question().isPresent();
-      add(hints, model, Action.Do.OUTPUT, isAsking ? "ANSWER THE QUESTION" : "watch or stop it");
-    }
+    CommandRuns.offer(model).ifPresent(text -> add(hints, model, Action.Do.OUTPUT, text));
     if (here.view() == View.OVERVIEW
         && !RecoveryAdvice.of(sight.swarm(), model.settings()).isEmpty()
         && sight.rights().toAdminister().isEmpty()) {
@@ -362,7 +286,7 @@ final class Footer {
 
   private static List<Hint> pastKeys(DashModel model) {
     var hints = new ArrayList<Hint>();
-    boolean isAsking = model.transcript().question().isPresent();
+    boolean isAsking = model.runs().isAsking();
     add(hints, model, Action.Time.NOW, isAsking ? "NOW, WHERE A COMMAND ASKS" : "now");
     add(hints, model, Action.Time.PREVIOUS, "previous");
     add(hints, model, Action.Time.NEXT, "next incident");

@@ -22,6 +22,7 @@ import skep.tui.logs.LogMarks;
 import skep.tui.logs.LogScanner;
 import skep.tui.logs.LogText;
 import skep.tui.logs.Severity;
+import skep.tui.model.CommandRuns;
 import skep.tui.model.DashModel;
 import skep.tui.model.LogUpdate;
 import skep.tui.model.Pane;
@@ -247,8 +248,8 @@ final class LogScreen {
     }
     var book = model.logs();
     var actions = new LinkedHashMap<Action, String>();
-    if (model.transcript().question().isPresent() && !book.isPast()) {
-      actions.put(Action.Do.OUTPUT, "ANSWER THE QUESTION");
+    if (!book.isPast()) {
+      CommandRuns.offer(model).ifPresent(text -> actions.put(Action.Do.OUTPUT, text));
     }
     actions.put(Action.Go.BACK, "back");
     if (book.position().anchor().isPresent()) {

@@ -12,6 +12,7 @@ import skep.tui.model.CommandRuns;
 import skep.tui.model.DashModel;
 import skep.tui.model.DemoMode;
 import skep.tui.model.EditLine;
+import skep.tui.model.Overlaps;
 import skep.tui.model.Popup;
 import skep.tui.resources.ProposedAction;
 
@@ -55,9 +56,10 @@ final class Popups {
               area,
               "Leave the dashboard?",
               List.of(
-                  model.transcript().isRunning()
-                      ? Line.of("This stops: skep " + model.transcript().command(), Style.WARN)
-                      : Line.of("The swarm goes on without it."),
+                  model.runs().running().isEmpty()
+                      ? Line.of("The swarm goes on without it.")
+                      : Line.of(
+                          "The commands below still run, and may be left unfinished.", Style.WARN),
                   Line.EMPTY,
                   yesNo("leave", "stay")));
       case Popup.Unlock _ ->
@@ -137,7 +139,10 @@ final class Popups {
       Frame frame, Area area, DashModel model, ProposedAction proposal, EditLine typed) {
     var lines = new ArrayList<Line>();
     int width = Math.min(WIDE, area.width() - 6);
-    // First, since the end of a long dialog is cut.
+    // Warnings and the preview come first, since the end of a long dialog is cut.
+    Overlaps.warnings(model, String.join(" && ", proposal.commands())).stream()
+        .flatMap(warning -> TablePane.wrapped(warning, width).stream())
+        .forEach(text -> lines.add(Line.of(text, Style.WARN)));
     proposal
         .preview()
         .ifPresent(

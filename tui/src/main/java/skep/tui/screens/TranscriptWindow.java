@@ -20,7 +20,7 @@ final class TranscriptWindow {
   private TranscriptWindow() {}
 
   static void draw(Frame frame, Area area, DashModel model, Popup.CommandWindow window) {
-    var transcript = model.transcript();
+    var transcript = model.openRun().orElseThrow();
     int widest = transcript.lines().stream().mapToInt(DisplayWidth::of).max().orElse(0);
     int width = Math.min(area.width() - 6, Math.clamp(widest, LEAST_WIDTH, MOST_WIDTH));
     var foot = new ArrayList<Line>();
@@ -38,8 +38,16 @@ final class TranscriptWindow {
     var lines = text(transcript.lines(), window.back(), width, area.height() - 3 - foot.size());
     lines.add(Line.of(" ".repeat(width)));
     lines.addAll(foot);
-    var title = "skep " + CommandRuns.shown(transcript.command());
+    var title = transcript.title(model.settings().context());
     var inner = Popups.box(frame, area, title, lines);
+    var all = model.runs().all();
+    if (all.size() > 1) {
+      Line.of(" Tab", Style.KEY)
+          .plus(
+              " next command (%d of %d) ".formatted(all.indexOf(transcript) + 1, all.size()),
+              Style.DIM)
+          .draw(frame, inner.x(), inner.bottom(), inner.right());
+    }
     question.ifPresent(
         asked ->
             Prompts.typed(

@@ -259,25 +259,25 @@ final class MenusTest {
   @Test
   void a_shell_that_cannot_start_gets_advice() {
     var line = dash.send("3", "s").commands().getFirst();
-    dash.happen(model -> SampleSwarm.after(model, new DashEvent.Ran(line, 127, "", "", true)));
+    dash.happen(model -> SampleSwarm.after(model, new DashEvent.Returned(line, 127, "")));
 
     assertThat(line).contains("exec bash");
     assertThat(dash.screen()).contains("if the image has no shell");
   }
 
   @Test
-  void a_context_is_chosen_from_a_list_and_drops_an_open_question() {
+  void a_context_is_chosen_from_a_list_and_leaves_an_open_question() {
     dash.send(":", "down", "\r", ":", "ctx", "\r");
     var contexts =
         Fetched.of(
             new Fetched.Request.Contexts(), List.of(new Fetched.Context("staging", "", false)));
-    var question = new DashEvent.Asked(new Transcript.Question("Go on? [y/N] ", false));
+    var question = new DashEvent.Asked(1, new Transcript.Question("Go on? [y/N] ", false));
     dash.happen(model -> SampleSwarm.after(model, new DashEvent.Polled(contexts)));
     dash.happen(model -> SampleSwarm.after(model, question)).send("\r");
 
-    assertThat(dash.calls).contains(new DashCall.Stop());
-    assertThat(DashUpdate.update(dash.model, new DashEvent.Ran("down", 130, "", "")).calls())
-        .contains(new DashCall.Run("use staging"));
+    assertThat(dash.calls)
+        .contains(new DashCall.Run(2, "use staging"))
+        .doesNotContain(new DashCall.Stop(1));
   }
 
   @Test
@@ -305,7 +305,7 @@ final class MenusTest {
   @Test
   void a_new_message_does_not_stand_beside_an_old_command() {
     dash.send(":", "scale web=2", "\r");
-    dash.happen(model -> SampleSwarm.after(model, new DashEvent.Ran("scale web=2", 0, "", "")));
+    dash.happen(model -> SampleSwarm.after(model, new DashEvent.Ran(1, 0, "", "")));
 
     assertThat(dash.send("m").screen()).contains("mouse on").doesNotContain("scale web=2");
   }
@@ -314,7 +314,7 @@ final class MenusTest {
   void a_long_error_is_shown_whole() {
     var error = "error: " + "a cause of many words ".repeat(8) + "and its end";
     dash.send(":", "up", "\r");
-    dash.happen(model -> SampleSwarm.after(model, new DashEvent.Ran("up", 1, "", error)));
+    dash.happen(model -> SampleSwarm.after(model, new DashEvent.Ran(1, 1, "", error)));
 
     assertThat(dash.screen()).contains("its end");
   }
@@ -392,7 +392,7 @@ final class MenusTest {
   void a_switch_drops_the_rows_the_streams_and_the_question_of_the_old_swarm() {
     dash.send("5", "\017", "y", ":", "use staging", "\r", "3", "u");
     assertThat(dash.model.popup()).isInstanceOf(Popup.Confirm.class);
-    var ran = new DashEvent.Ran("use staging", 0, "", "");
+    var ran = new DashEvent.Ran(1, 0, "", "");
 
     var step =
         DashUpdate.update(dash.model, new DashEvent.Switched(ran, "staging", "", DemoMode.NONE));

@@ -1,5 +1,6 @@
 package skep.tui.live;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -25,6 +27,7 @@ import skep.tui.model.DashEvent;
 import skep.tui.model.Panes;
 import skep.tui.model.Popup;
 import skep.tui.model.Texts;
+import skep.tui.model.Transcript;
 import skep.tui.model.View;
 
 /// Gives the dashboard random bytes, pastes, clicks and resizes through the real decoder, while
@@ -238,6 +241,10 @@ final class RandomInputTest {
     private final Random random;
     private final boolean isReadOnly;
     private final Typist dash;
+    private final TreeMap<Integer, String> running = new TreeMap<>();
+    private final List<Integer> unread = new ArrayList<>();
+    private int seenCalls;
+    private int mostAtOnce;
 
     Run(long seed) {
       random = new Random(seed * 0x9e3779b97f4a7c15L);
@@ -247,6 +254,10 @@ final class RandomInputTest {
     }
 
     void play() {
+      while (!isReadOnly && mostAtOnce < 2) {
+        act();
+        assertThat(dash.commands()).isNotEmpty();
+      }
       for (int step = 0; step < STEPS; step++) {
         switch (random.nextInt(20)) {
           case 0 -> stray(bytes());
@@ -256,6 +267,8 @@ final class RandomInputTest {
               press("\033[<%d;%d;%dM".formatted(pick(List.of(0, 0, 64, 65)), at(100), at(30)));
           case 5 -> resize();
           case 6, 7 -> changeSwarm("s" + step);
+          case 8 -> act();
+          case 9 -> press(pick(List.of("x", "\t")));
           default -> press(pick(KEYS));
         }
       }
@@ -279,7 +292,7 @@ final class RandomInputTest {
             .as("after the text %s", text)
             .allMatch(dash.model.lines()::isReading);
       }
-      finishCommand();
+      followCommands();
     }
 
     private static boolean isField(Popup popup) {
@@ -315,13 +328,63 @@ final class RandomInputTest {
           assertThat(seen).doesNotContain("enlarge the terminal");
         }
       }
-      finishCommand();
+      followCommands();
     }
 
-    private void finishCommand() {
-      if (dash.model.transcript().isRunning()) {
-        var ran = new DashEvent.Ran(dash.model.transcript().command(), 0, "", "");
-        dash.happen(model -> SampleSwarm.after(model, ran));
+    /// Commands end late and in any order. None may be forgotten, nor a failure before it was
+    /// opened.
+    private void followCommands() {
+      for (var call : dash.calls.subList(seenCalls, dash.calls.size())) {
+        if (call instanceof DashCall.Run(var id, var line)) {
+          assertThat(running.put(id, line)).isNull();
+        }
+      }
+      seenCalls = dash.calls.size();
+      mostAtOnce = Math.max(mostAtOnce, running.size());
+      if (!running.isEmpty() && random.nextInt(20) == 0) {
+        end(pick(List.copyOf(running.keySet())));
+      }
+      var screen = dash.screen();
+      unread.removeIf(
+          id ->
+              screen.contains("detail " + id + ".")
+                  || dash.model.openRun().filter(it -> it.id() == id).isPresent());
+      assertThat(dash.model.runs().running())
+          .extracting(Transcript::id)
+          .containsExactlyElementsOf(running.keySet());
+      var pending = dash.model.runs().pending();
+      assertThat(pending).extracting(Transcript::id).containsAll(unread);
+      if (dash.model.popup() instanceof Popup.None
+          && !dash.model.isTooSmall()
+          && !screen.contains(" more commands")) {
+        unread.forEach(id -> assertThat(screen).contains("error: failure " + id + "."));
+        assertThat(screen.split("(running|stopping) \\.\\.\\.", -1))
+            .as(screen)
+            .hasSize(running.size() + 1);
+      }
+    }
+
+    private void end(int id) {
+      boolean fails =
+          !dash.model.lines().isReading(requireNonNull(running.remove(id))) && random.nextBoolean();
+      var errors = fails ? "detail %d.\nerror: failure %d.".formatted(id, id) : "";
+      dash.happen(
+          model -> SampleSwarm.after(model, new DashEvent.Ran(id, fails ? 1 : 0, "", errors)));
+      if (fails) {
+        unread.add(id);
+      }
+    }
+
+    /// Restarts a service. The command starts with the `y`, whatever else runs.
+    private void act() {
+      List.of("\033", "3", pick(List.of("j", "k")), "u").forEach(this::press);
+      if (dash.model.popup() instanceof Popup.Confirm(var proposal, _)
+          && !dash.model.isTooSmall()) {
+        int before = dash.commands().size();
+        press("y");
+        assertThat(dash.commands())
+            .hasSize(before + 1)
+            .endsWith(String.join(" && ", proposal.commands()));
       }
     }
 

@@ -103,11 +103,11 @@ final class StrayInputTest {
   @Test
   void a_commands_question_takes_no_enter_that_was_typed_before_it() {
     tasks.send(":", "down", "\r", "x").pause(200).arrive("y").pause(80).arrive("\r");
-    var asked = new DashEvent.Asked(new Transcript.Question("Go on? [y/N] ", false));
+    var asked = new DashEvent.Asked(1, new Transcript.Question("Go on? [y/N] ", false));
     tasks.happen(model -> SampleSwarm.after(model, asked)).handle();
 
     assertThat(tasks.calls).noneMatch(DashCall.Answer.class::isInstance);
-    assertThat(tasks.send("\r").calls).contains(new DashCall.Answer("y"));
+    assertThat(tasks.send("\r").calls).contains(new DashCall.Answer(1, "y"));
   }
 
   @Test

@@ -100,7 +100,7 @@ final class Typist {
 
   static Optional<String> command(DashCall call) {
     return switch (call) {
-      case DashCall.Run(var line) -> Optional.of(line);
+      case DashCall.Run(_, var line) -> Optional.of(line);
       case DashCall.Lend(var line) -> Optional.of(line);
       default -> Optional.empty();
     };

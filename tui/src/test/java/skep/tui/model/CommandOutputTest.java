@@ -16,7 +16,7 @@ final class CommandOutputTest {
 
   @Test
   void what_only_reads_is_shown_to_a_person_who_waits_for_it() {
-    var model = ran(typed("node ls"), "node ls", 0, LINES, "");
+    var model = ran(typed("node ls"), 0, LINES, "");
 
     assertThat(model.here().view()).isEqualTo(View.OUTPUT);
     assertThat(model.here().text().lines()).containsExactly("NAME  STATE", "m1    ready");
@@ -24,7 +24,7 @@ final class CommandOutputTest {
 
   @Test
   void it_waits_for_a_person_who_has_pressed_a_key_since() {
-    var model = ran(pressed(typed("node ls"), "j"), "node ls", 0, LINES, "");
+    var model = ran(pressed(typed("node ls"), "j"), 0, LINES, "");
 
     assertThat(model.here().view()).isEqualTo(View.MAP);
     assertThat(pressed(model, "x").here().view()).isEqualTo(View.OUTPUT);
@@ -33,7 +33,7 @@ final class CommandOutputTest {
   @Test
   void a_command_with_several_lines_of_output_ends_with_done() {
     var line = "bootstrap add ann@host";
-    var model = ran(typed(line), line, 0, "inspecting 1 host\n3 changes\n", "");
+    var model = ran(typed(line), 0, "inspecting 1 host\n3 changes\n", "");
 
     assertThat(model.echo().text()).isEqualTo("done");
   }
@@ -43,13 +43,13 @@ final class CommandOutputTest {
     var later = SampleSwarm.NOW.plusSeconds(20);
     var model = SampleSwarm.after(typed("node ls"), new DashEvent.Ticked(later));
 
-    assertThat(ran(model, "node ls", 0, LINES, "").here().view()).isEqualTo(View.MAP);
+    assertThat(ran(model, 0, LINES, "").here().view()).isEqualTo(View.MAP);
   }
 
   @Test
   void a_warning_beside_a_change_is_one_line() {
     var line = "service scale web=9";
-    var model = ran(typed(line), line, 0, "web scaled to 9\n", "warning: 2 tasks fit nowhere\n");
+    var model = ran(typed(line), 0, "web scaled to 9\n", "warning: 2 tasks fit nowhere\n");
 
     assertThat(model.here().view()).isEqualTo(View.MAP);
     assertThat(model.echo().text()).isEqualTo("warning: 2 tasks fit nowhere");
@@ -82,7 +82,7 @@ final class CommandOutputTest {
     return pressed(model, "Enter");
   }
 
-  private static DashModel ran(DashModel model, String line, int exit, String out, String err) {
-    return SampleSwarm.after(model, new DashEvent.Ran(line, exit, out, err));
+  private static DashModel ran(DashModel model, int exit, String out, String err) {
+    return SampleSwarm.after(model, new DashEvent.Ran(1, exit, out, err));
   }
 }

@@ -84,7 +84,7 @@ final class NothingWritesByAccidentTest {
 
     assertThat(step.calls())
         .containsExactly(
-            new DashCall.Run("node update --availability drain m2"),
+            new DashCall.Run(1, "node update --availability drain m2"),
             new DashCall.Poll(Optional.empty()));
     assertThat(step.model().echo().command()).isEqualTo("skep node update --availability drain m2");
   }
@@ -93,7 +93,7 @@ final class NothingWritesByAccidentTest {
   void one_task_is_restarted_alone_after_a_yes() {
     var step = pressed(SampleSwarm.dashboard(SIZE), "4", "u", "y");
 
-    assertThat(step.calls()).containsExactly(new DashCall.Run("service restart --detach api.1"));
+    assertThat(step.calls()).containsExactly(new DashCall.Run(1, "service restart --detach api.1"));
   }
 
   @Test
@@ -101,11 +101,11 @@ final class NothingWritesByAccidentTest {
     var menu = pressed(SampleSwarm.dashboard(SIZE), "3", "a").model();
 
     assertThat(pressed(menu, "p", "y").calls())
-        .containsExactly(new DashCall.Run("service stop --detach api"));
+        .containsExactly(new DashCall.Run(1, "service stop --detach api"));
     assertThat(pressed(menu, "v", "A", "=", "1", ";", "x", "Enter", "y").calls())
-        .containsExactly(new DashCall.Run("service update --detach --env-add 'A=1;x' api"));
+        .containsExactly(new DashCall.Run(1, "service update --detach --env-add 'A=1;x' api"));
     assertThat(pressed(menu, "c", "l", "s", "Enter", "y").calls())
-        .containsExactly(new DashCall.Run("run api ls"));
+        .containsExactly(new DashCall.Run(1, "run api ls"));
   }
 
   @Test
@@ -124,7 +124,7 @@ final class NothingWritesByAccidentTest {
     assertThat(pressed(model, "3", "a", "r", "y").calls()).isEmpty();
     assertThat(pressed(model, "3", "a", "r", "a", "p", "Enter").calls()).isEmpty();
     assertThat(pressed(model, "3", "a", "r", "a", "p", "i", "Enter").calls())
-        .containsExactly(new DashCall.Run("service rm api"));
+        .containsExactly(new DashCall.Run(1, "service rm api"));
   }
 
   @Test
@@ -135,9 +135,9 @@ final class NothingWritesByAccidentTest {
     var stacks = pressed(model, typing("stack")).model();
 
     assertThat(pressed(stacks, "a", "u", "Enter", "y").calls())
-        .containsExactly(new DashCall.Run("stack deploy --detach -c a.yml -c b.yml shop"));
+        .containsExactly(new DashCall.Run(1, "stack deploy --detach -c a.yml -c b.yml shop"));
     assertThat(pressed(stacks, "a", "d", "Enter", "y").calls())
-        .containsExactly(new DashCall.Run("stack diff -c a.yml -c b.yml shop"));
+        .containsExactly(new DashCall.Run(1, "stack diff -c a.yml -c b.yml shop"));
   }
 
   @Test
@@ -158,9 +158,9 @@ final class NothingWritesByAccidentTest {
     var known = SampleSwarm.after(stacks, found);
     assertThat(known.here().view()).isEqualTo(View.STACKS);
     assertThat(pressed(known, "a", "d", "y").calls())
-        .containsExactly(new DashCall.Run("up --dry-run -f 'my file.yml'"));
+        .containsExactly(new DashCall.Run(1, "up --dry-run -f 'my file.yml'"));
     assertThat(pressed(known, "a", "u", "y").calls())
-        .containsExactly(new DashCall.Run("up --no-wait -f 'my file.yml'"));
+        .containsExactly(new DashCall.Run(1, "up --no-wait -f 'my file.yml'"));
   }
 
   @Test
@@ -195,7 +195,7 @@ final class NothingWritesByAccidentTest {
     assertThat(typed.calls()).isEmpty();
     assertThat(typed.model().echo().text()).isEqualTo("read-only: `node rm x` was not run");
     assertThat(pressed(locked, ":", "n", "o", "d", "e", "Space", "l", "s", "Enter").calls())
-        .containsExactly(new DashCall.Run("node ls"));
+        .containsExactly(new DashCall.Run(1, "node ls"));
   }
 
   private static String[] typing(String line) {

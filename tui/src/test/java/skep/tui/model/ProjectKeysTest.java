@@ -123,28 +123,28 @@ final class ProjectKeysTest {
   void the_value_of_a_variable_leaves_the_screen_with_enter(String line) {
     var start = SampleSwarm.dashboard(WIDE);
     var running = typed(start, ":" + line + "\n");
-    var queued = typed(running, ":" + line + "\n");
-    var failed = SampleSwarm.after(queued, new DashEvent.Ran(line, 1, "a\nb", "error: no"));
+    var repeated = typed(running, ":" + line + "\n");
+    var failed = SampleSwarm.after(repeated, new DashEvent.Ran(1, 1, "a\nb", "error: no"));
     var refused =
         typed(start.withSettings(start.settings().withIsReadOnly(true)), ":" + line + "\n");
 
-    assertThat(running.transcript().command()).isEqualTo(line);
+    assertThat(running.runs().all().getLast().command()).isEqualTo(line);
     assertThat(failed.history()).isEmpty();
     for (var model :
-        List.of(running, typed(running, "x"), queued, failed, typed(failed, "x"), refused)) {
+        List.of(running, typed(running, "x"), repeated, failed, typed(failed, "x"), refused)) {
       assertThat(screen(model)).doesNotContain("hunter2");
     }
   }
 
   @Test
-  void an_old_message_leaves_and_a_failure_can_still_be_opened() {
+  void an_old_failure_leaves_once_it_was_read() {
     var running =
         later(typed(SampleSwarm.dashboard(SMALL), ":node rm n9\n"), Duration.ofMinutes(9));
     assertThat(screen(running)).contains("running ...");
-    var failed = SampleSwarm.after(running, new DashEvent.Ran("node rm n9", 3, "", "error: no n9"));
+    var failed = SampleSwarm.after(running, new DashEvent.Ran(1, 3, "", "error: no n9"));
     assertThat(later(failed, Duration.ofMinutes(1)).echo().style()).isEqualTo(Style.BAD);
 
-    var old = later(failed, Duration.ofMinutes(3));
+    var old = later(typed(failed, "xq"), Duration.ofMinutes(3));
 
     assertThat(screen(old)).doesNotContain("n9");
     assertThat(screen(typed(old, "x"))).contains("error: no n9");

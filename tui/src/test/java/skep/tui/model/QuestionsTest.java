@@ -32,17 +32,17 @@ final class QuestionsTest {
 
     assertThat(screen(model)).containsSubsequence(LINE, "LOST: a row", "SHA256:ab", "Theirs?");
     assertThat(calls(model, "y")).isEmpty();
-    assertThat(calls(typed(model, "yes"), "Enter")).containsExactly(new DashCall.Answer("yes"));
-    assertThat(calls(model, "Enter")).containsExactly(new DashCall.Answer(""));
-    assertThat(calls(typed(model, "y"), "Esc")).containsExactly(new DashCall.Stop());
-    assertThat(calls(model, "Ctrl-C")).containsExactly(new DashCall.Stop());
+    assertThat(calls(typed(model, "yes"), "Enter")).containsExactly(new DashCall.Answer(1, "yes"));
+    assertThat(calls(model, "Enter")).containsExactly(new DashCall.Answer(1, ""));
+    assertThat(calls(typed(model, "y"), "Esc")).containsExactly(new DashCall.Stop(1));
+    assertThat(calls(model, "Ctrl-C")).containsExactly(new DashCall.Stop(1));
   }
 
   @Test
   void a_secret_is_neither_shown_nor_kept_and_early_keys_reach_no_view() {
     var model = typed(asked(running, "Password: ", true), "hunter2");
     assertThat(screen(model)).doesNotContain("hunter2");
-    assertThat(calls(model, "Enter")).containsExactly(new DashCall.Answer("hunter2"));
+    assertThat(calls(model, "Enter")).containsExactly(new DashCall.Answer(1, "hunter2"));
 
     var answered = pressed(model, "Enter");
     assertThat(answered.toString()).doesNotContain("hunter2");
@@ -83,7 +83,7 @@ final class QuestionsTest {
           0   | web        | error: no such node            | error: no such node
           """)
   void a_failure_never_reads_like_success(int exit, String out, String err, String shown) {
-    var model = after(running, new DashEvent.Ran(LINE, exit, out, err.replace(';', '\n')));
+    var model = after(running, new DashEvent.Ran(1, exit, out, err.replace(';', '\n')));
 
     assertThat(model.echo().text()).isEqualTo(shown);
     assertThat(model.echo().style()).isIn(Style.BAD, Style.WARN);
@@ -91,29 +91,12 @@ final class QuestionsTest {
   }
 
   @Test
-  void the_next_command_waits_and_is_not_run_after_a_failure() {
-    var next = typed(running, ":node rm n4");
-    assertThat(calls(next, "Enter")).isEmpty();
-    var queued = pressed(next, "Enter");
-
-    assertThat(DashUpdate.update(queued, new DashEvent.Ran(LINE, 0, "", "")).calls())
-        .containsExactly(new DashCall.Run("node rm n4"));
-    var failed = DashUpdate.update(queued, new DashEvent.Ran(LINE, 1, "", "error: no"));
-    assertThat(failed.calls()).isEmpty();
-    assertThat(failed.model().echo().output().lines()).contains("not run: skep node rm n4");
-  }
-
-  @Test
   void read_only_mode_also_holds_for_what_was_begun_before_it() {
-    var queued = pressed(pressed(typed(running, ":node rm n4"), "Enter"), "Ctrl-R");
+    var locked = pressed(running, "Ctrl-R");
+    var question = typed(pressed(asked(locked, "Go on? [y/N] ", false), "x"), "y");
 
-    var ended = DashUpdate.update(queued, new DashEvent.Ran(LINE, 0, "", ""));
-    assertThat(ended.calls()).isEmpty();
-    assertThat(ended.model().echo().text()).isNotEqualTo("running ...");
-
-    var question = typed(pressed(asked(queued, "Go on? [y/N] ", false), "x"), "y");
     assertThat(calls(question, "Enter")).isEmpty();
-    assertThat(calls(question, "Esc")).containsExactly(new DashCall.Stop());
+    assertThat(calls(question, "Esc")).containsExactly(new DashCall.Stop(1));
   }
 
   @Test
@@ -133,7 +116,7 @@ final class QuestionsTest {
     assertThat(calls(pressed(idle, "2", "Space", "Space", "a", "p"), "y"))
         .containsExactly(
             new DashCall.Run(
-                "node update --availability pause m1 && node update --availability pause m2"));
+                1, "node update --availability pause m1 && node update --availability pause m2"));
   }
 
   @Test
@@ -151,9 +134,9 @@ final class QuestionsTest {
 
     assertThat(screen(asked)).contains("Type prod");
     assertThat(calls(typed(asked, "prod"), "Enter"))
-        .containsExactly(new DashCall.Run("swarm recover --from m1 --confirm prod"));
-    assertThat(pressed(typed(asked, "prod"), "Enter").popup()).isEqualTo(Popup.CommandWindow.OPEN);
-    assertThat(pressed(lost, "2", "y").popup()).isEqualTo(Popup.CommandWindow.OPEN);
+        .containsExactly(new DashCall.Run(1, "swarm recover --from m1 --confirm prod"));
+    assertThat(pressed(typed(asked, "prod"), "Enter").popup()).isEqualTo(Popup.CommandWindow.of(1));
+    assertThat(pressed(lost, "2", "y").popup()).isEqualTo(Popup.CommandWindow.of(1));
   }
 
   @Test
@@ -170,7 +153,7 @@ final class QuestionsTest {
 
   @Test
   void advice_opens_unless_the_user_has_moved_on() {
-    var done = new DashEvent.Ran(LINE, 0, "done\nNext: skep up\n", "", false);
+    var done = new DashEvent.Ran(1, 0, "done\nNext: skep up\n", "");
 
     assertThat(screen(after(running, done))).contains("Next: skep up");
     assertThat(screen(after(pressed(running, "2"), done))).doesNotContain("Next: skep up");
@@ -185,11 +168,11 @@ final class QuestionsTest {
   }
 
   private static DashModel printed(DashModel model, String... lines) {
-    return after(model, new DashEvent.Printed(List.of(lines)));
+    return after(model, new DashEvent.Printed(1, List.of(lines)));
   }
 
   private static DashModel asked(DashModel model, String prompt, boolean isSecret) {
-    return after(model, new DashEvent.Asked(new Question(prompt, isSecret)));
+    return after(model, new DashEvent.Asked(1, new Question(prompt, isSecret)));
   }
 
   private static DashModel typed(DashModel model, String text) {

@@ -98,9 +98,9 @@ public final class RightsTest {
 
     assertThat(screen(own)).contains("s shell", "a actions", "l logs");
     assertThat(calls(own, "a", "f", "y"))
-        .contains(new DashCall.Run("service update --detach --force web"));
+        .contains(new DashCall.Run(1, "service update --detach --force web"));
     assertThat(calls(as("admin", "x"), "2", "a", "p", "y"))
-        .contains(new DashCall.Run("node update --availability pause m1"));
+        .contains(new DashCall.Run(1, "node update --availability pause m1"));
   }
 
   @Test

@@ -92,7 +92,7 @@ final class TroublesTest {
                     .first()
                     .isEqualTo("pay: image shop/pay:9 -> shop/pay:8"));
     assertThat(DashUpdate.update(asked, new DashEvent.Pressed(new Key("y"))).calls())
-        .containsExactly(new DashCall.Run("service rollback --detach pay"));
+        .containsExactly(new DashCall.Run(1, "service rollback --detach pay"));
   }
 
   @Test

@@ -159,11 +159,11 @@ final class ListScreensTest {
   @Test
   void a_job_is_run_and_only_an_unused_secret_is_removed() {
     assertThat(pressed(SampleShop.after(SMALL, ": j o b s Enter a n"), "y").calls())
-        .containsExactly(new DashCall.Run("job run --detach backup"));
+        .containsExactly(new DashCall.Run(1, "job run --detach backup"));
     assertThat(SampleShop.after(SMALL, ": s e c Enter a r").echo().text())
         .isEqualTo("not possible: in use by web");
     assertThat(pressed(SampleShop.after(SMALL, ": s e c Enter j a r o l d"), "Enter").calls())
-        .containsExactly(new DashCall.Run("secret rm old"));
+        .containsExactly(new DashCall.Run(1, "secret rm old"));
   }
 
   @ParameterizedTest
@@ -213,8 +213,7 @@ final class ListScreensTest {
     var model = SampleShop.after(SMALL, ": " + typed + " Enter");
 
     assertThat(
-            screen(
-                SampleSwarm.after(model, new DashEvent.Ran(line, 1, "", "error: No such image"))))
+            screen(SampleSwarm.after(model, new DashEvent.Ran(1, 1, "", "error: No such image"))))
         .contains("$ skep service update", "exit 1: error: No such image");
   }
 

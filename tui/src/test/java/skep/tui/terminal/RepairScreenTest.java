@@ -53,14 +53,14 @@ final class RepairScreenTest {
             "If n5 is only cut off, it may still be running the services and accepting writes."
                 + " Turn it off first if you can.");
     var question = new Question("Type the name of the volume (pgdata) to go on: ", false);
-    var printed = after(pressed(steps(size), "1"), new DashEvent.Printed(warning));
-    return pressed(after(printed, new DashEvent.Asked(question)), "p", "g");
+    var printed = after(pressed(steps(size), "1"), new DashEvent.Printed(1, warning));
+    return pressed(after(printed, new DashEvent.Asked(1, question)), "p", "g");
   }
 
   static DashModel failure(Size size) {
     var error = "error: not confirmed; nothing was changed";
-    var printed = after(pressed(question(size), "Enter"), new DashEvent.Printed(List.of(error)));
-    return after(printed, new DashEvent.Ran("volume promote pgdata", 9, "", error));
+    var printed = after(pressed(question(size), "Enter"), new DashEvent.Printed(1, List.of(error)));
+    return after(printed, new DashEvent.Ran(1, 9, "", error));
   }
 
   @Test

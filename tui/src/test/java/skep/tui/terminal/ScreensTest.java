@@ -159,7 +159,7 @@ final class ScreensTest {
 
     model =
         SampleSwarm.after(
-            model, new DashEvent.Ran("scale", 2, "", "error: unknown command: skep scale\n"));
+            model, new DashEvent.Ran(1, 2, "", "error: unknown command: skep scale\n"));
 
     Golden.check(name("failed-command", size), model);
   }
