@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -52,7 +53,7 @@ final class RequestLogStream implements LineSource {
     this.isFollowing = "1".equals(query.get("follow"));
     this.since = Optional.ofNullable(query.get("since")).map(Instant::parse).orElse(Instant.MIN);
     this.tail = query.containsKey("tail") ? Integer.parseInt(query.get("tail")) : Integer.MAX_VALUE;
-    var parts = query.getOrDefault("route", "*").split("/", 2);
+    var parts = query.getOrDefault("route", "*").toLowerCase(Locale.ROOT).split("/", 2);
     this.route = new Match(parts[0], parts.length == 1 ? "/" : "/" + parts[1]);
   }
 
@@ -134,7 +135,9 @@ final class RequestLogStream implements LineSource {
 
   private boolean isWanted(LoggedRequest logged) {
     var request = logged.request();
-    return !logged.time().isBefore(since) && route.has(request.host(), request.path());
+    // A route that restricts access gets its path in every letter case.
+    var path = request.path().toLowerCase(Locale.ROOT);
+    return !logged.time().isBefore(since) && route.has(request.host(), path);
   }
 
   /// A waiting reader ends at its next poll.

@@ -88,4 +88,14 @@ class RequestLogStreamTest {
     stream.close();
     assertThat(read(stream)).containsExactly("closed");
   }
+
+  @Test
+  void a_path_is_found_in_every_letter_case() throws Exception {
+    request("a.test", "/ADMIN/u");
+    request("a.test", "/ADMINS");
+
+    for (var route : List.of("a.test/admin", "a.test/Admin")) {
+      assertThat(read(stream(Map.of("route", route)))).containsExactly("a.test/ADMIN/u", "end");
+    }
+  }
 }
