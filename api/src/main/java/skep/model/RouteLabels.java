@@ -125,7 +125,7 @@ public final class RouteLabels {
               throw new IllegalArgumentException("the service has it twice");
             }
             // Earlier versions have stored these faults. Such a route stays.
-            checkValues(value);
+            checkValues(route, value);
           } catch (IllegalArgumentException e) {
             faults.add("label " + label + ": " + e.getMessage());
           }
@@ -140,11 +140,11 @@ public final class RouteLabels {
   /// @throws IllegalArgumentException with the reason
   public static RouteSpec route(String place, String value) {
     var route = parsed(place, value);
-    checkValues(value);
+    checkValues(route, value);
     return route;
   }
 
-  private static void checkValues(String value) {
+  private static void checkValues(RouteSpec route, String value) {
     for (var field : KeyValue.list(value)) {
       if (field.key().equals("tls")
           && !List.of(RouteSpec.AUTOMATIC, RouteSpec.LOCAL, "off").contains(field.needed())) {
@@ -155,6 +155,10 @@ public final class RouteLabels {
       if (field.key().equals("redirect") && isPattern(field.needed())) {
         throw new IllegalArgumentException(
             "a redirect leads to one HOST[/PATH]; remove * and $ from it");
+      }
+      if (!route.redirect().isEmpty() && field.key().matches("auth|forward-auth|rate-limit")) {
+        throw new IllegalArgumentException(
+            "a redirect ignores %s; set it on the route that it leads to".formatted(field.key()));
       }
     }
   }

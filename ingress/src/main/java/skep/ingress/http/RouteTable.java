@@ -36,7 +36,13 @@ public final class RouteTable<R> {
 
   private record Entry<R>(R route, RouteSpec spec) {
     boolean restricts() {
-      return spec.protects() || !spec.guards().isEmpty();
+      return spec.protects() || !spec.guards().isEmpty() || spec.bodyMax() > 0;
+    }
+
+    /// Whether it refuses at least the clients and the bodies that `other` refuses.
+    boolean restrictsLike(RouteSpec other) {
+      return spec.protectsLike(other)
+          && (other.bodyMax() == 0 || (spec.bodyMax() > 0 && spec.bodyMax() <= other.bodyMax()));
     }
   }
 
@@ -110,7 +116,7 @@ public final class RouteTable<R> {
       var rivals =
           routes.stream().filter(it -> it.restricts() || it.spec().match().hasPath(path)).toList();
       var other = matching(rivals, prefix + path.substring(prefix.length()), isTls);
-      if (other != null && !strictest.spec().protectsLike(other.spec())) {
+      if (other != null && !strictest.restrictsLike(other.spec())) {
         if (!other.spec().protectsLike(strictest.spec())) {
           throw new BadMessage(400, "an ambiguous path");
         }

@@ -53,7 +53,7 @@ abstract class Http2Connection extends HttpEnd {
   /// Who is on the other side, for the log.
   abstract String peer();
 
-  /// A stream has read or written something, so the idle time begins anew.
+  /// A stream has read or written something, so the idle time starts again.
   void soon() {
     if (!isOver) {
       deadlineNanos = 0;

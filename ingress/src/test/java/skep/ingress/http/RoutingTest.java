@@ -2,9 +2,12 @@ package skep.ingress.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -101,6 +104,10 @@ class RoutingTest {
     "/keys,             a/Keys$",
     "/%E2%84%AAeys,     400",
     "/LOGIN2,           a/login*",
+    "/UPLOAD/x,         a/upload",
+    "/upload/BIG,       a/upload",
+    "/upload/SMALL,     a/upload/small",
+    "/admin/FILES,      400",
     "/API,              a"
   })
   void a_protected_path_is_protected_in_every_letter_case(String path, String expected) {
@@ -112,6 +119,10 @@ class RoutingTest {
             RouteLabels.route("a/admin/open", "80"),
             RouteLabels.route("a/admin/both", "80,allow=::1,auth=ann:x"),
             RouteLabels.route("a/admin/other", "80,auth=ann:x"),
+            RouteLabels.route("a/upload", "80,max-body=2m"),
+            RouteLabels.route("a/upload/big", "80,max-body=3m"),
+            RouteLabels.route("a/upload/small", "80,max-body=1m"),
+            RouteLabels.route("a/admin/files", "80,max-body=1m"),
             RouteLabels.route("a/Keys$", "80,forward-auth=http://x"),
             RouteLabels.route("a/login*", "80,rate-limit=1/s"));
     String found;
@@ -127,6 +138,18 @@ class RoutingTest {
     }
 
     assertEquals(expected, found);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"auth=ann:x", "forward-auth=http://x", "rate-limit=1/s"})
+  void a_redirect_refuses_an_option_that_it_would_ignore_but_a_stored_one_serves(String option) {
+    var value = "redirect=b,allow=::1," + option;
+    var stored =
+        RouteLabels.read(new TreeMap<>(Map.of(RouteLabels.PREFIX + "a", value)), new TreeMap<>());
+
+    assertThrows(IllegalArgumentException.class, () -> RouteLabels.route("a", value));
+    assertEquals("b", stored.routes().getFirst().redirect());
+    assertEquals(1, stored.faults().size());
   }
 
   private static RouteSpec route(String host) {
