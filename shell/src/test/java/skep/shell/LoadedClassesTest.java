@@ -41,8 +41,8 @@ class LoadedClassesTest {
     assertThat(Files.readAllLines(log))
         .filteredOn(
             line ->
-                line.contains("skep.shell.repl")
-                    || line.contains("skep.shell.interpret")
+                line.contains("skep.shell.prompt")
+                    || line.contains("skep.shell.terminal.SharedTerminal")
                     || line.contains("skep.tui")
                     || line.contains("org.jline")
                     || line.contains("lanterna")
@@ -52,5 +52,19 @@ class LoadedClassesTest {
                     || line.contains("org.eclipse.jetty")
                     || line.contains("com.fasterxml"))
         .isEmpty();
+  }
+
+  @Test
+  void a_list_on_a_terminal_loads_no_terminal_library() throws Exception {
+    var socket = directory.resolve("s");
+    var log = directory.resolve("classes");
+    var command = "sh -c \"%s skep.Main node ls; echo ended\"".formatted(Pty.java(log));
+    try (var _ = new TrainingDaemon(socket);
+        var terminal = new Pty(socket, 120, 40, command)) {
+      terminal.await("ended");
+
+      assertThat(terminal.text()).contains("m1");
+    }
+    assertThat(Files.readAllLines(log)).noneMatch(line -> line.matches(Pty.LIBRARY_CLASS));
   }
 }

@@ -12,6 +12,9 @@ import java.util.concurrent.locks.LockSupport;
 
 /// A program in a pseudo-terminal of `script`, that is typed on and timed.
 final class Pty implements AutoCloseable {
+  /// Matches a class of a terminal library in the log of loaded classes.
+  static final String LIBRARY_CLASS = ".* (org\\.jline|com\\.googlecode\\.lanterna)\\..*";
+
   private static final double TICKS_PER_SECOND = 100;
 
   private final Process script;
@@ -41,6 +44,12 @@ final class Pty implements AutoCloseable {
   static String skep(String words) {
     return "env JAVA_HOME='%s' SKEP_JAR='%s' sh ../ssh-bootstrap/src/main/resources/skep/bootstrap/launch.sh %s"
         .formatted(System.getProperty("java.home"), System.getProperty("java.class.path"), words);
+  }
+
+  /// A JVM with the class path of this test, which logs the classes that it loads.
+  static String java(Path log) {
+    return "'%s/bin/java' '-Xlog:class+load:file=%s' -cp '%s'"
+        .formatted(System.getProperty("java.home"), log, System.getProperty("java.class.path"));
   }
 
   private void read() {

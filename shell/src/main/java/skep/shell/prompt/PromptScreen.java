@@ -41,6 +41,8 @@ import skep.shell.prompt.SwarmConnection.Site;
 import skep.shell.terminal.Console;
 import skep.shell.terminal.Console.Keyboard;
 import skep.shell.terminal.Editor;
+import skep.shell.terminal.SharedTerminal;
+import skep.shell.terminal.TerminalKeyboard;
 import skep.shell.user.UserCommands;
 import skep.view.SafeText;
 import skep.view.TerminalAlert;
@@ -439,11 +441,10 @@ final class PromptScreen implements AutoCloseable {
 
   /// Where connections say what is to be known of them. Secrets are asked for only while a command
   /// has the screen, never in the middle of a line.
-  ///
-  /// @param person at the terminal
-  Console notes(Keyboard person) {
+  Console notes(SharedTerminal shared) {
     var out = new PrintStream(new LineSplitter(this::tell), false, UTF_8);
-    return new Console(out, out, false, parts.environment(), new WhileBusy(person));
+    var keyboard = new TerminalKeyboard(shared, this::isBusy);
+    return new Console(out, out, false, parts.environment(), keyboard);
   }
 
   /// A console without a keyboard that passes on whole lines.
@@ -454,29 +455,6 @@ final class PromptScreen implements AutoCloseable {
 
   private synchronized boolean isBusy() {
     return isBusy;
-  }
-
-  private final class WhileBusy implements Keyboard {
-    private final Keyboard person;
-
-    WhileBusy(Keyboard person) {
-      this.person = person;
-    }
-
-    @Override
-    public boolean isAttended() {
-      return isBusy() && person.isAttended();
-    }
-
-    @Override
-    public String line(String prompt) {
-      return person.line(prompt);
-    }
-
-    @Override
-    public char[] secret(String prompt) {
-      return person.secret(prompt);
-    }
   }
 
   @Override

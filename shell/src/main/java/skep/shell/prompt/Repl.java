@@ -86,7 +86,7 @@ public final class Repl implements AutoCloseable {
   /// The same at a terminal that is not there, with a few keys pressed and then left: for a JVM
   /// that is to learn what classes this takes.
   public static void train(ReplParts parts) throws IOException {
-    var keys = "node ls --q\tx\033[A\033[B\u0003service ls\rexit\r";
+    var keys = "node ls --q\tx\033[A\033[B\025service ls\rexit\r";
     try (var terminal = SharedTerminal.unseen(new ByteArrayInputStream(keys.getBytes(UTF_8)));
         var repl = new Repl(parts, terminal)) {
       repl.loop();
@@ -99,9 +99,9 @@ public final class Repl implements AutoCloseable {
     this.terminal = shared.jline();
     this.editor = new Editor(terminal);
     boolean isAscii = parts.isAscii() || !terminal.encoding().equals(UTF_8);
-    var keyboard = new TerminalKeyboard(shared);
+    var keyboard = new TerminalKeyboard(shared, () -> true);
     this.surface = new PromptScreen(editor, terminal, parts, isAscii);
-    this.notes = parts.swarms().noteTo(surface.notes(keyboard));
+    this.notes = parts.swarms().noteTo(surface.notes(shared));
     this.shell = new LineShell(parts.table(), parts.commands(), parts.local());
     var out = new PrintStream(terminal.output(), false, UTF_8);
     this.console =

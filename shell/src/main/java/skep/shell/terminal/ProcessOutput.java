@@ -6,12 +6,12 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
+import org.apache.commons.io.output.ProxyOutputStream;
 import skep.base.Failures;
 
 /// An output of this process. A reader that goes away (`| head`) is not an error; a disk that is
 /// full is one, and what was to be written is lost.
-public final class ProcessOutput extends OutputStream {
-  private final OutputStream out;
+public final class ProcessOutput extends ProxyOutputStream {
   private Optional<String> trouble = Optional.empty();
 
   public ProcessOutput(FileDescriptor descriptor) {
@@ -19,8 +19,7 @@ public final class ProcessOutput extends OutputStream {
   }
 
   ProcessOutput(OutputStream out) {
-    super();
-    this.out = out;
+    super(out);
   }
 
   /// Why not all was written; empty: it was.
@@ -29,34 +28,8 @@ public final class ProcessOutput extends OutputStream {
   }
 
   @Override
-  public synchronized void write(int b) throws IOException {
-    try {
-      out.write(b);
-    } catch (IOException e) {
-      throw noted(e);
-    }
-  }
-
-  @Override
-  public synchronized void write(byte[] bytes, int from, int length) throws IOException {
-    try {
-      out.write(bytes, from, length);
-    } catch (IOException e) {
-      throw noted(e);
-    }
-  }
-
-  @Override
-  public synchronized void flush() throws IOException {
-    try {
-      out.flush();
-    } catch (IOException e) {
-      throw noted(e);
-    }
-  }
-
-  private IOException noted(IOException e) {
+  protected synchronized void handleIOException(IOException e) throws IOException {
     trouble = trouble.or(() -> Optional.of(Failures.message(e)));
-    return e;
+    throw e;
   }
 }

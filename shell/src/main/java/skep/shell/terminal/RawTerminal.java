@@ -1,129 +1,113 @@
 package skep.shell.terminal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.BufferedReader;
 import java.io.File;
+import java.io.FileDescriptor;
 import java.io.FileInputStream;
-import java.io.FileOutputStream;
-import java.io.FileReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
+import org.apache.commons.io.function.IOSupplier;
 import skep.base.Subprocess;
+import skep.common.Exit;
 
-/// The process's terminal while another program has it: every key goes to that program, Ctrl-C too.
-/// `stty` does it, which every Unix has. Closing it puts the terminal back as it was.
+/// Sets the modes of this process's terminal. Closing it puts them back as they were.
+///
+/// It runs `stty`, which every Unix has, so a single command needs no terminal library.
 public final class RawTerminal implements AutoCloseable {
+  static final File DEVICE = new File("/dev/tty");
 
-  private static final File TERMINAL = new File("/dev/tty");
+  /// Standard input without the buffer and the lock of `System.in`, which a command may hold.
+  static final InputStream INPUT = new FileInputStream(FileDescriptor.in);
 
   private final String before;
-  private final Thread hook;
+  private final Thread hook = new Thread(this::close, "skep-terminal");
+  private boolean isClosed;
 
   /// @param rows and `columns`: at least 1
   public record Size(int rows, int columns) {}
 
   private RawTerminal(String before) {
     this.before = before;
-    this.hook = new Thread(this::restore, "skep-terminal");
   }
 
-  /// Empty when there is no terminal to have.
+  /// Remembers the current modes; empty without a terminal.
+  static Optional<RawTerminal> save() {
+    return stty("-g").map(RawTerminal::new);
+  }
+
+  /// Passes on every key, Ctrl-C too, as a program in a container needs it.
   public static Optional<RawTerminal> open() {
-    return open("raw", "-echo");
+    return open("raw -echo");
   }
 
-  public static boolean exists() {
-    return stty("-g").isPresent();
+  /// Sets the modes until the result is closed or the process ends; empty without a terminal.
+  private static Optional<RawTerminal> open(String modes) {
+    var terminal = save();
+    terminal.ifPresent(it -> Runtime.getRuntime().addShutdownHook(it.hook));
+    return terminal.filter(it -> it.set(modes));
   }
 
-  /// Asks at the terminal whatever the standard streams are, and does not show what is typed.
-  ///
-  /// @return empty without a terminal
-  public static Optional<char[]> readSecret(String prompt) {
-    return ask(prompt, "-echo", "echonl").map(String::toCharArray);
+  /// Reads with other modes. The result is empty without a terminal, or if reading fails.
+  static <T> Optional<T> read(String modes, IOSupplier<T> input) {
+    try (var terminal = open(modes).orElse(null)) {
+      return terminal == null ? Optional.empty() : Optional.of(input.get());
+    } catch (IOException _) {
+      return Optional.empty();
+    }
   }
 
-  /// The same, but shows what is typed.
-  public static Optional<String> readLine(String prompt) {
-    return ask(prompt, "echo");
-  }
-
-  /// Drops what was typed and has not been read, also a line without its end.
+  /// Drops what was typed on standard input and has not been read, also a line without its end.
   ///
   /// @return whether there was anything
-  public static boolean discardInput() {
-    var terminal = open("-icanon", "min", "0", "time", "0");
-    if (terminal.isEmpty()) {
-      return false;
-    }
-    try (var _ = terminal.get();
-        var in = new FileInputStream(TERMINAL)) {
-      return in.transferTo(OutputStream.nullOutputStream()) > 0;
-    } catch (IOException _) {
-      return false;
-    }
+  static boolean discardInput() {
+    var nowhere = OutputStream.nullOutputStream();
+    return read("-icanon min 0 time 0", () -> INPUT.transferTo(nowhere) > 0).orElse(false);
   }
 
-  private static Optional<String> ask(String prompt, String... settings) {
-    var terminal = open(settings);
-    if (terminal.isEmpty()) {
-      return Optional.empty();
-    }
-    try (var _ = terminal.get();
-        var out = new FileOutputStream(TERMINAL);
-        var in = new BufferedReader(new FileReader(TERMINAL, UTF_8))) {
-      out.write(prompt.getBytes(UTF_8));
-      return Optional.ofNullable(in.readLine());
-    } catch (IOException _) {
-      return Optional.empty();
-    }
+  /// @param modes the differences from the saved modes, as words of `stty`
+  /// @return whether they were set
+  synchronized boolean set(String modes) {
+    return !isClosed && stty(before + " " + modes).isPresent();
   }
 
-  private static Optional<RawTerminal> open(String... settings) {
-    var before = stty("-g");
-    if (before.isEmpty() || stty(settings).isEmpty()) {
-      return Optional.empty();
-    }
-    var terminal = new RawTerminal(before.get().strip());
-    Runtime.getRuntime().addShutdownHook(terminal.hook);
-    return Optional.of(terminal);
+  /// JLine leaves garbage in Linux's line discipline, which is not among the saved modes.
+  void resetLineDiscipline() {
+    var _ = stty("line 0");
   }
 
   public static Optional<Size> size() {
-    var words = stty("size").orElse("").strip().split(" ");
-    try {
-      var size = new Size(Integer.parseInt(words[0]), Integer.parseInt(words[words.length - 1]));
-      return Optional.of(size).filter(given -> given.rows() > 0 && given.columns() > 0);
-    } catch (NumberFormatException _) {
-      return Optional.empty();
-    }
+    return stty("size").flatMap(RawTerminal::size);
   }
 
-  private void restore() {
-    var _ = stty(before);
+  /// @param text the rows, a space and the columns
+  static Optional<Size> size(String text) {
+    var words = text.split(" ", -1);
+    return text.matches("[1-9]\\d{0,8} [1-9]\\d{0,8}")
+        ? Optional.of(new Size(Integer.parseInt(words[0]), Integer.parseInt(words[1])))
+        : Optional.empty();
   }
 
   @Override
-  public void close() {
-    restore();
+  public synchronized void close() {
+    set("");
+    isClosed = true;
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException _) {
-      // The process ends anyway, and the hook runs.
+      // The process is ending.
     }
   }
 
-  /// What it prints; empty when it fails.
-  private static Optional<String> stty(String... words) {
-    var command = new ArrayList<String>();
-    command.add("stty");
-    command.addAll(List.of(words));
-    var result = Subprocess.system(command).stdin(Redirect.from(TERMINAL)).run();
-    return result.isOk() ? Optional.of(result.stdout()) : Optional.empty();
+  /// Returns what `stty` prints; empty when it fails. Ctrl-C reaches this child too, and must not
+  /// leave the modes unset.
+  private static Optional<String> stty(String words) {
+    var terminal = Terminals.isTerminal(0) ? Redirect.INHERIT : Redirect.from(DEVICE);
+    var result = Subprocess.system(("stty " + words).split(" ")).stdin(terminal).run();
+    if (result.code() == Exit.INTERRUPTED.code()) {
+      return stty(words);
+    }
+    return result.isOk() ? Optional.of(result.stdout().strip()) : Optional.empty();
   }
 }

@@ -22,15 +22,7 @@ public final class ScreenRows {
 
   /// The size that variables tell.
   public static Optional<RawTerminal.Size> size(Map<String, String> environment) {
-    try {
-      var reported =
-          new RawTerminal.Size(
-              Integer.parseInt(environment.getOrDefault("LINES", "")),
-              Integer.parseInt(environment.getOrDefault("COLUMNS", "")));
-      return Optional.of(reported).filter(known -> known.rows() > 0 && known.columns() > 0);
-    } catch (NumberFormatException _) {
-      return Optional.empty();
-    }
+    return RawTerminal.size(environment.get("LINES") + " " + environment.get("COLUMNS"));
   }
 
   /// Counts more output. Returns whether all of it and a prompt fit on the screen.

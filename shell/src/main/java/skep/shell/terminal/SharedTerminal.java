@@ -2,8 +2,6 @@ package skep.shell.terminal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.FileDescriptor;
-import java.io.FileInputStream;
 import java.io.IOError;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,10 +13,9 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import org.jline.terminal.Attributes;
-import org.jline.terminal.Attributes.ControlChar;
 import org.jline.terminal.Attributes.LocalFlag;
 import org.jline.terminal.Size;
 import org.jline.terminal.Terminal;
@@ -32,7 +29,8 @@ import skep.tui.cells.Area;
 import skep.tui.terminal.TerminalDevice;
 
 /// The terminal of this process, which the shell, the dashboard and the built-in pager share. JLine
-/// owns its modes, its size and its signals. Whatever else needs it gets it through [#lend].
+/// reads its keys and signals, and [RawTerminal] sets its modes. Whatever else needs it gets it
+/// through [#lend].
 public final class SharedTerminal implements TerminalDevice, AutoCloseable {
   /// How long a command has after Ctrl-C before it is left running in the background.
   private static final Duration GRACE_PERIOD = Duration.ofSeconds(2);
@@ -50,21 +48,18 @@ public final class SharedTerminal implements TerminalDevice, AutoCloseable {
 
   private final Terminal terminal;
   private final OutputStream out;
-  private final TtyState original;
-  private final InputStream waiting;
-  private final Attributes cooked;
+  private final Optional<RawTerminal> original;
   private final ShutdownHooks.Task exit = this::exiting;
   private volatile Runnable onExit = () -> {};
+  private volatile String modes = "";
   private boolean hadNoSize;
   private int users = 1;
 
-  /// @param waiting the source of the terminal's input, which tells how much of it has arrived
-  SharedTerminal(Terminal terminal, TtyState original, InputStream waiting) {
+  /// @param original the modes to put back; empty if `terminal` is not that of this process
+  SharedTerminal(Terminal terminal, Optional<RawTerminal> original) {
     this.terminal = terminal;
     this.out = terminal.output();
     this.original = original;
-    this.waiting = waiting;
-    this.cooked = terminal.getAttributes();
   }
 
   /// Opens the terminal, or returns it if it is open. Each caller closes it.
@@ -74,10 +69,9 @@ public final class SharedTerminal implements TerminalDevice, AutoCloseable {
       open.get().users++;
       return open.get();
     }
-    var original = TtyState.read();
+    var original = CompletableFuture.supplyAsync(RawTerminal::save);
     var terminal = builder(type(environment)).dumb(true).build();
-    original.await();
-    var shared = new SharedTerminal(terminal, original, new FileInputStream(FileDescriptor.in));
+    var shared = new SharedTerminal(terminal, original.join());
     ShutdownHooks.add(shared.exit);
     if (shared.isDumb()) {
       // JLine does not connect a dumb terminal to the signals.
@@ -99,7 +93,12 @@ public final class SharedTerminal implements TerminalDevice, AutoCloseable {
             .streams(keys, OutputStream.nullOutputStream())
             .build();
     terminal.setSize(new Size(120, 40));
-    return new SharedTerminal(terminal, TtyState.UNKNOWN, InputStream.nullInputStream());
+    // `stty` cannot reach this terminal, so it stays raw, with Ctrl-C as a key.
+    terminal.enterRawMode();
+    var raw = terminal.getAttributes();
+    raw.setLocalFlag(LocalFlag.ISIG, false);
+    terminal.setAttributes(raw);
+    return new SharedTerminal(terminal, Optional.empty());
   }
 
   /// JLine would take the encodings from the locale, which often says nothing.
@@ -141,7 +140,7 @@ public final class SharedTerminal implements TerminalDevice, AutoCloseable {
   @Override
   public void lend(Runnable work) {
     Status.getExistingStatus(terminal).ifPresent(Status::hide);
-    var modes = terminal.getAttributes();
+    var before = modes;
     var thread = Thread.ofPlatform().daemon().name("skep-command").unstarted(work);
     var handlers = new EnumMap<Signal, Terminal.SignalHandler>(Signal.class);
     HANDLED.forEach(signal -> handlers.put(signal, terminal.handle(signal, _ -> {})));
@@ -163,7 +162,7 @@ public final class SharedTerminal implements TerminalDevice, AutoCloseable {
     } catch (InterruptedException _) {
       thread.interrupt();
     } finally {
-      setModes(modes);
+      setModes(before);
       handlers.forEach(terminal::handle);
       send(programs == TerminalProgram.started() || isDumb() ? "" : RESET);
     }
@@ -182,30 +181,20 @@ public final class SharedTerminal implements TerminalDevice, AutoCloseable {
   public void suspend() {
     lend(
         () -> {
-          original.restore();
+          original.ifPresent(RawTerminal::resetLineDiscipline);
           Subprocess.of("/bin/sh", "-c", "kill -TSTP 0").inheritStreams().noTimeout().run();
         });
   }
 
   /// Makes Ctrl-Z a key, so that the shell can clear its rows away before it is stopped.
   public void readSuspendAsKey() {
-    var modes = new Attributes(cooked);
-    modes.setControlChar(ControlChar.VSUSP, 0);
-    setModes(modes);
+    setModes(isDumb() ? "" : "susp undef");
   }
 
   /// Drops what was typed ahead, which cannot be the answer to a question that is not shown yet.
-  void discardInput() throws IOException {
-    if (isDumb()) {
-      return;
-    }
-    var modes = terminal.enterRawMode();
-    try {
-      while (hasInput() && read() >= 0) {
-        Thread.onSpinWait();
-      }
-    } finally {
-      setModes(modes);
+  void discardInput() {
+    if (original.isPresent() && !isDumb()) {
+      RawTerminal.discardInput();
     }
   }
 
@@ -220,7 +209,7 @@ public final class SharedTerminal implements TerminalDevice, AutoCloseable {
 
   @Override
   public boolean hasInput() throws IOException {
-    return waiting.available() > 0;
+    return original.isPresent() && RawTerminal.INPUT.available() > 0;
   }
 
   @Override
@@ -236,15 +225,13 @@ public final class SharedTerminal implements TerminalDevice, AutoCloseable {
 
   @Override
   public void raw() {
-    terminal.enterRawMode();
-    var modes = terminal.getAttributes();
-    modes.setLocalFlag(LocalFlag.ISIG, false);
-    setModes(modes);
+    // JLine expects a read to return after a tenth of a second.
+    setModes("-icanon -echo -iexten -isig -ixon -icrnl -inlcr min 0 time 1");
   }
 
   @Override
   public void restore() {
-    setModes(cooked);
+    setModes("");
   }
 
   @Override
@@ -254,12 +241,9 @@ public final class SharedTerminal implements TerminalDevice, AutoCloseable {
     onExit = exiting;
   }
 
-  private void setModes(Attributes modes) {
-    try {
-      terminal.setAttributes(modes);
-    } catch (IOError | IllegalStateException _) {
-      // The terminal has hung up or the process is ending, which the next read reports.
-    }
+  private void setModes(String wanted) {
+    modes = wanted;
+    original.ifPresent(it -> it.set(wanted));
   }
 
   private void send(String text) {
@@ -294,7 +278,8 @@ public final class SharedTerminal implements TerminalDevice, AutoCloseable {
     } catch (IOError _) {
       // The terminal has hung up, so there is nothing to put back.
     } finally {
-      original.restore();
+      original.ifPresent(RawTerminal::close);
+      original.ifPresent(RawTerminal::resetLineDiscipline);
     }
   }
 }

@@ -3,6 +3,8 @@ package skep.shell.terminal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -10,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.apache.commons.io.function.Uncheck;
 import skep.shell.terminal.Console.Keyboard;
 import skep.view.SafeText;
 
@@ -37,10 +40,21 @@ public final class SystemKeyboard implements Keyboard {
 
   @Override
   public String line(String prompt) {
-    if (!isAttended() && canAskSecret()) {
-      return RawTerminal.readLine(SafeText.of(prompt)).orElse("");
+    return canAskSecret() ? ask(prompt) : "";
+  }
+
+  /// Asks at the terminal, also if the standard streams are redirected.
+  private String ask(String prompt) {
+    if (isAttended()) {
+      return console().map(terminal -> terminal.readLine("%s", SafeText.of(prompt))).orElse("");
     }
-    return console().map(terminal -> terminal.readLine("%s", SafeText.of(prompt))).orElse("");
+    try (var out = new FileOutputStream(RawTerminal.DEVICE);
+        var in = new FileInputStream(RawTerminal.DEVICE)) {
+      out.write(SafeText.of(prompt).getBytes(UTF_8));
+      return firstLine(in);
+    } catch (IOException | UncheckedIOException _) {
+      return "";
+    }
   }
 
   @Override
@@ -52,35 +66,26 @@ public final class SystemKeyboard implements Keyboard {
 
   @Override
   public char[] secret(String prompt) {
-    return console()
-        .map(terminal -> terminal.readPassword("%s", SafeText.of(prompt)))
-        .or(() -> RawTerminal.readSecret(SafeText.of(prompt)))
-        .orElse(new char[0]);
+    return RawTerminal.read("-echo echonl", () -> ask(prompt)).orElse("").toCharArray();
   }
 
   /// Standard error tells a person at a terminal from a script that was only started at one.
   @Override
   public boolean canAskSecret() {
-    return isAttended()
-        || (Terminals.isTerminal(2) && Terminals.isForeground() && RawTerminal.exists());
+    return isAttended() || (Terminals.isTerminal(2) && Terminals.isForeground());
   }
 
   @Override
   public String pipedText() {
-    try {
-      return new String(System.in.readNBytes(64 << 10), UTF_8);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return new String(Uncheck.get(() -> System.in.readNBytes(64 << 10)), UTF_8);
   }
 
   @Override
   public String piped() {
-    try {
-      var line = new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine();
-      return Optional.ofNullable(line).orElse("");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return firstLine(System.in);
+  }
+
+  private static String firstLine(InputStream in) {
+    return new BufferedReader(new InputStreamReader(in, UTF_8)).lines().findFirst().orElse("");
   }
 }

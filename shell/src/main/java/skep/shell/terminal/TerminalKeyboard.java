@@ -1,26 +1,24 @@
 package skep.shell.terminal;
 
-import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.BooleanSupplier;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
 import org.jline.reader.UserInterruptException;
+import org.jspecify.annotations.Nullable;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.shell.terminal.Console.Keyboard;
 import skep.view.SafeText;
 
 /// Questions of commands, answered at the shell's terminal and kept in no history.
-public final class TerminalKeyboard implements Keyboard {
-  private final SharedTerminal terminal;
-
-  public TerminalKeyboard(SharedTerminal terminal) {
-    this.terminal = terminal;
-  }
-
+///
+/// @param mayAsk whether a question can be shown now
+public record TerminalKeyboard(SharedTerminal terminal, BooleanSupplier mayAsk)
+    implements Keyboard {
   @Override
   public boolean isAttended() {
-    return true;
+    return mayAsk.getAsBoolean();
   }
 
   @Override
@@ -30,44 +28,25 @@ public final class TerminalKeyboard implements Keyboard {
 
   @Override
   public String line(String prompt) {
-    try {
-      return reader().readLine(SafeText.of(prompt));
-    } catch (EndOfFileException _) {
-      return "";
-    } catch (UserInterruptException _) {
-      throw interrupted();
-    }
+    return ask(prompt, null);
   }
 
   @Override
   public char[] secret(String prompt) {
-    try {
-      return reader().readLine(SafeText.of(prompt), '\0').toCharArray();
-    } catch (EndOfFileException _) {
-      return new char[0];
-    } catch (UserInterruptException _) {
-      throw interrupted();
-    }
+    return ask(prompt, '\0').toCharArray();
   }
 
-  /// Nothing is piped into an interactive shell.
-  @Override
-  public String piped() {
-    return "";
-  }
-
-  private LineReader reader() {
-    try {
-      terminal.discardInput();
-    } catch (IOException _) {
-      throw interrupted();
-    }
+  /// @param mask what JLine shows for each character; null shows the character, and NUL nothing
+  private String ask(String prompt, @Nullable Character mask) {
+    terminal.discardInput();
     var editor = new Editor(terminal.jline());
     editor.setVariable(LineReader.DISABLE_HISTORY, true);
-    return editor;
-  }
-
-  private static UserError interrupted() {
-    return new UserError(Exit.INTERRUPTED, "interrupted", "");
+    try {
+      return editor.readLine(SafeText.of(prompt), mask);
+    } catch (EndOfFileException _) {
+      return "";
+    } catch (UserInterruptException _) {
+      throw new UserError(Exit.INTERRUPTED, "interrupted", "");
+    }
   }
 }

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
+import org.apache.commons.io.output.ProxyOutputStream;
 import skep.base.Closeables;
 
 /// Pager on the terminal of this process: the program that the user has chosen, else `less`. What
@@ -118,40 +119,25 @@ public final class TerminalPager implements Pager {
   }
 
   /// A pager's process. It reads keys from the terminal itself.
-  private static final class Program extends OutputStream {
+  private static final class Program extends ProxyOutputStream {
     private final Process process;
-    private final OutputStream pages;
 
     Program(String command, Map<String, String> environment) throws IOException {
-      process =
+      var started =
           TerminalProgram.start(
               TerminalProgram.shell(command)
                   .stdout(Redirect.INHERIT)
                   .stderr(Redirect.INHERIT)
                   // Colours, short text left on the screen.
                   .environmentDefault("LESS", environment.getOrDefault("LESS", "FIRX")));
-      pages = process.getOutputStream();
-    }
-
-    @Override
-    public void write(int b) throws IOException {
-      pages.write(b);
-    }
-
-    @Override
-    public void write(byte[] bytes, int from, int length) throws IOException {
-      pages.write(bytes, from, length);
-    }
-
-    @Override
-    public void flush() throws IOException {
-      pages.flush();
+      super(started.getOutputStream());
+      process = started;
     }
 
     @Override
     public void close() throws IOException {
       try {
-        pages.close();
+        super.close();
       } finally {
         TerminalProgram.await(process);
       }

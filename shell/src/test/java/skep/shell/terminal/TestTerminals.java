@@ -1,6 +1,6 @@
 package skep.shell.terminal;
 
-import java.io.InputStream;
+import java.util.Optional;
 import org.jline.terminal.Terminal;
 
 /// Shares a terminal that a test has made, which is not the terminal of this process.
@@ -8,6 +8,6 @@ public final class TestTerminals {
   private TestTerminals() {}
 
   public static SharedTerminal shared(Terminal terminal) {
-    return new SharedTerminal(terminal, TtyState.UNKNOWN, InputStream.nullInputStream());
+    return new SharedTerminal(terminal, Optional.empty());
   }
 }
