@@ -75,7 +75,8 @@ final class PurityTest {
   @Test
   void pure_code_uses_only_the_pure_tools() {
     assertNoMember(
-        PURE, "skep.base.(?!Backoff|Hashes|LoginProgress|OtherSwarm|Failures.message$).*");
+        PURE,
+        "skep.base.(?!Backoff|Hashes|LoginProgress|OtherSwarm|SecretText|Failures.message$).*");
   }
 
   /// The order of these collections differs between JVMs, so two managers would decide differently.

@@ -99,6 +99,19 @@ final class LineSafetyTest {
         "exec web psql postgres://app:hunter2@db/app",
         "exec web redis-cli -u redis://:x@db",
         "alias x='service update --env-add A=x'",
+        "exec web env DB_PASS=x ./migrate",
+        "exec db mysql -px",
+        "exec db -- mysql -px",
+        "compose exec db redis-cli -a x",
+        "--context prod exec db mysql -px",
+        "run db sh -c 'mysqldump -px shop'",
+        "run --entrypoint mysql db -px",
+        "service create redis redis-server --requirepass x",
+        "service update --args '--requirepass x' db",
+        "service update --health-cmd 'mysqladmin ping -px' db",
+        "exec web pay sk_live_4eC39HqLyjWDarjtT1zd",
+        "!mysql '-px'",
+        "node ls | sshpass -p x ssh m1",
         "swarm join --token x 10.0.0.1"
       })
   void these_lines_stay_out_of_the_history_file(String line) {
@@ -108,9 +121,23 @@ final class LineSafetyTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "scale web=3", "node label m1 disk=ssd", "service ls --filter name=web | grep Down",
-        "service update --env-rm A web", "service create --name web nginx", "secret create s1 file",
-        "exec web curl http://db:8080/a@b", "!ls", "nod ls"
+        "scale web=3",
+        "node label m1 disk=ssd",
+        "service ls --filter name=web | grep Down",
+        "service update --env-rm A web",
+        "service create --name web nginx",
+        "secret create s1 file",
+        "exec web curl http://db:8080/a@b",
+        "!ls",
+        "nod ls",
+        "service ls -p shop",
+        "mkdir -p x",
+        "exec mongo mkdir -p x",
+        "logs mongo -p shop",
+        "scale auth=3 keycloak=2",
+        "service inspect 8x7k2m4n6p8q0r2s4t6u8v0w1",
+        "service update --secret-add db web",
+        "stack deploy -c a.yml --with-registry-auth shop"
       })
   void these_lines_are_kept(String line) {
     assertThat(SAFETY.hasSecret(line)).isFalse();

@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import skep.base.SecretText;
 import skep.model.ContainerHooks;
 import skep.model.Limits;
 import skep.model.StatusTexts;
@@ -17,9 +18,6 @@ public final class FailureCause {
   private static final int VALUE_CHARS_MIN = 6;
 
   private static final int CHARS_MAX = 300;
-  private static final Pattern CREDENTIAL =
-      Pattern.compile("(?i)((?:pass|secret|token|key)\\w{0,20}=)[^\\s,&]+|(//)[^\\s/@]+(?=@)");
-
   private static final Pattern CHECK_OUTPUT =
       Pattern.compile(
           "(?s)(health check (?:failed|exited with \\d+)|post_start hook [^:]+): .*?((?:%s)?)$"
@@ -61,6 +59,6 @@ public final class FailureCause {
     for (var value : values.toList()) {
       masked = masked.replace(value, "***");
     }
-    return CREDENTIAL.matcher(masked).replaceAll("$1$2***");
+    return SecretText.message(masked);
   }
 }

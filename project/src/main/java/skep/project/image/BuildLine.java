@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import skep.base.SecretText;
 import skep.compose.ComposeBuild;
 
 /// The arguments and environment of `docker build` for a service. Values of build arguments and
@@ -17,12 +18,6 @@ record BuildLine(List<String> arguments, Map<String, String> variables) {
       Pattern.compile(
           "(?i)PATH|HOME|TMPDIR|(HTTPS?|ALL|NO)_PROXY|GO(DEBUG|GC|MAXPROCS|MEMLIMIT)"
               + "|(DOCKER|BUILDX|BUILDKIT|LD|DYLD|XDG|SSL_CERT|OTEL)_.*|SSH_AUTH_SOCK");
-
-  /// Names of arguments that hold credentials, and that no program takes for a command or a path.
-  private static final Pattern OF_SECRET =
-      Pattern.compile(
-          "(?i)(?!GIT_|SSH_)(\\w*_)?(TOKEN|SECRET|PASS(WORD|WD|PHRASE)?|KEY|APIKEY|AUTH|SALT|DSN"
-              + "|(DATABASE|DB|POSTGRES|MYSQL|MONGO(DB)?|REDIS|AMQP|SMTP)_UR[LI])");
 
   /// @param dockerfile its path; empty: the default
   /// @param contexts additional contexts, without `service:`
@@ -45,7 +40,7 @@ record BuildLine(List<String> arguments, Map<String, String> variables) {
         .args()
         .forEach(
             (name, value) -> {
-              if (build.storedArgs().contains(name) && !OF_SECRET.matcher(name).matches()) {
+              if (build.storedArgs().contains(name) && !SecretText.isCredentialName(name)) {
                 line.add("--build-arg", name + "=" + value);
               } else {
                 line.addArgument(name, value, environment);

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import skep.base.SecretText;
 import skep.common.Exit;
 import skep.common.UserError;
 
@@ -48,15 +49,11 @@ public record Command(
 
   /// @param words what follows the command's name
   public boolean changesNothing(List<String> words) {
-    try {
-      return switch (safety.effect()) {
-        case NEVER -> true;
-        case WITHOUT_DRY_RUN -> CommandLineReader.read(this, words).isOn(DryRunFlag.NAME);
-        case ALWAYS -> false;
-      };
-    } catch (UserError _) {
-      return false;
-    }
+    return switch (safety.effect()) {
+      case NEVER -> true;
+      case WITHOUT_DRY_RUN -> parsed(words).filter(it -> it.isOn(DryRunFlag.NAME)).isPresent();
+      case ALWAYS -> false;
+    };
   }
 
   /// Whether the command runs until it is stopped.
@@ -64,20 +61,19 @@ public record Command(
     if (path.equals(List.of("forward")) || path.equals(List.of("compose", "events"))) {
       return accepts(words);
     }
-    try {
-      return option("--follow").isPresent() && CommandLineReader.read(this, words).isOn("--follow");
-    } catch (UserError _) {
-      return false;
-    }
+    return parsed(words).filter(it -> it.isOn("--follow")).isPresent();
   }
 
   /// Whether the words that follow the command's name have no mistake.
   public boolean accepts(List<String> words) {
+    return parsed(words).isPresent();
+  }
+
+  private Optional<Arguments> parsed(List<String> words) {
     try {
-      var _ = CommandLineReader.read(this, words);
-      return true;
+      return Optional.of(CommandLineReader.read(this, words));
     } catch (UserError _) {
-      return false;
+      return Optional.empty();
     }
   }
 
@@ -85,15 +81,18 @@ public record Command(
   ///
   /// @param words what follows the command's name
   public boolean hasSecret(List<String> words) {
-    if (safety.hasSecretWords() || safety.secretFlags().isEmpty()) {
-      return safety.hasSecretWords();
-    }
-    try {
-      var arguments = CommandLineReader.read(this, words);
-      return safety.secretFlags().stream().anyMatch(arguments::has);
-    } catch (UserError _) {
-      return true;
-    }
+    return safety.hasSecretWords()
+        || parsed(words).map(this::hasSecret).orElse(!safety.secretFlags().isEmpty());
+  }
+
+  /// A container's command follows the name of its service or image, or is the value of a flag.
+  private boolean hasSecret(Arguments given) {
+    var command = given.positionals().stream().skip(1).toList();
+    return safety.secretFlags().stream().anyMatch(given::has)
+        || (positionals.stopsFlags() && SecretText.isInCommand(command))
+        || Stream.of("--args", "--entrypoint", "--health-cmd")
+            .flatMap(flag -> given.texts(flag).stream())
+            .anyMatch(text -> SecretText.isInScript(text + " " + String.join(" ", command)));
   }
 
   public Command {

@@ -2,7 +2,7 @@ package skep.shell.line;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import skep.base.SecretText;
 import skep.shell.command.Command;
 import skep.shell.command.CommandTable;
 import skep.shell.dispatch.Shell;
@@ -10,20 +10,6 @@ import skep.shell.dispatch.Shell;
 /// What the command table says about a whole line: whether it only reads, and whether it may hold a
 /// secret.
 public final class LineSafety {
-  /// Tokens, keys, passwords in URLs, and the words that usually stand beside a secret.
-  private static final Pattern SECRET =
-      Pattern.compile(
-          "SKEPTKN-|SWMTKN-|SKEPKEY-|SWMKEY-|--token\\b|--webhook\\b|passw(or)?d|passphrase"
-              + "|secret[_-]?key|api[_-]?key|(?:^|[\\s_-])token=|-----BEGIN|://[^\\s/:]*:[^\\s/]*@"
-              + "|\\b(?:config|secrets?)[ :]+set\\b|\\benv\\b.*\\b(?:set|import)\\b",
-          Pattern.CASE_INSENSITIVE);
-
-  /// For text that the table does not describe: an assignment, or a command that reads a secret.
-  private static final Pattern SECRET_ELSEWHERE =
-      Pattern.compile(
-          "(?:^|[\\s'\"=;&|(!]|\\s-[a-z]+)[A-Za-z_]\\w*=\\S"
-              + "|\\bsecret\\s+(?:create|update)\\b|\\blogin\\b|\\bswarm\\s+unlock\\b");
-
   private final CommandTable table;
   private final LineWords words;
 
@@ -55,8 +41,8 @@ public final class LineSafety {
   public boolean hasSecret(String text) {
     // A comment is no part of any parsed line.
     var comment = text.contains("#") ? text.substring(text.indexOf('#') + 1) : "";
-    return SECRET.matcher(text).find()
-        || SECRET_ELSEWHERE.matcher(comment).find()
+    return SecretText.isInLine(text)
+        || SecretText.isInScript(comment)
         || InputLine.parse(text, 1).stream().anyMatch(this::hasSecret);
   }
 
@@ -65,7 +51,7 @@ public final class LineSafety {
     var command = isPlain(line) ? table.commandOf(given) : Optional.<Command>empty();
     boolean isUnderstood = command.filter(it -> it.accepts(arguments(it, given))).isPresent();
     var rest = isUnderstood ? line.shell().map(shell -> shell.text()).orElse("") : line.text();
-    return SECRET_ELSEWHERE.matcher(rest).find()
+    return SecretText.isInScript(rest)
         || command.filter(it -> it.hasSecret(arguments(it, given))).isPresent();
   }
 

@@ -2,6 +2,7 @@ package skep.tui.model;
 
 import java.time.Instant;
 import java.time.ZoneId;
+import skep.base.SecretText;
 
 /// What the shell knows about a command line. No method blocks. By default a line may change
 /// anything.
@@ -11,6 +12,11 @@ public interface CommandLines {
   /// Whether the command table says that the line changes nothing.
   default boolean isReading(String line) {
     return false;
+  }
+
+  /// Whether the line must stay out of the history.
+  default boolean hasSecret(String line) {
+    return SecretText.isInLine(line);
   }
 
   /// Whether the line runs until it is stopped, as `logs -f` and `forward` do.

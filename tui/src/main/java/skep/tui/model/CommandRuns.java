@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import skep.base.SecretText;
 import skep.text.ShellWords;
 import skep.tui.cells.Style;
 import skep.tui.model.DashUpdate.DashStep;
@@ -18,11 +19,6 @@ public final class CommandRuns {
 
   /// How a command begins a line that tells the user what to do next.
   private static final Pattern ADVICE = Pattern.compile("^(hint|Next): ");
-
-  /// `env set` up to its first value, and all that follows.
-  private static final Pattern VALUES =
-      Pattern.compile(
-          "(?s)((?<![\\w-])env\\s(?:[^=]*\\s)?set\\s(?:.*?\\s)??)['\"]?(?!-)([^\\s=]*)=.*");
 
   /// How long a person who presses no key is taken to wait for a command's output.
   private static final Duration AWAITED = Duration.ofSeconds(3);
@@ -45,7 +41,8 @@ public final class CommandRuns {
       var refusal = "read-only: `%s` was not run".formatted(shown(line));
       return DashStep.of(model.withPopup(Popup.NONE).saying(refusal, Style.BAD));
     }
-    var closed = (shown(line).equals(line) ? model.remembering(line) : model).withPopup(Popup.NONE);
+    var closed =
+        (model.lines().hasSecret(line) ? model : model.remembering(line)).withPopup(Popup.NONE);
     if (model.lines().isEndless(line)) {
       return DashStep.of(Streams.start(closed, line));
     }
@@ -69,9 +66,9 @@ public final class CommandRuns {
     return model.settings().isReadOnly() && !model.isReading(line);
   }
 
-  /// The line without the values that it gives to a project's variables.
+  /// The line without its secret values.
   public static String shown(String line) {
-    return VALUES.matcher(line).replaceFirst("$1$2 [values hidden]");
+    return SecretText.line(line);
   }
 
   /// The line for bash.

@@ -18,7 +18,7 @@ import skep.tui.keys.Action.Inspect;
 import skep.tui.lists.Amounts;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
-import skep.tui.lists.SecretText;
+import skep.base.SecretText;
 import skep.tui.lists.ServiceFacts;
 import skep.tui.lists.SharedCells;
 import skep.tui.lists.Table;

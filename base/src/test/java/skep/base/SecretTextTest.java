@@ -1,4 +1,4 @@
-package skep.tui.lists;
+package skep.base;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -43,5 +43,25 @@ final class SecretTextTest {
   void a_script_is_hidden_from_its_password_on() {
     assertThat(SecretText.command(List.of("sh", "-c", "mysqldump -p'a b' shop", "sh")))
         .isEqualTo("sh -c mysqldump -p[hidden] sh");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          env set A=x B=y                      | env set A [values hidden]
+          exec web env DB_PASS='a b' ./migrate | exec web env DB_PASS=[hidden] ./migrate
+          run --env=API_KEY=$1 web             | run --env=API_KEY=[hidden] web
+          exec web psql postgres://app:x@db    | exec web psql postgres://app:[hidden]@db
+          run -e KEY_FILE=/k web echo $1       | run -e KEY_FILE=/k web echo $1
+          backup setup sftp:ann@nas:/b         | backup setup sftp:ann@nas:/b
+          scale auth=3                         | scale auth=3
+          node rm 8x7k2m4n6p8q0r2s4t6u8v0w1    | node rm 8x7k2m4n6p8q0r2s4t6u8v0w1
+          service create nginx:1@sha256:0a     | service create nginx:1@sha256:0a
+          """)
+  void a_line_that_is_shown_in_part_has_a_secret(String line, String shown) {
+    assertThat(SecretText.line(line)).isEqualTo(shown);
+    assertThat(SecretText.isInLine(line)).isNotEqualTo(line.equals(shown));
   }
 }
