@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import skep.model.User.UserRole;
@@ -21,11 +22,11 @@ import skep.view.SafeText;
 
 /// Offers what can follow. Pure: the same table, names and text give the same candidates.
 public final class Completer {
-  private static final List<String> SWALLOWED = List.of("skep", "docker");
   private static final String OTHER_COMMANDS = " (type a letter for the others)";
 
   private final CommandTable table;
   private final SequencedMap<String, String> builtins;
+  private final LineWords habits;
   private final Positions positions;
   private final FlagValues flagValues;
 
@@ -33,7 +34,17 @@ public final class Completer {
   /// @param builtins commands of the line itself, with what each does; empty: not behind a prompt
   public Completer(
       CommandTable table, List<Option> globals, SequencedMap<String, String> builtins) {
+    this(table, globals, builtins, new LineWords(table));
+  }
+
+  /// @param habits has the user's aliases
+  public Completer(
+      CommandTable table,
+      List<Option> globals,
+      SequencedMap<String, String> builtins,
+      LineWords habits) {
     this.table = table;
+    this.habits = habits;
     this.builtins = new LinkedHashMap<>(builtins);
     this.positions = new Positions(table, globals);
     this.flagValues = new FlagValues();
@@ -117,7 +128,7 @@ public final class Completer {
 
   /// Whether a file of this machine could be meant where nothing else is offered.
   public boolean wantsFile(Place place) {
-    var words = place.words();
+    var words = habits.withoutAliases(place.words());
     if (words.isEmpty()) {
       return place.wanted() == Wanted.FILE;
     }
@@ -137,11 +148,7 @@ public final class Completer {
   /// @param words before the current one, without the program's name
   /// @param current what is typed of the word, may be empty
   public List<Candidate> complete(List<String> words, String current, Names names) {
-    int skipped = 0;
-    while (skipped < words.size() && SWALLOWED.contains(words.get(skipped))) {
-      skipped++;
-    }
-    var own = table.verbFirst(words.subList(skipped, words.size()));
+    var own = table.verbFirst(habits.withoutAliases(words));
     return matching(candidates(own, current, names), current);
   }
 
@@ -149,11 +156,12 @@ public final class Completer {
     if (words.isEmpty()) {
       var first = new ArrayList<>(positions.first(current, names.user().role()));
       first.addAll(all(builtins, "builtins"));
+      first.addAll(all(new TreeMap<>(habits.aliases()), "aliases"));
       return first;
     }
     var word = words.getFirst();
     if (word.equals("watch") && builtins.containsKey(word)) {
-      return candidates(words.subList(1, words.size()), current, names);
+      return candidates(habits.withoutAliases(words.subList(1, words.size())), current, names);
     }
     if (word.equals("--context")) {
       return words.size() == 1
@@ -439,8 +447,7 @@ public final class Completer {
         case "--config", "--config-add", "--config-rm" -> plain(Names.Kind.CONFIG, "", names);
         case "--constraint", "--constraint-add", "--constraint-rm" -> constraint(current, names);
         case "--placement-pref", "--placement-pref-add" -> preference(names);
-        case "--label-rm" ->
-            keys(isNode(command) ? Names.Kind.NODE_LABEL : Names.Kind.SERVICE_LABEL, "", "", names);
+        case "--label-rm" -> keys(labelsOf(command), "", "", names);
         case "--network", "--network-add", "--network-rm" -> plain(Names.Kind.NETWORK, "", names);
         case "--stack" -> plain(Names.Kind.STACK, "", names);
         case "--node" -> plain(Names.Kind.NODE, "", names);
@@ -478,11 +485,7 @@ public final class Completer {
         case "label" ->
             ofNoun(command) == Names.Kind.NETWORK || ofNoun(command) == Names.Kind.VOLUME
                 ? List.of()
-                : keys(
-                    isNode(command) ? Names.Kind.NODE_LABEL : Names.Kind.SERVICE_LABEL,
-                    start,
-                    "",
-                    names);
+                : keys(labelsOf(command), start, "", names);
         case "node.label" -> keys(Names.Kind.NODE_LABEL, start, "", names);
         case "role" -> given(start, "manager", "worker");
         case "dangling" -> given(start, "true", "false");
@@ -556,8 +559,9 @@ public final class Completer {
       };
     }
 
-    private static boolean isNode(Command command) {
-      return command.path().getFirst().equals("node");
+    private static Names.Kind labelsOf(Command command) {
+      boolean isNode = command.path().getFirst().equals("node");
+      return isNode ? Names.Kind.NODE_LABEL : Names.Kind.SERVICE_LABEL;
     }
   }
 }

@@ -119,6 +119,13 @@ public final class LineWords {
 
   /// @throws UserError when an alias does not hold plain words
   public List<String> expanded(List<String> written) {
+    var words = withoutAliases(written);
+    addSetting(words, "format", List.of("--quiet", "-q"));
+    addSetting(words, "time", List.of());
+    return words;
+  }
+
+  List<String> withoutAliases(List<String> written) {
     var words = new ArrayList<>(written);
     var used = new HashSet<String>();
     swallow(words);
@@ -131,8 +138,6 @@ public final class LineWords {
       words.addAll(0, plain(meaning.get()));
       swallow(words);
     }
-    addSetting(words, "format", List.of("--quiet", "-q"));
-    addSetting(words, "time", List.of());
     return words;
   }
 

@@ -164,4 +164,20 @@ class CompleterTest {
         .contains("--filter", "--format", "--help")
         .doesNotContain("--quiet");
   }
+
+  @Test
+  void an_alias_is_completed_like_the_words_that_it_stands_for() {
+    var table = CommandsForTests.table();
+    var habits = new LineWords(table);
+    var own = new Completer(table, List.of(), new LinkedHashMap<>(), habits);
+    List.of("s=service", "slog=s logs", "sd=stack deploy -c").forEach(habits::alias);
+
+    for (var line : List.of("slog w", "s logs w", "node ls; skep slog -f w")) {
+      assertThat(own.complete(line, line.length(), NAMES))
+          .isNotEmpty()
+          .isEqualTo(own.complete("service logs w", 14, NAMES));
+    }
+    assertThat(own.complete("slo", 3, NAMES).getFirst().value()).isEqualTo("slog");
+    assertThat(own.wantsFile(Completer.place("sd ", 3))).isTrue();
+  }
 }
