@@ -50,6 +50,8 @@ final class DashboardCommands implements Dashboard.CommandRunner {
   /// `use` changes only which swarm this process asks.
   private static final Pattern SWITCH = Pattern.compile("use [\\w.-]+");
 
+  private static final int RECALLED_LINES = 1000;
+
   private final CurrentContext swarm;
   private final Console terminal;
   private final CommandTable table = Commands.table();
@@ -161,9 +163,7 @@ final class DashboardCommands implements Dashboard.CommandRunner {
   @Override
   public List<Popup.Candidate> complete(String line) {
     var program = swarm.now();
-    var known = shell(shown).builtinSummaries();
-    known.putAll(habits.aliases());
-    var completer = new Completer(table, CommandTable.GLOBALS, known);
+    var completer = new Completer(table, CommandTable.GLOBALS, shell(shown).builtinSummaries(), habits);
     return completer
         .complete(
             line,
@@ -226,17 +226,21 @@ final class DashboardCommands implements Dashboard.CommandRunner {
 
   @Override
   public List<String> history() {
-    return HistoryFile.lines(terminal.environment());
+    var all = HistoryFile.of(terminal.environment()).lines(RECALLED_LINES);
+    // The dashboard's editor has one line, and would join several into another command.
+    return all.stream().filter(line -> !line.contains("\n")).toList();
   }
 
   @Override
   public void remember(String line) {
-    try {
-      HistoryFile.add(line, safety, terminal.environment());
-    } catch (IOException e) {
-      System.getLogger(DashboardCommands.class.getName())
-          .log(System.Logger.Level.DEBUG, "the history could not be written", e);
+    if (!hasSecret(line)) {
+      HistoryFile.of(terminal.environment()).add(line);
     }
+  }
+
+  @Override
+  public boolean hasSecret(String line) {
+    return safety.hasSecret(line);
   }
 
   private int command(CurrentContext bound, List<String> words, Console console) {

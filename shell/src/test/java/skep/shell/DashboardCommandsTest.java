@@ -77,6 +77,33 @@ final class DashboardCommandsTest {
     assertThat(dash.model().streams()).isEmpty();
   }
 
+  @Test
+  void tab_completes_after_an_alias() {
+    commands.lend("alias sl='service logs'");
+
+    assertThat(commands.complete("sl --fol"))
+        .isNotEmpty()
+        .isEqualTo(commands.complete("service logs --fol"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"run db mysql -px", "service update --env-add A=x web"})
+  void a_line_with_a_secret_is_in_no_history(String line) {
+    commands.remember("node ls");
+    commands.remember(line);
+
+    assertThat(commands.history()).containsExactly("node ls");
+    assertThat(dash(false).type(":" + line + "\n").model().history()).isEmpty();
+  }
+
+  @Test
+  void only_lines_that_the_editor_can_hold_are_recalled() {
+    commands.remember("echo 'a\\tb'");
+    commands.remember("service rm a\nps");
+
+    assertThat(commands.history()).containsExactly("echo 'a\\tb'");
+  }
+
   private DashDriver dash(boolean isReadOnly) {
     var model = new DashDriver(Views.NOW).model().withLines(commands);
     return new DashDriver(model.withSettings(model.settings().withIsReadOnly(isReadOnly)))

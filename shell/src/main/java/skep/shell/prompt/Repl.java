@@ -5,17 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.apache.commons.io.function.Uncheck;
 import org.jline.keymap.KeyMap;
 import org.jline.reader.Binding;
 import org.jline.reader.EndOfFileException;
@@ -32,8 +29,6 @@ import org.jline.utils.AttributedString;
 import org.jline.utils.AttributedStringBuilder;
 import org.jline.utils.AttributedStyle;
 import org.jline.utils.InfoCmp.Capability;
-import skep.base.Failures;
-import skep.bootstrap.run.Journal.Entry;
 import skep.common.Exit;
 import skep.common.UserError.FileTrouble;
 import skep.shell.command.CommandTable;
@@ -112,7 +107,7 @@ public final class Repl implements AutoCloseable {
             parts.environment(),
             keyboard,
             JLinePager.orProgram(parts.environment()));
-    this.history = new LineHistory(new LineSafety(parts.table()));
+    this.history = new LineHistory();
     addBuiltins();
     prepareEditor();
     shell.jobs().printTo((prefix, _) -> surface.lineConsole(line -> printJobLine(prefix + line)));
@@ -140,7 +135,8 @@ public final class Repl implements AutoCloseable {
   }
 
   private void prepareEditor() {
-    var completer = new Completer(parts.table(), parts.globals(), shell.builtinSummaries());
+    var completer =
+        new Completer(parts.table(), parts.globals(), shell.builtinSummaries(), shell.words());
     editor.setParser(new LanguageParser());
     editor.setCompleter(new TabCompleter(completer, surface::names, surface::isAtBeginning));
     editor.setHighlighter(
@@ -151,7 +147,6 @@ public final class Repl implements AutoCloseable {
     editor.option(Option.AUTO_FRESH_LINE, true);
     editor.option(Option.HISTORY_BEEP, false);
     editor.option(Option.HISTORY_IGNORE_SPACE, true);
-    editor.option(Option.HISTORY_INCREMENTAL, true);
     editor.option(Option.CASE_INSENSITIVE, true);
     editor.setVariable(LineReader.SECONDARY_PROMPT_PATTERN, surface.isAscii() ? "> " : "… ");
     editor.setVariable(LineReader.LIST_MAX, 200);
@@ -179,7 +174,7 @@ public final class Repl implements AutoCloseable {
   }
 
   int loop() {
-    history.open(editor, parts.environment()).ifPresent(console::warn);
+    history.open();
     StartupFile.read(shell.words(), parts.environment())
         .forEach(it -> console.warn("warning: " + it));
     shared.readSuspendAsKey();
@@ -241,6 +236,9 @@ public final class Repl implements AutoCloseable {
     var asked = line.endsWith(" ?") ? line.substring(0, line.length() - 1) + "--help" : line;
     inForeground(() -> exit.set(parts.swarms().connectingAfter(() -> shell.typed(asked, console))));
     surface.ran(System.nanoTime() - began);
+    if (history.safety.onlyCommand(shell.words().expanded(line)).indexOf("dash") == 0) {
+      history.readFile();
+    }
     surface.follow(parts.swarms().current());
     return exit.get();
   }
@@ -359,11 +357,6 @@ public final class Repl implements AutoCloseable {
     notes.close();
     surface.close();
     editor.close();
-    try {
-      history.save();
-    } catch (IOException e) {
-      console.warn("warning: the history could not be written: " + Failures.message(e));
-    }
     terminal.handle(Signal.INT, Terminal.SignalHandler.SIG_DFL);
     terminal.flush();
   }
@@ -386,55 +379,38 @@ public final class Repl implements AutoCloseable {
       Map<String, String> environment,
       boolean isAscii) {}
 
-  /// History of typed lines, in a file that only its owner can read, without lines that contain a
-  /// secret. Shells that run at once each add their own lines.
-  static final class LineHistory extends DefaultHistory {
-    private static final int KEPT = 10_000;
-
-    private final LineSafety safety;
-
-    LineHistory(LineSafety safety) {
-      this.safety = safety;
-    }
+  /// The lines that the editor recalls. Those without a secret also go to the [HistoryFile].
+  private final class LineHistory extends DefaultHistory {
+    private final HistoryFile file = HistoryFile.of(parts.environment());
+    private final LineSafety safety = new LineSafety(parts.table());
 
     @Override
-    public boolean isPersistable(Entry entry) {
-      return !safety.hasSecret(entry.line());
-    }
-
-    /// Reads the file, or says why there is none: then lines are kept until the end of this shell.
-    Optional<String> open(LineReader reader, Map<String, String> environment) {
-      var file = HistoryFile.path(environment);
-      try {
-        Files.createDirectories(file.getParent());
-        create(file);
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-        reader.setVariable(LineReader.HISTORY_SIZE, KEPT);
-        reader.setVariable(LineReader.HISTORY_FILE_SIZE, KEPT);
-        reader.setVariable(LineReader.HISTORY_FILE, file);
-        super.attach(reader);
-        return Optional.empty();
-      } catch (IOException
-          | UncheckedIOException
-          | UnsupportedOperationException
-          | IllegalArgumentException e) {
-        reader.getVariables().remove(LineReader.HISTORY_FILE);
-        return Optional.of(
-            "warning: no history is kept: cannot use "
-                + file
-                + ": "
-                + (e instanceof IOException io ? FileTrouble.reason(io) : Failures.message(e)));
+    protected void internalAdd(Instant time, String line) {
+      super.internalAdd(time, line);
+      if (!safety.hasSecret(line) && !safety.hasSecret(shell.words().expanded(line))) {
+        file.add(line);
       }
     }
 
-    private static void create(Path file) throws IOException {
+    void open() {
       try {
-        Files.createFile(
-            file,
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-      } catch (FileAlreadyExistsException _) {
-        // of an earlier shell
+        file.prepare();
+      } catch (IOException e) {
+        var reason = FileTrouble.reason(e);
+        console.warn("warning: no history is kept: cannot use " + file.path() + ": " + reason);
       }
+      editor.setVariable(LineReader.HISTORY_SIZE, HistoryFile.KEPT);
+      attach(editor);
+      readFile();
+    }
+
+    /// Replaces the lines in memory by those of the file, if it has any.
+    void readFile() {
+      var lines = file.lines(HistoryFile.KEPT);
+      if (!lines.isEmpty()) {
+        Uncheck.run(this::purge);
+      }
+      lines.forEach(line -> super.internalAdd(Instant.EPOCH, line));
     }
   }
 

@@ -1,5 +1,6 @@
 package skep.shell.prompt;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -100,6 +101,48 @@ class ReplTest {
 
     assertThat(Files.readString(history()))
         .contains("echo one", "echo two", "echo three", "echo four");
+  }
+
+  @Test
+  void the_shell_and_the_dashboard_read_each_other_s_lines_unchanged() throws IOException {
+    var lines = List.of("echo '{{.Name}}\\t$1\\n\\\\'", "echo 'a\nb'");
+    var file = new HistoryFile(history());
+    lines.forEach(file::add);
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(history())))
+        .isEqualTo("rw-------");
+    assertThat(typed("history").screen()).contains("1  " + lines.get(0), "2  " + lines.get(1));
+
+    typed(lines.get(0), lines.get(1), " echo unlisted");
+
+    assertThat(file.lines(3)).containsExactly("history", lines.get(0), lines.get(1));
+  }
+
+  @Test
+  void the_shell_recalls_what_was_added_while_the_dashboard_was_open() throws IOException {
+    var typed = typed(" !echo 1:ps >> " + history(), "dash --help", "history");
+
+    assertThat(typed.screen()).contains("1  ps", "2  dash --help", "3  history");
+    assertThat(new HistoryFile(history()).lines(9)).containsExactly("ps", "dash --help", "history");
+  }
+
+  @Test
+  void files_of_earlier_versions_and_damaged_ones_are_read_whole() throws IOException {
+    var file = new HistoryFile(history());
+    file.prepare();
+    Files.writeString(history(), "1:a\\\\tb\\nc\n2:a\\tb\\\nno stamp\n3:4:\u00ff\n", ISO_8859_1);
+
+    assertThat(file.lines(9)).containsExactly("a\\tb\nc", "a\\tb\\", "no stamp", "4:\ufffd");
+  }
+
+  @Test
+  void a_long_history_loses_its_oldest_lines() throws IOException {
+    var file = new HistoryFile(history());
+    file.prepare();
+    Files.writeString(history(), ("1:" + "x".repeat(60) + "\n").repeat(20_000) + "2:ps\n");
+
+    file.add("top");
+
+    assertThat(file.lines(30_000)).hasSize(10_001).endsWith("ps", "top");
   }
 
   private void quietly(String... lines) {
