@@ -420,8 +420,10 @@ final class PromptScreen implements AutoCloseable {
   /// echoes typing itself, so a prompt drawn again could land between a line and its output.
   void tell(String line) {
     var text = AttributedString.fromAnsi(SafeText.coloured(line));
+    // This takes the editor's lock, which Tab holds while it asks this screen for names.
+    boolean isReading = editor.isReading();
     synchronized (this) {
-      if (isBusy || !editor.isReading() || Editor.isDumb(terminal)) {
+      if (isBusy || !isReading || Editor.isDumb(terminal)) {
         if (waiting.size() < MOST_WAITING) {
           waiting.add(text);
         }

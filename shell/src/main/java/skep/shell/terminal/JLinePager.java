@@ -27,7 +27,6 @@ public final class JLinePager {
     private final SharedTerminal terminal;
 
     Pages(SharedTerminal terminal) throws IOException {
-      super();
       var in = new PipedInputStream(this, KEPT);
       this.terminal = terminal;
       this.reader = Thread.ofPlatform().name("skep-pager").start(() -> show(terminal.jline(), in));

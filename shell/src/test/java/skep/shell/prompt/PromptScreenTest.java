@@ -15,7 +15,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.jline.reader.Candidate;
 import org.jline.reader.Parser.ParseContext;
 import org.jline.terminal.impl.DumbTerminal;
@@ -138,6 +140,36 @@ class PromptScreenTest {
               offered);
 
       assertThat(offered).map(Candidate::value).containsExactly("bootstrap", "demo");
+    }
+  }
+
+  @Test
+  void a_notice_during_a_tab_does_not_freeze_the_prompt() throws Exception {
+    var keys = new ByteArrayInputStream("ps\t\n".getBytes(UTF_8));
+    try (var terminal =
+        new DumbTerminal("test", "ansi", keys, new ByteArrayOutputStream(), UTF_8)) {
+      var editor = new Editor(terminal);
+      try (var screen = new PromptScreen(editor, terminal, parts("none"), true)) {
+        var notice = new Thread(() -> screen.tell("node2 is down"));
+        var names = new CompletableFuture<Names>();
+        editor.setCompleter(
+            (_, _, _) -> {
+              notice.start();
+              while (notice.isAlive() && notice.getState() != Thread.State.WAITING) {
+                Thread.onSpinWait();
+              }
+              var _ =
+                  names
+                      .completeAsync(() -> screen.names(Duration.ZERO))
+                      .orTimeout(Await.LIMIT_SECONDS, TimeUnit.SECONDS)
+                      .join();
+            });
+
+        editor.readLine("> ");
+        notice.join();
+
+        assertThat(names).isCompleted();
+      }
     }
   }
 
