@@ -85,7 +85,7 @@ public final class ServiceFacts {
         .reduce(Double::sum);
   }
 
-  static List<RouteInfo> routes(DashRows rows, ServiceHealth service) {
+  public static List<RouteInfo> routes(DashRows rows, ServiceHealth service) {
     return rows.swarm().routes().stream()
         .filter(
             route -> route.serviceId().equals(service.service().id()) && !route.route().isEmpty())

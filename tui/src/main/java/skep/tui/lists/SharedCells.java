@@ -12,7 +12,7 @@ import skep.view.StandbyText;
 import skep.view.TaskHealth;
 import skep.view.Tone;
 
-/// The cells that the table of a resource shares with the overview.
+/// The cells that several tables share.
 public final class SharedCells {
   private static final int BAR = 6;
 
@@ -56,5 +56,14 @@ public final class SharedCells {
           case FAILED, ROLLED_BACK -> Tone.BAD;
           case REPLACED -> Tone.FAINT;
         });
+  }
+
+  /// Shows a share of one core, of which more than 100% is nothing wrong.
+  public static Cell cores(double percent) {
+    return Cell.of(Math.round(percent) + "%");
+  }
+
+  public static Cell bytes(double count) {
+    return Cell.of(Amounts.bytes((long) count));
   }
 }

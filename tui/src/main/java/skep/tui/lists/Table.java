@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.DoubleFunction;
 import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.view.NaturalOrder;
@@ -179,9 +181,22 @@ public record Table<T>(
 
     /// Sorted by value, largest first.
     public static <T> Column<T> number(
-        String title, int width, int rank, Function<T, Cell> cell, Function<T, Double> value) {
+        String title, int width, int rank, Function<T, Cell> cell, ToDoubleFunction<T> value) {
       return new Column<>(
-          title, width, rank, false, true, cell, Comparator.comparing(value).reversed());
+          title, width, rank, false, true, cell, Comparator.comparingDouble(value).reversed());
+    }
+
+    /// Makes a column of whole numbers.
+    public static <T> Column<T> count(
+        String title, int width, int rank, ToDoubleFunction<T> value) {
+      return amount(title, width, rank, value, it -> Cell.of((long) it));
+    }
+
+    /// Makes a column of measurements. A negative one is unknown, and is shown as a dash.
+    public static <T> Column<T> amount(
+        String title, int width, int rank, ToDoubleFunction<T> value, DoubleFunction<Cell> known) {
+      DoubleFunction<Cell> cell = it -> it < 0 ? Cell.dim("-") : known.apply(it);
+      return number(title, width, rank, row -> cell.apply(value.applyAsDouble(row)), value);
     }
 
     /// The same sorted some other way.

@@ -1,7 +1,6 @@
 package skep.tui.model;
 
 import java.util.List;
-import java.util.Optional;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.lists.DashRows;
@@ -115,13 +114,10 @@ final class Navigation {
       return DashStep.of(model.saying("no shell: " + forbidden, Style.BAD));
     }
     var resource = Resource.of(ref);
-    var found =
-        resource.keys().contains(Action.Inspect.SHELL)
-            ? resource.title(sight, ref)
-            : Optional.<String>empty();
-    return found
-        .map(name -> lend(model, "service exec -it " + name + RowKeys.SHELL))
-        .orElse(DashStep.of(model.saying("a shell is opened in a task or a service", Style.DIM)));
+    var name = resource.title(sight, ref);
+    return resource.keys().contains(Action.Inspect.SHELL) && name.isPresent()
+        ? lend(model, "service exec -it " + name.get() + RowKeys.SHELL)
+        : DashStep.of(model.saying("a shell is opened in a task or a service", Style.DIM));
   }
 
   /// Runs a command that has the terminal until it ends.

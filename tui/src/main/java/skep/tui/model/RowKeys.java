@@ -39,10 +39,8 @@ final class RowKeys {
     }
     var chosen = Menus.selection(model, List.of(service.get()));
     var ports = ServicePorts.of(chosen).targets();
-    return Menus.start(
-        model,
-        ServiceResource.forwardAction(),
-        chosen.with(ports.size() == 1 ? ports.getFirst() : ""));
+    var known = chosen.with(ports.size() == 1 ? ports.getFirst() : "");
+    return Menus.start(model, ServiceResource.forwardAction(), known);
   }
 
   static DashStep copyUrl(DashModel model, Ref row) {
@@ -66,7 +64,7 @@ final class RowKeys {
                 row ->
                     row.kind() == Ref.Kind.TASK
                         ? Texts.nameOf(model, row)
-                        : Resource.of(row).name(model.sight(), row))
+                        : Resource.nameOf(model.sight(), row))
             .toList();
     boolean needsRow = template.contains(KeyMap.NAME);
     if (needsRow && names.isEmpty()) {
@@ -81,12 +79,9 @@ final class RowKeys {
     if (commands.size() > 1 && model.lines().isEndless(commands.getFirst())) {
       return model.saying("this is for one row; Esc unmarks all", Style.WARN);
     }
-    return Navigation.take(
-        model,
-        ProposedAction.plain(
-            "run your command" + (needsRow ? " for " + String.join(" ", names) : ""),
-            List.of("it comes from keys.yaml"),
-            commands));
+    var title = "run your command" + (needsRow ? " for " + String.join(" ", names) : "");
+    var effects = List.of("it comes from keys.yaml");
+    return Navigation.take(model, ProposedAction.plain(title, effects, commands));
   }
 
   /// The project under the cursor or of the page, else the problem that offers the key, else the
@@ -157,7 +152,7 @@ final class RowKeys {
       return DashStep.of(model.saying("not now: nothing can be changed from here", Style.BAD));
     }
     return service
-        .map(ref -> Resource.of(ref).name(model.sight(), ref))
+        .map(ref -> Resource.nameOf(model.sight(), ref))
         .map(name -> Navigation.lend(model, "service edit --detach " + name))
         .orElse(DashStep.of(model.saying("only a service can be edited", Style.DIM)));
   }
@@ -173,12 +168,11 @@ final class RowKeys {
   /// Runs an action that takes the terminal, and so can be for one row only.
   static DashStep withOne(DashModel model, Function<Ref, DashStep> action) {
     var rows = targetsOrPage(model);
+    var refusal =
+        rows.isEmpty() ? "nothing here to act on" : "this is for one row; Esc unmarks all";
     return rows.size() == 1
         ? action.apply(rows.getFirst())
-        : DashStep.of(
-            model.saying(
-                rows.isEmpty() ? "nothing here to act on" : "this is for one row; Esc unmarks all",
-                Style.WARN));
+        : DashStep.of(model.saying(refusal, Style.WARN));
   }
 
   static List<Ref> subjects(DashRows sight, List<Ref> rows) {

@@ -28,11 +28,6 @@ public final class ChangeResource implements Resource {
   }
 
   @Override
-  public String name(DashRows sight, Ref ref) {
-    return ref.id();
-  }
-
-  @Override
   public List<Inspect> keys() {
     return List.of(Inspect.DESCRIBE, Inspect.LOGS);
   }

@@ -62,7 +62,9 @@ public final class Describe {
             .collect(Collectors.joining(", ")));
   }
 
-  void tasks(List<TaskHealth> rows) {
+  /// Lists those of the tasks that no other task has replaced.
+  void tasks(List<TaskHealth> all) {
+    var rows = all.stream().filter(TaskHealth::isCurrent).toList();
     lines.add("");
     lines.add("Tasks: " + rows.size());
     rows.forEach(row -> lines.add("  " + brief(row)));

@@ -40,11 +40,6 @@ public final class ImageResource implements Resource {
   }
 
   @Override
-  public String name(DashRows sight, Ref ref) {
-    return ref.id();
-  }
-
-  @Override
   public List<Inspect> keys() {
     return List.of(Inspect.DESCRIBE);
   }
@@ -60,8 +55,7 @@ public final class ImageResource implements Resource {
                 2,
                 image -> size(image) == 0 ? Cell.dim("-") : Cell.of(Amounts.bytes(size(image))),
                 image -> (double) size(image)),
-            Column.number(
-                "NODES", 5, 0, ImageResource::nodes, image -> (double) image.nodes().size()),
+            Column.number("NODES", 5, 0, ImageResource::nodes, image -> image.nodes().size()),
             Column.text("DIGEST", 12, 3, image -> Cell.dim(shortDigest(image.reference()))),
             Column.wide("USED BY", 12, 0, ImageResource::usedBy));
     var gap = fetched(rows).gap();

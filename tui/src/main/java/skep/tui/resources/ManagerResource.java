@@ -140,14 +140,10 @@ public final class ManagerResource implements Resource {
   }
 
   private static Optional<Ref> node(DashRows sight, Ref manager) {
+    var raftId = Optional.of(manager.id());
     return sight.nodes().stream()
-        .filter(
-            row ->
-                row.node()
-                    .managerStatus()
-                    .filter(status -> status.raftId().equals(manager.id()))
-                    .isPresent())
-        .map(row -> Ref.of(row))
+        .filter(row -> row.node().managerStatus().map(it -> it.raftId()).equals(raftId))
+        .map(Ref::of)
         .findFirst();
   }
 }

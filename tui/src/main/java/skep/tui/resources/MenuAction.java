@@ -3,6 +3,7 @@ package skep.tui.resources;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// One entry of a menu. Entries are equal if they read the same, so that popups can be compared.
 ///
@@ -49,7 +50,7 @@ public record MenuAction(
   }
 
   @Override
-  public boolean equals(Object other) {
+  public boolean equals(@Nullable Object other) {
     return other instanceof MenuAction action
         && letter == action.letter
         && label.equals(action.label);

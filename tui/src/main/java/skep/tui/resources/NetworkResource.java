@@ -44,24 +44,9 @@ public final class NetworkResource implements Resource {
             List.of(
                 Column.text("NAME", 8, 0, row -> Cell.of(row.network().name())),
                 Column.text("SUBNET", 13, 0, row -> Cell.of(row.subnets())),
-                Column.number(
-                    "SERVICES",
-                    8,
-                    0,
-                    row -> Cell.of(row.services().size()),
-                    row -> (double) row.services().size()),
-                Column.number(
-                    "TASKS",
-                    5,
-                    0,
-                    row -> Cell.of(row.tasks().size()),
-                    row -> (double) row.tasks().size()),
-                Column.number(
-                    "NODES",
-                    5,
-                    1,
-                    row -> Cell.of(row.network().members().size()),
-                    row -> (double) row.network().members().size()),
+                Column.count("SERVICES", 8, 0, row -> row.services().size()),
+                Column.count("TASKS", 5, 0, row -> row.tasks().size()),
+                Column.count("NODES", 5, 1, row -> row.network().members().size()),
                 Column.wide("NOTE", 10, 1, row -> note(row, sight))),
             sight.networks(),
             row -> Ref.network(row.network().id()))
@@ -73,13 +58,8 @@ public final class NetworkResource implements Resource {
         List.of(
             Column.text("SERVICE", 8, 0, row -> Cell.of(row.service().name())),
             Column.text("ADDRESS", 13, 0, NetworkResource::address),
-            Column.number(
-                "BACKENDS", 8, 0, NetworkResource::backends, row -> (double) row.backends()),
-            Column.wide(
-                "ALSO CALLED",
-                11,
-                1,
-                row -> Cell.of(String.join(" ", row.names().subList(1, row.names().size()))))),
+            Column.number("BACKENDS", 8, 0, NetworkResource::backends, row -> row.backends()),
+            Column.wide("ALSO CALLED", 11, 1, row -> Cell.of(aliases(row)))),
         network.services(),
         row -> Ref.of(row.service()));
   }
@@ -89,18 +69,8 @@ public final class NetworkResource implements Resource {
         List.of(
             Column.text("TASK", 10, 0, (TaskInNetwork row) -> Cell.of(row.task().name())),
             Column.text("ADDRESS", 13, 0, row -> Cell.of(row.addresses())),
-            Column.text(
-                "NODE",
-                8,
-                0,
-                row -> Cell.of(row.task().node().isEmpty() ? "-" : row.task().node())),
-            Column.wide(
-                "STATE",
-                9,
-                0,
-                row ->
-                    new Cell(
-                        row.task().mark() + " " + row.task().word(), Style.of(row.task().tone())))),
+            Column.text("NODE", 8, 0, row -> TaskResource.node(row.task())),
+            Column.wide("STATE", 9, 0, row -> TaskResource.state(row.task()))),
         network.tasks(),
         row -> Ref.of(row.task()));
   }
@@ -111,6 +81,10 @@ public final class NetworkResource implements Resource {
     return problems.isEmpty()
         ? Cell.dim(String.join(" ", row.options()))
         : new Cell(String.join("; ", problems), Style.WARN);
+  }
+
+  private static String aliases(ServiceInNetwork row) {
+    return String.join(" ", row.names().subList(1, row.names().size()));
   }
 
   private static Cell address(ServiceInNetwork row) {
@@ -142,24 +116,14 @@ public final class NetworkResource implements Resource {
     sight.problems(network).forEach(problem -> text.add("Problem", problem));
     text.line("");
     text.line("Nodes, and where each resolves names: " + network.members().size());
-    network
-        .members()
-        .forEach(
-            (id, member) ->
-                text.line(
-                    "  %-16s %s"
-                        .formatted(
-                            sight.swarm().objects().nodeName(id),
-                            String.join(" ", member.legs()))));
+    for (var member : network.members().entrySet()) {
+      var node = sight.swarm().objects().nodeName(member.getKey());
+      text.line("  %-16s %s".formatted(node, String.join(" ", member.getValue().legs())));
+    }
     text.line("");
     text.line("Services: " + row.services().size());
-    for (var service : row.services()) {
-      text.line(
-          "  %-16s %-16s %s"
-              .formatted(
-                  service.service().name(),
-                  service.address(),
-                  String.join(" ", service.names().subList(1, service.names().size()))));
+    for (var it : row.services()) {
+      text.line("  %-16s %-16s %s".formatted(it.service().name(), it.address(), aliases(it)));
     }
   }
 

@@ -23,14 +23,10 @@ final class NodeEffects {
     long moving =
         chosen.targets().stream()
             .flatMap(node -> chosen.sight().health().tasksOnNode(node.id()).stream())
-            .filter(
-                row ->
-                    row.isCurrent()
-                        && !row.task().state().isTerminal()
-                        && !held.contains(row.name()))
+            .filter(row -> row.isCurrent() && !row.task().state().isTerminal())
+            .filter(row -> !held.contains(row.name()))
             .count();
-    effects.add(
-        "%d task%s move%s".formatted(moving, moving == 1 ? "" : "s", moving == 1 ? "s" : ""));
+    effects.add(ServiceEffects.tasks(moving) + (moving == 1 ? " moves" : " move"));
     var affected =
         shortServices(chosen, held).stream()
             .collect(Collectors.partitioningBy(name -> runsOnlyOn(chosen, name)));
@@ -61,10 +57,8 @@ final class NodeEffects {
   /// Services with tasks on these nodes.
   private static List<String> shortServices(Selection chosen, List<String> heldTasks) {
     return chosen.sight().health().currentTasks().stream()
-        .filter(
-            row ->
-                row.task().isLive() && row.task().number() > 0 && !heldTasks.contains(row.name()))
-        .filter(row -> isOn(chosen, row))
+        .filter(row -> row.task().isLive() && row.task().number() > 0)
+        .filter(row -> !heldTasks.contains(row.name()) && isOn(chosen, row))
         .map(row -> row.task().serviceName())
         .distinct()
         .toList();
@@ -106,9 +100,7 @@ final class NodeEffects {
 
   private static Quorum quorum(Selection chosen) {
     var known = chosen.sight().swarm().status();
-    return known
-        .map(status -> new Quorum(status.voters(), status.reachable()))
-        .orElse(new Quorum(0, 0));
+    return known.map(it -> new Quorum(it.voters(), it.reachable())).orElse(new Quorum(0, 0));
   }
 
   private static boolean isAnswering(Selection chosen, NodeHealth row) {
@@ -122,14 +114,8 @@ final class NodeEffects {
     var effects = new ArrayList<String>();
     for (var row : chosen.nodes()) {
       boolean isDown = row.node().status().state() == NodeState.DOWN;
-      effects.add(
-          "%s is %s, %s, %d task%s"
-              .formatted(
-                  row.name(),
-                  row.role(),
-                  row.word(),
-                  row.running(),
-                  row.running() == 1 ? "" : "s"));
+      var tasks = ServiceEffects.tasks(row.running());
+      effects.add("%s is %s, %s, %s".formatted(row.name(), row.role(), row.word(), tasks));
       effects.addAll(chosen.sight().dataOn(row).removalEffects());
       if (!isDown) {
         effects.add("it is not down: its certificate is refused from then on (--force)");

@@ -25,7 +25,6 @@ import skep.tui.lists.Table.Column;
 import skep.tui.lists.TroubleTable;
 import skep.view.NodeHealth;
 import skep.view.Problem;
-import skep.view.TaskHealth;
 
 /// The nodes: their columns, keys and actions.
 public final class NodeResource implements Resource {
@@ -98,8 +97,7 @@ public final class NodeResource implements Resource {
   public static Table<NodeHealth> brief(DashRows sight) {
     var columns = new ArrayList<>(columns(sight).subList(0, 6));
     columns.set(0, Column.text("NAME", 4, 0, row -> Cell.of(row.name())));
-    columns.set(
-        3, Column.number("TASKS", 5, 4, NodeResource::tasks, row -> (double) row.running()));
+    columns.set(3, Column.number("TASKS", 5, 4, NodeResource::tasks, row -> row.running()));
     return Table.of(columns, sight.nodes(), Ref::of).labelled(row -> row.node().spec().labels());
   }
 
@@ -108,19 +106,9 @@ public final class NodeResource implements Resource {
         Column.text("NAME", 8, 0, row -> Cell.of(row.name())),
         Column.text("ROLE", 7, 1, row -> role(row.role())),
         Column.text("STATE", 7, 0, row -> new Cell(row.word(), Style.of(row.tone()))),
-        Column.number("TASKS", 5, 0, NodeResource::tasks, row -> (double) row.running()),
-        Column.number(
-            "CPU",
-            4,
-            1,
-            row -> percent(cpu(row, sight), usage(row, sight).isPresent()),
-            row -> cpu(row, sight)),
-        Column.number(
-            "MEM",
-            4,
-            1,
-            row -> percent(memory(row, sight), memory(row, sight) > 0),
-            row -> memory(row, sight)),
+        Column.number("TASKS", 5, 0, NodeResource::tasks, row -> row.running()),
+        Column.amount("CPU", 4, 1, row -> cpu(row, sight), Amounts::percent),
+        Column.amount("MEM", 4, 1, row -> memory(row, sight), Amounts::percent),
         Column.text("LOAD", 8, 4, row -> Cell.dim(spark(row, sight))),
         Column.number("CPUS", 4, 4, NodeResource::cpus, NodeResource::nanoCpus),
         Column.number("MEMORY", 7, 4, NodeResource::size, NodeResource::memoryBytes),
@@ -143,25 +131,20 @@ public final class NodeResource implements Resource {
         : new Cell(row.running() + "+" + row.others(), Style.WARN);
   }
 
-  @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
   private static Optional<NodeUsage> usage(NodeHealth row, DashRows sight) {
     return sight.swarm().usage().node(row.node().id());
   }
 
   private static double cpu(NodeHealth row, DashRows sight) {
-    return usage(row, sight).map(NodeUsage::cpuPercent).orElse(0.0);
+    return usage(row, sight).map(NodeUsage::cpuPercent).orElse(-1.0);
   }
 
-  /// Used memory in per cent; 0 if unknown.
+  /// Used memory in per cent; negative if unknown.
   private static double memory(NodeHealth row, DashRows sight) {
     return usage(row, sight)
-        .filter(usage -> usage.memoryTotalBytes() > 0)
+        .filter(usage -> usage.memoryTotalBytes() > 0 && usage.memoryBytes() > 0)
         .map(usage -> 100.0 * usage.memoryBytes() / usage.memoryTotalBytes())
-        .orElse(0.0);
-  }
-
-  private static Cell percent(double value, boolean isKnown) {
-    return isKnown ? Amounts.percent(value) : Cell.dim("-");
+        .orElse(-1.0);
   }
 
   private static String spark(NodeHealth row, DashRows sight) {
@@ -215,13 +198,11 @@ public final class NodeResource implements Resource {
     text.add("Message", node.status().message());
     text.add("Availability", node.spec().availability().wire());
     text.add("Address", node.status().addr());
-    node.managerStatus()
-        .ifPresent(
-            manager -> {
-              text.add("Manager", manager.addr());
-              text.add("Raft", manager.raftAddr() + " as " + manager.raftId());
-              text.add("Obstacle", manager.message());
-            });
+    for (var manager : node.managerStatus().stream().toList()) {
+      text.add("Manager", manager.addr());
+      text.add("Raft", manager.raftAddr() + " as " + manager.raftId());
+      text.add("Obstacle", manager.message());
+    }
     var description = node.description();
     text.add("Engine", description.engine().engineVersion());
     text.add("skep", description.skepVersion().orElse(""));
@@ -236,23 +217,15 @@ public final class NodeResource implements Resource {
           .ifPresent(copy -> text.add("Volume", volume.name() + ", " + copy.role().wire()));
     }
     text.add("In the swarm", "for " + sight.age(node.createdAt()));
-    text.tasks(
-        sight.health().tasksOnNode(node.id()).stream().filter(TaskHealth::isCurrent).toList());
+    text.tasks(sight.health().tasksOnNode(node.id()));
   }
 
   @Override
   public void why(DashRows sight, Ref ref, Describe text) {
-    sight
-        .swarm()
-        .objects()
-        .node(ref.id())
-        .ifPresent(
-            node -> {
-              text.add("State", node.status().state().wire());
-              text.add("Reason", node.status().message());
-              node.managerStatus()
-                  .ifPresent(manager -> text.add("No vote because", manager.message()));
-            });
+    var node = sight.swarm().objects().node(ref.id());
+    node.ifPresent(it -> text.add("State", it.status().state().wire()));
+    node.ifPresent(it -> text.add("Reason", it.status().message()));
+    node.flatMap(Node::managerStatus).ifPresent(it -> text.add("No vote because", it.message()));
     var name = sight.swarm().objects().nodeName(ref.id());
     for (var problem : sight.problemList()) {
       if (TroubleTable.ref(problem).equals(ref)
@@ -280,10 +253,9 @@ public final class NodeResource implements Resource {
   }
 
   private static ProposedAction drain(Selection chosen) {
-    return plain(
-            "drain " + chosen.list(),
-            NodeEffects.drain(chosen),
-            chosen.each("node update --availability drain"))
+    var effects = NodeEffects.drain(chosen);
+    return chosen
+        .oneByOne("drain", effects, "node update --availability drain")
         .previewing(new Rehearse(chosen.targets().stream().map(Ref::id).toList(), true));
   }
 
@@ -306,31 +278,21 @@ public final class NodeResource implements Resource {
   }
 
   private static ProposedAction pause(Selection chosen) {
-    return plain(
-        "pause " + chosen.list(),
-        NodeEffects.pause(chosen),
-        chosen.each("node update --availability pause"));
+    var effects = NodeEffects.pause(chosen);
+    return chosen.oneByOne("pause", effects, "node update --availability pause");
   }
 
   private static ProposedAction activate(Selection chosen) {
-    return plain(
-        "activate " + chosen.list(),
-        List.of("new tasks may come; running ones elsewhere stay where they are"),
-        chosen.each("node update --availability active"));
+    var effects = List.of("new tasks may come; running ones elsewhere stay where they are");
+    return chosen.oneByOne("activate", effects, "node update --availability active");
   }
 
   private static ProposedAction promote(Selection chosen) {
-    return plain(
-        "promote " + chosen.list(),
-        NodeEffects.promote(chosen),
-        List.of("node promote " + chosen.list()));
+    return chosen.together("promote", NodeEffects.promote(chosen), "node promote");
   }
 
   private static ProposedAction demote(Selection chosen) {
-    return plain(
-        "demote " + chosen.list(),
-        NodeEffects.demote(chosen),
-        List.of("node demote " + chosen.list()));
+    return chosen.together("demote", NodeEffects.demote(chosen), "node demote");
   }
 
   private static ProposedAction label(Selection chosen) {
@@ -344,7 +306,7 @@ public final class NodeResource implements Resource {
     var commands = new ArrayList<String>();
     for (var row : chosen.nodes()) {
       boolean isDown = row.node().status().state() == NodeState.DOWN;
-      var name = new NodeResource().name(chosen.sight(), Ref.of(row));
+      var name = Resource.nameOf(chosen.sight(), Ref.of(row));
       commands.add("node rm " + (isDown ? "" : "--force ") + name);
     }
     return chosen.removal(NodeEffects.remove(chosen), commands);

@@ -30,10 +30,9 @@ public final class PastNodeTable {
             Column.text("NAME", 4, 0, node -> Cell.of(node.name())),
             Column.text("ROLE", 7, 1, node -> NodeResource.role(node.role())),
             Column.text("STATE", 5, 0, PastNodeTable::state),
-            Column.number("TASKS", 5, 4, node -> Cell.of(node.tasks()), n -> (double) n.tasks()),
-            Column.number("CPU", 4, 1, node -> cell(cpu(sight, node)), node -> cpu(sight, node)),
-            Column.number(
-                "MEM", 4, 1, node -> cell(memory(sight, node)), node -> memory(sight, node)));
+            Column.count("TASKS", 5, 4, node -> node.tasks()),
+            Column.amount("CPU", 4, 1, node -> cpu(sight, node), Amounts::percent),
+            Column.amount("MEM", 4, 1, node -> memory(sight, node), Amounts::percent));
     return Table.of(columns, nodes, node -> sight.current(Ref.node(node.name())))
         .whenEmpty(sight.whenEmpty());
   }
@@ -65,9 +64,5 @@ public final class PastNodeTable {
         .filter(all -> all > 0)
         .flatMap(all -> point.flatMap(StatsPoint::memoryBytes).map(used -> 100.0 * used / all))
         .orElse(-1.0);
-  }
-
-  private static Cell cell(double percent) {
-    return percent < 0 ? Cell.dim("-") : Amounts.percent(percent);
   }
 }

@@ -8,9 +8,9 @@ import skep.client.IngressPort;
 import skep.client.IngressPort.OnNode;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action.Inspect;
-import skep.tui.lists.Amounts;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
+import skep.tui.lists.SharedCells;
 import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
@@ -41,17 +41,11 @@ public final class PortResource implements Resource {
                 Column.text("SERVICE", 8, 0, port -> Cell.of(port.service())),
                 Column.text(
                     "TARGET", 7, 2, port -> Cell.dim(port.targetPort() + "/" + port.protocol())),
-                Column.number(
-                    "TASKS", 5, 0, PortResource::tasks, port -> (double) port.backends().size()),
+                Column.number("TASKS", 5, 0, PortResource::tasks, port -> port.backends().size()),
                 Column.number("NODES", 5, 1, PortResource::nodes, port -> (double) serving(port)),
-                Column.number(
-                    "CONN/S",
-                    6,
-                    0,
-                    port -> Cell.of(rate(port.connectionsPerSecond())),
-                    IngressPort::connectionsPerSecond),
-                Column.number(
-                    "ACTIVE", 6, 1, port -> Cell.of(port.active()), port -> (double) port.active()),
+                Column.amount(
+                    "CONN/S", 6, 0, IngressPort::connectionsPerSecond, PortResource::rate),
+                Column.count("ACTIVE", 6, 1, port -> (double) port.active()),
                 Column.wide("NOTE", 10, 1, PortResource::note)),
             sight.swarm().ports(),
             Ref::of)
@@ -65,10 +59,8 @@ public final class PortResource implements Resource {
             Column.text("TASK", 10, 0, one -> Cell.of(one.task())),
             Column.text("NODE", 8, 0, one -> Cell.of(one.node())),
             Column.text("ADDRESS", 15, 1, one -> Cell.dim(one.address())),
-            Column.number(
-                "TAKEN", 6, 0, one -> Cell.of(one.accepted()), one -> (double) one.accepted()),
-            Column.number(
-                "ACTIVE", 6, 0, one -> Cell.of(one.active()), one -> (double) one.active()),
+            Column.count("TAKEN", 6, 0, one -> (double) one.accepted()),
+            Column.count("ACTIVE", 6, 0, one -> (double) one.active()),
             Column.number("FAILED", 6, 0, PortResource::failed, one -> (double) one.failed()),
             Column.wide("NOTE", 8, 2, PortResource::ejected)),
         port.backends(),
@@ -82,26 +74,10 @@ public final class PortResource implements Resource {
             Column.text("NODE", 8, 0, one -> Cell.of(one.node())),
             Column.text("STATE", 8, 0, one -> new Cell(one.state(), style(one))),
             Column.text("ADDRESS", 10, 3, one -> Cell.dim(one.address())),
-            Column.number(
-                "CONN/S",
-                6,
-                0,
-                one -> Cell.of(rate(one.connectionsPerSecond())),
-                OnNode::connectionsPerSecond),
-            Column.number(
-                "ACTIVE", 6, 1, one -> Cell.of(one.active()), one -> (double) one.active()),
-            Column.number(
-                "IN",
-                6,
-                2,
-                one -> Cell.of(Amounts.bytes(one.bytesIn())),
-                one -> (double) one.bytesIn()),
-            Column.number(
-                "OUT",
-                6,
-                2,
-                one -> Cell.of(Amounts.bytes(one.bytesOut())),
-                one -> (double) one.bytesOut()),
+            Column.amount("CONN/S", 6, 0, OnNode::connectionsPerSecond, PortResource::rate),
+            Column.count("ACTIVE", 6, 1, one -> (double) one.active()),
+            Column.amount("IN", 6, 2, OnNode::bytesIn, SharedCells::bytes),
+            Column.amount("OUT", 6, 2, OnNode::bytesOut, SharedCells::bytes),
             Column.wide("NOTE", 8, 1, one -> new Cell(one.text(), style(one)))),
         port.nodes(),
         one -> Ref.node(one.nodeId()));
@@ -155,7 +131,7 @@ public final class PortResource implements Resource {
     };
   }
 
-  static String rate(double perSecond) {
-    return String.format(Locale.ROOT, "%.1f", perSecond);
+  static Cell rate(double perSecond) {
+    return Cell.of(String.format(Locale.ROOT, "%.1f", perSecond));
   }
 }

@@ -87,13 +87,8 @@ public final class ProjectResource implements Resource {
   private static List<Column<StackHealth>> columns(DashRows sight) {
     return List.of(
         Column.text("NAME", 8, 0, row -> Cell.of(row.name())),
-        Column.number(
-            "SERVICES",
-            8,
-            0,
-            row -> Cell.of(row.services().size()),
-            row -> (double) row.services().size()),
-        Column.number("TASKS", 5, 0, ProjectResource::tasks, row -> (double) row.running()),
+        Column.count("SERVICES", 8, 0, row -> row.services().size()),
+        Column.number("TASKS", 5, 0, ProjectResource::tasks, row -> row.running()),
         Column.text(
             "STATE", 8, 0, row -> new Cell(row.state().word(), Style.of(row.state().tone()))),
         Column.wide("PORTS/NOTE", 10, 1, row -> note(sight, row)));
@@ -222,12 +217,9 @@ public final class ProjectResource implements Resource {
   }
 
   private static List<RouteInfo> routes(Selection chosen) {
-    var ids =
-        chosen.sight().servicesOfStack(chosen.list()).stream()
-            .map(row -> row.service().id())
-            .toList();
-    return chosen.sight().swarm().routes().stream()
-        .filter(route -> ids.contains(route.serviceId()))
+    var services = chosen.sight().servicesOfStack(chosen.list());
+    return services.stream()
+        .flatMap(it -> ServiceFacts.routes(chosen.sight(), it).stream())
         .toList();
   }
 
@@ -273,11 +265,8 @@ public final class ProjectResource implements Resource {
   private static List<String> upCommands(Selection chosen, String mode) {
     return chosen.targets().stream()
         .map(stack -> chosen.projects().upFlags().getOrDefault(stack.id(), List.of()))
-        .map(
-            flags ->
-                flags.stream()
-                    .map(word -> " " + ShellWords.quoted(word))
-                    .collect(Collectors.joining("", "up " + mode, "")))
+        .map(flags -> flags.stream().map(word -> " " + ShellWords.quoted(word)).toList())
+        .map(flags -> "up " + mode + String.join("", flags))
         .toList();
   }
 

@@ -30,11 +30,6 @@ public final class ReleaseResource implements Resource {
   }
 
   @Override
-  public String name(DashRows sight, Ref ref) {
-    return ref.id();
-  }
-
-  @Override
   public List<Inspect> keys() {
     return List.of(Inspect.DESCRIBE, Inspect.LOGS);
   }

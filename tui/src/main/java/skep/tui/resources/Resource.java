@@ -2,6 +2,7 @@ package skep.tui.resources;
 
 import java.util.List;
 import java.util.Optional;
+import skep.model.ClusterObject;
 import skep.model.ModelJson;
 import skep.model.StoredFile;
 import skep.tui.keys.Action.Inspect;
@@ -38,6 +39,11 @@ public interface Resource {
     return of(row).subject(sight, row);
   }
 
+  /// Returns the [#name] of a row of any kind.
+  static String nameOf(DashRows sight, Ref row) {
+    return of(row).name(sight, row);
+  }
+
   /// Returns the service that a row is or belongs to.
   static Optional<Ref> serviceOf(DashRows sight, Ref row) {
     return subjectOf(sight, row).filter(it -> it.kind() == Ref.Kind.SERVICE);
@@ -50,7 +56,7 @@ public interface Resource {
 
   /// Returns the name by which a command finds the object.
   default String name(DashRows sight, Ref ref) {
-    return title(sight, ref).orElse(ref.id());
+    return sight.object(ref).map(ClusterObject::name).orElse(ref.id());
   }
 
   /// Returns the object whose menu the row has, such as a task's service.

@@ -52,17 +52,10 @@ public final class RouteResource implements Resource {
             List.of(
                 Column.text("ROUTE", 12, 0, route -> Cell.of(place(route))),
                 Column.text("SERVICE", 8, 0, route -> Cell.of(route.service())),
-                Column.number(
-                    "TASKS", 5, 2, RouteResource::tasks, route -> (double) route.tasks().size()),
+                Column.number("TASKS", 5, 2, RouteResource::tasks, route -> route.tasks().size()),
                 Column.text("CERTIFICATE", 11, 0, route -> certificate(route, sight)),
-                Column.number(
-                    "REQ/S",
-                    6,
-                    0,
-                    route -> Cell.of(PortResource.rate(route.requestsPerSecond())),
-                    RouteInfo::requestsPerSecond),
-                Column.number(
-                    "ERR/S", 5, 0, RouteResource::errors, route -> route.errorsPerSecond()),
+                Column.amount("REQ/S", 6, 0, RouteInfo::requestsPerSecond, PortResource::rate),
+                Column.number("ERR/S", 5, 0, RouteResource::errors, RouteInfo::errorsPerSecond),
                 Column.number(
                     "P95",
                     7,
@@ -94,7 +87,7 @@ public final class RouteResource implements Resource {
 
   private static Cell errors(RouteInfo route) {
     return new Cell(
-        PortResource.rate(route.errorsPerSecond()),
+        PortResource.rate(route.errorsPerSecond()).text(),
         route.errorsPerSecond() > 0 ? Style.BAD : Style.PLAIN);
   }
 
@@ -143,12 +136,9 @@ public final class RouteResource implements Resource {
     if (!isServing(route)) {
       notes.addFirst(route.stateText());
     }
+    boolean isBad = route.refusesClients() || route.state().equals(RouteInfo.FAILING);
     return notes.isEmpty()
         ? Cell.dim(String.join(",", route.options()))
-        : new Cell(
-            String.join("; ", notes),
-            route.refusesClients() || route.state().equals(RouteInfo.FAILING)
-                ? Style.BAD
-                : Style.WARN);
+        : new Cell(String.join("; ", notes), isBad ? Style.BAD : Style.WARN);
   }
 }

@@ -54,7 +54,7 @@ public record Selection(
 
   /// Returns the names by which a command finds the targets.
   public List<String> names() {
-    return targets.stream().map(ref -> Resource.of(ref).name(sight, ref)).toList();
+    return targets.stream().map(ref -> Resource.nameOf(sight, ref)).toList();
   }
 
   /// Returns the names, separated by spaces.
@@ -73,6 +73,16 @@ public record Selection(
   /// Returns one command for each target, which ends with the target's name.
   List<String> each(String command) {
     return names().stream().map(name -> command + " " + name).toList();
+  }
+
+  /// Proposes one command that ends with the names of all targets.
+  ProposedAction together(String verb, List<String> effects, String command) {
+    return ProposedAction.plain(verb + " " + list(), effects, List.of(command + " " + list()));
+  }
+
+  /// Proposes the command once for each target.
+  ProposedAction oneByOne(String verb, List<String> effects, String command) {
+    return ProposedAction.plain(verb + " " + list(), effects, each(command));
   }
 
   /// Proposes a removal, which is confirmed by typing the first name.

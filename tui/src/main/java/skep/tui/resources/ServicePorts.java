@@ -125,33 +125,25 @@ public record ServicePorts(DashRows sight, String service) {
   /// The address of the row's route or port, else of the service's first one.
   public Optional<String> url(Ref row) {
     boolean isPort = row.kind() == Ref.Kind.PORT;
-    return routes().stream()
-        .filter(
-            route -> !isPort && (row.kind() != Ref.Kind.ROUTE || route.route().equals(row.id())))
-        .map(sight::url)
-        .findFirst()
-        .or(
-            () ->
-                ports().stream()
-                    .filter(port -> !isPort || Ref.of(port).equals(row))
-                    .flatMap(
-                        port ->
-                            host(port)
-                                .map(host -> "http://" + host + ":" + port.publishedPort())
-                                .stream())
-                    .findFirst());
+    var urls = new ArrayList<String>();
+    for (var route : routes()) {
+      if (!isPort && (row.kind() != Ref.Kind.ROUTE || route.route().equals(row.id()))) {
+        urls.add(sight.url(route));
+      }
+    }
+    for (var port : ports()) {
+      if (!isPort || Ref.of(port).equals(row)) {
+        host(port).ifPresent(host -> urls.add("http://" + host + ":" + port.publishedPort()));
+      }
+    }
+    return urls.stream().findFirst();
   }
 
   private Optional<String> host(IngressPort port) {
-    return port.hostIps().stream()
-        .filter(ip -> !PortConfig.isWildcard(ip))
+    var own = port.hostIps().stream().filter(ip -> !PortConfig.isWildcard(ip));
+    var ready = sight.nodes().stream().filter(NodeHealth::isReady);
+    return Stream.concat(own, ready.map(node -> node.node().status().addr()))
         .findFirst()
-        .or(
-            () ->
-                sight.nodes().stream()
-                    .filter(NodeHealth::isReady)
-                    .map(node -> node.node().status().addr())
-                    .findFirst())
         .map(ip -> ip.contains(":") ? "[" + ip + "]" : ip);
   }
 

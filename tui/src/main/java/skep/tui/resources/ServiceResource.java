@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.model.ClusterObject;
-import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.text.ShellWords;
 import skep.tui.cells.Style;
@@ -28,7 +28,6 @@ import skep.view.CauseText;
 import skep.view.SafeText;
 import skep.view.ScheduleText;
 import skep.view.ServiceHealth;
-import skep.view.TaskHealth;
 import skep.view.VolumeText;
 import skep.watch.SwarmUsage.LoadHistory;
 
@@ -126,12 +125,8 @@ public final class ServiceResource implements Resource {
 
   /// The project of a service, if it has one.
   public static Optional<Ref> project(DashRows sight, Ref service) {
-    return sight
-        .health()
-        .service(service.id())
-        .map(row -> row.service().stack())
-        .filter(stack -> !stack.isEmpty())
-        .map(Ref::stack);
+    var stack = sight.object(service).map(ClusterObject::stack);
+    return stack.filter(name -> !name.isEmpty()).map(Ref::stack);
   }
 
   public static Table<ServiceHealth> of(DashRows sight, List<ServiceHealth> rows) {
@@ -143,32 +138,15 @@ public final class ServiceResource implements Resource {
   }
 
   private static List<Column<ServiceHealth>> columns(DashRows sight) {
+    ToDoubleFunction<ServiceHealth> traffic = row -> ServiceFacts.traffic(sight, row).orElse(-1.0);
     return List.of(
         Column.text("NAME", 8, 0, row -> Cell.of(row.name())),
-        Column.number("READY", 5, 0, ServiceResource::replicas, row -> (double) row.running()),
+        Column.number("READY", 5, 0, ServiceResource::replicas, row -> row.running()),
         Column.text("STATE", 8, 0, row -> new Cell(row.word(), Style.of(row.tone()))),
         Column.text("IMAGE", 10, 2, row -> Cell.of(SharedCells.image(row))),
-        Column.number(
-            TRAFFIC,
-            7,
-            2,
-            row ->
-                ServiceFacts.traffic(sight, row)
-                    .map(rate -> Cell.of(Amounts.rate(rate) + "/s"))
-                    .orElse(Cell.dim("-")),
-            row -> ServiceFacts.traffic(sight, row).orElse(-1.0)),
-        Column.number(
-            "CPU",
-            4,
-            3,
-            row -> last(load(row, sight).cpu(), cpu -> Math.round(cpu) + "%"),
-            row -> newest(load(row, sight).cpu())),
-        Column.number(
-            "MEM",
-            5,
-            3,
-            row -> last(load(row, sight).memory(), bytes -> Amounts.bytes(bytes.longValue())),
-            row -> newest(load(row, sight).memory())),
+        Column.amount(TRAFFIC, 7, 2, traffic, rate -> Cell.of(Amounts.rate(rate) + "/s")),
+        Column.amount("CPU", 4, 3, row -> newest(load(row, sight).cpu()), SharedCells::cores),
+        Column.amount("MEM", 5, 3, row -> newest(load(row, sight).memory()), SharedCells::bytes),
         Column.text("LOAD", SAMPLES, 4, row -> Cell.dim(spark(load(row, sight).cpu()))),
         Column.text("MODE", 10, 5, row -> Cell.dim(mode(row))),
         Column.wide("PORTS/NOTE", 18, 1, row -> note(row, sight)));
@@ -179,11 +157,7 @@ public final class ServiceResource implements Resource {
   }
 
   private static double newest(List<Double> samples) {
-    return samples.isEmpty() ? 0 : samples.getLast();
-  }
-
-  private static Cell last(List<Double> samples, Function<Double, String> text) {
-    return samples.isEmpty() ? Cell.dim("-") : Cell.of(text.apply(samples.getLast()));
+    return samples.isEmpty() ? -1 : samples.getLast();
   }
 
   /// The last samples; a full column is a core, or the most that was used if that is more.
@@ -227,19 +201,17 @@ public final class ServiceResource implements Resource {
 
   @Override
   public void describe(DashRows sight, Ref ref, Describe text) {
-    sight.swarm().objects().service(ref.id()).ifPresent(it -> describe(sight, it, text));
+    sight.health().service(ref.id()).ifPresent(it -> describe(sight, it, text));
   }
 
-  private static void describe(DashRows sight, Service service, Describe text) {
-    var row = sight.health().service(service.id());
+  private static void describe(DashRows sight, ServiceHealth row, Describe text) {
+    var service = row.service();
     var spec = service.spec();
     var template = spec.taskTemplate();
     text.add("Name", spec.name());
     text.add("ID", service.id());
-    text.add(
-        "State",
-        row.map(known -> known.word() + " " + known.running() + "/" + known.desired()).orElse(""));
-    text.add("Reason", row.map(ServiceHealth::reason).orElse(""));
+    text.add("State", row.word() + " " + row.running() + "/" + row.desired());
+    text.add("Reason", row.reason());
     var mode = spec.mode();
     text.add("Mode", mode.word() + (mode.isReplicated() ? ", " + mode.replicas() : ""));
     text.add("Image", template.containerSpec().image());
@@ -248,15 +220,10 @@ public final class ServiceResource implements Resource {
         "Command",
         SecretText.command(
             Stream.concat(container.command().stream(), container.args().stream()).toList()));
-    text.add("Ports", row.map(ServiceHealth::ports).orElse(""));
+    text.add("Ports", row.ports());
     for (var mount : container.mounts()) {
-      text.add(
-          "Mount",
-          "%s at %s%s"
-              .formatted(
-                  (mount.type() + " " + mount.source()).strip(),
-                  mount.target(),
-                  mount.readOnly() ? ", read-only" : ""));
+      var source = (mount.type() + " " + mount.source()).strip();
+      text.add("Mount", source + " at " + mount.target() + (mount.readOnly() ? ", read-only" : ""));
     }
     container
         .env()
@@ -266,20 +233,14 @@ public final class ServiceResource implements Resource {
     }
     text.add("Constraints", String.join(", ", template.placement().constraints()));
     text.add("Max per node", Describe.positive(template.placement().maxReplicas()));
-    spec.updateConfig()
-        .ifPresent(
-            update ->
-                text.add(
-                    "Update",
-                    "%d at a time, %s, on failure %s"
-                        .formatted(update.parallelism(), update.order(), update.failureAction())));
+    for (var update : spec.updateConfig().stream().toList()) {
+      var pace = update.parallelism() + " at a time, " + update.order();
+      text.add("Update", pace + ", on failure " + update.failureAction());
+    }
     text.labels("Labels", spec.labels());
     text.add("Created", sight.age(service.createdAt()) + " ago");
     text.add("Changed", sight.age(service.updatedAt()) + " ago");
-    text.tasks(
-        sight.health().tasksOfService(service.id()).stream()
-            .filter(TaskHealth::isCurrent)
-            .toList());
+    text.tasks(sight.health().tasksOfService(service.id()));
   }
 
   @Override
@@ -294,13 +255,7 @@ public final class ServiceResource implements Resource {
   /// Presets a field with a part of the first service's spec.
   private static Function<Selection, String> current(Function<ServiceSpec, String> part) {
     return it ->
-        it.sight()
-            .swarm()
-            .objects()
-            .service(it.first().id())
-            .map(Service::spec)
-            .map(part)
-            .orElse("");
+        it.services().isEmpty() ? "" : part.apply(it.services().getFirst().service().spec());
   }
 
   private static boolean isReplicated(ServiceHealth row) {
@@ -342,17 +297,13 @@ public final class ServiceResource implements Resource {
   }
 
   private static ProposedAction stop(Selection chosen) {
-    return plain(
-        "stop " + chosen.list(),
-        List.of("all tasks stop; `start` brings back as many as there were"),
-        List.of("service stop --detach " + chosen.list()));
+    var effects = List.of("all tasks stop; `start` brings back as many as there were");
+    return chosen.together("stop", effects, "service stop --detach");
   }
 
   private static ProposedAction start(Selection chosen) {
-    return plain(
-        "start " + chosen.list(),
-        List.of("as many tasks start as there were before it was stopped"),
-        List.of("service start --detach " + chosen.list()));
+    var effects = List.of("as many tasks start as there were before it was stopped");
+    return chosen.together("start", effects, "service start --detach");
   }
 
   private static ProposedAction runOnce(Selection chosen) {
@@ -370,19 +321,13 @@ public final class ServiceResource implements Resource {
   }
 
   private static ProposedAction rollBack(Selection chosen) {
-    return plain(
-        "roll back " + chosen.list(),
-        chosen.services().stream()
-            .flatMap(row -> ServiceEffects.rollback(chosen, row).stream())
-            .toList(),
-        chosen.each("service rollback --detach"));
+    return chosen.oneByOne(
+        "roll back", ServiceEffects.rollBack(chosen), "service rollback --detach");
   }
 
   private static ProposedAction restart(Selection chosen) {
-    return plain(
-        "replace every task of " + chosen.list(),
-        ServiceEffects.replace(chosen, "one after the other, as its update settings say"),
-        chosen.each("service update --detach --force"));
+    var effects = ServiceEffects.replace(chosen, "one after the other, as its update settings say");
+    return chosen.oneByOne("replace every task of", effects, "service update --detach --force");
   }
 
   private static ProposedAction remove(Selection chosen) {

@@ -8,15 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.DoubleFunction;
-import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import skep.model.Task;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action.Inspect;
-import skep.tui.lists.Amounts;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
+import skep.tui.lists.SharedCells;
 import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
@@ -85,7 +83,7 @@ public final class TaskResource implements Resource {
         List.of(
             Column.text("NAME", 10, 0, (TaskHealth row) -> Cell.of(row.name()))
                 .sortedBy(TaskHealth.BY_NAME),
-            Column.text("NODE", 8, 0, row -> Cell.of(row.node().isEmpty() ? "-" : row.node())),
+            Column.text("NODE", 8, 0, TaskResource::node),
             Column.text("STATE", 9, 0, TaskResource::state),
             Column.wide("NOTE", 10, 2, TaskResource::note)),
         rows,
@@ -105,17 +103,13 @@ public final class TaskResource implements Resource {
     return List.of(
         Column.text("NAME", 10, 0, (TaskHealth row) -> nameCell(row, sight))
             .sortedBy(TaskHealth.BY_NAME),
-        Column.text("NODE", 8, 0, row -> Cell.of(row.node().isEmpty() ? "-" : row.node())),
+        Column.text("NODE", 8, 0, TaskResource::node),
         Column.text("STATE", 9, 0, TaskResource::state),
         Column.text("SINCE", 6, 1, (TaskHealth row) -> since(row, sight)).sortedBy(byAge),
-        usage("CPU", 4, 2, sight, TaskLoad::cpuPercent, TaskResource::percent),
-        usage("MEM", 5, 2, sight, TaskLoad::memoryBytes, TaskResource::bytes),
-        usage("NET", 6, 4, sight, TaskLoad::bytesPerSecond, TaskResource::bytes),
-        Column.text(
-            "IMAGE",
-            10,
-            3,
-            row -> Cell.dim(ServiceHealth.image(row.task().spec().containerSpec().image()))),
+        Column.amount("CPU", 4, 2, usage(sight, TaskLoad::cpuPercent), SharedCells::cores),
+        Column.amount("MEM", 5, 2, usage(sight, TaskLoad::memoryBytes), SharedCells::bytes),
+        Column.amount("NET", 6, 4, usage(sight, TaskLoad::bytesPerSecond), SharedCells::bytes),
+        Column.text("IMAGE", 10, 3, TaskResource::image),
         Column.wide("NOTE", 12, 1, TaskResource::note));
   }
 
@@ -127,7 +121,7 @@ public final class TaskResource implements Resource {
     return new Cell(row.name(), isFresh ? Style.STRONG : Style.PLAIN);
   }
 
-  private static Cell state(TaskHealth row) {
+  static Cell state(TaskHealth row) {
     return new Cell(
         row.mark() + " " + row.word(), row.isCurrent() ? Style.of(row.tone()) : Style.DIM);
   }
@@ -137,34 +131,17 @@ public final class TaskResource implements Resource {
     return Cell.dim(row.isLost() ? "" : sight.since(row.task().status().timestamp()));
   }
 
-  private static Column<TaskHealth> usage(
-      String title,
-      int width,
-      int rank,
-      DashRows sight,
-      ToDoubleFunction<TaskLoad> value,
-      DoubleFunction<Cell> cell) {
-    Function<TaskHealth, Optional<TaskLoad>> known =
-        row -> sight.swarm().usage().task(row.task().id());
-    return Column.number(
-        title,
-        width,
-        rank,
-        row ->
-            known
-                .apply(row)
-                .map(used -> cell.apply(value.applyAsDouble(used)))
-                .orElse(Cell.dim("-")),
-        row -> known.apply(row).map(value::applyAsDouble).orElse(0.0));
+  private static Cell image(TaskHealth row) {
+    return Cell.dim(ServiceHealth.image(row.task().spec().containerSpec().image()));
   }
 
-  /// Of one core: more than 100 is nothing wrong.
-  private static Cell percent(double value) {
-    return Cell.of(Math.round(value) + "%");
+  static Cell node(TaskHealth row) {
+    return Cell.of(row.node().isEmpty() ? "-" : row.node());
   }
 
-  private static Cell bytes(double count) {
-    return Cell.of(Amounts.bytes((long) count));
+  private static ToDoubleFunction<TaskHealth> usage(
+      DashRows sight, ToDoubleFunction<TaskLoad> part) {
+    return row -> sight.swarm().usage().task(row.task().id()).map(part::applyAsDouble).orElse(-1.0);
   }
 
   private static Cell note(TaskHealth row) {
@@ -200,13 +177,9 @@ public final class TaskResource implements Resource {
     text.add("Error", OomText.withError(task));
     text.add("Node", task.nodeId().map(sight.swarm().objects()::nodeName).orElse("none yet"));
     text.add("Image", task.spec().containerSpec().image());
-    task.status()
-        .containerStatus()
-        .ifPresent(
-            container -> {
-              text.add("Container", container.containerId());
-              text.add("Exit code", Describe.positive(container.exitCode()));
-            });
+    var container = task.status().containerStatus();
+    container.ifPresent(it -> text.add("Container", it.containerId()));
+    container.ifPresent(it -> text.add("Exit code", Describe.positive(it.exitCode())));
     text.add("Attempt", Describe.positive(task.attempt()));
     text.add("Created", sight.age(task.createdAt()) + " ago");
     var others =
@@ -232,10 +205,8 @@ public final class TaskResource implements Resource {
     return plain(
         "restart " + String.join(" ", rows.stream().map(TaskHealth::name).toList()),
         rows.stream()
-            .map(
-                row ->
-                    "%s%s stops, and a new task takes its place"
-                        .formatted(row.name(), row.node().isEmpty() ? "" : " on " + row.node()))
+            .map(row -> row.name() + (row.node().isEmpty() ? "" : " on " + row.node()))
+            .map(task -> task + " stops, and a new task takes its place")
             .toList(),
         List.of(
             "service restart --detach "

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import skep.model.ModelJson;
 import skep.model.VolumeInfo;
@@ -38,6 +39,9 @@ public final class VolumeResource implements Resource {
   @Override
   public List<MenuAction> menu() {
     var notLocal = refusal(it -> it.type() == VolumeType.LOCAL ? "" : "is " + it.type().wire());
+    Predicate<VolumeInfo> hasOld = it -> it.copies().stream().anyMatch(CopyInfo::isPrunable);
+    var used =
+        refusal(it -> it.services().isEmpty() ? "" : "in use by " + it.services().getFirst());
     return List.of(
         MenuAction.of('m', "move it to another node ...", it -> move(it.list(), it.typed()))
             .refusedBy(notLocal)
@@ -63,36 +67,18 @@ public final class VolumeResource implements Resource {
                 MenuField.of("node with the right copy", "\\w[\\w.-]*", "type the name of a node")
                     .completedAfter("volume home {} ")),
         MenuAction.of('p', "delete the copies set aside", VolumeResource::prune)
-            .refusedBy(
-                refusal(
-                    it ->
-                        it.copies().stream().anyMatch(CopyInfo::isPrunable)
-                            ? ""
-                            : "none to delete")),
-        MenuAction.of('r', "delete with its data", VolumeResource::remove)
-            .refusedBy(
-                refusal(
-                    it -> it.services().isEmpty() ? "" : "in use by " + it.services().getFirst())));
+            .refusedBy(refusal(it -> hasOld.test(it) ? "" : "none to delete")),
+        MenuAction.of('r', "delete with its data", VolumeResource::remove).refusedBy(used));
   }
 
   public static Table<VolumeInfo> of(DashRows rows) {
     var volumes = rows.swarm().data().volumes();
-    var columns =
-        new ArrayList<Column<VolumeInfo>>(
-            List.of(
-                Column.text("NAME", 8, 0, row -> Cell.of(row.name())),
-                Column.text("HOME", 6, 0, VolumeResource::home),
-                Column.number(
-                    "SIZE",
-                    6,
-                    1,
-                    row -> Cell.of(VolumeText.sizeBytes(row).map(Amounts::bytes).orElse("-")),
-                    row -> (double) VolumeText.sizeBytes(row).orElse(-1L)),
-                Column.text(
-                    "STATE",
-                    7,
-                    0,
-                    row -> new Cell(VolumeText.shownState(row), Style.of(VolumeText.tone(row))))));
+    var columns = new ArrayList<Column<VolumeInfo>>();
+    columns.add(Column.text("NAME", 8, 0, row -> Cell.of(row.name())));
+    columns.add(Column.text("HOME", 6, 0, VolumeResource::home));
+    ToDoubleFunction<VolumeInfo> size = row -> (double) VolumeText.sizeBytes(row).orElse(-1L);
+    columns.add(Column.number("SIZE", 6, 1, VolumeResource::size, size));
+    columns.add(Column.text("STATE", 7, 0, VolumeResource::state));
     if (volumes.stream().anyMatch(volume -> volume.standby().isPresent())) {
       columns.add(Column.text("STANDBY", 7, 0, row -> SharedCells.standby(row, rows)));
     }
@@ -102,6 +88,14 @@ public final class VolumeResource implements Resource {
     columns.add(Column.text("USED BY", 8, 2, row -> Cell.of(String.join(" ", row.services()))));
     columns.add(Column.wide("OTHER COPIES", 12, 1, VolumeResource::otherCopies));
     return Table.of(columns, volumes, row -> Ref.volume(row.name())).labelled(VolumeInfo::labels);
+  }
+
+  private static Cell size(VolumeInfo volume) {
+    return Cell.of(VolumeText.sizeBytes(volume).map(Amounts::bytes).orElse("-"));
+  }
+
+  private static Cell state(VolumeInfo volume) {
+    return new Cell(VolumeText.shownState(volume), Style.of(VolumeText.tone(volume)));
   }
 
   private static Cell home(VolumeInfo volume) {
@@ -161,17 +155,11 @@ public final class VolumeResource implements Resource {
 
   /// @param file empty for the repository of the volume's backup plan
   private static ProposedAction backUp(String name, String file) {
-    return plain(
-            "back up " + name,
-            List.of(
-                "its files are saved to "
-                    + (file.isEmpty() ? "its repository" : file + " on this machine"),
-                "its tasks may be frozen for a moment"),
-            List.of(
-                "volume backup "
-                    + quoted(name)
-                    + (file.isEmpty() ? "" : " " + ShellWords.quoted(file))))
-        .watched();
+    var where = file.isEmpty() ? "its repository" : file + " on this machine";
+    var effects =
+        List.of("its files are saved to " + where, "its tasks may be frozen for a moment");
+    var words = quoted(name) + (file.isEmpty() ? "" : " " + ShellWords.quoted(file));
+    return plain("back up " + name, effects, List.of("volume backup " + words)).watched();
   }
 
   private static ProposedAction chooseHome(Selection chosen) {
@@ -220,11 +208,8 @@ public final class VolumeResource implements Resource {
   private static List<String> effects(
       Selection chosen, String first, Predicate<CopyInfo> isAffected) {
     var copies = volume(chosen).map(VolumeInfo::copies).orElse(List.of());
-    return Stream.concat(
-            Stream.of(first),
-            copies.stream()
-                .filter(isAffected)
-                .map(copy -> VolumeText.copy(copy, chosen.sight().now())))
-        .toList();
+    var lines =
+        copies.stream().filter(isAffected).map(it -> VolumeText.copy(it, chosen.sight().now()));
+    return Stream.concat(Stream.of(first), lines).toList();
   }
 }
