@@ -109,7 +109,7 @@ final class LayersTest {
   @ParameterizedTest
   @CsvSource({
     "cluster.loop,        cluster.loop",
-    "tui..,               tui.. common client.. compose model.. text view.. watch..",
+    "tui..,               tui.. common client.. compose model.. spec text view.. watch..",
     "bootstrap..,         bootstrap.. outgoing text",
     "bootstrap.inventory, bootstrap.inventory outgoing text",
     "bootstrap.host,      bootstrap.host bootstrap.inventory outgoing text",

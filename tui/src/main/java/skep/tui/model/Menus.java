@@ -106,6 +106,17 @@ public final class Menus {
     return model.withPopup(new Popup.Ask(action, chosen.targets(), preset, ""));
   }
 
+  /// Opens the question for the text of a field, or says in the field what is wrong with the text.
+  static DashModel answered(DashModel model, Popup.Ask ask) {
+    var chosen = selection(model, ask.targets()).with(ask.field().line().text().strip());
+    try {
+      return Navigation.take(model, ask.action().step().apply(chosen));
+    } catch (IllegalArgumentException e) {
+      var complaint = String.valueOf(e.getMessage());
+      return model.withPopup(new Popup.Ask(ask.action(), ask.targets(), ask.field(), complaint));
+    }
+  }
+
   static DashModel refused(DashModel model, String reason) {
     return model.saying("not possible: " + reason, Style.BAD);
   }

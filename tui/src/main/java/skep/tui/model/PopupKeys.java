@@ -88,15 +88,7 @@ final class PopupKeys {
       case "Esc" -> DashStep.of(model.withPopup(Popup.NONE));
       case "Tab" -> CommandPrompt.tab(model, 1);
       case "Shift-Tab" -> CommandPrompt.tab(model, -1);
-      case "Enter" -> {
-        var chosen = Menus.selection(model, ask.targets()).with(line.text().strip());
-        var complaint = ask.asked().complaint().apply(chosen);
-        yield DashStep.of(
-            complaint.isEmpty()
-                ? Navigation.take(model, ask.action().step().apply(chosen))
-                : model.withPopup(
-                    new Popup.Ask(ask.action(), ask.targets(), ask.field(), complaint)));
-      }
+      case "Enter" -> DashStep.of(Menus.answered(model, ask));
       default ->
           DashStep.of(
               model.withPopup(ask.with(new Popup.Command(line.typed(key), List.of(), -1, -1))));

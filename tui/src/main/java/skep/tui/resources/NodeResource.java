@@ -1,5 +1,6 @@
 package skep.tui.resources;
 
+import static skep.tui.resources.MenuField.require;
 import static skep.tui.resources.ProposedAction.plain;
 
 import java.util.ArrayList;
@@ -74,17 +75,13 @@ public final class NodeResource implements Resource {
         MenuAction.of('w', "demote to worker", NodeResource::demote)
             .refusedIf(all(NodeRole.WORKER), "is a worker"),
         MenuAction.of('l', "add a label ...", NodeResource::label)
-            .asking(
-                MenuField.of("label key=value", "[^\\s=]+=\\S*", "type key=value")
-                    .completedAfter("node update {} --label-add ")),
+            .asking(MenuField.of("label key=value").completedAfter("node update {} --label-add ")),
         MenuAction.of('b', "reboot its host, and keep services running", NodeResource::reboot)
             .refusedBy(SwarmResource::refusalInDemo),
         MenuAction.of('x', "replace its host with a new one ...", NodeResource::replace)
             .when(Selection::isOne)
             .refusedBy(SwarmResource::refusalInDemo)
-            .asking(
-                MenuField.of("the new host, as USER@HOST", "[^\\s-]\\S*", "type one USER@HOST")
-                    .completedAfter("bootstrap add ")),
+            .asking(MenuField.of("the new host, as USER@HOST").completedAfter("bootstrap add ")),
         MenuAction.of('r', "remove from the swarm", NodeResource::remove));
   }
 
@@ -296,6 +293,7 @@ public final class NodeResource implements Resource {
   }
 
   private static ProposedAction label(Selection chosen) {
+    require(chosen.typed().matches("[^=].*"), "the key is missing; type key=value");
     return plain(
         "label " + chosen.list() + " with " + chosen.typed(),
         List.of("services with a constraint on it may move"),
@@ -313,10 +311,11 @@ public final class NodeResource implements Resource {
   }
 
   private static ProposedAction replace(Selection chosen) {
+    require(!chosen.typed().contains(" "), "one host takes its place; type one USER@HOST");
     return SwarmResource.planned(
         "replace %s with %s".formatted(chosen.list(), chosen.typed()),
         "the new host takes its role and labels, and %s leaves the swarm".formatted(chosen.list()),
-        "bootstrap replace %s %s".formatted(chosen.list(), ShellWords.quoted(chosen.typed())));
+        "bootstrap replace %s %s".formatted(chosen.list(), SwarmResource.hosts(chosen.typed())));
   }
 
   private static ProposedAction reboot(Selection chosen) {

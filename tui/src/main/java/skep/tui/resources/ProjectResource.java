@@ -1,5 +1,6 @@
 package skep.tui.resources;
 
+import static skep.tui.resources.MenuField.require;
 import static skep.tui.resources.ProposedAction.plain;
 
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ public final class ProjectResource implements Resource {
   public List<MenuAction> menu() {
     Predicate<Selection> isOneProject = it -> it.isOne() && hasProject(it);
     var files =
-        MenuField.of("compose files", ".+", "a file, please")
+        MenuField.of("compose files")
             .completedAfter("stack deploy -c ")
             .startingWith(it -> files(it.history(), it.first().id()));
     return List.of(
@@ -280,6 +281,7 @@ public final class ProjectResource implements Resource {
   }
 
   private static List<String> stacks(String verb, Selection chosen) {
+    require(!ShellWords.split(chosen.typed()).isEmpty(), "type a file, such as compose.yaml");
     return chosen.each("stack " + verb + " -c " + String.join(" -c ", chosen.typed().split(" +")));
   }
 

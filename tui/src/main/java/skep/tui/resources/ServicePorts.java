@@ -1,16 +1,20 @@
 package skep.tui.resources;
 
+import static skep.tui.resources.MenuField.require;
 import static skep.tui.resources.ProposedAction.plain;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import skep.client.IngressPort;
 import skep.client.RouteInfo;
 import skep.model.PortConfig;
+import skep.model.RouteLabels;
+import skep.model.ServiceSpec;
+import skep.spec.PortSpec;
+import skep.spec.RouteFlag;
 import skep.text.ShellWords;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.Ref;
@@ -18,89 +22,106 @@ import skep.view.NodeHealth;
 
 /// The ports and host names of one service, with the fields and proposals that change them.
 public record ServicePorts(DashRows sight, String service) {
-  /// The short form of a port, or a long form without a host name.
-  private static final Pattern PORT =
-      Pattern.compile("[\\d.:\\[\\]-]+(/\\w+)?|(?!(.*,)?host=).*=.*");
 
   public static ServicePorts of(Selection chosen) {
     return new ServicePorts(chosen.sight(), chosen.list());
   }
 
-  static MenuField portField() {
-    return MenuField.of(
-        "published port and the container's, such as 8080:80", "\\S+", "type one word");
-  }
-
-  static MenuField nameField() {
-    return MenuField.of(
-        "name and container port, such as example.com:80/https, or /http", "\\S+", "type one word");
-  }
-
   static MenuField withdrawalField() {
-    return MenuField.of("the container's port, or a host name", "\\S+", "type one word")
+    return MenuField.of("the container's port, or a host name")
         .completedAfter("service update {} --publish-rm ")
         .startingWith(it -> of(it).published(it.cursor().get()).stream().findFirst().orElse(""));
   }
 
   static MenuField forwardField() {
-    return MenuField.of(
-            "the container's port, or LOCAL:PORT", "(\\d{1,5}:)?\\d{1,5}", "type a port")
+    return MenuField.of("the container's port, or LOCAL:PORT")
         .startingWith(it -> of(it).targets().stream().findFirst().orElse(""));
   }
 
-  /// @param what a port or a route, as `--publish` takes it
-  ProposedAction publish(String what) {
+  /// Publishes a port, or a route, because `--publish-add` takes both.
+  static ProposedAction publishPort(Selection chosen) {
+    require(!chosen.typed().isEmpty(), "type what to publish");
+    if (RouteFlag.isRoute(chosen.typed())) {
+      return publishName(chosen);
+    }
+    var _ = PortSpec.parse(chosen.typed());
+    var effect = "the nodes accept connections at this port, and pass them to " + chosen.list();
+    return update(chosen, "publish %s for %s", List.of(effect), "--publish-add");
+  }
+
+  /// Publishes a route. For a bare name, the complaint has the whole text with the service's port;
+  /// the choice between HTTP and HTTPS stays with the user.
+  static ProposedAction publishName(Selection chosen) {
+    var typed = chosen.typed();
+    var name = typed.replaceAll("^https?://|/(https?)?$", "");
+    if (RouteFlag.isPlace(name)) {
+      var _ = RouteLabels.match(name);
+      var route = name + ":" + of(chosen).targets().stream().findFirst().orElse("PORT");
+      throw new IllegalArgumentException(
+          "add the container's port: type %1$s/https or %1$s/http".formatted(route));
+    }
+    if (!typed.matches("[a-zA-Z*][^=]*") && !RouteFlag.isRoute(typed)) {
+      return publishPort(chosen);
+    }
+    // Only the command reads a file of passwords, so a made-up line stands in for it.
+    var _ = RouteFlag.parse(typed, _ -> List.of("user:hash"));
     var effect =
-        PORT.matcher(what).matches()
-            ? "the nodes accept connections at this port, and pass them to " + service
-            : "the nodes pass requests for this name to %s; its DNS record must lead to them"
-                .formatted(service);
-    return update(
-        "publish %s for %s".formatted(what, service), List.of(effect), "--publish-add", what);
+        "the nodes pass requests for this name to %s; its DNS record must lead to them"
+            .formatted(chosen.list());
+    return update(chosen, "publish %s for %s", List.of(effect), "--publish-add");
   }
 
-  /// The command withdraws all ports that lead to the container's port.
-  ProposedAction withdraw(String what) {
-    var effects = new ArrayList<String>();
-    for (var port : ports()) {
-      if (List.of(target(port), port.targetPort() + "/" + port.protocol()).contains(what)) {
-        effects.add("nobody answers port %s any more".formatted(Ref.of(port).id()));
-      }
-    }
-    for (var route : routes()) {
-      if (route.route().equals(what)) {
-        effects.add("nobody answers %s any more".formatted(sight.url(route)));
-      }
-    }
-    if (effects.isEmpty()) {
-      effects.add(
-          "%s publishes nothing for %s, as far as this screen knows".formatted(service, what));
-    }
-    return update("withdraw %s from %s".formatted(what, service), effects, "--publish-rm", what);
+  /// The command withdraws a route's label, or all ports that lead to the container's port.
+  static ProposedAction withdraw(Selection chosen) {
+    var typed = chosen.typed();
+    var known = of(chosen).published(Optional.empty());
+    var effects =
+        chosen.services().stream()
+            .flatMap(row -> of(chosen).withdrawn(row.service().spec(), typed))
+            .map(it -> "nobody answers " + it + " any more")
+            .toList();
+    var fix = known.contains(typed) ? "edit the service" : "type " + String.join(" or ", known);
+    require(
+        !effects.isEmpty(), "it has no container port or own route %s; %s".formatted(typed, fix));
+    return update(chosen, "withdraw %s from %s", effects, "--publish-rm");
   }
 
-  ProposedAction forward(String port) {
+  private Stream<String> withdrawn(ServiceSpec spec, String typed) {
+    if (RouteFlag.isPlace(typed)) {
+      var url = routes().stream().filter(it -> it.route().equals(typed)).map(sight::url).findAny();
+      boolean isOwn = spec.labels().containsKey(RouteFlag.label(typed));
+      return isOwn ? Stream.of(url.orElse(typed)) : Stream.empty();
+    }
+    var asked =
+        PortSpec.parse(typed).stream().map(it -> it.target() + it.protocol() + it.mode()).toList();
+    return spec.endpointSpec().ports().stream()
+        .filter(it -> asked.contains(it.targetPort() + it.protocol() + it.publishMode()))
+        .map(it -> it.publishedPort() == 0 ? "its port" : "port " + it.published());
+  }
+
+  static ProposedAction forward(Selection chosen) {
+    var pairs = new ArrayList<String>();
+    for (var word : chosen.typed().split(" +")) {
+      var ports = (word.contains(":") ? word : "0:" + word).replaceFirst("/tcp$", "").split(":", 2);
+      pairs.add(PortSpec.number(ports[0], 0) + ":" + PortSpec.number(ports[1], 1));
+    }
     return plain(
-        "forward port %s of %s".formatted(port, service),
+        "forward port %s of %s".formatted(chosen.typed(), chosen.list()),
         List.of("a port of 127.0.0.1 on this machine leads to it, until you end that"),
-        List.of("forward %s %s".formatted(service, port.contains(":") ? port : "0:" + port)));
+        List.of("forward " + chosen.list() + " " + String.join(" ", pairs)));
   }
 
-  private ProposedAction update(String title, List<String> effects, String flag, String value) {
-    var command =
-        "service update --detach %s %s %s"
-            .formatted(flag, ShellWords.quoted(value), ShellWords.quoted(service));
-    return plain(title, effects, List.of(command));
+  /// @param title a format that takes the typed text and the service
+  private static ProposedAction update(
+      Selection chosen, String title, List<String> effects, String flag) {
+    var command = "service update --detach " + flag + " " + ShellWords.quoted(chosen.typed());
+    return plain(title.formatted(chosen.typed(), chosen.list()), effects, chosen.each(command));
   }
 
   /// What can be withdrawn, with that of the given row first.
   List<String> published(Optional<Ref> row) {
-    var chosen =
-        row.flatMap(
-            ref ->
-                ref.kind() == Ref.Kind.ROUTE
-                    ? Optional.of(ref.id())
-                    : sight.port(ref.id()).map(ServicePorts::target));
+    var route = row.filter(ref -> ref.kind() == Ref.Kind.ROUTE).map(Ref::id);
+    var chosen = route.or(() -> row.map(Ref::id).flatMap(sight::port).map(ServicePorts::target));
     return Stream.of(
             chosen.stream(),
             ports().stream().map(ServicePorts::target),

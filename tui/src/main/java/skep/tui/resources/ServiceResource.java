@@ -1,5 +1,6 @@
 package skep.tui.resources;
 
+import static skep.tui.resources.MenuField.require;
 import static skep.tui.resources.ProposedAction.plain;
 
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.model.ClusterObject;
 import skep.model.ServiceSpec;
+import skep.text.ImageName;
 import skep.text.ShellWords;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action.Inspect;
@@ -61,17 +63,17 @@ public final class ServiceResource implements Resource {
         MenuAction.of('s', "scale ...", ServiceResource::scale)
             .refusedBy(ServiceResource::refusalOfGlobal)
             .asking(
-                MenuField.of("replicas", "\\d{1,6}", "a number, please")
+                MenuField.of("replicas")
                     .startingWith(current(spec -> String.valueOf(spec.mode().replicas())))),
         MenuAction.of('i', "change the image ...", ServiceResource::setImage)
             .asking(
-                MenuField.of("image", "\\S+", "type an image")
+                MenuField.of("image")
                     .completedAfter("service update {} --image ")
                     .startingWith(current(spec -> spec.taskTemplate().containerSpec().image()))),
         rollBackAction(),
         restartAction(),
         MenuAction.of('v', "set a variable ...", ServiceResource::setVariable)
-            .asking(MenuField.of("NAME=value (not for secrets)", "[^\\s=]+=.*", "type NAME=value")),
+            .asking(MenuField.of("NAME=value (not for secrets)")),
         MenuAction.of('p', "stop", ServiceResource::stop)
             .when(any(row -> row.desired() > 0 && isReplicated(row)))
             .refusedBy(ServiceResource::refusalOfGlobal),
@@ -80,19 +82,17 @@ public final class ServiceResource implements Resource {
             .refusedBy(ServiceResource::refusalOfGlobal),
         MenuAction.of('c', "run a command in a new task ...", ServiceResource::runOnce)
             .when(Selection::isOne)
-            .asking(MenuField.of("command", ".+", "type a command")),
+            .asking(MenuField.of("command")),
         MenuAction.of('n', "run the job now", ServiceResource::runJob)
             .when(ServiceResource::areJobs),
-        MenuAction.of('l', "publish a port ...", it -> ServicePorts.of(it).publish(it.typed()))
+        MenuAction.of('l', "publish a port ...", ServicePorts::publishPort)
             .when(ServiceResource::canListen)
-            .asking(ServicePorts.portField()),
-        MenuAction.of('h', "publish a host name ...", it -> ServicePorts.of(it).publish(it.typed()))
+            .asking(MenuField.of("published port and the container's, such as 8080:80")),
+        MenuAction.of('h', "publish a host name ...", ServicePorts::publishName)
             .when(ServiceResource::canListen)
-            .asking(ServicePorts.nameField()),
-        MenuAction.of(
-                'w',
-                "withdraw a port or a host name ...",
-                it -> ServicePorts.of(it).withdraw(it.typed()))
+            .asking(
+                MenuField.of("name and container port, such as example.com:80/https, or /http")),
+        MenuAction.of('w', "withdraw a port or a host name ...", ServicePorts::withdraw)
             .when(it -> it.isOne() && !ServicePorts.of(it).published(Optional.empty()).isEmpty())
             .asking(ServicePorts.withdrawalField()),
         forwardAction(),
@@ -115,10 +115,7 @@ public final class ServiceResource implements Resource {
   }
 
   public static MenuAction forwardAction() {
-    return MenuAction.of(
-            'd',
-            "forward a port to this machine ...",
-            it -> ServicePorts.of(it).forward(it.typed()))
+    return MenuAction.of('d', "forward a port to this machine ...", ServicePorts::forward)
         .when(ServiceResource::canListen)
         .asking(ServicePorts.forwardField());
   }
@@ -275,6 +272,7 @@ public final class ServiceResource implements Resource {
   }
 
   private static ProposedAction scale(Selection chosen) {
+    require(chosen.typed().matches("\\d{1,9}"), "not a number of replicas; type one such as 3");
     var pairs = chosen.names().stream().map(name -> name + "=" + chosen.typed()).toList();
     return plain(
         "scale " + chosen.list() + " to " + chosen.typed(),
@@ -283,6 +281,7 @@ public final class ServiceResource implements Resource {
   }
 
   private static ProposedAction setImage(Selection chosen) {
+    require(ImageName.isValid(chosen.typed()), "not an image; type NAME[:TAG], NAME in lower case");
     return plain(
         "update " + chosen.list(),
         ServiceEffects.replace(chosen, "with image " + chosen.typed()),
@@ -290,6 +289,7 @@ public final class ServiceResource implements Resource {
   }
 
   private static ProposedAction setVariable(Selection chosen) {
+    require(chosen.typed().matches("[^\\s=]+(=.*)?"), "not a variable; type NAME=value");
     return plain(
         "update " + chosen.list(),
         ServiceEffects.replace(chosen, "with " + chosen.typed()),
@@ -307,6 +307,7 @@ public final class ServiceResource implements Resource {
   }
 
   private static ProposedAction runOnce(Selection chosen) {
+    require(!ShellWords.split(chosen.typed()).isEmpty(), "type a command");
     return plain(
         "run a command as " + chosen.list(),
         List.of("a new task with its image, settings and data runs it once"),

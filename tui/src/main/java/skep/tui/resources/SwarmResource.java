@@ -1,15 +1,24 @@
 package skep.tui.resources;
 
+import static skep.tui.resources.MenuField.require;
 import static skep.tui.resources.ProposedAction.plain;
+import static skep.tui.resources.ServicePorts.publishName;
+import static skep.tui.resources.ServicePorts.publishPort;
 
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
+import skep.spec.PortSpec;
 import skep.text.ShellWords;
 import skep.tui.lists.Ref;
 
 /// The actions on the swarm itself. They add rows to a list, so each view chooses its own, and
 /// offers them whatever its cursor is on.
 public final class SwarmResource {
+  /// This is the grammar of `skep bootstrap`, whose parser is in a module that this one cannot use.
+  private static final Pattern HOST =
+      Pattern.compile(
+          "(?:ssh://)?(?!-)(?:\\S+@)?(?!-)(?:\\[[\\w:.%-]+]|[^@:\\[\\]]+)(?::(\\d+))?/?");
+
   private SwarmResource() {}
 
   public static MenuAction bootstrap() {
@@ -30,9 +39,9 @@ public final class SwarmResource {
 
   public static List<MenuAction> publish() {
     return List.of(
-        MenuAction.of('l', "publish a port of a service ...", SwarmResource::publishFor)
+        MenuAction.of('l', "publish a port of a service ...", it -> publishPort(named(it)))
             .asking(serviceField("service and ports, such as web 8080:80")),
-        MenuAction.of('h', "publish a host name for a service ...", SwarmResource::publishFor)
+        MenuAction.of('h', "publish a host name for a service ...", it -> publishName(named(it)))
             .asking(serviceField("service and name, such as web example.com:80/https")));
   }
 
@@ -54,21 +63,11 @@ public final class SwarmResource {
   }
 
   private static MenuField hostsField() {
-    return MenuField.of(
-            "hosts, as USER@HOST ...",
-            "[^\\s-]\\S*( +[^\\s-]\\S*)*",
-            "type USER@HOST for each host")
-        .completedAfter("bootstrap add ");
+    return MenuField.of("hosts, as USER@HOST ...").completedAfter("bootstrap add ");
   }
 
   private static MenuField serviceField(String question) {
-    return MenuField.of(question, "\\w\\S* +\\S+", "type a service, a space, and what to publish")
-        .completedAfter("service update ");
-  }
-
-  private static ProposedAction publishFor(Selection chosen) {
-    var words = chosen.typed().split(" +", 2);
-    return new ServicePorts(chosen.sight(), words[0]).publish(words[1]);
+    return MenuField.of(question).completedAfter("service update ");
   }
 
   private static String refusalOfDeploy(Selection chosen) {
@@ -88,7 +87,7 @@ public final class SwarmResource {
     return planned(
         "make a swarm of " + chosen.typed(),
         "installs skep on these hosts, and joins them",
-        "bootstrap apply " + words(chosen.typed()));
+        "bootstrap apply " + hosts(chosen.typed()));
   }
 
   /// @param role `worker` or `manager`
@@ -96,10 +95,31 @@ public final class SwarmResource {
     return planned(
         "add " + hosts,
         "installs skep on these hosts, and joins them as " + role + "s",
-        "bootstrap add --role %s %s".formatted(role, words(hosts)));
+        "bootstrap add --role %s %s".formatted(role, hosts(hosts)));
   }
 
-  private static String words(String typed) {
-    return String.join(" ", Stream.of(typed.split(" +")).map(ShellWords::quoted).toList());
+  /// Selects the service that the first typed word names: in full, without its project, or by id.
+  private static Selection named(Selection chosen) {
+    var words = chosen.typed().split(" +", 2);
+    require(words.length == 2, "type a service, a space, and what to publish");
+    var all = chosen.sight().swarm().objects().services().values();
+    var exact = all.stream().filter(it -> it.name().equals(words[0])).toList();
+    var inProject = chosen.projects().inDirectory().orElse("") + "_" + words[0];
+    var others =
+        all.stream().filter(it -> it.name().equals(inProject) || it.id().startsWith(words[0]));
+    var found = exact.isEmpty() ? others.toList() : exact;
+    require(found.size() == 1, "no service is named " + words[0] + "; Tab completes the names");
+    return chosen.with(List.of(Ref.service(found.getFirst().id()))).with(words[1]);
+  }
+
+  /// Checks the typed hosts, and quotes them for a command.
+  static String hosts(String typed) {
+    var words = List.of(typed.split(" +"));
+    for (var word : words) {
+      var host = HOST.matcher(word);
+      require(host.matches(), "'%s' is not a host; type USER@HOST[:PORT]".formatted(word));
+      var _ = PortSpec.number(host.group(1) == null ? "22" : host.group(1), 0);
+    }
+    return String.join(" ", words.stream().map(ShellWords::quoted).toList());
   }
 }

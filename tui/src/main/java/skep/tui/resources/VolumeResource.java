@@ -1,5 +1,6 @@
 package skep.tui.resources;
 
+import static skep.tui.resources.MenuField.require;
 import static skep.tui.resources.ProposedAction.plain;
 
 import java.util.ArrayList;
@@ -43,19 +44,13 @@ public final class VolumeResource implements Resource {
     var used =
         refusal(it -> it.services().isEmpty() ? "" : "in use by " + it.services().getFirst());
     return List.of(
-        MenuAction.of('m', "move it to another node ...", it -> move(it.list(), it.typed()))
+        MenuAction.of('m', "move it to another node ...", it -> move(it.list(), node(it)))
             .refusedBy(notLocal)
-            .asking(
-                MenuField.of(
-                        "node (empty: skep chooses)", "(\\w[\\w.-]*)?", "type the name of a node")
-                    .completedAfter("volume mv {} ")),
+            .asking(MenuField.of("node (empty: skep chooses)").completedAfter("volume mv {} ")),
         MenuAction.of('b', "back it up ...", it -> backUp(it.list(), it.typed()))
             .refusedBy(notLocal)
             .asking(
-                MenuField.of(
-                        "tar file to write (empty: to its repository)",
-                        "(?!-).*",
-                        "type the name of a file")
+                MenuField.of("tar file to write (empty: to its repository)")
                     .completedAfter("volume backup {} ")),
         MenuAction.of('s', "continue from its standby copy", VolumeResource::promote)
             .refusedBy(refusal(it -> it.standby().isEmpty() ? "has none" : ""))
@@ -63,9 +58,7 @@ public final class VolumeResource implements Resource {
                 refusal(it -> StandbyText.isPromotable(it) ? "" : "only when its home is lost")),
         MenuAction.of('h', "choose its home ...", VolumeResource::chooseHome)
             .refusedBy(notLocal)
-            .asking(
-                MenuField.of("node with the right copy", "\\w[\\w.-]*", "type the name of a node")
-                    .completedAfter("volume home {} ")),
+            .asking(MenuField.of("node with the right copy").completedAfter("volume home {} ")),
         MenuAction.of('p', "delete the copies set aside", VolumeResource::prune)
             .refusedBy(refusal(it -> hasOld.test(it) ? "" : "none to delete")),
         MenuAction.of('r', "delete with its data", VolumeResource::remove).refusedBy(used));
@@ -137,6 +130,16 @@ public final class VolumeResource implements Resource {
     return chosen.sight().swarm().data().volume(chosen.first().id());
   }
 
+  /// Returns the typed node. Like the commands, it takes a name or the start of an id.
+  private static String node(Selection chosen) {
+    var typed = chosen.typed();
+    var nodes = chosen.sight().swarm().objects().nodes().values();
+    require(
+        nodes.stream().anyMatch(it -> it.names().contains(typed) || it.id().startsWith(typed)),
+        "there is no node %s; Tab completes the names".formatted(typed));
+    return typed.isEmpty() ? "" : ShellWords.quoted(typed);
+  }
+
   private static Function<Selection, String> refusal(Function<VolumeInfo, String> reason) {
     return it ->
         it.isOne() ? volume(it).map(reason).orElse("no longer exists") : "one volume at a time";
@@ -155,6 +158,7 @@ public final class VolumeResource implements Resource {
 
   /// @param file empty for the repository of the volume's backup plan
   private static ProposedAction backUp(String name, String file) {
+    require(!file.startsWith("-"), "not the name of a file; type one such as data.tar");
     var where = file.isEmpty() ? "its repository" : file + " on this machine";
     var effects =
         List.of("its files are saved to " + where, "its tasks may be frozen for a moment");
@@ -163,11 +167,12 @@ public final class VolumeResource implements Resource {
   }
 
   private static ProposedAction chooseHome(Selection chosen) {
+    require(!chosen.typed().isEmpty(), "type the name of a node; Tab completes it");
     var name = chosen.list();
     return new ProposedAction(
         "make %s the home of %s".formatted(chosen.typed(), name),
         effects(chosen, "tasks continue from its copy; the others are set aside", _ -> true),
-        List.of("volume home %s %s".formatted(quoted(name), chosen.typed())),
+        List.of("volume home %s %s".formatted(quoted(name), node(chosen))),
         name);
   }
 

@@ -121,7 +121,8 @@ final class Popups {
     var lines = new ArrayList<Line>();
     lines.add(Line.of(ask.asked().question() + ":", Style.HEADING));
     lines.add(Line.EMPTY);
-    lines.add(Line.of(complaint, Style.BAD));
+    var rows = complaint.isEmpty() ? List.of("") : TablePane.wrapped(complaint, area.width() - 6);
+    rows.forEach(row -> lines.add(Line.of(row, Style.BAD)));
     var title = ask.action().label().replace(" ...", "");
     var inner = box(frame, area, title, lines);
     Prompts.typed(
