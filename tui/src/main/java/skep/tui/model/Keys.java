@@ -3,7 +3,6 @@ package skep.tui.model;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import skep.text.ShellWords;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.keys.Key;
@@ -45,12 +44,13 @@ final class Keys {
   static DashStep act(DashModel model, Action action) {
     return switch (action) {
       case Action.Move move -> DashStep.of(Movement.moved(model, move));
-      case Action.Go go when go == Action.Go.OPEN && model.here().view() == View.CONTEXTS ->
+      case Action.Go.OPEN ->
           Panes.chosen(model.sight(), model.here())
-              .map(row -> CommandRuns.run(model, List.of("use " + ShellWords.quoted(row.id()))))
+              .map(row -> Navigation.open(model, row))
               .orElse(DashStep.of(model));
       case Action.Go go -> DashStep.of(navigate(model, go));
-      case Action.Inspect inspect -> Navigation.inspect(model, inspect);
+      case Action.Inspect inspect ->
+          Navigation.inspect(model, Panes.chosen(model.sight(), model.here()), inspect);
       case Action.Time time -> DashStep.of(TimeKeys.act(model, time));
       case Action.ListAct act -> list(model, act);
       case Action.Log _ -> DashStep.of(model.saying("this key is for an open log", Style.DIM));
@@ -61,7 +61,7 @@ final class Keys {
   private static DashModel navigate(DashModel model, Action.Go action) {
     var trail = model.trail();
     return switch (action) {
-      case OPEN -> Navigation.open(model);
+      case OPEN -> model; // It can make calls, so `act` handles it.
       case BACK -> back(model);
       case HISTORY_BACK -> model.withTrail(trail.back());
       case HISTORY_FORWARD -> model.withTrail(trail.forward());

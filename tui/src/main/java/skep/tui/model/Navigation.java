@@ -1,6 +1,8 @@
 package skep.tui.model;
 
 import java.util.List;
+import java.util.Optional;
+import skep.text.ShellWords;
 import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.lists.DashRows;
@@ -15,25 +17,20 @@ import skep.tui.resources.ResourcePage;
 final class Navigation {
   private Navigation() {}
 
-  /// Enter: cluster, then node or service, then its tasks, then one task.
-  static DashModel open(DashModel model) {
-    var sight = model.sight();
-    var chosen = Panes.chosen(sight, model.here());
-    var release = chosen.filter(ref -> ref.kind() == Ref.Kind.REVISION);
-    var project = model.here().project().filter(it -> sight.rights().toChange(it).isEmpty());
-    if (release.isPresent() && project.isPresent() && DashUpdate.isWritable(model)) {
-      return RowKeys.rollBack(model, project.get(), release.get().id());
+  /// Handles Enter on a row.
+  static DashStep open(DashModel model, Ref row) {
+    var project = model.here().project();
+    if (row.kind() == Ref.Kind.REVISION
+        && project.isPresent()
+        && new WorkingKeys(model, project).has(Action.Do.ROLL_BACK)) {
+      return DashStep.of(RowKeys.rollBack(model, project.get(), row.id()));
     }
-    if (chosen.isEmpty()) {
-      return model;
-    }
-    var row = chosen.get();
-    if (row.kind() == Ref.Kind.VIEW) {
-      return down(model, Place.of(View.valueOf(row.id())));
-    }
-    return TimeKeys.open(model, row)
-        .or(() -> Resource.of(row).open(sight, row).map(step -> take(model, step)))
-        .orElse(model);
+    var next = Resource.of(row).open(model.sight(), row).map(step -> take(model, step));
+    return switch (row.kind()) {
+      case CONTEXT -> CommandRuns.run(model, List.of("use " + ShellWords.quoted(row.id())));
+      case VIEW -> DashStep.of(down(model, Place.of(View.valueOf(row.id()))));
+      default -> DashStep.of(TimeKeys.open(model, row).or(() -> next).orElse(model));
+    };
   }
 
   /// Takes the step that a resource has named for a row or an action.
@@ -52,9 +49,9 @@ final class Navigation {
     };
   }
 
-  static DashStep inspect(DashModel model, Action.Inspect action) {
+  static DashStep inspect(DashModel model, Optional<Ref> cursor, Action.Inspect action) {
     var sight = model.sight();
-    var chosen = Panes.chosen(sight, model.here()).or(() -> model.here().about());
+    var chosen = cursor.or(() -> model.here().about());
     var logsThen = chosen.flatMap(row -> LogUpdate.openedAt(model, row, action));
     if (logsThen.isPresent()) {
       return DashStep.of(logsThen.get());

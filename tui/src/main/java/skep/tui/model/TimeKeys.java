@@ -119,6 +119,14 @@ public final class TimeKeys {
     };
   }
 
+  /// Whether there is an earlier incident or change to go to.
+  static boolean hasEarlier(DashModel model) {
+    var here = model.time().at().orElse(model.now().truncatedTo(ChronoUnit.MINUTES));
+    var all = TimelineTable.moments(model.sight(), subject(model));
+    return model.time().data().isSupported()
+        && all.stream().anyMatch(it -> it.since().isBefore(here));
+  }
+
   /// Enter on a row of the time line, and in the past.
   static Optional<DashModel> open(DashModel model, Ref ref) {
     if (ref.kind() == Ref.Kind.MOMENT) {
@@ -126,7 +134,7 @@ public final class TimeKeys {
       return Optional.of(
           then.time().isPast() ? then : model.saying("its minute has not ended yet", Style.DIM));
     }
-    if (!model.time().isPast() || ref.kind() == Ref.Kind.VIEW) {
+    if (!model.time().isPast()) {
       return Optional.empty();
     }
     var view =

@@ -29,7 +29,7 @@ public final class ChangeResource implements Resource {
 
   @Override
   public List<Inspect> keys() {
-    return List.of(Inspect.DESCRIBE, Inspect.LOGS);
+    return List.of(Inspect.DESCRIBE);
   }
 
   public static Table<HistoryEntry> of(DashRows rows) {

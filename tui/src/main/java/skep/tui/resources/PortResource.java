@@ -31,7 +31,7 @@ public final class PortResource implements Resource {
 
   @Override
   public List<Inspect> keys() {
-    return List.of(Inspect.LOGS, Inspect.WHY);
+    return List.of(Inspect.WHY);
   }
 
   public static Table<IngressPort> ports(DashRows sight) {

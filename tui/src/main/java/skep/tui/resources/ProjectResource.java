@@ -34,7 +34,7 @@ public final class ProjectResource implements Resource {
 
   @Override
   public List<Inspect> keys() {
-    return List.of(Inspect.DESCRIBE, Inspect.LOGS, Inspect.WHY);
+    return List.of(Inspect.DESCRIBE, Inspect.WHY);
   }
 
   @Override

@@ -31,7 +31,7 @@ public final class ReleaseResource implements Resource {
 
   @Override
   public List<Inspect> keys() {
-    return List.of(Inspect.DESCRIBE, Inspect.LOGS);
+    return List.of(Inspect.DESCRIBE);
   }
 
   public static Table<RevisionInfo> of(DashRows rows, Ref stack) {

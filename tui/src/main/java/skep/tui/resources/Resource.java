@@ -76,7 +76,8 @@ public interface Resource {
         : Optional.empty();
   }
 
-  /// Lists which of the keys for describe, logs, shell and why work on this kind.
+  /// Lists which of the keys for describe, shell and why work on this kind. A row has logs if its
+  /// [#subject] is a service or a project.
   default List<Inspect> keys() {
     return List.of();
   }

@@ -39,7 +39,7 @@ public final class RouteResource implements Resource {
 
   @Override
   public List<Inspect> keys() {
-    return List.of(Inspect.LOGS, Inspect.WHY);
+    return List.of(Inspect.WHY);
   }
 
   @Override

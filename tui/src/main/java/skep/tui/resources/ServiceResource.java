@@ -54,7 +54,7 @@ public final class ServiceResource implements Resource {
 
   @Override
   public List<Inspect> keys() {
-    return List.of(Inspect.DESCRIBE, Inspect.LOGS, Inspect.SHELL, Inspect.WHY);
+    return List.of(Inspect.DESCRIBE, Inspect.SHELL, Inspect.WHY);
   }
 
   @Override

@@ -49,7 +49,7 @@ public final class TaskResource implements Resource {
 
   @Override
   public List<Inspect> keys() {
-    return List.of(Inspect.DESCRIBE, Inspect.LOGS, Inspect.SHELL, Inspect.WHY);
+    return List.of(Inspect.DESCRIBE, Inspect.SHELL, Inspect.WHY);
   }
 
   /// @param isAll also tasks that others have taken the place of

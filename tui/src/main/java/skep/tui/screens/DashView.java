@@ -56,7 +56,7 @@ public final class DashView {
       LogScreen.preview(frame, content.below(content.height() - logRows), model);
     }
     tour.ifPresent(line -> tourLine(frame, line, content.bottom()));
-    Footer.draw(frame, whole, model, sight);
+    Footer.draw(frame, whole, model);
     Popups.draw(frame, content, model);
     return frame;
   }

@@ -227,7 +227,7 @@ final class Popups {
     boolean canChange = model.sight().rights().canChange();
     lines.add(Line.EMPTY);
     lines.add(Line.of("In this view", Style.HEADING));
-    for (var action : Footer.actions(model)) {
+    for (var action : KeyHints.actions(model)) {
       lines.add(help(model.keys().allKeys(action), action.help()));
     }
     model.keys().commands().forEach((key, command) -> lines.add(help(key.name(), command)));

@@ -1,0 +1,95 @@
+package skep.tui.model;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import skep.tui.keys.Action;
+import skep.tui.lists.Ref;
+import skep.tui.model.DashUpdate.DashStep;
+import skep.tui.resources.Resource;
+import skep.view.TaskHealth;
+import skep.watch.SwarmView.DaemonConnection;
+
+/// Says which keys of the footer would do more than refuse. Where that is cheap, it tries the key,
+/// which has no effect because updates are pure.
+///
+/// @param row what the cursor is on, which is costly to find in a long list
+public record WorkingKeys(DashModel model, Optional<Ref> row) {
+  public boolean has(Action action) {
+    var here = model.here();
+    boolean hasSwarm = !model.swarm().objects().isEmpty();
+    return switch (action) {
+      case Action.Go.OPEN -> row.filter(it -> leadsOn(Navigation.open(model, it))).isPresent();
+      case Action.Go.BACK -> !model.trail().isTop();
+      case Action.Go.VIEWS -> here.view() != View.VIEWS;
+      case Action.Move.PANE -> hasSwarm && here.view().panes().size() > 1;
+      case Action.ListAct.FILTER ->
+          row.isPresent() || here.pane() == Pane.TEXT || !here.list().filter().isAll();
+      case Action.Time.PREVIOUS -> hasSwarm && TimeKeys.hasEarlier(model);
+      case Action.Time.NOW -> true;
+      case Action.Time time -> hasSwarm && leadsOn(DashStep.of(TimeKeys.act(model, time)));
+      case Action.Inspect inspect -> inspects(inspect);
+      case Action.Do.ACTIONS ->
+          Menus.open(model).popup() instanceof Popup.Menu menu
+              && menu.items().stream().anyMatch(this::isPossibleChange);
+      case Action.Do.ROLL_BACK ->
+          here.list().marks().isEmpty()
+              && project().filter(it -> canChange(List.of(it))).isPresent();
+      case Action.Do.REPAIR ->
+          Panes.troubleAt(model.sight(), here).stream()
+              .flatMap(it -> it.repair().steps().stream())
+              .anyMatch(step -> RepairKeys.refusal(model, step).isEmpty());
+      case Action.Do.COPY_URL -> withOne(it -> RowKeys.copyUrl(model, it));
+      case Action.Do.FORWARD -> withOne(it -> DashStep.of(RowKeys.forward(model, it)));
+      default -> true;
+    };
+  }
+
+  /// Whether the digits of the overview start the ways out of a lost quorum.
+  public boolean canRecover() {
+    return !RecoveryAdvice.of(model.swarm(), model.settings()).isEmpty()
+        && !model.settings().isReadOnly()
+        && model.sight().rights().toAdminister().isEmpty();
+  }
+
+  private boolean inspects(Action.Inspect action) {
+    var sight = model.sight();
+    var step = Navigation.inspect(model, row, action);
+    var shown = step.model().here().about();
+    boolean isLive = model.swarm().connection() instanceof DaemonConnection.Live;
+    return leadsOn(step)
+        && switch (action) {
+          case LOGS -> isLive && shown.map(sight.rights()::toRead).orElse("").isEmpty();
+          case SHELL -> isLive && row.filter(this::hasContainer).isPresent();
+          default -> shown.filter(it -> Resource.of(it).keys().contains(action)).isPresent();
+        };
+  }
+
+  private boolean hasContainer(Ref ref) {
+    var health = model.sight().health();
+    return health.task(ref.id()).filter(TaskHealth::hasRunningContainer).isPresent()
+        || health.tasksOfService(ref.id()).stream().anyMatch(TaskHealth::hasRunningContainer);
+  }
+
+  private Optional<Ref> project() {
+    return row.filter(it -> it.kind() == Ref.Kind.STACK).or(model.here()::project);
+  }
+
+  private boolean isPossibleChange(Popup.Menu.Item item) {
+    return item.refusal().isEmpty()
+        && (item.targets().contains(Ref.SWARM) || canChange(item.targets()));
+  }
+
+  private boolean canChange(List<Ref> targets) {
+    return Menus.selection(model, targets).refusal().isEmpty();
+  }
+
+  private boolean withOne(Function<Ref, DashStep> key) {
+    return model.here().list().marks().isEmpty() && row.map(key).filter(this::leadsOn).isPresent();
+  }
+
+  /// Whether the step does more than say something.
+  private boolean leadsOn(DashStep step) {
+    return !step.calls().isEmpty() || !step.model().withEcho(model.echo()).equals(model);
+  }
+}
