@@ -49,7 +49,7 @@ final class DashboardStoryTest extends WholeStory {
   @Override
   void publish(String service, int port, int target) {
     select("3", service);
-    choose("l", "publish a port").type(port + ":" + target).answer("Enter");
+    choose("l", "listen: publish a port").type(port + ":" + target).answer("Enter");
     confirm("service update");
     screen.press("5").shows(LONG, port + "/tcp +" + service);
   }

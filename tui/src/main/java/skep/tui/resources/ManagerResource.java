@@ -37,7 +37,7 @@ public final class ManagerResource implements Resource {
   @Override
   public List<MenuAction> menu() {
     return List.of(
-        MenuAction.of('t', "make it the leader", ManagerResource::lead)
+        MenuAction.of('t', "transfer the leadership to it", ManagerResource::lead)
             .refusedIf(ManagerResource::leads, "is the leader"));
   }
 

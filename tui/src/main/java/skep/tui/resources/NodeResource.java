@@ -78,7 +78,7 @@ public final class NodeResource implements Resource {
             .asking(MenuField.of("label key=value").completedAfter("node update {} --label-add ")),
         MenuAction.of('b', "reboot its host, and keep services running", NodeResource::reboot)
             .refusedBy(SwarmResource::refusalInDemo),
-        MenuAction.of('x', "replace its host with a new one ...", NodeResource::replace)
+        MenuAction.of('x', "exchange its host for a new one ...", NodeResource::replace)
             .when(Selection::isOne)
             .refusedBy(SwarmResource::refusalInDemo)
             .asking(MenuField.of("the new host, as USER@HOST").completedAfter("bootstrap add ")),

@@ -49,13 +49,14 @@ public final class ProjectResource implements Resource {
             .when(Selection::isOne)
             .refusedOnlyBy(it -> it.sight().rights().toRead(it.first())),
         rollBackAction(),
-        MenuAction.of('f', "restart its services", ProjectResource::restart)
+        MenuAction.of('f', "force a restart of its services", ProjectResource::restart)
             .when(it -> it.isOne() && !restartable(it).isEmpty()),
         MenuAction.of('m', "turn maintenance on", ProjectResource::maintenanceOn)
             .when(it -> it.isOne() && !routes(it).isEmpty() && maintenances(it).isEmpty()),
         MenuAction.of('m', "turn maintenance off", ProjectResource::maintenanceOff)
             .when(it -> it.isOne() && !maintenances(it).isEmpty()),
-        MenuAction.of('c', "back up its volumes now", ProjectResource::backUp).when(isOneProject),
+        MenuAction.of('c', "create a backup of its volumes now", ProjectResource::backUp)
+            .when(isOneProject),
         MenuAction.of('v', "list its variables", it -> ResourcePage.VARIABLES.of(it.first()))
             .when(isOneProject)
             .refusedOnlyBy(it -> it.sight().rights().toChange(it.first())),

@@ -85,7 +85,7 @@ public final class ServiceResource implements Resource {
             .asking(MenuField.of("command")),
         MenuAction.of('n', "run the job now", ServiceResource::runJob)
             .when(ServiceResource::areJobs),
-        MenuAction.of('l', "publish a port ...", ServicePorts::publishPort)
+        MenuAction.of('l', "listen: publish a port ...", ServicePorts::publishPort)
             .when(ServiceResource::canListen)
             .asking(MenuField.of("published port and the container's, such as 8080:80")),
         MenuAction.of('h', "publish a host name ...", ServicePorts::publishName)
@@ -111,7 +111,7 @@ public final class ServiceResource implements Resource {
   }
 
   public static MenuAction restartAction() {
-    return MenuAction.of('f', "replace every task (update --force)", ServiceResource::restart);
+    return MenuAction.of('f', "force an update: replace every task", ServiceResource::restart);
   }
 
   public static MenuAction forwardAction() {

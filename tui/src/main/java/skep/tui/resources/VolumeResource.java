@@ -59,9 +59,10 @@ public final class VolumeResource implements Resource {
         MenuAction.of('h', "choose its home ...", VolumeResource::chooseHome)
             .refusedBy(notLocal)
             .asking(MenuField.of("node with the right copy").completedAfter("volume home {} ")),
-        MenuAction.of('p', "delete the copies set aside", VolumeResource::prune)
+        MenuAction.of('p', "prune: delete the copies set aside", VolumeResource::prune)
             .refusedBy(refusal(it -> hasOld.test(it) ? "" : "none to delete")),
-        MenuAction.of('r', "delete with its data", VolumeResource::remove).refusedBy(used));
+        MenuAction.of('r', "remove it, and delete its data", VolumeResource::remove)
+            .refusedBy(used));
   }
 
   public static Table<VolumeInfo> of(DashRows rows) {
