@@ -265,7 +265,8 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
     var nakack = new NAKACK2();
     nakack.useMcastXmit(false);
     var gms = new GMS();
-    gms.setJoinTimeout(config.peers().isEmpty() ? LONE_JOIN_LIMIT_MS : JOIN_LIMIT_MS);
+    boolean isAlone = config.peers().keySet().stream().allMatch(config.self()::equals);
+    gms.setJoinTimeout(isAlone ? LONE_JOIN_LIMIT_MS : JOIN_LIMIT_MS);
     // JGroups stops before the attempt with this number.
     gms.setMaxJoinAttempts(JOIN_ATTEMPTS + 1);
     gms.printLocalAddress(false);
