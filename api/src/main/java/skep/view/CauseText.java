@@ -44,6 +44,9 @@ public final class CauseText {
               && StartTimeout.hasData(task.task().spec());
       return error + (isKept ? "; left running because it has data" : "");
     }
+    if (task.isInterrupted() && task.cause() == CauseKind.MAYBE_POWER_CUT) {
+      return "its host or Docker probably restarted (exit 255)";
+    }
     int failures = task.task().attempt() + (task.isFailed() ? 1 : 0);
     if (task.cause() == CauseKind.OUT_OF_MEMORY) {
       return OomText.cause(task.task()) + (failures > 1 ? ", %d times".formatted(failures) : "");

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import skep.model.ComposeLabels;
 import skep.model.Node;
 import skep.model.RolloutState.Held;
@@ -401,7 +402,17 @@ public record ServiceHealth(
                 Optional.of(current)
                     .filter(row -> row.task().attempt() > 0 && !row.isLost())
                     .filter(row -> row.task().containerState() == row.task().state())
-                    .filter(_ -> slot.size() < 2 || !hasEndedWithHost(slot.get(1))));
+                    .filter(
+                        _ ->
+                            lastEnded(slot)
+                                .noneMatch(row -> row.isInterrupted() || hasEndedWithHost(row))));
+  }
+
+  /// The task that the current one replaces. It need not be the newest of the others, because an
+  /// old task outlives the new ones of a failed start-first update.
+  private static Stream<TaskHealth> lastEnded(List<TaskHealth> slot) {
+    var byEnd = Comparator.comparing((TaskHealth row) -> row.task().status().timestamp());
+    return slot.stream().skip(1).max(byEnd).stream();
   }
 
   /// Whether `next` replaces a task that failed by itself. The task between an old failure and
@@ -425,7 +436,7 @@ public record ServiceHealth(
     if (current.attempt() == 0 && slot.size() <= 2) {
       return Optional.empty(); // nearly all slots: there may be thousands
     }
-    if (slot.size() > 1 && slot.get(1).isInterrupted()) {
+    if (lastEnded(slot).anyMatch(TaskHealth::isInterrupted)) {
       return Optional.empty();
     }
     var failed =

@@ -124,6 +124,14 @@ final class FaultySwarm {
     return this;
   }
 
+  /// The oldest task has outlived its successors, as after a failed start-first update.
+  FaultySwarm oldestEndedLast() {
+    var all = new ArrayList<>(tasks);
+    all.set(1, all.get(1).withStatus(all.get(1).status().withTimestamp(NOW.plusSeconds(1))));
+    tasks = all;
+    return this;
+  }
+
   /// The running task has not started yet, and no failure precedes it directly.
   FaultySwarm starting() {
     var all = new ArrayList<>(tasks);

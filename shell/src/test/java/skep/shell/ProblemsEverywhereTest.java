@@ -29,6 +29,7 @@ import skep.shell.prompt.StatusLine;
 import skep.tui.cells.Area.Size;
 import skep.tui.keys.Key;
 import skep.tui.keys.KeyMap;
+import skep.tui.lists.Repairs;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
 import skep.tui.model.DashUpdate;
@@ -467,6 +468,27 @@ final class ProblemsEverywhereTest {
   void tasks_that_run_again_after_a_restart_of_their_host_have_no_problem() {
     assertHealthy(new FaultySwarm().restartedAfter(EXIT_255));
     assertHealthy(new FaultySwarm().restartedAfter(TaskHealth.INTERRUPTED));
+  }
+
+  @Test
+  void the_crashes_of_a_failed_update_are_not_blamed_for_a_later_restart_of_the_host() {
+    assertHealthy(new FaultySwarm().restartedAfter(EXIT_255, EXIT_1).oldestEndedLast());
+  }
+
+  @Test
+  void a_task_that_ended_with_its_host_has_no_error_to_fix() {
+    for (var error : List.of(EXIT_255, TaskHealth.INTERRUPTED)) {
+      var model = dashboard(new FaultySwarm().task(TaskState.FAILED, error).view());
+
+      assertThat(model.sight().problemList())
+          .singleElement()
+          .satisfies(
+              problem -> {
+                assertThat(problem.cause()).contains("host", "restart");
+                assertThat(Repairs.of(model.sight(), problem).advice())
+                    .contains("restart of its host");
+              });
+    }
   }
 
   @Test

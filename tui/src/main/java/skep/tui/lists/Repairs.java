@@ -18,6 +18,7 @@ import skep.view.NodeHealth;
 import skep.view.Problem;
 import skep.view.ProblemStep;
 import skep.view.ServiceHealth;
+import skep.view.TaskHealth;
 
 /// Decides what can be done about a problem. It looks only at the present state, so a step that was
 /// taken, here or elsewhere, is gone from the list.
@@ -72,7 +73,14 @@ public final class Repairs {
   private String advice() {
     var name = problem.name();
     return switch (problem.kind()) {
-      case SERVICE_FAILING, UPDATE_PAUSED -> "fix the error that it logs, and deploy again";
+      case SERVICE_FAILING, UPDATE_PAUSED ->
+          rows.health()
+                  .service(problem.id())
+                  .flatMap(ServiceHealth::trouble)
+                  .filter(TaskHealth::isInterrupted)
+                  .isPresent()
+              ? "after a restart of its host or of Docker, it only has to start again"
+              : "fix the error that it logs, and deploy again";
       case SERVICE_PENDING ->
           rows.health().service(problem.id()).filter(ServiceHealth::isHeld).isPresent()
               ? "`skep service why` lists the copies of its data"
