@@ -90,6 +90,7 @@ final class SampleStack implements AutoCloseable {
           image: shop/web:1.4
           ports: ["127.0.0.1:%d:80"]
           configs: [{source: site, target: /etc/nginx/conf.d/site.conf}]
+          healthcheck: {test: [CMD, curl, -f, localhost]}
           deploy:
             replicas: 5
             labels: {%s}

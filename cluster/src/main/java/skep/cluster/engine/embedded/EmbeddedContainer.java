@@ -54,17 +54,17 @@ record EmbeddedContainer(
       }
     }
     int pid = phase == Phase.RUNNING ? Math.toIntExact(ProcessHandle.current().pid()) : 0;
-    boolean isFailing =
-        phase == Phase.RUNNING
-            && task.spec().containerSpec().healthcheck().stream()
-                .anyMatch(
-                    check -> !check.test().isEmpty() && check.test().getLast().equals("false"));
+    var spec = task.spec().containerSpec();
+    var check = spec.healthcheck().map(it -> it.test()).orElse(List.of());
+    boolean isChecked = phase == Phase.RUNNING && check.size() > 1;
+    boolean isFailing = isChecked && check.getLast().equals("false");
+    var otherwise = isChecked && spec.image().contains("crash") ? Health.STARTING : Health.NONE;
     return TaskContainer.created(id, task.id())
         .withOwner(
             new LogOwner(
                 task.id(), task.name(), task.serviceId(), task.serviceName(), task.stack(), false))
         .withPhase(phase)
-        .withHealth(isFailing ? Health.UNHEALTHY : Health.NONE)
+        .withHealth(isFailing ? Health.UNHEALTHY : otherwise)
         .withFailedCheck(isFailing ? "health check exited with 1" : "")
         .withPid(pid)
         .withExitCode(exitCode)

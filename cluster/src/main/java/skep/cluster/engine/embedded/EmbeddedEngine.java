@@ -66,7 +66,8 @@ import skep.model.Task;
 /// An engine without Docker: each task is a small HTTP server on a free port of 127.0.0.1 that
 /// answers with its name. An image whose name contains `missing` or `nosuch` cannot be pulled; one
 /// with `crash` exits with code 1 after a second, and `hello-world` with code 0. A health check
-/// whose last word is `false` fails; others are ignored. All containers end with the process.
+/// whose last word is `false` fails, and that of a crashing image never passes; others are ignored.
+/// All containers end with the process.
 ///
 /// Tests extend it with containers whose behaviour they script.
 @SuppressWarnings("this-escape") // Its volumes do not call it while it is constructed.

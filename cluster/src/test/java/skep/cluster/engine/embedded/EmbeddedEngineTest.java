@@ -6,6 +6,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -72,6 +73,21 @@ class EmbeddedEngineTest implements TaskStreamsContract {
   @Override
   public List<String> copying() {
     return List.of("cat");
+  }
+
+  @Test
+  void a_crashing_image_never_passes_its_health_check() {
+    var spec =
+        ModelJson.read(
+            ContainerSpec.class,
+            "{\"Image\":\"crash\",\"Healthcheck\":{\"Test\":[\"CMD\",\"true\"]}}");
+    var standing = new EmbeddedEngine.Timing(InstantSource.system(), (_, _) -> {});
+    try (var own = new EmbeddedEngine("host1", "0.1", new ConcurrentHashMap<>(), standing)) {
+      var id = own.create(EngineContract.task("t1", spec), TaskNetworks.NONE).join().containerId();
+      own.start(id).join();
+
+      assertThat(own.inspect(id).join().awaitsHealth()).isTrue();
+    }
   }
 
   @Test
