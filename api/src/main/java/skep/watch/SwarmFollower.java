@@ -149,23 +149,25 @@ final class SwarmFollower implements AutoCloseable {
     heartbeats = 0;
     ApiAnswer swarm;
     SwarmObjects objects;
+    Observation observation;
     try {
       var pendingSwarm = client.begin("/swarm");
       var pendingObjects = beginObjects(client);
+      var pendingObservation = beginObservation();
       swarm = pendingSwarm.get();
+      observation = pendingObservation.get();
       objects = pendingObjects.apply(revision(swarm).orElse(Long.MAX_VALUE));
     } catch (ApiException e) {
       if (e.kind().filter("NOT_A_MANAGER"::equals).isEmpty()) {
         throw e;
       }
       withheld = ApiException.reason(e);
-      report(observe());
+      report(beginObservation().get());
       return;
     }
     var cluster = ModelJson.read(Cluster.class, swarm.body());
     var named =
         objects.with(new ObjectChange(objects.revision(), cluster.updatedAt(), false, cluster, ""));
-    var observation = observe();
     // The objects come first, so that a new status never stands above old rows.
     driver.report(new SwarmNews.Loaded(named));
     report(observation);
@@ -177,7 +179,7 @@ final class SwarmFollower implements AutoCloseable {
   /// Reports the daemon's status, unless the objects do not fit it.
   private boolean observeIfCurrent() throws InterruptedException {
     long before = changes.map(open -> open.revision).orElse(0L);
-    var observation = observe();
+    var observation = beginObservation().get();
     if (changes.filter(open -> !open.fits(observation, before)).isPresent()) {
       return false;
     }
@@ -188,24 +190,26 @@ final class SwarmFollower implements AutoCloseable {
   /// @param epoch empty from versions before 0.8.0
   private record Observation(SwarmNews.Observed news, Optional<String> epoch) {}
 
-  private Observation observe() {
+  private Supplier<Observation> beginObservation() {
     long begun = System.nanoTime();
     var own = client.begin("/skep/status");
     var ports = client.begin("/skep/ingress");
     var routes = client.begin("/skep/routes");
     var networks = client.begin("/skep/networks/problems");
-    var response = own.get();
-    var status = ModelJson.read(SwarmStatus.class, response.body());
-    var latency = Duration.ofNanos(System.nanoTime() - begun);
-    var via = status.source().isEmpty() ? "this node" : status.source();
-    return new Observation(
-        new SwarmNews.Observed(
-            status,
-            ofLeader(IngressPort.class, ports, status),
-            ofLeader(RouteInfo.class, routes, status),
-            ofLeader(NetworkProblem.class, networks, status),
-            new DaemonConnection.Live(via, latency, withheld)),
-        response.header(EPOCH));
+    return () -> {
+      var response = own.get();
+      var status = ModelJson.read(SwarmStatus.class, response.body());
+      var latency = Duration.ofNanos(System.nanoTime() - begun);
+      var via = status.source().isEmpty() ? "this node" : status.source();
+      return new Observation(
+          new SwarmNews.Observed(
+              status,
+              ofLeader(IngressPort.class, ports, status),
+              ofLeader(RouteInfo.class, routes, status),
+              ofLeader(NetworkProblem.class, networks, status),
+              new DaemonConnection.Live(via, latency, withheld)),
+          response.header(EPOCH));
+    };
   }
 
   private void report(Observation observation) throws InterruptedException {

@@ -92,7 +92,8 @@ public final class SwarmWatch implements AutoCloseable {
         news.drainTo(batch, AT_ONCE);
         view = view.after(batch, Instant.now());
         listener.accept(view);
-        Thread.sleep(PACE);
+        // The first status follows the first objects at once, and completes the first screen.
+        Thread.sleep(view.status().isPresent() ? PACE : Duration.ZERO);
       }
     } catch (InterruptedException _) {
       // closed

@@ -17,7 +17,7 @@ import skep.text.Value;
 
 /// An open way to one manager's daemon.
 ///
-/// @param isMultiplexed whether all connections share one SSH channel
+/// @param isMultiplexed whether connections cost no SSH channel each, so that many may be open
 /// @param isOfUser whether it leads to the users' socket
 /// @param resource closing it ends all connections
 record DaemonChannel(

@@ -34,8 +34,11 @@ public record DaemonLink(
     if (endpoint.socket().isEmpty()) {
       return this;
     }
+    // The socket may be forwarded from a distant host, so its requests are sent together too.
     var guarded =
-        client.withDialer(socket -> () -> dial(socket)).withConnectTimeout(CONNECT_TIMEOUT);
+        client
+            .withDialer(socket -> new DaemonChannel(() -> dial(socket), true, false, () -> {}))
+            .withConnectTimeout(CONNECT_TIMEOUT);
     return new DaemonLink(endpoint, guarded, pin, remote);
   }
 

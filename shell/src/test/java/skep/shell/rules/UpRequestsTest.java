@@ -110,9 +110,9 @@ final class UpRequestsTest {
         });
   }
 
-  /// The events are followed from the third round on, when the first picture is complete.
+  /// The events are followed from the second round on, when the first picture is complete.
   @Test
-  void the_dashboard_has_its_objects_and_status_after_two_round_trips() throws Exception {
+  void the_dashboard_has_its_objects_and_status_after_one_round_trip() throws Exception {
     var trips = new RoundTrips(swarm.socket(1));
     var shown = new CompletableFuture<Void>();
     try (var watch =
@@ -129,9 +129,8 @@ final class UpRequestsTest {
     }
 
     var rounds = trips.toString().lines().toList();
-    assertThat(rounds).contains("1 GET /swarm", "1 GET /tasks", "2 GET /skep/status");
-    assertThat(rounds.subList(0, rounds.indexOf("2 GET /skep/networks/problems")))
-        .allMatch(line -> line.matches("[12] .*"));
+    assertThat(rounds).contains("1 GET /swarm", "1 GET /tasks", "1 GET /skep/status");
+    assertThat(rounds).contains("1 GET /skep/routes", "1 GET /skep/networks/problems");
   }
 
   @Test
