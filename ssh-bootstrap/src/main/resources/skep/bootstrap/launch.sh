@@ -233,16 +233,26 @@ __keeper)
     -XX:+DisplayVMOutputToStderr -Xlog:disable --enable-native-access=ALL-UNNAMED -cp "$jar" skep.Main "$@"
   ;;
 demo)
-  # The demo runs five daemons in one process.
+  # The demo runs five daemons in one process, usually once and so without an AOT cache. Loading
+  # 10,000 classes takes most of its start. So they are not verified, and cause no full collections.
+  # Without its property, Jetty would start JMX to learn the size of a reference.
   exec "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx512m -XX:+ExitOnOutOfMemoryError \
+    -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:MetaspaceSize=128m \
+    -XX:-UsePerfData -Dorg.eclipse.jetty.util.referencesPerCacheLine=16 \
     --enable-native-access=ALL-UNNAMED -cp "$jar" skep.Main "$@"
   ;;
+esac
+
+case ${1-} in
+--context) verb="${3-} ${4-}" ;;
+--context=*) verb="${2-} ${3-}" ;;
+*) verb="${1-} ${2-}" ;;
 esac
 
 memory=
 collector=-XX:+UseSerialGC
 compiler=-XX:TieredStopAtLevel=1
-case ${1-} in
+case ${verb%% *} in
 # It encrypts what it uploads, and only C2 does that fast.
 bootstrap) compiler= ;;
 # It must not fill the cache that it removes.
@@ -266,21 +276,16 @@ case "${1--f} ${2-} ${3-}" in
 "node ls " | "node ls -q") training=nodes ;;
 --context* | --require-quorum* | --help* | "-h "* | "--version "* | "-v "*) training= ;;
 -* | "repl "*) training=shell ;;
-"dash "* | "top "*) training=dash ;;
 "daemon "*) training=daemon ;;
 *) training= ;;
 esac
+case $verb in "dash "* | "top "*) training=dash ;; esac
 # A command calls most methods too seldom for compiling to pay.
 case $training:$compiler in
 shell:* | dash:* | *:) ;;
 *) compiler="$compiler -XX:CompileThresholdScaling=10" ;;
 esac
 # These carry bulk data, often over SSH.
-case ${1-} in
---context) verb="${3-} ${4-}" ;;
---context=*) verb="${2-} ${3-}" ;;
-*) verb="${1-} ${2-}" ;;
-esac
 case $verb in
 "cp "* | "exec "* | "forward "* | "image push" | "run "* | "service exec" | "up "*) compiler=$fast_ciphers ;;
 # It runs the scheduler thousands of times.
@@ -291,7 +296,7 @@ esac
 # code for a constructor that is called once.
 if [ -z "$options" ]; then
   options="$collector $compiler -XX:-UsePerfData -Djdk.reflect.useNativeAccessorOnly=true"
-  if [ "$training" = dash ]; then options="$options -XX:+UseCompactObjectHeaders"; fi
+  if [ "$training" = dash ]; then options="$options -XX:+UseCompactObjectHeaders $in_place"; fi
   if [ -e /proc/self ]; then
     options="$options -Djava.nio.channels.spi.SelectorProvider=sun.nio.ch.EPollSelectorProvider"
     # Without a locale, as under cron or in CI, the JVM could open only paths in ASCII.
