@@ -16,13 +16,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import skep.base.Failures;
 import skep.client.ApiException;
+import skep.client.SwarmStatus;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.UserDirectories;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.Service;
+import skep.model.Task;
 import skep.project.origin.OriginList;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
@@ -82,6 +89,7 @@ public final class DashCommand {
               + (terminal.isEmpty() ? "not set" : terminal),
           "set TERM to what your terminal is, such as xterm-256color");
     }
+    Thread.ofPlatform().daemon().start(DashCommand::preload);
     try (var device = SharedTerminal.open(environment)) {
       if (device.isDumb()) {
         throw new IOException("the input is not one");
@@ -91,6 +99,14 @@ public final class DashCommand {
       throw UserError.usage(
           "the dashboard needs a terminal: " + Failures.message(e),
           "in scripts, use commands: `skep node ls`, `skep service ls`");
+    }
+  }
+
+  /// Initializes the classes that the first rows need, on another core while the terminal opens.
+  private static void preload() {
+    var _ = Commands.table();
+    for (var type : List.of(SwarmStatus.class, Node.class, Service.class, Task.class)) {
+      var _ = ModelJson.readList(type, "[]".getBytes(UTF_8));
     }
   }
 
@@ -148,26 +164,19 @@ public final class DashCommand {
             .filter(it -> it.now().equals(program))
             .orElseGet(() -> new CurrentContext(program, InterruptiblePacer::new));
     var environment = context.console().environment();
-    var notices = new ArrayList<String>();
-    program.demo().ifPresent(running -> notices.add(running.greeting()));
-    var commands = new DashboardCommands(swarm, context.console());
-    notices.addAll(commands.readStartupFile());
-    var setup =
-        new Dashboard.Setup(
-            commands,
-            keys(environment, notices),
-            isReadOnly,
-            isPlain || !Terminals.isUnicode(environment),
-            notices,
-            at);
-    if (shell.isEmpty() && !swarm.current().isLocal()) {
-      // A login may ask for a password, which it cannot do once the screen is taken.
-      context.warn("connecting to " + swarm.current().name() + " ...");
-      var _ = swarm.current().connect();
-    }
     try (var _ = swarm.noteTo(silent(context.console()));
         var screen = new DashScreen(device, environment)) {
-      return Dashboard.run(setup, screen);
+      if (shell.isEmpty() && program.endpoint().socket().isEmpty()) {
+        Supplier<Console> questions =
+            () -> screen.pause() ? context.console() : silent(context.console());
+        program.link().remote().beginLogin(questions, screen::resume);
+      }
+      var commands = new DashboardCommands(swarm, context.console());
+      var notices = new ArrayList<>(commands.readStartupFile());
+      var keys = keys(environment, notices);
+      boolean isAscii = isPlain || !Terminals.isUnicode(environment);
+      return Dashboard.run(
+          new Dashboard.Setup(commands, keys, isReadOnly, isAscii, notices, at), screen);
     }
   }
 
@@ -190,21 +199,23 @@ public final class DashCommand {
     }
   }
 
-  /// Shows the dashboard briefly without a terminal, for [Program.Training].
-  static void train(CommandContext context) throws IOException {
+  /// Shows the dashboard without a terminal until `isDone`, for [Program.Training].
+  static void train(CommandContext context, BooleanSupplier isDone) throws IOException {
     var keys = new PipedOutputStream();
     try (var terminal = SharedTerminal.unseen(new PipedInputStream(keys));
         var timer = Executors.newSingleThreadScheduledExecutor()) {
       // Ctrl-C twice leaves every view.
-      var _ = timer.scheduleAtFixedRate(() -> pressCtrlC(keys), 2000, 100, TimeUnit.MILLISECONDS);
-      open(context, terminal, false, true);
+      var _ = timer.scheduleAtFixedRate(() -> pressCtrlC(keys, isDone), 1, 1, TimeUnit.SECONDS);
+      open(context, terminal, terminal.isDumb(), true);
     }
   }
 
-  private static void pressCtrlC(OutputStream keys) {
+  private static void pressCtrlC(OutputStream keys, BooleanSupplier isDue) {
     try {
-      keys.write(3);
-      keys.flush();
+      if (isDue.getAsBoolean()) {
+        keys.write(3);
+        keys.flush();
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

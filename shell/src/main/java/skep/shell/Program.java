@@ -2,6 +2,7 @@ package skep.shell;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -16,9 +17,11 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import skep.base.Directories;
 import skep.base.Failures;
@@ -325,7 +328,7 @@ public final class Program {
       var directory = Files.createTempDirectory(Path.of("/tmp"), "skep-training-");
       var socket = directory.resolve("s");
       var project = directory.resolve("compose.yaml");
-      try (var _ = new TrainingDaemon(socket)) {
+      try (var daemon = new TrainingDaemon(socket)) {
         var silence = new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
         var environment =
             Map.of(
@@ -342,7 +345,11 @@ public final class Program {
         var console = new Console(silence, silence, false, environment, Keyboard.NOBODY);
         var faces = new Program(console, DaemonEndpoint.local(socket), version);
         if (kind.equals("dash")) {
-          DashCommand.train(faces.context(console, new SystemPacer()));
+          var distant = overKeptLogin(faces, socket);
+          distant.run(List.of(kind));
+          // A time limit would end the run of a busy machine before it has drawn a row.
+          DashCommand.train(
+              distant.context(console, new SystemPacer()), () -> daemon.statusRequests.get() > 4);
           return Exit.OK.code();
         }
         faces.run(NODES);
@@ -352,11 +359,7 @@ public final class Program {
         if (kind.isEmpty()) {
           Files.writeString(project, PROJECT);
           IN_PROJECT.forEach(faces::run);
-          Files.createDirectories(UserDirectories.of(environment).runtime());
-          var distant = faces.with(TrainingLogin.keep(socket, environment));
-          // If the keeper fails, no real login may take its place.
-          distant.link.remote().stayInBackground();
-          OVER_SSH.forEach(distant::run);
+          OVER_SSH.forEach(overKeptLogin(faces, socket)::run);
         }
         if (kind.equals("shell")) {
           faces.run(List.of("-c", "node ls | grep m1 && service ls > /dev/null"));
@@ -367,66 +370,33 @@ public final class Program {
       }
       return Exit.OK.code();
     }
+
+    private static Program overKeptLogin(Program local, Path socket) throws IOException {
+      var environment = local.console.environment();
+      Files.createDirectories(UserDirectories.of(environment).runtime());
+      var distant = local.with(TrainingLogin.keep(socket, environment));
+      // If the keeper fails, no real login may take its place.
+      distant.link.remote().stayInBackground();
+      return distant;
+    }
   }
 
   /// A socket that answers as the daemon of a small swarm would, always the same: what the JVM
   /// learns commands on where there is no daemon.
   static final class TrainingDaemon implements AutoCloseable {
-    private static final String NODES =
-        """
-        [{"ID":"n1","Version":{"Index":1},"CreatedAt":"2026-01-01T00:00:00Z",
-          "UpdatedAt":"2026-01-01T00:00:00Z",
-          "Spec":{"Role":"manager","Availability":"active","Labels":{"disk":"ssd"}},
-          "Description":{"Hostname":"m1","SkepLevel":44,"Engine":{"EngineVersion":"28.0.0"}},
-          "Status":{"State":"ready","Addr":"10.0.0.1"},
-          "ManagerStatus":{"Leader":true,"Reachability":"reachable","Addr":"10.0.0.1:2377"}}]\
-        """;
-    private static final String SERVICES =
-        """
-        [{"ID":"s1","Version":{"Index":1},"CreatedAt":"2026-01-01T00:00:00Z",
-          "UpdatedAt":"2026-01-01T00:00:00Z",
-          "Spec":{"Name":"web","Labels":{"team":"a"},"Mode":{"Replicated":{"Replicas":1}},
-            "TaskTemplate":{"ContainerSpec":{"Image":"nginx:1"}},
-            "EndpointSpec":{"Ports":[{"Protocol":"tcp","TargetPort":80,"PublishedPort":8080}]}},
-          "ServiceStatus":{"RunningTasks":1,"DesiredTasks":1}}]\
-        """;
-
-    /// It has no port, which `up` would probe.
-    private static final String PROJECT_SERVICE =
-        """
-        {"ID":"s1","Version":{"Index":1},"CreatedAt":"2026-01-01T00:00:00Z",
-         "UpdatedAt":"2026-01-01T00:00:00Z",
-         "Spec":{"Name":"shop_api","Labels":{"com.docker.stack.namespace":"shop"},
-           "Mode":{"Replicated":{"Replicas":1}},"TaskTemplate":{"ContainerSpec":{"Image":"api:1"}}}}\
-        """;
-
-    private static final String TASKS =
-        """
-        [{"ID":"t1","Version":{"Index":1},"CreatedAt":"2026-01-01T00:00:00Z",
-          "UpdatedAt":"2026-01-01T00:00:00Z","ServiceID":"s1","Slot":1,"NodeID":"n1",
-          "Spec":{"ContainerSpec":{"Image":"nginx:1"}},"DesiredState":"running",
-          "Status":{"State":"running","Timestamp":"2026-01-01T00:00:00Z"}}]\
-        """;
-    private static final String INFO =
-        """
-        {"Name":"m1","Swarm":{"NodeID":"n1","LocalNodeState":"active","ControlAvailable":true,
-         "RemoteManagers":[],"Managers":1,"Nodes":1}}\
-        """;
-    private static final String STATUS =
-        """
-        {"ClusterID":"c1","Source":"m1","Now":"2026-01-01T00:00:00Z","AsOf":"2026-01-01T00:00:00Z",
-         "Linearizable":true,"Revision":1,"State":"HEALTHY","Self":"r1","Role":"leader","Term":1,
-         "Leader":"r1","LeaderlessMs":0,"CommitIndex":1,"LastIndex":1,"Voters":1,"Reachable":1,
-         "Quorum":1,"Tolerance":0,"Writable":true,"Warnings":[],"Managers":[
-          {"ID":"r1","Hostname":"m1","Addr":"10.0.0.1:2377","Role":"leader","Voter":true,
-           "Reachable":true,"Leader":true,"LastIndex":1}]}\
-        """;
-
     private static final String LENGTH = "Content-Length: ";
 
     private final ServerSocketChannel server;
+    private final Map<String, String> responses = new HashMap<>();
+    private final AtomicInteger statusRequests = new AtomicInteger();
 
     TrainingDaemon(Path socket) throws IOException {
+      try (var file = requireNonNull(Program.class.getResourceAsStream("training-responses.txt"))) {
+        for (var paragraph : new String(file.readAllBytes(), UTF_8).split("\n\n", -1)) {
+          var parts = paragraph.split("\n", 2);
+          List.of(parts[0].split(" ", -1)).forEach(path -> responses.put(path, parts[1]));
+        }
+      }
       this.server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
       server.bind(UnixDomainSocketAddress.of(socket));
       Thread.ofPlatform().daemon(true).name("skep-training").start(this::serve);
@@ -434,15 +404,15 @@ public final class Program {
 
     private void serve() {
       while (server.isOpen()) {
-        try (var client = server.accept()) {
-          answer(client);
+        try {
+          answer(server.accept());
         } catch (IOException _) {
           // closed, or a client that hung up: the next one
         }
       }
     }
 
-    private static void answer(SocketChannel client) throws IOException {
+    private void answer(SocketChannel client) throws IOException {
       var lines =
           new BufferedReader(new InputStreamReader(Channels.newInputStream(client), ISO_8859_1));
       var request = String.valueOf(lines.readLine()).split(" ", -1);
@@ -458,16 +428,21 @@ public final class Program {
         runCommand(client);
         return;
       }
+      statusRequests.addAndGet(target.equals("/skep/status") ? 1 : 0);
+      boolean isStream = target.startsWith("/skep/events");
       var body = body(request[0], target);
       var bytes = body.getBytes(UTF_8);
       var head =
           "HTTP/1.1 "
               + (body.isEmpty() ? "404 Not Found" : "200 OK")
               + "\r\nSkep-Revision: 1\r\nContent-Type: application/json\r\nContent-Length: "
-              + bytes.length
+              + (isStream ? Integer.MAX_VALUE : bytes.length)
               + "\r\n\r\n";
       client.write(ByteBuffer.wrap(head.getBytes(UTF_8)));
       client.write(ByteBuffer.wrap(bytes));
+      if (!isStream) {
+        client.close();
+      }
     }
 
     /// Plays a node on which the command of an `exec` succeeds.
@@ -479,37 +454,18 @@ public final class Program {
       }
     }
 
-    private static String body(String method, String target) {
-      return switch (target.split("\\?", -1)[0]) {
-        case "/nodes" -> NODES;
-        case "/services" -> target.contains("shop") ? "[" + PROJECT_SERVICE + "]" : SERVICES;
-        case "/services/shop_api" -> PROJECT_SERVICE;
-        case "/services/web" -> SERVICES.substring(1, SERVICES.length() - 1);
-        case "/tasks" -> TASKS;
-        case "/info" -> INFO;
-        case "/skep/status" -> STATUS;
+    private String body(String method, String target) {
+      var path = target.split("\\?", -1)[0];
+      return switch (path) {
+        case "/services" ->
+            "[" + responses.get(path + (target.contains("shop") ? "/shop_api" : "/web")) + "]";
         case "/skep/stacks/shop" ->
             method.equals("POST")
                 ? "{\"Unchanged\":2,\"Settled\":true}"
                 : "{\"Basis\":\"b1\",\"Revision\":0,\"Deployments\":[]}";
         case "/skep/mount-sources" ->
             "[{\"NodeID\":\"n1\",\"Images\":[{\"Image\":\"%s\"}]}]".formatted(Training.IMAGE);
-        case "/swarm" -> "{\"ID\":\"c1\"}";
-        case "/skep/networks",
-            "/skep/volume-homes",
-            "/skep/volumes",
-            "/skep/data-warnings",
-            "/skep/images",
-            "/skep/blocked-ports",
-            "/skep/stack-origins",
-            "/secrets",
-            "/configs",
-            "/certificates",
-            "/skep/ingress",
-            "/skep/routes",
-            "/skep/networks/problems" ->
-            "[]";
-        default -> "";
+        default -> responses.getOrDefault(path, "");
       };
     }
 

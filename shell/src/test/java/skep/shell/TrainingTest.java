@@ -39,6 +39,16 @@ final class TrainingTest {
     } finally {
       process.destroyForcibly();
     }
+    if (kind.equals("dash")) {
+      var names = Pattern.compile("(?<= skep\\.)\\S+").matcher(Files.readString(classes));
+      assertThat(names.results().map(MatchResult::group))
+          .as("rows with their load, over a kept login")
+          .contains(
+              "bootstrap.relay.MuxConnection",
+              "watch.SwarmUsage$TaskSum",
+              "tui.screens.OverviewScreen")
+          .doesNotContain("shell.context.KeeperProcess", "shell.context.SshLogin");
+    }
     if (kind.isEmpty()) {
       var names = Pattern.compile("(?<= skep\\.)\\S+").matcher(Files.readString(classes));
       assertThat(names.results().map(MatchResult::group))

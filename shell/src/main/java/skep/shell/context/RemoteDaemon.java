@@ -8,9 +8,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import skep.base.Failures;
 import skep.base.LoginProgress;
 import skep.bootstrap.host.HostException;
@@ -23,6 +25,7 @@ import skep.client.StreamConnection;
 import skep.shell.context.DaemonChannel.Fitness;
 import skep.shell.context.DaemonChannel.Probed;
 import skep.shell.context.ManagerSearch.ReachedHost;
+import skep.shell.terminal.Console;
 
 /// The daemon of one of an endpoint's managers. Connects when it is first asked something, and
 /// again when that link has broken. It looks for another manager once its own has lost its role or
@@ -54,6 +57,10 @@ public final class RemoteDaemon implements DaemonDialer {
 
   private volatile LoginProgress progress = LoginProgress.NONE;
   private volatile Secrets secrets;
+
+  /// Where a login asks its questions and shows its notices.
+  private volatile Supplier<Console> questions;
+
   private long askedNanos;
 
   RemoteDaemon(DaemonEndpoint endpoint, ConnectionConsole console, SwarmPin pin) {
@@ -61,7 +68,8 @@ public final class RemoteDaemon implements DaemonDialer {
     this.console = console;
     this.pin = pin;
     this.hosts = new ContextHosts(endpoint, console.get().environment());
-    this.secrets = new AskedSecrets(console, Optional.empty());
+    this.questions = console;
+    this.secrets = new AskedSecrets(() -> questions.get(), Optional.empty());
   }
 
   /// A client that connects when it is used.
@@ -102,6 +110,33 @@ public final class RemoteDaemon implements DaemonDialer {
   public void prepare() {
     if (current().isEmpty()) {
       hosts.prepare();
+    }
+  }
+
+  /// Logs in on a thread of its own. Requests wait for this login, and report its failure.
+  ///
+  /// @param terminal is called only when the login has a question or a notice
+  /// @param onEnd runs when the login will ask nothing more
+  public void beginLogin(Supplier<Console> terminal, Runnable onEnd) {
+    if (!way().url().startsWith(DaemonEndpoint.UNIX)) {
+      var _ = way().login(); // An invalid URL is the caller's error.
+    }
+    var begun = new CompletableFuture<Void>();
+    Thread.ofPlatform().daemon().start(() -> logIn(terminal, begun, onEnd));
+    begun.join();
+  }
+
+  private synchronized void logIn(
+      Supplier<Console> terminal, CompletableFuture<Void> begun, Runnable onEnd) {
+    questions = terminal;
+    begun.complete(null);
+    try {
+      var _ = manager();
+    } catch (IOException _) {
+      // The hosts remember why their logins have failed.
+    } finally {
+      questions = console;
+      onEnd.run();
     }
   }
 

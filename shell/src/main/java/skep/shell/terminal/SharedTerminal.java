@@ -25,6 +25,7 @@ import org.jline.utils.ShutdownHooks;
 import org.jline.utils.Signals;
 import org.jline.utils.Status;
 import skep.base.Subprocess;
+import skep.common.Exit;
 import skep.tui.cells.Area;
 import skep.tui.terminal.TerminalDevice;
 
@@ -81,6 +82,10 @@ public final class SharedTerminal implements TerminalDevice, AutoCloseable {
       shared.hadNoSize = true;
       terminal.setSize(new Size(80, 24));
     }
+    if (!shared.isDumb()) {
+      // JLine's default would end the process without its shutdown hooks.
+      terminal.handle(Signal.INT, _ -> System.exit(Exit.INTERRUPTED.code()));
+    }
     open = Optional.of(shared);
     return shared;
   }
@@ -93,6 +98,8 @@ public final class SharedTerminal implements TerminalDevice, AutoCloseable {
             .streams(keys, OutputStream.nullOutputStream())
             .build();
     terminal.setSize(new Size(120, 40));
+    // A real terminal handles signals, for which JLine generates a class.
+    Signals.register(Signal.WINCH.name(), () -> {});
     // `stty` cannot reach this terminal, so it stays raw, with Ctrl-C as a key.
     terminal.enterRawMode();
     var raw = terminal.getAttributes();

@@ -167,6 +167,42 @@ final class KeptConnectionTest {
   }
 
   @Test
+  void a_login_in_the_background_takes_the_terminal_only_for_a_question() throws Exception {
+    login.password = Optional.of("secret");
+    keep();
+    assertThat(stepsOfLogin()).containsExactly("terminal", "end", "[1]");
+
+    login.password = Optional.empty();
+    assertThat(stepsOfLogin()).containsExactly("end", "[1]");
+  }
+
+  private List<String> stepsOfLogin() {
+    var person =
+        new Console.Keyboard() {
+          @Override
+          public boolean isAttended() {
+            return true;
+          }
+
+          @Override
+          public char[] secret(String prompt) {
+            return "secret".toCharArray();
+          }
+        };
+    var steps = new CopyOnWriteArrayList<String>();
+    var endpoint = DaemonEndpoint.of(List.of("--context", "prod"), environment);
+    var remote = new RemoteDaemon(endpoint, new ConnectionConsole(console()), new SwarmPin("test"));
+    remote.beginLogin(
+        () -> {
+          steps.addIfAbsent("terminal");
+          return console().with(person);
+        },
+        () -> steps.add("end"));
+    steps.add(nodes(remote));
+    return steps;
+  }
+
+  @Test
   void commands_and_the_launcher_share_one_channel() throws Exception {
     keep();
     var endpoint = DaemonEndpoint.of(List.of("--context", "prod"), environment);

@@ -45,6 +45,7 @@ public final class DashScreen implements AutoCloseable {
   private boolean hasMouse = true;
   private volatile boolean isOpen;
   private boolean isOver;
+  private boolean isPaused;
 
   /// Receives what happens at the terminal, on any thread. No method may wait.
   public interface Listener {
@@ -144,12 +145,47 @@ public final class DashScreen implements AutoCloseable {
     enter("");
   }
 
+  /// Waits until the screen is shown, and gives the terminal back until [#resume], so that another
+  /// thread can ask the user. Returns false if the screen was closed instead.
+  public synchronized boolean pause() {
+    try {
+      while (!isOpen && !isPaused && !isOver) {
+        wait();
+      }
+      if (isOpen) {
+        isPaused = true;
+        leave();
+      }
+      return !isOver;
+    } catch (IOException | InterruptedException _) {
+      return false;
+    }
+  }
+
+  /// Ends a pause, if there is one. What was typed meanwhile may be a secret, and is dropped.
+  public synchronized void resume() {
+    try {
+      if (isPaused && !isOver) {
+        isPaused = false;
+        device.raw();
+        while (device.hasInput() && device.read() >= 0) {
+          // The input is dropped.
+        }
+        enter("");
+        listener.orElseThrow().changed();
+      }
+    } catch (IOException e) {
+      listener.orElseThrow().failed(e);
+    }
+  }
+
   @Override
   public synchronized void close() {
     if (isOver) {
       return;
     }
     isOver = true;
+    notifyAll();
     try {
       leave();
     } catch (IOException e) {
@@ -169,6 +205,7 @@ public final class DashScreen implements AutoCloseable {
       return;
     }
     isOpen = true;
+    notifyAll();
     refresh();
     painter.forget();
     reader =
