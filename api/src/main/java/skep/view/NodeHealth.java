@@ -135,6 +135,8 @@ public record NodeHealth(Node node, String role, int running, int others) {
   public String word() {
     if (isReady()) {
       return "ready";
+    } else if (node.status().state() == NodeState.UNKNOWN && node.hostname().isEmpty()) {
+      return "joining";
     }
     boolean isStalled = node.status().state() == NodeState.READY && engineFix(node).isPresent();
     var state = isStalled ? "STALLED" : node.status().state().name();

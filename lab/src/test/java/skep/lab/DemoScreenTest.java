@@ -31,6 +31,7 @@ final class DemoScreenTest {
     try (var screen = new Screen(80, 24, Map.of(), command())) {
       screen
           .shows(LONG, "DEMO: containers are simulated")
+          .shows(LONG, "1/5 T kills a node")
           .shows(LONG, "shop_web +5/5 +running .* [1-9][0-9.]*/s");
 
       takeTheTour(screen);
@@ -93,7 +94,7 @@ final class DemoScreenTest {
     screen.answer("T").shows(LONG, "5/5 T looks at last night").answer("T");
     screen.shows(LONG, "PAST: .* problems? then").press("=").shows(LONG, "DEMO: containers");
     screen.shows(LONG, "quorum ok");
-    assertThat(screen.text()).doesNotContain("ends tour");
+    screen.shows("5/5 For real hosts: skep bootstrap apply").answer("Q");
   }
 
   /// Root runs it as `nobody`, from a copy that this user can read, unless the JDK is out of that

@@ -1,14 +1,11 @@
 package skep.shell;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import skep.base.Failures;
 import skep.cluster.node.Demo;
@@ -19,18 +16,22 @@ import skep.shell.terminal.RawTerminal;
 import skep.shell.terminal.SharedTerminal;
 import skep.shell.terminal.Terminals;
 import skep.shell.waits.SystemPacer;
+import skep.shell.waits.SystemPacer.InterruptiblePacer;
 import skep.tui.live.Dashboard;
 import skep.tui.model.DashModel;
 import skep.tui.model.DemoMode;
+import skep.tui.model.DemoTour;
 
 /// `skep demo` on a terminal: the dashboard over a sample stack, and the prompt on request.
 final class InteractiveDemo implements Dashboard.DemoNodes {
   private static final String CONTEXT = "demo";
-  private static final String CLEAR_LINE = "\r\033[K";
 
   private final Demo demo;
   private final SampleStack stack;
-  private String night = "";
+  private volatile String night = "";
+  private volatile DemoTour.Step step = DemoTour.Step.FOUNDING;
+  private volatile Optional<IOException> failure = Optional.empty();
+  private volatile Runnable onProgress = () -> {};
   private volatile DemoMode.Kind kind = DemoMode.Kind.FIRST_SCREEN;
 
   private InteractiveDemo(Demo demo, SampleStack stack) {
@@ -58,66 +59,81 @@ final class InteractiveDemo implements Dashboard.DemoNodes {
 
   /// Returns the exit code when the user ends the demo.
   static int run(Console console, Supplier<String> version) throws IOException {
+    var commands = DaemonCommands.ofThisProgram(version);
     try (var stack = new SampleStack();
-        var demo =
-            Demo.start(
-                false,
-                version.get(),
-                DaemonCommands.ofThisProgram(version),
-                stack.routeAddress(),
-                joined -> progress(console, joined + " of 5 nodes have joined"));
-        var terminal = SharedTerminal.open(console.environment())) {
+        var background = Executors.newSingleThreadExecutor();
+        var demo = new Demo(false, version.get(), commands, stack.routeAddress())) {
       demo.isolateProcess();
-      progress(console, "deploying a sample stack");
       var running = new InteractiveDemo(demo, stack);
       var endpoint = new DaemonEndpoint(CONTEXT, DaemonEndpoint.local(demo.socket()).ways());
       var program = new Program(console, endpoint, version, Optional.of(running)).pinned();
       var file = stack.writeTo(demo.directory());
-      quietly(program, "stack", "deploy", "--detach", "-c", file.toString(), SampleStack.NAME);
-      progress(console, "making up last night");
-      try {
-        demo.makeUpPast(SampleStack.NAME + "_web", SampleStack.NAME + "_api");
-      } catch (IOException e) {
-        // A full disk, for example. The present is worth seeing without it.
-        running.night = "no night to explore (" + Failures.message(e) + "); ";
-      }
-      // The first node cannot be killed, and an election is worth seeing. Not needed otherwise.
-      program.command(
-          List.of("swarm", "transfer-leader", "node2"),
-          into(OutputStream.nullOutputStream(), console),
-          new SystemPacer());
-      stack.startTraffic();
-      Console.raw(console.err(), CLEAR_LINE);
-      var departure =
-          DashCommand.show(
-              program.context(console, new SystemPacer()),
-              terminal,
-              false,
-              false,
-              Optional.empty());
-      if (departure == Dashboard.Departure.TO_PROMPT) {
-        running.prompt(program);
-      }
+      running.show(
+          program, CompletableFuture.runAsync(() -> running.form(program, file), background));
     }
-    console.line("The demo has ended. For real hosts, see `skep bootstrap --help`.");
+    console.line("The demo has ended. " + DemoTour.REAL_HOSTS);
     return Exit.OK.code();
   }
 
-  private static void progress(Console console, String text) {
-    Console.raw(console.err(), CLEAR_LINE + text + " ...");
-    console.err().flush();
-  }
-
-  private static void quietly(Program program, String... words) throws IOException {
-    var output = new ByteArrayOutputStream();
-    if (program.command(List.of(words), into(output, program.console()), new SystemPacer()) != 0) {
-      throw new IOException("the sample stack was not deployed: " + output.toString(UTF_8).strip());
+  private void show(Program program, CompletableFuture<Void> forming) throws IOException {
+    var context = program.context(program.console(), new SystemPacer());
+    try (var terminal = SharedTerminal.open(program.console().environment())) {
+      var departure = DashCommand.show(context, terminal, false, false, Optional.empty());
+      if (departure == Dashboard.Departure.TO_PROMPT) {
+        // The prompt's examples need the stack. Ctrl-C ends this wait, and with it the demo.
+        terminal.lend(forming::join);
+        if (step() == DemoTour.Step.STARTING) {
+          prompt(program);
+        }
+      }
     }
   }
 
-  private static Console into(OutputStream output, Console console) {
-    var stream = new PrintStream(output, true, UTF_8);
-    return new Console(stream, stream, false, console.environment(), Console.Keyboard.NOBODY);
+  private void form(Program program, Path composeFile) {
+    try {
+      demo.grow(demo.found(() -> begin(DemoTour.Step.JOINING)));
+      begin(DemoTour.Step.DEPLOYING);
+      // The first node cannot be killed, and an election is worth seeing. Not needed otherwise.
+      var _ = quietly(program, "swarm", "transfer-leader", "node2");
+      var deployed =
+          quietly(
+              program,
+              "stack",
+              "deploy",
+              "--detach",
+              "-c",
+              composeFile.toString(),
+              SampleStack.NAME);
+      if (deployed.exit() != 0) {
+        throw new IOException("the sample stack was not deployed: " + deployed.err().strip());
+      }
+      makeUpNight();
+      stack.startTraffic();
+      begin(DemoTour.Step.STARTING);
+    } catch (IOException | RuntimeException e) {
+      failure = Optional.of(new IOException(Failures.message(e), e));
+      onProgress.run();
+    }
+  }
+
+  private void makeUpNight() {
+    try {
+      demo.makeUpPast(SampleStack.NAME + "_web", SampleStack.NAME + "_api");
+    } catch (IOException e) {
+      // A full disk, for example. The present is worth seeing without it.
+      night = "no night to explore (" + Failures.message(e) + "); ";
+    }
+  }
+
+  private void begin(DemoTour.Step next) {
+    step = next;
+    onProgress.run();
+  }
+
+  private static Dashboard.CommandRunner.Outcome quietly(Program program, String... words) {
+    return DashConsole.run(
+        console -> program.command(List.of(words), console, new InterruptiblePacer()),
+        program.console().environment());
   }
 
   private void prompt(Program program) {
@@ -143,8 +159,21 @@ final class InteractiveDemo implements Dashboard.DemoNodes {
     return demo.socket();
   }
 
-  /// The dashboard's first message.
-  String greeting() {
+  @Override
+  public void watch(Runnable listener) {
+    onProgress = listener;
+  }
+
+  @Override
+  public DemoTour.Step step() throws IOException {
+    if (failure.isPresent() && !demo.isClosed()) {
+      throw failure.get();
+    }
+    return step;
+  }
+
+  @Override
+  public String greeting() {
     return night + "the traffic to " + stack.url() + " is real";
   }
 

@@ -22,8 +22,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.IntConsumer;
 import skep.base.Directories;
 import skep.base.Failures;
 import skep.client.SwarmRequests.InitRequest;
@@ -60,6 +60,7 @@ public final class Demo implements AutoCloseable {
 
   private final Path directory;
   private final boolean isDocker;
+  private final String version;
   private final Optional<InetSocketAddress> routes;
   private final CommandHandler commands;
   private final List<Daemon> daemons = new ArrayList<>();
@@ -80,14 +81,19 @@ public final class Demo implements AutoCloseable {
   private final Optional<SharedBridges> bridges;
 
   private boolean isIsolated;
+  private volatile boolean isClosed;
 
-  private Demo(
-      Path directory,
-      boolean isDocker,
-      CommandHandler commands,
-      Optional<InetSocketAddress> routes) {
+  /// Makes the demo's directory. [#found] and [#grow] start its nodes.
+  ///
+  /// @param routes where the first node serves HTTP routes, which needs Linux
+  public Demo(
+      boolean isDocker, String version, CommandHandler commands, Optional<InetSocketAddress> routes)
+      throws IOException {
+    DaemonLog.toStandardError();
+    DaemonLog.onlyTrouble();
     this.routes = routes;
-    this.directory = directory;
+    this.directory = Files.createTempDirectory("skep-demo-");
+    this.version = version;
     this.commands = commands;
     this.isDocker = isDocker;
     this.bridges =
@@ -95,6 +101,7 @@ public final class Demo implements AutoCloseable {
             ? Optional.of(
                 new SharedBridges(DockerEngine.sharedByNodes(directory.getFileName().toString())))
             : Optional.empty();
+    Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(this::closeAtExit));
   }
 
   /// Comes back once all nodes are in the swarm.
@@ -104,24 +111,9 @@ public final class Demo implements AutoCloseable {
   /// @throws IOException when the swarm cannot be made
   public static Demo start(boolean isDocker, String version, CommandHandler commands)
       throws IOException {
-    return start(isDocker, version, commands, Optional.empty(), _ -> {});
-  }
-
-  /// @param routes where the first node serves HTTP routes, which needs Linux
-  /// @param progress gets the number of nodes that have joined, whenever that grows
-  public static Demo start(
-      boolean isDocker,
-      String version,
-      CommandHandler commands,
-      Optional<InetSocketAddress> routes,
-      IntConsumer progress)
-      throws IOException {
-    DaemonLog.toStandardError();
-    DaemonLog.onlyTrouble();
-    var demo = new Demo(Files.createTempDirectory("skep-demo-"), isDocker, commands, routes);
-    Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(demo::closeAtExit));
+    var demo = new Demo(isDocker, version, commands, Optional.empty());
     try {
-      demo.form(isDocker, version, progress);
+      demo.grow(demo.found(() -> {}));
       return demo;
     } catch (IOException | RuntimeException e) {
       demo.close();
@@ -216,23 +208,35 @@ public final class Demo implements AutoCloseable {
     return daemons.get(number - 1);
   }
 
-  private void form(boolean isDocker, String version, IntConsumer progress) throws IOException {
-    var first = add(1, isDocker, version);
+  /// Starts the first manager, and returns the address at which the others join it.
+  ///
+  /// @param onAnswering runs once the socket shows the swarm, while the node's agent still connects
+  public synchronized String found(Runnable onAnswering) throws IOException {
+    requireOpen();
+    var node = add(1).node();
     var port = address();
-    await(
-        first
-            .node()
-            .init(new InitRequest(port, port, false, false, Optional.empty(), Optional.empty())));
-    progress.accept(1);
+    var init =
+        node.init(new InitRequest(port, port, false, false, Optional.empty(), Optional.empty()));
+    awaitState(
+        () -> init.isDone() || node.manager().flatMap(it -> it.state().cluster()).isPresent());
+    onAnswering.run();
+    await(init);
+    return port;
+  }
+
+  /// Starts the other nodes, and returns once all are ready.
+  public synchronized void grow(String managerAddress) throws IOException {
+    requireOpen();
+    var first = daemon(1);
     var tokens = tokens(first);
     var joins = new ArrayList<CompletableFuture<Void>>();
     for (int number = 2; number <= NODES; number++) {
       var own = address();
       var token = number <= MANAGERS ? tokens.manager() : tokens.worker();
       joins.add(
-          add(number, isDocker, version)
+          add(number)
               .node()
-              .join(new JoinRequest(own, own, List.of(port), token, Optional.empty())));
+              .join(new JoinRequest(own, own, List.of(managerAddress), token, Optional.empty())));
     }
     for (int number = 2; number <= NODES; number++) {
       try {
@@ -243,14 +247,23 @@ public final class Demo implements AutoCloseable {
           throw e;
         }
       }
-      progress.accept(number);
     }
-    awaitAllNodes(first);
+    awaitState(() -> first.node().manager().filter(Demo::isComplete).isPresent());
   }
 
-  private static void awaitAllNodes(Daemon first) throws IOException {
+  private void requireOpen() throws IOException {
+    if (isClosed) {
+      throw new IOException("the demo has ended");
+    }
+  }
+
+  public boolean isClosed() {
+    return isClosed;
+  }
+
+  private static void awaitState(BooleanSupplier isReached) throws IOException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(STEP_SECONDS);
-    while (first.node().manager().filter(Demo::isComplete).isEmpty()) {
+    while (!isReached.getAsBoolean()) {
       if (System.nanoTime() - deadline > 0) {
         throw new IOException(
             "the demo's nodes did not all become ready in time; try again when this machine is less busy");
@@ -277,13 +290,13 @@ public final class Demo implements AutoCloseable {
         .orElseThrow(() -> new IOException("the demo's first manager has no tokens"));
   }
 
-  private Daemon add(int number, boolean isDocker, String version) throws IOException {
+  private Daemon add(int number) throws IOException {
     var name = "node" + number;
 
     Function<String, Engine> engine =
         isDocker
             ? clusterId -> DockerEngine.ofEnvironment(clusterId + "-" + name)
-            : _ -> simulatedEngine(name, version);
+            : _ -> simulatedEngine(name);
     // All nodes share this machine's ports: the first serves them for all.
     Function<String, Ingress> ingress =
         number > 1
@@ -314,7 +327,7 @@ public final class Demo implements AutoCloseable {
     return daemon;
   }
 
-  private Engine simulatedEngine(String name, String version) {
+  private Engine simulatedEngine(String name) {
     var before = crashed.remove(name);
     var engine = before == null ? new EmbeddedEngine(name, version, ports) : before.restarted();
     engines.put(name, engine);
@@ -362,9 +375,15 @@ public final class Demo implements AutoCloseable {
     }
   }
 
-  /// Ends all nodes and their containers, and removes what they kept.
+  /// Ends all nodes and their containers, and removes what they kept. It waits for nodes that are
+  /// starting, because they would write into the removed directory.
   @Override
-  public synchronized void close() throws IOException {
+  public void close() throws IOException {
+    isClosed = true;
+    stopNodes();
+  }
+
+  private synchronized void stopNodes() throws IOException {
     if (isDocker) {
       // Real containers outlive this process, unless every node leaves the swarm.
       var leaving = daemons.stream().map(daemon -> daemon.node().leave(true)).toList();

@@ -93,6 +93,17 @@ public final class Dashboard {
   public interface DemoNodes {
     DemoMode mode();
 
+    /// Sets the listener that is called when [#step] has a new result.
+    void watch(Runnable listener);
+
+    /// How far the swarm has formed. Does not block.
+    ///
+    /// @throws IOException if it could not be formed
+    DemoTour.Step step() throws IOException;
+
+    /// The message for a swarm that has formed.
+    String greeting();
+
     /// @throws IOException with the reason for people
     void kill(String name) throws IOException;
 
@@ -252,7 +263,11 @@ public final class Dashboard {
 
   private void loop() throws IOException {
     setup.notices().forEach(text -> post(new DashEvent.Noticed(text)));
-    feeds.start(TimeKeys.query(model));
+    if (DemoTour.isForming(model)) {
+      feeds.connection.demo().orElseThrow().watch(new Listener()::changed);
+    } else {
+      feeds.start(TimeKeys.query(model));
+    }
     try {
       screen.open(new Listener());
       draw();
@@ -262,6 +277,7 @@ public final class Dashboard {
         long wait = isDue ? Math.max(0, PACE.toNanos() - (System.nanoTime() - drawn)) : untilTick();
         var event = Optional.ofNullable(events.poll(wait, TimeUnit.NANOSECONDS));
         followLogin();
+        followDemo();
         update(new DashEvent.Ticked(Instant.now()));
         boolean isUrgent = event.isEmpty();
         isDue = true;
@@ -297,6 +313,25 @@ public final class Dashboard {
       update(new DashEvent.Noticed(login.notice().get()));
     }
     model = model.withLogin(login);
+  }
+
+  /// Begins to read the demo's swarm once its first node answers.
+  private void followDemo() throws IOException {
+    if (!DemoTour.isForming(model)) {
+      return;
+    }
+    var demo = feeds.connection.demo().orElseThrow();
+    var before = model.tour().orElseThrow();
+    var step = demo.step();
+    model = model.withTour(Optional.of(step));
+    if (step != before && before == DemoTour.Step.FOUNDING) {
+      feeds.start(TimeKeys.query(model));
+    }
+    if (step != before && step == DemoTour.Step.STARTING) {
+      // The made-up night causes no event.
+      feeds.carryOut(new DashCall.Refresh());
+      update(new DashEvent.Noticed(demo.greeting()));
+    }
   }
 
   private static long untilTick() {

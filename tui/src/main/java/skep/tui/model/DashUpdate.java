@@ -157,7 +157,7 @@ public final class DashUpdate {
   }
 
   /// Alerts the user to the last thing that failed or finished, except when the swarm is first
-  /// loaded.
+  /// loaded or the demo forms it.
   private static DashStep withAlert(DashModel before, DashStep step) {
     var known = before.swarm().events();
     long number = known.isEmpty() ? 0 : known.getLast().number();
@@ -166,7 +166,7 @@ public final class DashUpdate {
             .takeWhile(line -> line.number() > number)
             .filter(line -> line.isAlert() && line.time().isAfter(before.now().minus(FRESH)))
             .findFirst();
-    if (alert.isEmpty() || before.swarm().objects().isEmpty()) {
+    if (alert.isEmpty() || before.swarm().objects().isEmpty() || DemoTour.isForming(before)) {
       return step;
     }
     var calls = new ArrayList<>(step.calls());

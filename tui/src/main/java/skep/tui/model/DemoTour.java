@@ -8,6 +8,8 @@ import skep.tui.cells.Style;
 import skep.tui.keys.Key;
 import skep.tui.model.DashUpdate.DashStep;
 import skep.tui.resources.ProposedAction;
+import skep.view.NodeHealth;
+import skep.view.ServiceHealth.ServiceState;
 
 /// The tour of the demo: one line that says what has happened and what the next key does. It goes
 /// on by what the swarm shows, so it does not matter which keys have brought that about.
@@ -15,11 +17,17 @@ public final class DemoTour {
   /// The service of the demo's stack that takes a failed update back by itself.
   public static final String SERVICE = "shop_web";
 
+  public static final String REAL_HOSTS = "For real hosts: skep bootstrap apply root@HOST";
+
   static final Key NEXT = new Key("T");
   static final Key LEAVE = new Key("Q");
 
-  /// In their order.
+  /// In their order. The swarm forms during the steps before [#KILL].
   public enum Step {
+    FOUNDING("The first manager starts ..."),
+    JOINING("Two more managers and two workers join ..."),
+    DEPLOYING("A sample stack is deployed, and gets a made-up night ..."),
+    STARTING("The tour begins when all tasks run ..."),
     KILL("kills a node; watch its tasks move"),
     MOVING("The node is dead. After 15 s its tasks start on others."),
     RELEASE("ships a broken release, now that all tasks run again"),
@@ -29,7 +37,8 @@ public final class DemoTour {
     REGAIN("starts all nodes again; no quorum, but traffic goes on"),
     REGAINING("The managers return, and elect a leader."),
     NIGHT("looks at last night, now that the quorum is back"),
-    END("< and > step through the night, and = returns to now.");
+    END("< and > step through the night, and = returns to now."),
+    HOSTS(REAL_HOSTS);
 
     private final String text;
 
@@ -47,19 +56,28 @@ public final class DemoTour {
   private DemoTour() {}
 
   public static Optional<Step> first(DemoMode demo) {
-    return demo.kind() == DemoMode.Kind.FIRST_SCREEN ? Optional.of(Step.KILL) : Optional.empty();
+    return demo.kind() == DemoMode.Kind.FIRST_SCREEN
+        ? Optional.of(Step.FOUNDING)
+        : Optional.empty();
+  }
+
+  /// Whether the demo's swarm is still being set up, so that its changes are no news.
+  public static boolean isForming(DashModel model) {
+    return model.tour().filter(step -> step.compareTo(Step.KILL) < 0).isPresent();
   }
 
   public static Optional<Line> line(DashModel model) {
-    return model
-        .tour()
-        .map(
-            step ->
-                Line.of(" %d/5 ".formatted(STEPS.indexOf(step) / 2 + 1), Style.STRONG)
-                    .plus(step.isOffer() ? NEXT + " " : "", Style.KEY)
-                    .plus(step.text + "  ")
-                    .plus(LEAVE.name(), Style.KEY)
-                    .plus(" ends tour"));
+    return model.tour().map(step -> isForming(model) ? Line.of(" " + step.text) : numbered(step));
+  }
+
+  /// An offer and the steps that follow it share a number.
+  private static Line numbered(Step step) {
+    long number = STEPS.stream().filter(it -> it.isOffer() && it.compareTo(step) <= 0).count();
+    return Line.of(" %d/5 ".formatted(number), Style.STRONG)
+        .plus(step.isOffer() ? NEXT + " " : "", Style.KEY)
+        .plus(step.text + "  ")
+        .plus(LEAVE.name(), Style.KEY)
+        .plus(" ends tour");
   }
 
   static DashModel advanced(DashModel model) {
@@ -79,6 +97,13 @@ public final class DemoTour {
             .map(row -> row.service().rollout());
     boolean hasQuorum = !model.swarm().isWithoutQuorum();
     return switch (step) {
+      case FOUNDING, JOINING, DEPLOYING, HOSTS -> false;
+      // The first step shows the map, which needs the load of each node.
+      case STARTING ->
+          !sight.services().isEmpty()
+              && sight.services().stream().noneMatch(row -> row.state() == ServiceState.STARTING)
+              && sight.swarm().usage().nodes().size()
+                  >= sight.nodes().stream().filter(NodeHealth::isReady).count();
       case KILL ->
           sight.nodes().stream().anyMatch(row -> row.node().status().state() != NodeState.READY);
       case MOVING ->
@@ -95,6 +120,10 @@ public final class DemoTour {
 
   /// Empty for a key that is not the tour's.
   static Optional<DashStep> pressed(DashModel model, Key key) {
+    boolean isEarly = model.tour().filter(step -> step.compareTo(Step.STARTING) < 0).isPresent();
+    if (isEarly && List.of(NEXT, LEAVE, DemoKeys.KILL, DemoKeys.REVIVE).contains(key)) {
+      return Optional.of(DashStep.of(model.saying("not yet: the swarm is forming", Style.DIM)));
+    }
     if (model.tour().isPresent() && key.equals(LEAVE)) {
       return Optional.of(DashStep.of(model.withTour(Optional.empty())));
     }
@@ -118,7 +147,7 @@ public final class DemoTour {
       case REGAIN -> DashStep.of(next(overview), new DashCall.ReviveNodes());
       case NIGHT -> DashStep.of(TimeKeys.toLastProblem(overview));
       // The user does not want to wait.
-      case MOVING, RELEASING, LOSING, REGAINING, END -> DashStep.of(next(model));
+      default -> DashStep.of(next(model));
     };
   }
 

@@ -438,7 +438,9 @@ final class MenusTest {
     var demo = new DemoMode(DemoMode.Kind.FIRST_SCREEN, OptionalInt.empty());
     dash.happen(
         model ->
-            model.withSettings(model.settings().withDemo(demo)).withTour(DemoTour.first(demo)));
+            model
+                .withSettings(model.settings().withDemo(demo))
+                .withTour(Optional.of(DemoTour.Step.KILL)));
 
     assertThat(dash.screen()).contains("Q ends tour");
     assertThat(dash.send("Q").screen()).doesNotContain("ends tour");

@@ -3,6 +3,7 @@ package skep.tui.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
@@ -12,6 +13,14 @@ import skep.watch.SwarmView.SwarmNews;
 /// New failures alert the user; those found at the first load do not.
 final class AlertTest {
   private final DashModel model = SampleSwarm.dashboard(new Size(80, 24));
+
+  @Test
+  void a_demo_that_forms_causes_no_alert() {
+    var lost =
+        model.swarm().after(List.of(new SwarmNews.Changed(SampleSwarm.down(2))), SampleSwarm.NOW);
+
+    assertThat(alerts(model.withTour(Optional.of(DemoTour.Step.STARTING)), lost)).isEmpty();
+  }
 
   @Test
   void a_node_that_is_lost_calls_once() {
