@@ -51,7 +51,7 @@ final class DashStartTest {
     try (var _ = new TrainingDaemon(directory.resolve("s"))) {
       demo.step = Optional.of(Step.JOINING);
       terminal.awaitRedrawn("nginx");
-      assertThat(terminal.output()).doesNotContain("OFFLINE", "ends tour");
+      assertThat(terminal.output()).doesNotContain("OFFLINE", "quorum", "ends tour");
 
       demo.step = Optional.of(Step.STARTING);
       terminal.awaitRedrawn("ends tour");

@@ -14,6 +14,7 @@ import skep.tui.cells.Style;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.ProjectFacts;
 import skep.tui.model.DashModel;
+import skep.tui.model.DemoTour;
 import skep.view.DisplayWidth;
 import skep.view.Problem;
 import skep.view.ProjectStatus.StatusState;
@@ -64,6 +65,10 @@ final class Header {
     if (sight.time().isPast()) {
       parts.addAll(past(sight));
       return parts;
+    }
+    if (DemoTour.isForming(model)) {
+      // On its way to three managers, the quorum is at risk for a moment.
+      return List.of(parts.getFirst(), new Part("… forming", Style.DIM, 0));
     }
     // A paused screen holds an old view on purpose. The header is green only if both views are.
     boolean isSilent = model.swarm().isSilent(model.now());
