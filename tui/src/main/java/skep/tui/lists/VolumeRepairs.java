@@ -14,6 +14,7 @@ import skep.model.RetiredCopy;
 import skep.model.StandbyInfo;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
+import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeInfo.NewerCopy;
 import skep.model.VolumeInfo.VolumeType;
 import skep.tui.lists.RepairStep.Start;
@@ -139,10 +140,24 @@ record VolumeRepairs(DashRows rows, VolumeInfo volume) {
         .flatMap(node -> rows.health().node(node.id()));
   }
 
+  /// A copy may have been old already when it was set aside, so that time is only a bound.
+  private String missingWrites(CopyInfo copy) {
+    return Stream.ofNullable(rows.swarm().objects().volumes().get(volume.name()))
+        .flatMap(stored -> stored.setAside().stream())
+        .filter(aside -> aside.nodeId().equals(copy.nodeId()))
+        .map(
+            aside ->
+                "Lacks at least what was written after "
+                    + when(aside.divergedAt().orElse(aside.since())))
+        .findFirst()
+        .orElse("It is not known which writes this copy lacks.");
+  }
+
   private RepairStep home(CopyInfo copy) {
     return new RepairStep(
         "use the copy of %s on %s".formatted(volume.name(), copy.node()),
-        VolumeText.copy(copy, rows.now())
+        (copy.role() == CopyRole.HOME ? "" : missingWrites(copy) + " ")
+            + VolumeText.copy(copy, rows.now())
             + ". What only other copies have is set aside with them, not deleted.",
         "volume home %s %s".formatted(quoted(volume.name()), quoted(copy.node())),
         Start.CONFIRM);

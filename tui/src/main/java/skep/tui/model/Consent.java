@@ -22,8 +22,7 @@ public final class Consent {
               List.of(proposal, proposal.isUnexplained(model.fetched()));
           // The id and the lines tell two questions with the same words apart.
           case Popup.CommandWindow _ -> model.openRun().stream().toList();
-          case Popup.Repair(var about) ->
-              RepairKeys.steps(model, about).stream().map(RepairStep::command).toList();
+          case Popup.Repair(_, var offered) -> offered.stream().map(RepairStep::command).toList();
           case Popup.None _ ->
               List.of(model.here().view(), model.here().about(), list.cursor(), list.marks());
           default -> List.of();

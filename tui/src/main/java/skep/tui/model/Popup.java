@@ -1,5 +1,6 @@
 package skep.tui.model;
 
+import skep.tui.lists.RepairStep;
 import java.util.List;
 import skep.tui.lists.Ref;
 import skep.tui.resources.MenuAction;
@@ -84,7 +85,9 @@ public sealed interface Popup {
   record Confirm(ProposedAction proposal, EditLine line) implements Popup {}
 
   /// What can be done about the problems of an object.
-  record Repair(Ref about) implements Popup {}
+  ///
+  /// @param offered every step that the window has shown, in the order of their digits
+  record Repair(Ref about, List<RepairStep> offered) implements Popup {}
 
   /// The [Transcript] of a command.
   ///

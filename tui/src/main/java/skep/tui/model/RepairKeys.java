@@ -1,5 +1,6 @@
 package skep.tui.model;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -14,7 +15,8 @@ import skep.tui.resources.ProposedAction;
 
 /// The window that lists what can be done about an object's problems, and starts the chosen step.
 public final class RepairKeys {
-  private static final int DIGITS = 9;
+  /// The number of steps that have a key.
+  public static final int DIGITS = 9;
 
   private RepairKeys() {}
 
@@ -28,12 +30,23 @@ public final class RepairKeys {
     return troubles(model, about).stream()
         .flatMap(row -> row.repair().steps().stream())
         .distinct()
-        .limit(DIGITS)
         .toList();
+  }
+
+  /// Shows the window. Steps that were `offered` keep their digits, and new ones get the next.
+  private static DashModel showing(DashModel model, Ref about, List<RepairStep> offered) {
+    var byCommand = new LinkedHashMap<String, RepairStep>();
+    offered.forEach(step -> byCommand.put(step.command(), step));
+    steps(model, about).forEach(step -> byCommand.put(step.command(), step));
+    return model.withPopup(new Popup.Repair(about, List.copyOf(byCommand.values())));
   }
 
   /// Why the step cannot be taken from here; empty: it can.
   public static String refusal(DashModel model, RepairStep step) {
+    if (model.popup() instanceof Popup.Repair(var about, _)
+        && !steps(model, about).contains(step)) {
+      return "this step no longer applies";
+    }
     // It would act on the user's real swarm.
     if (model.settings().demo().isOn() && step.command().startsWith("bootstrap ")) {
       return "not in the demo";
@@ -44,7 +57,7 @@ public final class RepairKeys {
 
   static DashModel open(DashModel model) {
     return Panes.toRepair(model.sight(), model.here())
-        .map(about -> model.withPopup(new Popup.Repair(about)))
+        .map(about -> showing(model, about, List.of()))
         .orElse(model.saying("nothing is wrong", Style.GOOD));
   }
 
@@ -53,7 +66,7 @@ public final class RepairKeys {
     if (key.name().equals("Esc") || key.name().equals("q")) {
       return DashStep.of(closed);
     }
-    var steps = steps(model, window.about());
+    var steps = window.offered();
     return IntStream.range(0, steps.size())
         .filter(index -> key.name().equals(String.valueOf(index + 1)))
         .mapToObj(index -> start(model, window.about(), steps.get(index)))
@@ -88,14 +101,17 @@ public final class RepairKeys {
   /// Leads on when a step's window has closed: to its running command, and for a node, whose repair
   /// takes several steps, back to those that are left.
   static DashModel continued(DashModel before, DashModel model) {
-    if (model.popup() instanceof Popup.Repair(var about) && troubles(model, about).isEmpty()) {
+    if (model.popup() instanceof Popup.Repair(var about, var offered)) {
+      if (!troubles(model, about).isEmpty()) {
+        return showing(model, about, offered);
+      }
       // The problem of an unreachable manager becomes that of its node when the node is down.
       var names = troubles(before, about).stream().map(Trouble::name).toList();
       var ended = model.withPopup(Popup.NONE).withRepairing(Optional.empty());
       return TroubleTable.of(model.sight()).items().stream()
           .filter(row -> names.contains(row.name()))
           .findFirst()
-          .map(row -> ended.withPopup(new Popup.Repair(row.about())))
+          .map(row -> showing(ended, row.about(), offered))
           .orElse(ended.saying("the problem has ended", Style.GOOD));
     }
     if (model.repairing().isEmpty() || !(model.popup() instanceof Popup.None)) {
@@ -110,8 +126,6 @@ public final class RepairKeys {
             && before.openRun().filter(Transcript::isRunning).isEmpty()
             && !model.settings().isLeaving()
             && !troubles(model, about).isEmpty();
-    return goesOn
-        ? model.withPopup(new Popup.Repair(about))
-        : model.withRepairing(Optional.empty());
+    return goesOn ? showing(model, about, List.of()) : model.withRepairing(Optional.empty());
   }
 }

@@ -67,7 +67,7 @@ final class KeyHints {
               new Hint("Esc", "let it run in the background"),
               new Hint(model.keys().key(Action.Do.INTERRUPT), "stop it"));
       case Popup.CommandWindow _ -> fixed("Enter: close");
-      case Popup.Repair(var about) ->
+      case Popup.Repair(var about, _) ->
           RepairKeys.steps(model, about).stream()
                   .allMatch(step -> !RepairKeys.refusal(model, step).isEmpty())
               ? fixed("Esc: close")

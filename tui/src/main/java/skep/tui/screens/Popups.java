@@ -38,7 +38,7 @@ final class Popups {
       case Popup.None _, Popup.FilterPrompt _, Popup.SearchPrompt _, Popup.LogPrompt _ -> {}
       case Popup.Command prompt -> candidates(frame, area, prompt);
       case Popup.CommandWindow window -> TranscriptWindow.draw(frame, area, model, window);
-      case Popup.Repair(var about) -> RepairWindow.draw(frame, area, model, about);
+      case Popup.Repair window -> RepairWindow.draw(frame, area, model, window);
       case Popup.Help help -> help(frame, area, model, help);
       case Popup.Menu menu -> menu(frame, area, menu);
       case Popup.Ask ask -> ask(frame, area, ask);

@@ -6,9 +6,10 @@ import skep.tui.cells.Area;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
-import skep.tui.lists.Ref;
+import skep.tui.lists.RepairStep;
 import skep.tui.model.CommandRuns;
 import skep.tui.model.DashModel;
+import skep.tui.model.Popup;
 import skep.tui.model.RepairKeys;
 
 /// An object's problems in full, and the steps that repair them, each with what it loses.
@@ -26,8 +27,8 @@ final class RepairWindow {
 
   private RepairWindow() {}
 
-  static void draw(Frame frame, Area area, DashModel model, Ref about) {
-    var troubles = RepairKeys.troubles(model, about);
+  static void draw(Frame frame, Area area, DashModel model, Popup.Repair window) {
+    var troubles = RepairKeys.troubles(model, window.about());
     if (troubles.isEmpty()) {
       return;
     }
@@ -43,7 +44,7 @@ final class RepairWindow {
     }
     List<Line> steps = List.of();
     for (var detail : Detail.values()) {
-      steps = steps(model, about, detail, width);
+      steps = steps(model, window.offered(), detail, width);
       if (lines.size() + steps.size() <= room) {
         break;
       }
@@ -65,10 +66,17 @@ final class RepairWindow {
     return first + advice.substring(1) + ".";
   }
 
-  private static List<Line> steps(DashModel model, Ref about, Detail detail, int width) {
+  private static List<Line> steps(
+      DashModel model, List<RepairStep> offered, Detail detail, int width) {
     var lines = new ArrayList<Line>();
     int number = 0;
-    for (var step : RepairKeys.steps(model, about)) {
+    for (var step : offered) {
+      if (number == RepairKeys.DIGITS) {
+        lines.add(
+            Line.of(
+                "More steps have no key. A new window lists only those that apply.", Style.DIM));
+        break;
+      }
       if (number++ == 0 || detail == Detail.COMMAND) {
         lines.add(Line.EMPTY);
       }

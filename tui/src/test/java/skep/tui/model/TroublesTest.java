@@ -100,7 +100,9 @@ final class TroublesTest {
     var page = pressed(SampleSwarm.failing(SMALL), "3", "/", "m", "a", "i", "l", "Enter", "Enter");
 
     assertThat(rows(page)).anyMatch(row -> row.contains("i repair"));
-    assertThat(pressed(page, "i").popup()).isEqualTo(new Popup.Repair(Ref.service("s-mail")));
+    assertThat(pressed(page, "i").popup())
+        .isInstanceOfSatisfying(
+            Popup.Repair.class, it -> assertThat(it.about()).isEqualTo(Ref.service("s-mail")));
   }
 
   @Test
@@ -110,7 +112,9 @@ final class TroublesTest {
     assertThat(chosen(model)).isEqualTo(Ref.service("s-web"));
 
     assertThat(rows(model)).anyMatch(row -> row.matches(".* n5 .* i repair.*"));
-    assertThat(pressed(model, "i").popup()).isEqualTo(new Popup.Repair(Ref.node("n5")));
+    assertThat(pressed(model, "i").popup())
+        .isInstanceOfSatisfying(
+            Popup.Repair.class, it -> assertThat(it.about()).isEqualTo(Ref.node("n5")));
   }
 
   @Test
@@ -121,10 +125,11 @@ final class TroublesTest {
             .filter(row -> row.name().equals("m3") && row.about().kind() == Ref.Kind.MANAGER)
             .findFirst()
             .orElseThrow();
-    var repairing = model.withPopup(new Popup.Repair(manager.about()));
+    var repairing = model.withPopup(new Popup.Repair(manager.about(), List.of()));
 
     assertThat(SampleSwarm.changed(repairing, SampleSwarm.down(3)).popup())
-        .isEqualTo(new Popup.Repair(Ref.node("m3")));
+        .isInstanceOfSatisfying(
+            Popup.Repair.class, it -> assertThat(it.about()).isEqualTo(Ref.node("m3")));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package skep.tui.terminal;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static skep.tui.SampleSwarm.after;
 import static skep.tui.SampleSwarm.pressed;
 
@@ -8,13 +9,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.model.ModelJson;
+import skep.model.Volume;
 import skep.model.VolumeInfo;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
+import skep.tui.cells.FrameText;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
 import skep.tui.model.RightsTest;
 import skep.tui.model.Transcript.Question;
+import skep.tui.screens.DashView;
+import skep.view.SwarmObjects.ObjectChange;
 import skep.watch.SwarmData;
 import skep.watch.SwarmView.SwarmNews;
 
@@ -104,5 +109,57 @@ final class RepairScreenTest {
     Golden.check("repair-question" + suffix, question(size));
     Golden.check("repair-failed" + suffix, failure(size));
     Golden.check("repair-viewer" + suffix, RightsTest.as(steps(size), "view", "shop"));
+  }
+
+  @Test
+  void a_step_keeps_its_key_while_others_come_and_go() {
+    var open = steps(new Size(160, 60));
+    var volumes = ModelJson.readList(VolumeInfo.class, VOLUMES.replace("pgdata", "orders"));
+    var changed =
+        SampleSwarm.withNews(open, new SwarmNews.DataRead(new SwarmData(volumes, List.of())));
+
+    var titles =
+        screen(open)
+            .lines()
+            .filter(row -> row.matches(".*│ \\d  \\w.*"))
+            .map(row -> row.replaceAll(".*│ (\\d  [^│]*)│.*", "$1").strip())
+            .toList();
+    assertThat(titles).hasSizeGreaterThan(3);
+    assertThat(screen(changed))
+        .contains(titles)
+        .contains(
+            (titles.size() + 1) + "  promote the standby copy of orders", "no longer applies");
+    var gone = titles.stream().filter(title -> title.contains("pgdata")).findFirst().orElseThrow();
+    assertThat(screen(pressed(changed, gone.substring(0, 1))))
+        .contains("not possible: this step no longer applies");
+    assertThat(screen(pressed(changed, String.valueOf(titles.size()))))
+        .contains("node rm n5")
+        .doesNotContain("Repair n5");
+  }
+
+  @Test
+  void an_old_copy_says_which_writes_it_lacks() {
+    var volumes =
+        """
+        [{"Name":"pg","Type":"local","State":"unavailable","Services":["db"],"Problem":"n5 is down",
+          "Copies":[{"NodeID":"n5","Node":"n5","NodeState":"down","Role":"home","Exists":true},
+            {"NodeID":"m2","Node":"m2","NodeState":"ready","Role":"set-aside","Exists":true}]}]
+        """;
+    var stored =
+        """
+        {"ID":"pg","Spec":{"Name":"pg"},
+         "SetAside":[{"NodeID":"m2","NodeName":"m2","Since":"2026-01-01T12:00:00Z"}]}
+        """;
+    var open = steps(new Size(160, 45), volumes);
+    var change =
+        new ObjectChange(300, SampleSwarm.NOW, false, ModelJson.read(Volume.class, stored), "");
+
+    assertThat(screen(open)).contains("It is not known which writes this copy lacks.");
+    assertThat(screen(SampleSwarm.changed(open, change)))
+        .contains("Lacks at least what was written after 12:00:00 (2h");
+  }
+
+  private static String screen(DashModel model) {
+    return FrameText.of(DashView.draw(model, false));
   }
 }
