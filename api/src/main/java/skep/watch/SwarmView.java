@@ -243,8 +243,9 @@ public record SwarmView(
         && status.filter(SwarmStatus::writable).isPresent();
   }
 
-  /// The names of the services whose running tasks were all on managers that do not answer. Without
-  /// a quorum nothing replaces these tasks, and nothing is known of the workers.
+  /// The names of the services that were down already, or whose running tasks were all on managers
+  /// that do not answer. Without a quorum nothing replaces these tasks, and nothing is known of the
+  /// workers.
   public List<String> servicesOutOfReach() {
     var unreachable =
         status.stream()
@@ -265,7 +266,11 @@ public record SwarmView(
             service -> {
               var running =
                   service.tasks().stream().filter(TaskHealth::hasRunningContainer).toList();
-              return !running.isEmpty() && running.stream().allMatch(isOutOfReach);
+              boolean isWanted =
+                  service.desired() > 0
+                      && !service.state().isSettled()
+                      && !service.service().spec().mode().isJob();
+              return running.isEmpty() ? isWanted : running.stream().allMatch(isOutOfReach);
             })
         .map(ServiceHealth::name)
         .toList();

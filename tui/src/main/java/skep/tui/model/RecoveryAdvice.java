@@ -88,8 +88,7 @@ public final class RecoveryAdvice {
             new ProposedAction(
                     "go on with %s alone".formatted(status.source()),
                     List.of(
-                        "Starts a new epoch with one manager, from its log at index %d."
-                            .formatted(status.lastIndex()),
+                        "Makes it the only manager, with the state that it has now.",
                         "May lose: writes %s never saw. `skep bootstrap apply` brings %s back later."
                             .formatted(status.source(), missing)),
                     List.of(

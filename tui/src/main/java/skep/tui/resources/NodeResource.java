@@ -170,13 +170,14 @@ public final class NodeResource implements Resource {
     return row.node().description().engine().engineVersion();
   }
 
-  /// Why it is not as it should be, else its labels.
+  /// Why it is not as it should be, else the user's labels.
   private static Cell note(NodeHealth row) {
     if (!row.reason().isEmpty()) {
       return new Cell(row.reason(), row.isReady() ? Style.WARN : Style.BAD);
     }
     return Cell.dim(
         row.node().spec().labels().entrySet().stream()
+            .filter(label -> !label.getKey().startsWith("skep."))
             .map(label -> label.getKey() + "=" + label.getValue())
             .collect(Collectors.joining(" ")));
   }

@@ -2,6 +2,7 @@ package skep.tui.screens;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import skep.client.SwarmStatus;
@@ -21,6 +22,7 @@ import skep.tui.model.Texts;
 import skep.tui.model.View;
 import skep.view.Quorum;
 import skep.view.QuorumText;
+import skep.view.ServiceHealth;
 import skep.watch.SwarmView.DaemonConnection;
 
 /// The whole screen.
@@ -210,7 +212,8 @@ public final class DashView {
       y++;
       var lost = sight.swarm().servicesOutOfReach();
       if (!lost.isEmpty()) {
-        var text = "PROBABLY DOWN, with all tasks on unreachable nodes: " + String.join(", ", lost);
+        var text =
+            "PROBABLY DOWN, with no task running on a reachable node: " + String.join(", ", lost);
         y = paragraph(frame, area, y, text, Style.BAD);
       }
       var frozen =
@@ -249,14 +252,9 @@ public final class DashView {
                 ? "  no leader for " + QuorumText.age(Duration.ofMillis(status.leaderlessMs()))
                 : "";
         return Line.of(name, Style.STRONG)
-            .plus("%-13s".formatted(isSelf ? "this side" : "answers"), Style.GOOD)
-            .plus(
-                "%-10s term %d  idx %s%s"
-                    .formatted(
-                        isSelf ? status.role() : manager.role(),
-                        status.term(),
-                        manager.lastIndex().map(String::valueOf).orElse("?"),
-                        contact));
+            .plus("answers      ", Style.GOOD)
+            .plus(manager.addr(), Style.DIM)
+            .plus(contact);
       }
       var seen =
           manager
@@ -289,7 +287,8 @@ public final class DashView {
       var age = sight.age(status.asOf());
       frame.put(2, area.y(), " Services (stale, %s) ".formatted(age), Style.DIM);
       int y = area.y() + 1;
-      for (var row : sight.services()) {
+      var downFirst = Comparator.comparing((ServiceHealth row) -> !lost.contains(row.name()));
+      for (var row : sight.services().stream().sorted(downFirst).toList()) {
         if (y >= area.bottom()) {
           return;
         }
@@ -300,9 +299,10 @@ public final class DashView {
                 .distinct()
                 .collect(Collectors.joining(" "));
         var style = lost.contains(row.name()) ? Style.BAD : Style.DIM;
+        boolean wasDown = lost.contains(row.name()) && row.nodes().isEmpty();
         Line.of(row.name() + " ", style)
             .to(15)
-            .plus("?/%d  ".formatted(row.desired()), style)
+            .plus((wasDown ? "0/%d  was already down  " : "?/%d  ").formatted(row.desired()), style)
             .plus(nodes.isEmpty() ? "" : "last known on " + nodes, Style.DIM)
             .draw(frame, 2, y++, area.right() - 2);
       }

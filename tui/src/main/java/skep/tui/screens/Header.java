@@ -104,7 +104,7 @@ final class Header {
     } else {
       swarm
           .status()
-          .filter(Header::isAtRisk)
+          .filter(Header::isWeak)
           .ifPresent(status -> parts.add(new Part(leader(status), Style.PLAIN, 3)));
     }
     if (isSearching) {
@@ -215,13 +215,14 @@ final class Header {
     return new Part(tone.mark() + " " + text, tone == Tone.BAD ? Style.ALARM : Style.of(tone), 0);
   }
 
-  /// A single manager is not at risk, because such a swarm was never meant to survive its loss.
-  private static boolean isAtRisk(SwarmStatus status) {
+  /// A single manager does not count as weak, because such a swarm was never meant to survive its
+  /// loss.
+  private static boolean isWeak(SwarmStatus status) {
     return status.quorumState() != QuorumState.HEALTHY
         || (status.voters() > 1 && status.tolerance() == 0);
   }
 
-  /// The quorum's state, and its numbers if it is at risk. The swarm's state says that it is lost.
+  /// The quorum is at risk if it can lose no manager. The swarm's state says that it is lost.
   private static List<Part> quorum(SwarmStatus status) {
     if (status.reachable() < status.quorum()) {
       return List.of(
@@ -234,10 +235,10 @@ final class Header {
     var numbers =
         "managers %d/%d, can lose %d"
             .formatted(status.reachable(), status.voters(), status.tolerance());
-    if (status.quorumState().tone() == Tone.BAD) {
+    if (status.quorumState().tone() == Tone.BAD || (isWeak(status) && status.tolerance() > 0)) {
       return List.of(new Part(numbers, Style.PLAIN, 1));
     }
-    return isAtRisk(status)
+    return isWeak(status)
         ? List.of(new Part("quorum at risk", Style.WARN, 0), new Part(numbers, Style.PLAIN, 1))
         : List.of(new Part("quorum ok", Style.PLAIN, 0));
   }

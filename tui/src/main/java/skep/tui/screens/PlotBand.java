@@ -158,7 +158,8 @@ final class PlotBand {
     if (incomplete.isPresent()) {
       var at = incomplete.get();
       line =
-          line.plus(" sums of %s lack %s ".formatted(sight.minute(at), silentNodes(at)), Style.DIM);
+          line.plus(
+              " data of %s missing at %s ".formatted(silentNodes(at), sight.minute(at)), Style.DIM);
     }
     var notes = recorded.map(SeriesInRange::history).map(StatsHistory::notes).orElse(List.of());
     return notes.isEmpty() ? line : line.plus(" " + String.join("; ", notes) + " ", Style.WARN);

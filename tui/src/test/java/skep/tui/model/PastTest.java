@@ -77,7 +77,8 @@ final class PastTest {
 
   @Test
   void plots_say_which_minute_lacks_a_node() {
-    assertThat(screen(at(after("1"), SampleRecord.PARTIAL))).contains("sums of 08:01 lack n4");
+    assertThat(screen(at(after("1"), SampleRecord.PARTIAL)))
+        .contains("data of n4 missing at 08:01");
     assertThat(screen(at(after("1"), SampleRecord.BURST))).doesNotContain(" lack ");
   }
 
