@@ -11,11 +11,9 @@ import java.util.stream.Collectors;
 
 /// A series over time as lines of text, with a scale from zero and a time axis.
 ///
-/// The curve is drawn in Braille dots, two across and four up in each cell. A column shows the
-/// highest value of its period, so a short spike stays visible. Where nothing is known the curve is
-/// missing and the axis is dotted.
-///
-/// Filled columns would make a constant look like a full disk.
+/// The area below the curve is filled, in eighths of a cell. A column shows the highest value of
+/// its period, so a short spike stays visible. Where nothing is known the column is empty and the
+/// axis is dotted.
 ///
 /// @param from start of the first value's period
 /// @param step length of each value's period
@@ -40,10 +38,7 @@ public record Plot(
   /// Rows of the time axis, with its labels.
   public static final int AXIS_HEIGHT = 2;
 
-  private static final char BRAILLE = '⠀';
-
-  /// Bits of a cell's dots, by column and by row from the bottom.
-  private static final int[][] DOTS = {{0x40, 0x04, 0x02, 0x01}, {0x80, 0x20, 0x10, 0x08}};
+  private static final String EIGHTHS = "▁▂▃▄▅▆▇█";
 
   /// The role of a piece of a plot, for its colour.
   public enum PlotInk {
@@ -101,22 +96,24 @@ public record Plot(
     if (columns < 1 || rows < 1) {
       return List.of();
     }
-    var peaks = peaks(2 * columns);
+    var peaks = peaks(columns);
     double highest = Arrays.stream(peaks).filter(Double::isFinite).max().orElse(0);
     // A far limit would flatten the curve.
     boolean showsLimit = limit > 0 && highest >= limit / 4;
-    double top = showsLimit && highest <= limit ? limit : unit.ceiling(highest);
+    // Without room above it, a constant would look like a full disk.
+    double roomy = highest * (unit == PlotUnit.PERCENT && highest > 80 ? 1 : 1.2);
+    double top = showsLimit && highest <= limit ? limit : unit.ceiling(roomy);
     var canvas = new Canvas(width, height, isAscii);
     scale(canvas, rows, top);
     if (showsLimit) {
-      int row = rows - 1 - level(limit, top, 4 * rows) / 4;
+      int row = rows - 1 - level(limit, top, 8 * rows) / 8;
       canvas.put(SCALE_WIDTH, row, "┄".repeat(columns), PlotInk.LIMIT);
     }
     var cursorColumn = cursor.flatMap(time -> columnOfValue(time, columns));
     for (int row = 0; cursorColumn.isPresent() && row < rows; row++) {
       canvas.put(SCALE_WIDTH + cursorColumn.get(), row, "│", PlotInk.CURSOR);
     }
-    curve(canvas, peaks, rows, top);
+    fill(canvas, peaks, rows, top, cursorColumn.orElse(-1));
     axis(canvas, peaks, rows, zone);
     cursorColumn.ifPresent(x -> canvas.put(SCALE_WIDTH + x, rows, "┴", PlotInk.CURSOR));
     for (var mark : marks) {
@@ -157,12 +154,12 @@ public record Plot(
       return Optional.empty();
     }
     long index = Duration.between(from, time).dividedBy(step);
-    return Optional.of((int) (Math.ceilDiv((index + 1) * 2 * columns, values.size()) - 1) / 2);
+    return Optional.of((int) (Math.ceilDiv((index + 1) * columns, values.size()) - 1));
   }
 
-  /// The dot of a value, from the bottom. Only zero is on the lowest one.
-  private static int level(double value, double top, int dots) {
-    return Math.clamp(Math.round(value / top * (dots - 1)), value > 0 ? 1 : 0, dots - 1);
+  /// The eighth of a value, from the bottom. Only zero is on the lowest one.
+  private static int level(double value, double top, int levels) {
+    return Math.clamp(Math.round(value / top * (levels - 1)), value > 0 ? 1 : 0, levels - 1);
   }
 
   private void scale(Canvas canvas, int rows, double top) {
@@ -180,34 +177,21 @@ public record Plot(
     }
   }
 
-  private static void curve(Canvas canvas, double[] peaks, int rows, double top) {
-    var cells = new int[rows][peaks.length / 2];
-    int before = -1;
+  private static void fill(Canvas canvas, double[] peaks, int rows, double top, int cursor) {
     for (int x = 0; x < peaks.length; x++) {
-      int level = Double.isNaN(peaks[x]) ? -1 : level(peaks[x], top, 4 * rows);
-      // A jump is joined to the dot before it; a gap is never bridged.
-      int start = before < 0 ? level : before + Integer.signum(level - before);
-      for (int y = Math.min(start, level); level >= 0 && y <= Math.max(start, level); y++) {
-        cells[rows - 1 - y / 4][x / 2] |= DOTS[x % 2][y % 4];
-      }
-      before = level;
-    }
-    for (int row = 0; row < rows; row++) {
-      for (int x = 0; x < cells[row].length; x++) {
-        if (cells[row][x] != 0) {
-          canvas.put(
-              SCALE_WIDTH + x, row, Character.toString(BRAILLE + cells[row][x]), PlotInk.CURVE);
-        }
+      int level = Double.isNaN(peaks[x]) ? -1 : level(peaks[x], top, 8 * rows);
+      for (int row = rows - 1; level >= 0; row--, level -= 8) {
+        var cell = String.valueOf(EIGHTHS.charAt(Math.min(level, 7)));
+        canvas.put(SCALE_WIDTH + x, row, cell, x == cursor ? PlotInk.CURSOR : PlotInk.CURVE);
       }
     }
   }
 
   private void axis(Canvas canvas, double[] peaks, int row, ZoneId zone) {
-    int columns = peaks.length / 2;
+    int columns = peaks.length;
     canvas.put(SCALE_WIDTH - 1, row, "└", PlotInk.AXIS);
     for (int x = 0; x < columns; x++) {
-      boolean isGap = Double.isNaN(peaks[2 * x]) && Double.isNaN(peaks[2 * x + 1]);
-      canvas.put(SCALE_WIDTH + x, row, isGap ? "·" : "─", PlotInk.AXIS);
+      canvas.put(SCALE_WIDTH + x, row, Double.isNaN(peaks[x]) ? "·" : "─", PlotInk.AXIS);
     }
     int free = 0;
     for (var tick : TimeTicks.between(from, until(), columns, zone)) {
@@ -267,17 +251,11 @@ public record Plot(
         case '─' -> '-';
         case '·', '┄' -> '.';
         case '▲' -> '^';
-        default -> c > BRAILLE ? asciiDots(c - BRAILLE) : c;
+        case '▁' -> '_';
+        case '▂', '▃', '▄', '▅' -> '=';
+        case '▆', '▇', '█' -> '#';
+        default -> c;
       };
-    }
-
-    private static char asciiDots(int dots) {
-      boolean isLow = (dots & (DOTS[0][0] | DOTS[1][0])) != 0;
-      boolean isHigh = (dots & (DOTS[0][3] | DOTS[1][3])) != 0;
-      if (isLow) {
-        return isHigh ? '|' : '_';
-      }
-      return isHigh ? '"' : '-';
     }
   }
 }

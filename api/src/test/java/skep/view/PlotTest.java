@@ -31,9 +31,9 @@ final class PlotTest {
     var plot = plot(60, PlotUnit.RATE, i -> i < 20 ? 40 : i < 30 ? Double.NaN : 0);
     assertThat(lines(plot.withMarks(List.of(FROM.plusSeconds(40 * 60)))))
         .containsExactly(
-            "   40┤⠉⠉⠉⠉⠉⠉⠉⠉⠉⠉",
-            "     │",
-            "    0┤               ⣀⣀⣀⣀⣀⣀⣀⣀⣀⣀⣀⣀⣀⣀⣀",
+            "   60┤",
+            "     │██████████",
+            "    0┤██████████     ▁▁▁▁▁▁▁▁▁▁▁▁▁▁▁",
             "     └─────┬────·····┬────▲────┬────",
             "         02:40     03:00     03:20");
   }
@@ -41,7 +41,7 @@ final class PlotTest {
   @Test
   void one_minute_of_a_day_stays_visible() {
     var lines = lines(plot(1440, PlotUnit.COUNT, i -> i == 777 ? 3 : 0));
-    assertThat(lines.getFirst()).startsWith("    3┤").containsPattern("[⠁-⣿]");
+    assertThat(lines.getFirst()).startsWith("    4┤").containsPattern("[▁-█]");
     assertThat(lines.getLast()).contains("Mar 2");
   }
 
@@ -52,7 +52,7 @@ final class PlotTest {
         int spike = minute;
         var plot = plot(size, PlotUnit.COUNT, i -> i == spike ? 1 : Double.NaN);
         var lines = lines(plot.withCursor(FROM.plus(Duration.ofMinutes(minute))));
-        assertThat(lines.getFirst().charAt(lines.get(3).indexOf('┴'))).isBetween('⠁', '⣿');
+        assertThat(lines.get(2).charAt(lines.get(3).indexOf('┴'))).isEqualTo('█');
       }
     }
   }

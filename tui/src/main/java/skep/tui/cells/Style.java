@@ -22,6 +22,8 @@ public enum Style {
   WARN,
   BAD,
   ACCENT,
+  /// The filled area of a plot.
+  PLOT,
   /// The header when nothing can be changed.
   ALARM,
   /// Text that was searched for.

@@ -50,8 +50,8 @@ public final class DashView {
     var tour = DemoTour.line(model);
     var content =
         new Area(0, 1, size.width(), model.usableHeight() - 1 - FOOT - (tour.isPresent() ? 1 : 0));
-    // The overview has more lists that need the room.
-    int share = model.here().view() == View.OVERVIEW ? 7 : 4;
+    // The overview and a project's page have more lists that need the room.
+    int share = List.of(View.OVERVIEW, View.STACK).contains(model.here().view()) ? 7 : 4;
     int logRows = LogPreview.hasPane(model) ? content.height() / share + 1 : 0;
     content(frame, content.above(logRows), model, sight);
     if (logRows > 0) {

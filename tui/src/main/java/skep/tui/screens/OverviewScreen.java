@@ -31,6 +31,9 @@ final class OverviewScreen {
   /// From this many rows on, the nodes are always shown.
   private static final int STRIP_FROM = 16;
 
+  /// With fewer rows than this, plots get only what all lists leave.
+  private static final int LISTS_FIRST_BELOW = 20;
+
   private static final int PLOT_ROWS = 8;
   private static final int TOUR_ROWS = 11;
   private static final int TOUR_WIDTH = 60;
@@ -169,11 +172,14 @@ final class OverviewScreen {
       int nodesWidth = TablePane.width(Panes.all(sight, here, NODES)) + 3;
       boolean isBeside = appsWidth + 2 + nodesWidth <= area.width();
       int nodes = HEAD + Math.max(1, Panes.count(sight, here, NODES));
-      int apps = isTour ? TOUR_ROWS : HEAD + Panes.count(sight, here, APPS) + 1;
+      var room = area.left(area.width() - 2 - (isBeside ? nodesWidth - 1 : 0)).below(HEAD);
+      int wrapped = TablePane.wrappedHeight(Panes.all(sight, here, APPS), room);
+      int apps = isTour ? TOUR_ROWS : HEAD + Math.max(wrapped, Panes.count(sight, here, APPS) + 1);
       int reserved = area.height() >= PLOTS_FROM ? plots.height(area.width(), PLOT_ROWS) : 0;
       int top = Math.min(isBeside ? Math.max(apps, nodes + 1) : apps, area.height() - reserved);
       int free = area.height() - top;
-      free -= plots.height(area.width(), Math.min(free, PLOT_ROWS));
+      int forPlots = area.height() < LISTS_FIRST_BELOW ? 0 : PLOT_ROWS;
+      free -= plots.height(area.width(), Math.min(free, forPlots));
       boolean isBelow = !isBeside && nodes <= free;
       boolean isAtBottom = isBelow && area.width() - nodesWidth >= TIMELINE_WIDTH;
       int below = isBelow && !isAtBottom ? nodes : 0;

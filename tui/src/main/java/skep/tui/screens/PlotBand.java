@@ -3,7 +3,6 @@ package skep.tui.screens;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -131,7 +130,7 @@ final class PlotBand {
     var time = sight.time();
     var zeros = Line.of(flat.isEmpty() ? "" : " no " + String.join(", no ", flat) + " ");
     if (recorded.isEmpty() && !(plots.isEmpty() && flat.isEmpty())) {
-      return Line.of(" Last 5 minutes ", Style.HEADING).plus(zeros);
+      return Line.of(" Recent load ", Style.HEADING).plus(zeros);
     }
     var range = time.data().query().range();
     var text = time.isPast() ? " The %s around then " : " Last %s ";
@@ -317,19 +316,17 @@ final class PlotBand {
           "CONNECTIONS",
           samples.connections(),
           PlotUnit.RATE,
-          recorded.isEmpty() ? "/s" : "/s, last 5 min");
+          recorded.isEmpty() ? "/s" : "/s, recent");
     }
   }
 
   private void addSampled(String title, List<Double> samples, PlotUnit unit, String suffix) {
-    int missing = Math.max(0, SwarmUsage.LoadHistory.KEPT - samples.size());
-    var values = new ArrayList<>(Collections.nCopies(missing, Double.NaN));
-    values.addAll(samples);
     var step = Duration.ofSeconds(SwarmUsage.SECONDS);
     add(
         title,
         Line.of(unit.format(samples.getLast())).plus(suffix, Style.DIM),
-        Plot.of(sight.swarm().asOf().minus(step.multipliedBy(values.size())), step, values, unit));
+        Plot.of(
+            sight.swarm().asOf().minus(step.multipliedBy(samples.size())), step, samples, unit));
   }
 
   private void draw(Frame frame, Area area, TitledPlot titled) {
@@ -349,7 +346,7 @@ final class PlotBand {
 
   private static Style style(Plot.PlotInk ink) {
     return switch (ink) {
-      case CURVE -> Style.ACCENT;
+      case CURVE -> Style.PLOT;
       case AXIS -> Style.LINE;
       case LABEL, LIMIT -> Style.DIM;
       case MARK -> Style.STRONG;

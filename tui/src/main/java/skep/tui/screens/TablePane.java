@@ -19,6 +19,7 @@ import skep.tui.lists.Table.Column;
 import skep.tui.model.DashModel;
 import skep.tui.model.DashUpdate;
 import skep.tui.model.Menus;
+import skep.tui.model.Pane;
 import skep.tui.model.Panes;
 import skep.tui.model.View;
 import skep.view.DisplayWidth;
@@ -55,6 +56,20 @@ final class TablePane {
     return MARGIN + least(table, needed, LONG);
   }
 
+  /// The rows of a list whose last column is wrapped instead of cut; 0 if they do not fit.
+  static int wrappedHeight(Table<?> table, Area room) {
+    var cells = cells(table, 0, table.size() > room.height() ? 0 : table.size());
+    var widths = widths(table, room.width(), cells);
+    int height = cells.stream().mapToInt(row -> 1 + overflow(row, widths, room).size()).sum();
+    return height > room.height() ? 0 : height;
+  }
+
+  /// A last cell that is too wide moves below its row as a whole, so that no URL is broken.
+  private static List<String> overflow(List<Cell> row, int[] widths, Area area) {
+    boolean fits = DisplayWidth.of(row.getLast().text()) <= widths[widths.length - 1];
+    return fits ? List.of() : wrapped(row.getLast().text(), area.width() - MARGIN);
+  }
+
   static void draw(Frame frame, Area whole, DashModel model, DashRows sight, int index) {
     var here = model.here();
     var table = Panes.table(sight, here, index);
@@ -81,7 +96,9 @@ final class TablePane {
     // Without the focus, a list of releases shows the newest ones, wherever its cursor was left.
     boolean showsNewest = !hasFocus && table.refAt(0).kind() == Ref.Kind.REVISION;
     int position = showsNewest ? 0 : table.position(list);
-    var note = hasFocus ? note(table, position, area.width()) : List.<String>of();
+    boolean isApps = here.view().panes().get(index) == Pane.APPS;
+    boolean wraps = isApps && wrappedHeight(table, area.below(1)) > 0;
+    var note = hasFocus && !wraps ? note(table, position, area.width()) : List.<String>of();
     // The row with the cursor stays in sight.
     note = note.subList(0, Math.clamp(area.height() - 2, 0, note.size()));
     var noteStyle = table.cell(position, table.columns().size() - 1).style();
@@ -92,12 +109,23 @@ final class TablePane {
     var widths = widths(table, area.width(), cells);
     shortenNames(table, cells, widths);
     heading(frame, area, table, widths, list);
-    for (int row = first; row < last; row++) {
-      var line = new Area(area.x(), rows.y() + row - first, area.width(), 1);
+    for (int row = first, y = rows.y(); row < last; row++) {
+      var own = cells.get(row - first);
+      var below = wraps ? overflow(own, widths, area) : List.<String>of();
+      var line = new Area(area.x(), y++, area.width(), 1 + below.size());
+      for (var text : below) {
+        frame.put(
+            area.right() - DisplayWidth.of(text) - MARGIN,
+            y,
+            frame.isPlain() ? "`" : "└",
+            Style.DIM);
+        frame.put(area.right() - DisplayWidth.of(text), y++, text, own.getLast().style());
+        own.set(own.size() - 1, new Cell("", own.getLast().style()));
+      }
       if (list.marks().contains(table.refAt(row))) {
         frame.put(line.x() + 1, line.y(), line.right(), "*", Style.KEY);
       }
-      row(frame, line, table, cells.get(row - first), widths, list);
+      row(frame, line, table, own, widths, list);
       frame.click(line, new ClickTarget.ListRow(index, table.refAt(row).text()));
       if (hasFocus && row == position) {
         frame.put(line.x(), line.y(), line.right(), ">", Style.KEY);

@@ -66,7 +66,7 @@ public final class Palette {
 
   private static Appearance plain(Style style) {
     return switch (style) {
-      case PLAIN, LINE, ACCENT, GOOD, DIM, BLOCK_OVER, BLOCK_WAIT -> appearance(OWN);
+      case PLAIN, LINE, PLOT, ACCENT, GOOD, DIM, BLOCK_OVER, BLOCK_WAIT -> appearance(OWN);
       case RED, GREEN, YELLOW, BLUE, MAGENTA, CYAN, ORANGE, VIOLET, LIME, PINK -> appearance(OWN);
       case STRONG, TITLE, KEY, WARN -> appearance(OWN, SGR.BOLD);
       case BAD, ALARM, BLOCK_BAD -> appearance(OWN, SGR.BOLD, SGR.REVERSE);
@@ -102,6 +102,7 @@ public final class Palette {
       case WARN -> appearance(front(ANSI.YELLOW_BRIGHT, 221, ANSI.MAGENTA, 94));
       case BAD -> appearance(front(ANSI.RED_BRIGHT, 203, ANSI.RED, 160), SGR.BOLD);
       case ACCENT -> appearance(front(ANSI.CYAN, 117, ANSI.BLUE, 25));
+      case PLOT -> appearance(front(ANSI.CYAN, 31, ANSI.BLUE, 31));
       case RED -> appearance(front(ANSI.RED_BRIGHT, 203, ANSI.RED, 160));
       case GREEN -> appearance(front(ANSI.GREEN, 114, OWN, 22));
       case YELLOW -> appearance(front(ANSI.YELLOW_BRIGHT, 221, ANSI.MAGENTA, 94));

@@ -192,7 +192,7 @@ final class PastTest {
   void an_older_swarm_has_plots_of_its_samples_and_says_so_once() {
     var model = SampleSwarm.dashboard(SIZE);
     var told = SampleSwarm.after(model, SampleRecord.unsupported(model));
-    assertThat(screen(told)).contains("Last 5 minutes", RecordedData.UNSUPPORTED + "; plots");
+    assertThat(screen(told)).contains("Recent load", RecordedData.UNSUPPORTED + "; plots");
     var again =
         SampleSwarm.after(told.withEcho(DashModel.Echo.NOTHING), SampleRecord.unsupported(model));
     assertThat(screen(again)).doesNotContain(RecordedData.UNSUPPORTED);

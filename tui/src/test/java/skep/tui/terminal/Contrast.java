@@ -14,6 +14,7 @@ import skep.tui.terminal.Palette.Theme;
 /// Contrast of text and background, by the formula of WCAG 2: 4.5 is its least for text.
 final class Contrast {
   private static final double LEAST = 4.5;
+  private static final double LEAST_OF_GRAPHICS = 3;
 
   /// The 16 colours, in the order of their codes, as the Linux console has them and as xterm has
   /// them. With 256 colours they are not used.
@@ -61,7 +62,7 @@ final class Contrast {
           for (var text : used) {
             assertThat(of(palette, text, terminal))
                 .as("%s: %s, %s on %06x", name, text, colours, terminal.back())
-                .isGreaterThanOrEqualTo(LEAST);
+                .isGreaterThanOrEqualTo(text.style() == Style.PLOT ? LEAST_OF_GRAPHICS : LEAST);
           }
         }
       }

@@ -111,6 +111,16 @@ final class Svg {
     if (text.isBlank()) {
       return;
     }
+    if (text.matches("[▁-█]+")) {
+      // The blocks of a font would leave seams between the cells.
+      svg.append(
+          "<path shape-rendering=\"crispEdges\" fill=\"%s\" d=\"M%d %d"
+              .formatted(appearance.front(), left, top + ROW));
+      text.chars()
+          .forEach(block -> svg.append("V%dh%d".formatted(top + ROW * ('█' - block) / 8, CELL)));
+      svg.append("V%dz\"/>%n".formatted(top + ROW));
+      return;
+    }
     var escaped = text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
     svg.append(
         "<text x=\"%d\" y=\"%d\" fill=\"%s\"%s textLength=\"%d\" xml:space=\"preserve\">%s</text>%n"
