@@ -54,6 +54,12 @@ public record Area(int x, int y, int width, int height) {
     return new Area(x + cut, y, width - cut, height);
   }
 
+  /// One part of a grid that covers the area.
+  public Area tile(int column, int columns, int row, int rows) {
+    var strip = left(width * (column + 1) / columns).rightOf(width * column / columns);
+    return strip.top(height * (row + 1) / rows).below(height * row / rows);
+  }
+
   /// An area of this size in its middle, made smaller where it does not fit.
   public Area centred(int wide, int high) {
     int w = Math.min(wide, width);

@@ -315,7 +315,7 @@ public final class Frame {
         case '·' -> '.';
         case '▲' -> '^';
         case '▼' -> 'v';
-        case '▓', '█' -> '#';
+        case '▓', '█', '━' -> '#';
         case '░' -> '.';
         case '▁', '▂' -> '_';
         case '▃', '▄', '▅' -> '-';

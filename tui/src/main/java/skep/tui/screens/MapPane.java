@@ -5,9 +5,10 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import skep.model.Node.NodeState;
 import skep.model.Service;
 import skep.model.Task.TaskState;
@@ -18,8 +19,8 @@ import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 import skep.tui.lists.Amounts;
 import skep.tui.lists.DashRows;
-import skep.tui.lists.Ref;
 import skep.tui.lists.Table;
+import skep.tui.lists.Table.Cell;
 import skep.tui.model.DashModel;
 import skep.tui.model.Panes;
 import skep.tui.model.Place;
@@ -29,15 +30,20 @@ import skep.view.ServiceHealth;
 import skep.view.TaskHealth;
 import skep.view.Tone;
 
-/// The node map: a column for each node, in it a block for each task, in its service's colour. A
-/// task that has just come to its node is pointed at; one on its way out is hollow. Where columns
-/// would not show everything, each node is a line with one cell for each task.
+/// The node map: a card for each node, with its load, its volumes, and a block for each task in its
+/// service's colour. A task that has just come to its node is pointed at; one on its way out is
+/// hollow. Where cards would not show every task, each node is a line.
 final class MapPane {
-  private static final int[] WIDTHS = {28, 22, 18, 14, 12, 9, 6, 4};
-  private static final int HEAD = 3;
+  private static final int LEAST_CARD_WIDTH = 19;
 
-  /// A narrower column shows neither load nor data.
-  private static final int DETAILS_FROM = 12;
+  /// The rows of a card that never have tasks: its outline and its load.
+  private static final int AROUND = 3;
+
+  /// The columns of a block that has room.
+  private static final int WIDE = 16;
+
+  /// A narrower block has no name.
+  private static final int NAMED_FROM = 6;
 
   /// Columns of `+99 others`.
   private static final int MORE = 10;
@@ -74,23 +80,26 @@ final class MapPane {
     var colours = colours(sight);
     var blocks = blocks(sight, colours);
     var board = area.above(2);
-    int width = width(table.size(), area.width());
+
     int most = 0;
     for (int i = 0; i < table.size(); i++) {
       most = Math.max(most, blocks.getOrDefault(table.refAt(i).id(), List.of()).size());
     }
     int position = table.position(here.list());
-    if (table.size() * (width + 1) <= area.width() && most <= board.height() - HEAD) {
-      for (int i = 0; i < table.size(); i++) {
-        var column = new Area(area.x() + i * (width + 1), area.y(), width, board.height());
-        column(frame, column, sight, table.refAt(i), blocks);
-        if (width >= DETAILS_FROM) {
-          details(frame, column.below(HEAD + most + 1), sight, table.refAt(i).id());
-        }
-        frame.click(column, new ClickTarget.ListRow(0, table.refAt(i).text()));
-        if (i == position) {
-          frame.choose(column.top(1));
-        }
+    int count = table.size();
+    int columns = columns(count, board);
+    int rows = Math.ceilDiv(count, columns);
+    int width = board.width() / columns;
+    if ((width - 4) * (board.height() / rows - AROUND) >= Math.max(1, most)) {
+      for (int i = 0; i < count; i++) {
+        // The cards of the last row share its whole width.
+        int beside = Math.min(columns, count - i / columns * columns);
+        var card = board.tile(i % columns, beside, i / columns, rows);
+        var ref = table.refAt(i);
+        var node = sight.health().node(ref.id()).orElseThrow();
+        outline(frame, card, node, i == position);
+        card(frame, card.inset(2, 1), sight, node, blocks.getOrDefault(ref.id(), List.of()));
+        frame.click(card, new ClickTarget.ListRow(0, ref.text()));
       }
     } else {
       new NodeLines(frame, board, sight, blocks, most).draw(table, position);
@@ -112,10 +121,9 @@ final class MapPane {
 
     void draw(Table<?> table, int position) {
       int name = 4;
-      var nodes = new LinkedHashMap<String, NodeHealth>();
+
       for (var node : sight.nodes()) {
         name = Math.clamp(DisplayWidth.of(node.name()), name, NAME);
-        nodes.put(node.node().id(), node);
       }
       int wanted = Math.min(area.width(), 2 + name + COUNT + most + 2);
       int rows = area.height();
@@ -127,7 +135,7 @@ final class MapPane {
         int column = (i - first) / rows;
         int y = area.y() + (i - first) % rows;
         var line = new Area(area.x() + column * width, y, width, 1);
-        node(line, name, Objects.requireNonNull(nodes.get(table.refAt(i).id())));
+        node(line, name, sight.health().node(table.refAt(i).id()).orElseThrow());
         frame.click(line, new ClickTarget.ListRow(0, table.refAt(i).text()));
         if (i == position) {
           frame.put(line.x(), y, ">", Style.KEY);
@@ -154,9 +162,10 @@ final class MapPane {
       frame.put(x - count.length() - 1, line.y(), x, count, node.isReady() ? Style.DIM : style);
       int room = line.right() - x - 1;
       int shown = tasks.size() <= room ? tasks.size() : room - 5;
+      int width = Math.clamp(room / Math.max(1, most), 1, WIDE);
       for (var task : tasks.subList(0, shown)) {
-        var quietly = task.style() == Style.BLOCK_REST ? "▏" : " ";
-        x = frame.put(x, line.y(), task.isQuiet() ? quietly : task.mark(), task.style());
+        block(frame, new Area(x, line.y(), width, 1), task);
+        x += width;
       }
       if (shown < tasks.size()) {
         frame.put(x + 1, line.y(), "+" + (tasks.size() - shown), Style.DIM);
@@ -164,96 +173,103 @@ final class MapPane {
     }
   }
 
-  /// The widest columns that have room for all nodes; else the narrowest that can be read.
-  private static int width(int nodes, int room) {
-    for (int width : WIDTHS) {
-      if (nodes * (width + 1) <= room) {
-        return width;
+  /// The number of cards side by side that makes them largest, at three columns to a row. It does
+  /// not depend on the tasks, so no card moves when they do.
+  private static int columns(int nodes, Area board) {
+    int most = Math.clamp(board.width() / LEAST_CARD_WIDTH, 1, nodes);
+    ToIntFunction<Integer> size =
+        it -> Math.min(board.width() / it, 3 * board.height() / Math.ceilDiv(nodes, it));
+    return IntStream.rangeClosed(1, most).boxed().max(Comparator.comparingInt(size)).orElseThrow();
+  }
+
+  private static void outline(Frame frame, Area card, NodeHealth node, boolean isChosen) {
+    frame.box(card);
+    var tone = Style.of(node.tone());
+    var name =
+        Line.of((isChosen ? ">" : " ") + node.tone().mark(), tone)
+            .plus(" " + ending(node.name(), card.width() - 6) + " ", Style.STRONG);
+    name.draw(frame, card.x() + 1, card.y(), card.right());
+    frame.choose(card.rightOf(1).top(1).left(isChosen ? name.width() : 0));
+    var state = " " + (node.isReady() ? node.role() : node.word()) + " ";
+    int x = card.right() - 2 - state.length();
+    int y = x > card.x() + name.width() ? card.y() : card.bottom() - 1;
+    frame.put(x, y, state, node.isReady() ? Style.DIM : tone);
+  }
+
+  /// Draws the tasks as large as they fit, and below them the volumes and the load.
+  private static void card(
+      Frame frame, Area area, DashRows sight, NodeHealth node, List<Block> tasks) {
+    int spare =
+        area.height() - Math.max(area.height() / 2, Math.ceilDiv(tasks.size(), area.width()));
+    var lines = volumes(sight, node.node().id(), area.width());
+    if (lines.size() >= spare) {
+      lines.subList(Math.max(0, spare - 2), lines.size()).clear();
+      lines.addAll(spare < 2 ? List.of() : List.of(Line.of("more in :vol", Style.DIM)));
+    }
+    var load = sight.swarm().usage().history(node.node().id());
+    int half = (area.width() - 1) / 2;
+    var gauges = gauge("CPU", load.cpu(), half).plus(" ").plus(gauge("MEM", load.memory(), half));
+    boolean isUp = node.node().status().state() == NodeState.READY;
+    lines.add(isUp ? gauges : Line.of(node.reason(), Style.of(node.tone())));
+    int room = area.height() - lines.size();
+    for (int i = 0; i < lines.size(); i++) {
+      lines.get(i).draw(frame, area.x(), area.y() + room + i, area.right());
+    }
+    int beside = Math.max(Math.ceilDiv(area.width(), 3 * WIDE), Math.ceilDiv(tasks.size(), room));
+    int width = (area.width() + 1) / beside;
+    int height = Math.min(3, room / Math.max(1, Math.ceilDiv(tasks.size(), beside)));
+    for (int i = 0; i < tasks.size(); i++) {
+      var corner = area.rightOf(i % beside * width).below(i / beside * height);
+      block(frame, new Area(corner.x(), corner.y(), width, height), tasks.get(i));
+    }
+  }
+
+  private static List<Line> volumes(DashRows sight, String nodeId, int width) {
+    var lines = new ArrayList<Line>();
+    for (var volume : sight.swarm().data().volumes()) {
+      for (var copy : volume.copyOn(nodeId).stream().toList()) {
+        var size = width < WIDE + 8 ? "" : copy.sizeBytes().map(Amounts::bytes).orElse("");
+        var facts = Line.of((" " + copy.role().wire() + " " + size).stripTrailing(), Style.DIM);
+        lines.add(Line.of(ending(volume.name(), width - facts.width()), Style.ACCENT).plus(facts));
       }
     }
-    return WIDTHS[WIDTHS.length - 1];
+    return lines;
   }
 
-  private static void column(
-      Frame frame, Area area, DashRows sight, Ref ref, Map<String, List<Block>> blocks) {
-    NodeHealth node =
-        sight.nodes().stream().filter(row -> Ref.of(row).equals(ref)).findFirst().orElseThrow();
-    frame.put(area.x(), area.y(), area.right(), ending(node.name(), area.width()), Style.STRONG);
-    var mark = node.role().equals("leader") ? "leader" : node.role();
-    var state = node.isReady() ? mark : node.word();
-    frame.put(
-        area.x(),
-        area.y() + 1,
-        area.right(),
-        state,
-        node.isReady() ? Style.DIM : Style.of(node.tone()));
-    frame.put(
-        area.x(), area.y() + 2, area.right(), "─".repeat(area.width()), Style.of(node.tone()));
-    var tasks = blocks.getOrDefault(ref.id(), List.of());
-    for (int i = 0; i < tasks.size(); i++) {
-      var line = new Area(area.x(), area.y() + HEAD + i, area.width(), 1);
-      block(frame, line, tasks.get(i));
-    }
+  private static Line gauge(String title, List<Double> samples, int width) {
+    double percent = samples.isEmpty() ? 0 : samples.getLast();
+    var cell = samples.isEmpty() ? new Cell("-", Style.DIM) : Amounts.percent(percent);
+    int bar = Math.max(0, width - 8);
+    int filled = Math.clamp(Math.round(percent * bar / 100), 0, bar);
+    return Line.of(title, Style.DIM)
+        .plus("%4s".formatted(cell.text()), cell.style())
+        .to(width - bar)
+        .plus("━".repeat(filled), cell.style() == Style.PLAIN ? Style.GOOD : cell.style())
+        .plus("─".repeat(bar - filled), Style.LINE);
   }
 
-  /// The node's load and its volumes, as far as there is room below the tasks.
-  private static void details(Frame frame, Area area, DashRows sight, String nodeId) {
-    var lines = new ArrayList<Line>();
-    var load = sight.swarm().usage().history(nodeId);
-    boolean isUp =
-        sight
-            .health()
-            .node(nodeId)
-            .filter(it -> it.node().status().state() == NodeState.READY)
-            .isPresent();
-    if (isUp && !load.cpu().isEmpty()) {
-      lines.add(gauge("CPU", load.cpu().getLast(), area.width()));
-      lines.add(gauge("MEM", load.memory().getLast(), area.width()));
-      lines.add(Line.EMPTY);
-    }
-    for (var volume : sight.swarm().data().volumes()) {
-      volume
-          .copyOn(nodeId)
-          .ifPresent(
-              copy -> {
-                var size = copy.sizeBytes().map(bytes -> " " + Amounts.bytes(bytes)).orElse("");
-                lines.add(Line.of(ending(volume.name(), area.width()), Style.ACCENT));
-                lines.add(Line.of(" " + copy.role().wire() + size, Style.DIM));
-              });
-    }
-    if (lines.size() > area.height() && area.height() > 0) {
-      lines.set(area.height() - 1, Line.of("more in :vol", Style.DIM));
-    }
-    for (int i = 0; i < Math.min(lines.size(), area.height()); i++) {
-      lines.get(i).draw(frame, area.x(), area.y() + i, area.right());
-    }
-  }
-
-  private static Line gauge(String title, double percent, int width) {
-    var cell = Amounts.percent(percent);
-    var number = "%5s".formatted(cell.text());
-    int bar = width - title.length() - 1 - number.length() - 1;
-    return Line.of(title + " ", Style.DIM)
-        .plus(Amounts.bar(Math.round(percent), 100, bar), Style.ACCENT)
-        .plus(number, cell.style());
-  }
-
+  /// The last column and the last row of a block are gaps, unless it has only one.
   private static void block(Frame frame, Area area, Block block) {
-    var text = block.mark() + label(block.row(), area.width() - 1);
-    frame.put(area.x(), area.y(), area.right(), " ".repeat(area.width()), block.style());
-    frame.put(area.x(), area.y(), area.right(), text, block.style());
+    int width = Math.max(1, area.width() - 1);
+    var mark = block.isQuiet() ? "·" : block.mark();
+    var text = width < NAMED_FROM ? mark : block.mark() + label(block.row(), width - 1);
+    frame.put(area.x(), area.y(), area.x() + width, text + " ".repeat(width), block.style());
+    if (area.height() > 2) {
+      var image = ServiceHealth.image(block.row().task().spec().containerSpec().image());
+      var padded = " " + ending(image, width - 1) + " ".repeat(width);
+      frame.put(area.x(), area.y() + 1, area.x() + width, padded, block.style());
+    }
   }
 
+  /// A name that is too long loses its project first.
   private static String label(TaskHealth row, int width) {
     if (DisplayWidth.of(row.name()) <= width) {
       return row.name();
     }
-    var slot = row.task().number() > 0 ? String.valueOf(row.task().number()) : "";
-    int left = width - slot.length() - 1;
+    var slot = row.task().number() > 0 ? "." + row.task().number() : "";
     var service = row.task().serviceName();
-    return left < 1
-        ? service.substring(0, Math.min(service.length(), width))
-        : service.substring(0, Math.min(service.length(), left)) + "." + slot;
+    var own = service.substring(service.indexOf('_') + 1);
+    return DisplayWidth.cut(own, Math.max(1, width - slot.length()), "…") + slot;
   }
 
   /// The end of a name, which is where names of hosts differ.
