@@ -18,7 +18,7 @@ final class DashboardStoryTest extends WholeStory {
 
   @Override
   void bootstrap(String login) {
-    screen.shows(LONG, "Press a to make a swarm");
+    screen.shows(LONG, "Welcome to skep");
     choose("b", "make a swarm").type(login).answer("Enter");
     confirm("bootstrap apply");
     agree("Go on\\?");

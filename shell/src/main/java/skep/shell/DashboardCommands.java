@@ -33,8 +33,10 @@ import skep.shell.line.StartupFile;
 import skep.shell.prompt.HistoryFile;
 import skep.shell.terminal.Console;
 import skep.shell.waits.SystemPacer.InterruptiblePacer;
+import skep.shell.prompt.SwarmConnection.Site;
 import skep.tui.lists.Fetched;
 import skep.tui.live.Dashboard;
+import skep.tui.model.LocalSetup;
 import skep.tui.model.Popup;
 
 /// The shell's line language for the dashboard: what a line prints and asks goes to the dashboard,
@@ -139,10 +141,14 @@ final class DashboardCommands implements Dashboard.CommandRunner {
     shown = swarm.copy(UnaryOperator.identity());
     var program = shown.now();
     var quiet = program.context(DashCommand.silent(swarm.here(terminal)), new InterruptiblePacer());
+    var site = swarm.current().site();
+    // The first context is this machine's daemon.
+    var others = swarm.contexts().keySet().stream().skip(1).toList();
     return new Dashboard.Connection(
         program.client(),
         program.link().pin().switches(),
         quiet.api().title(),
+        new LocalSetup(site == Site.DISTANT || site == Site.MEMBER, site != Site.FRESH, others),
         program.demo().map(it -> it),
         program.link().remote()::progress,
         () -> DashCommand.projects(quiet));

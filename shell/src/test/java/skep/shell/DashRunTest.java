@@ -1,5 +1,6 @@
 package skep.shell;
 
+import skep.tui.model.LocalSetup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -344,6 +345,7 @@ final class DashRunTest {
         ApiClient.unix(socket()),
         0,
         name,
+        LocalSetup.OF_SWARM,
         Optional.empty(),
         () -> LoginProgress.NONE,
         () -> new LocalProjects(Optional.empty(), new TreeMap<>(), Optional.of(project.join())));

@@ -1,5 +1,6 @@
 package skep.tui.live;
 
+import skep.tui.model.LocalSetup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
@@ -81,6 +82,7 @@ public final class Dashboard {
       ApiClient client,
       int switches,
       String context,
+      LocalSetup setup,
       Optional<DemoNodes> demo,
       Supplier<LoginProgress> login,
       Supplier<LocalProjects> projects) {
@@ -156,6 +158,7 @@ public final class Dashboard {
     this.model =
         DashModel.start(screen.size(), setup.keys(), settings, Instant.now())
             .remembering(setup.desk().history())
+            .withSetup(feeds.connection.setup())
             .withLines(setup.desk())
             .withTour(DemoTour.first(settings.demo()));
     setup.at().ifPresent(time -> model = TimeKeys.to(model, time));
@@ -173,6 +176,7 @@ public final class Dashboard {
   private void ended(DashEvent.Ran command) throws IOException {
     worker.ended(command.id());
     var connection = setup.desk().connection();
+    model = model.withSetup(connection.setup());
     if (connection.isSameAs(feeds.connection)) {
       update(command);
       if (!model.lines().isReading(model.runs().find(command.id()).orElseThrow().command())) {

@@ -22,6 +22,7 @@ import skep.tui.lists.ShownTime;
 import skep.tui.logs.LogBook;
 import skep.tui.resources.LocalProjects;
 import skep.watch.SwarmView;
+import skep.watch.SwarmView.DaemonConnection;
 
 /// State of the dashboard.
 ///
@@ -54,6 +55,7 @@ public record DashModel(
     Instant now,
     Fetched fetched,
     LocalProjects projects,
+    LocalSetup setup,
     Instant echoedAt,
     boolean hidesLogPane,
     CommandLines lines,
@@ -127,6 +129,7 @@ public record DashModel(
         now,
         Fetched.NOTHING,
         LocalProjects.NONE,
+        LocalSetup.OF_SWARM,
         now,
         false,
         CommandLines.UNKNOWN,
@@ -141,6 +144,7 @@ public record DashModel(
         start(size, keys, settings.withContext(context).withHint(hint).withDemo(demo), now)
             .remembering(history)
             .withHidesLogPane(hidesLogPane)
+            .withSetup(setup)
             .withLines(lines)
             .withEcho(echo)
             .withRuns(runs);
@@ -165,6 +169,15 @@ public record DashModel(
 
   boolean isReading(String line) {
     return lines.isReading(line);
+  }
+
+  /// Whether there is no swarm to show yet, as opposed to one that cannot be reached.
+  public boolean isWelcome() {
+    boolean isKnown = setup.expectsSwarm() || !settings.context().isEmpty();
+    return !(isKnown || settings.demo().isOn())
+        && swarm.objects().isEmpty()
+        && swarm.connection() instanceof DaemonConnection.Lost lost
+        && (lost.isAnswered() || !setup.expectsDaemon());
   }
 
   public boolean isTooSmall() {

@@ -32,7 +32,7 @@ public final class Menus {
   public static List<MenuAction> adding(DashModel model) {
     var here = model.here();
     if (model.swarm().objects().isEmpty()) {
-      return model.swarm().connection() instanceof DaemonConnection.Lost
+      return model.isWelcome()
           ? List.of(SwarmResource.bootstrap())
           : List.of();
     }

@@ -1,7 +1,6 @@
 package skep.tui.screens;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -10,7 +9,6 @@ import skep.tui.cells.Area;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
-import skep.tui.keys.Action;
 import skep.tui.lists.DashRows;
 import skep.tui.model.DashModel;
 import skep.tui.model.DemoTour;
@@ -75,7 +73,8 @@ public final class DashView {
     boolean isOver = here.view() == View.OVERVIEW && !here.isZoomed();
     boolean isPast = sight.time().isPast();
     if (sight.swarm().objects().isEmpty() && !WITHOUT_SWARM.contains(here.view())) {
-      LoadingScreen.draw(frame, area, model);
+      StartScreen.draw(frame, area, model);
+      return;
     } else if (isOver && !isPast && !RecoveryAdvice.of(sight.swarm(), model.settings()).isEmpty()) {
       QuorumLostScreen.draw(frame, area, model, sight);
       return;
@@ -118,7 +117,7 @@ public final class DashView {
   }
 
   private static void tiny(Frame frame, DashModel model, DashRows sight) {
-    var line = Header.brief(sight);
+    var line = model.isWelcome() ? Line.of("no swarm yet") : Header.brief(sight);
     line.draw(frame, 0, 0, frame.size().width());
     if (frame.size().height() > 1) {
       Line.of(
@@ -130,50 +129,6 @@ public final class DashView {
                       model.size().height()),
               Style.DIM)
           .draw(frame, 0, 1, frame.size().width());
-    }
-  }
-
-  /// Before the first response.
-  static final class LoadingScreen {
-    private LoadingScreen() {}
-
-    static void draw(Frame frame, Area area, DashModel model) {
-      var lines =
-          switch (model.swarm().connection()) {
-            case DaemonConnection.Live live when !live.withheld().isEmpty() ->
-                List.of(
-                    Line.of("This node may not show the swarm", Style.STRONG),
-                    Line.of(live.withheld(), Style.BAD));
-            case DaemonConnection.Opening _, DaemonConnection.Live _ ->
-                List.of(Line.of("connecting ...", Style.DIM));
-            case DaemonConnection.Lost lost ->
-                unanswered(
-                    lost,
-                    model.settings().hint(),
-                    model.keys().key(Action.Do.ACTIONS),
-                    area.width() - 8);
-          };
-      int y = area.y() + Math.max(1, (area.height() - lines.size()) / 2);
-      for (var line : lines) {
-        int x = area.x() + Math.max(2, (area.width() - line.width()) / 2);
-        line.draw(frame, x, y++, area.right() - 2);
-      }
-    }
-
-    private static List<Line> unanswered(
-        DaemonConnection.Lost lost, String hint, String key, int width) {
-      var lines = new ArrayList<Line>();
-      lines.add(Line.of("No swarm answers here yet", Style.STRONG));
-      TablePane.wrapped(lost.why(), width).forEach(text -> lines.add(Line.of(text, Style.BAD)));
-      lines.add(Line.EMPTY);
-      if (!lost.isAnswered()) {
-        TablePane.wrapped(hint, width).forEach(text -> lines.add(Line.of(text, Style.ACCENT)));
-      }
-      lines.add(
-          Line.of("Press ").plus(key, Style.KEY).plus(" to make a swarm of your hosts over SSH."));
-      lines.add(
-          Line.of("This screen keeps trying. :ctx lists your swarms, and q leaves.", Style.DIM));
-      return lines;
     }
   }
 

@@ -58,6 +58,9 @@ final class Header {
     var swarm = sight.swarm();
     var parts = new ArrayList<Part>();
     parts.add(new Part(name(model, sight), Style.STRONG, 0));
+    if (model.isWelcome()) {
+      return parts;
+    }
     var user = sight.rights().title();
     if (!user.isEmpty()) {
       parts.add(new Part(user, Style.ACCENT, 0));
@@ -108,7 +111,7 @@ final class Header {
           .ifPresent(status -> parts.add(new Part(leader(status), Style.PLAIN, 3)));
     }
     if (isSearching) {
-      parts.add(new Part(model.login().text(), Style.WARN, 0));
+      parts.add(new Part(model.login().text(), isKnown ? Style.WARN : Style.DIM, 0));
     }
     if (model.settings().isReadOnly() || swarm.isWithoutQuorum()) {
       parts.add(new Part("READ-ONLY", Style.WARN, 1));

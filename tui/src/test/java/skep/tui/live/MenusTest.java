@@ -1,5 +1,6 @@
 package skep.tui.live;
 
+import skep.tui.model.LocalSetup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -92,12 +93,14 @@ final class MenusTest {
 
   @Test
   void a_dashboard_without_a_swarm_offers_to_make_one() {
-    var start = DashModel.start(SIZE, KeyMap.DEFAULT, dash.model.settings(), SampleSwarm.NOW);
+    var start =
+        DashModel.start(SIZE, KeyMap.DEFAULT, dash.model.settings(), SampleSwarm.NOW)
+            .withSetup(new LocalSetup(false, false, List.of()));
     var lost = new DaemonConnection.Lost("no daemon", false, 1, SampleSwarm.NOW, SampleSwarm.NOW);
     var empty = new Typist(SampleSwarm.withNews(start, new SwarmNews.Disconnected(lost)));
 
     assertThat(new Typist(start).screen()).as("while it connects").doesNotContain("make a swarm");
-    assertThat(empty.screen()).contains("Press a to make a swarm", "a make a swarm");
+    assertThat(empty.screen()).contains("Welcome to skep", "a make a swarm");
     assertThat(empty.send("a", "b", "root@one", "\r", "y").commands())
         .containsExactly("bootstrap apply root@one");
   }

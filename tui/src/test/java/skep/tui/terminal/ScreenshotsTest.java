@@ -33,6 +33,11 @@ final class ScreenshotsTest {
   }
 
   @Test
+  void the_welcome() throws IOException {
+    compare("welcome", StartScreenTest.welcome(SIZE));
+  }
+
+  @Test
   void the_past() throws IOException {
     compare("past", SampleShop.after(WIDE, "< < <"));
   }
