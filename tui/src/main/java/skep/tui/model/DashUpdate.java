@@ -79,6 +79,10 @@ public final class DashUpdate {
           DashStep.of(LogKeys.scrolled(model, isDown ? WHEEL_ROWS : -WHEEL_ROWS));
       case DashEvent.Clicked(ClickTarget.ListRow row) -> clicked(model, row);
       case DashEvent.Scrolled(var isDown) -> scrolled(model, isDown ? Key.DOWN : Key.UP);
+      case DashEvent.Clicked(ClickTarget.ViewName(var word)) -> {
+        var opened = model.withTrail(model.trail().to(View.named(word).orElseThrow()));
+        yield DashStep.of(model.popup() instanceof Popup.None ? opened : model);
+      }
       case DashEvent.Resized(var size) -> DashStep.of(model.withSize(size), new DashCall.Redraw());
       case DashEvent.Ticked(var now) -> ticked(model, now);
       case DashEvent.SwarmChanged(var swarm) ->

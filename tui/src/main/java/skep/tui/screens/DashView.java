@@ -15,6 +15,7 @@ import skep.tui.model.DemoTour;
 import skep.tui.model.LogPreview;
 import skep.tui.model.Pane;
 import skep.tui.model.Place;
+import skep.tui.model.Popup;
 import skep.tui.model.RecoveryAdvice;
 import skep.tui.model.Texts;
 import skep.tui.model.View;
@@ -57,6 +58,9 @@ public final class DashView {
     }
     tour.ifPresent(line -> tourLine(frame, line, content.bottom()));
     Footer.draw(frame, whole, model);
+    if (model.popup() instanceof Popup.None) {
+      ViewRow.draw(frame, model);
+    }
     Popups.draw(frame, content, model);
     return frame;
   }
