@@ -89,6 +89,9 @@ final class RetireHostTest {
   private void promoteAndReplace(Tmux tmux) {
     tmux.await(TIMEOUT, "i repair");
     tmux.press("i");
+    tmux.await(TIMEOUT, "promote the standby copy");
+    // Only a window that is opened again numbers its steps again.
+    tmux.press("q", "i");
     assertThat(tmux.await(TIMEOUT, "3  promote the standby copy of data on " + node(1)))
         .contains("Loses what was written after");
     tmux.answer("3");

@@ -122,7 +122,8 @@ final class DashProjectsTest {
     operator.awaitScreen("node4  DOWN");
     swarm.await(
         dash::screen,
-        () -> operator.refresh().type("i").screen().contains("3  promote the standby copy"));
+        // Only a window that is opened again numbers its steps again.
+        () -> operator.refresh().type("iqi").screen().contains("3  promote the standby copy"));
     assertThat(operator.press("3", "data")).contains("Type the name");
     dash.type("\n");
     operator.awaitScreen("4  remove node4");

@@ -142,6 +142,7 @@ final class RepairInSwarmTest {
   private void awaitStep(String text) {
     swarm.await(
         () -> text + " in\n" + dash.screen(),
-        () -> operator.refresh().type("i").screen().contains(text));
+        // Only a window that is opened again numbers its steps again.
+        () -> operator.refresh().type("iqi").screen().contains(text));
   }
 }

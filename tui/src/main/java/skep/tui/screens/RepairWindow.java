@@ -1,12 +1,12 @@
 package skep.tui.screens;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import skep.tui.cells.Area;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
-import skep.tui.lists.RepairStep;
 import skep.tui.model.CommandRuns;
 import skep.tui.model.DashModel;
 import skep.tui.model.Popup;
@@ -44,7 +44,7 @@ final class RepairWindow {
     }
     List<Line> steps = List.of();
     for (var detail : Detail.values()) {
-      steps = steps(model, window.offered(), detail, width);
+      steps = steps(model, window, detail, width);
       if (lines.size() + steps.size() <= room) {
         break;
       }
@@ -66,18 +66,19 @@ final class RepairWindow {
     return first + advice.substring(1) + ".";
   }
 
-  private static List<Line> steps(
-      DashModel model, List<RepairStep> offered, Detail detail, int width) {
+  private static List<Line> steps(DashModel model, Popup.Repair window, Detail detail, int width) {
     var lines = new ArrayList<Line>();
-    int number = 0;
-    for (var step : offered) {
-      if (number == RepairKeys.DIGITS) {
-        lines.add(
-            Line.of(
-                "More steps have no key. A new window lists only those that apply.", Style.DIM));
-        break;
+    // The steps stand in the order in which to try them, whatever their digits.
+    var ordered = new LinkedHashSet<>(RepairKeys.steps(model, window.about()));
+    ordered.retainAll(window.offered());
+    ordered.addAll(window.offered());
+    for (var step : ordered) {
+      int number = window.offered().indexOf(step) + 1;
+      if (number > RepairKeys.DIGITS) {
+        lines.add(Line.of("-  " + step.title() + " (no key is left in this window)", Style.DIM));
+        continue;
       }
-      if (number++ == 0 || detail == Detail.COMMAND) {
+      if (lines.isEmpty() || detail == Detail.COMMAND) {
         lines.add(Line.EMPTY);
       }
       var refusal = RepairKeys.refusal(model, step);

@@ -129,6 +129,8 @@ final class RepairScreenTest {
         .contains(titles)
         .contains(
             (titles.size() + 1) + "  promote the standby copy of orders", "no longer applies");
+    assertThat(screen(changed))
+        .containsSubsequence("promote the standby copy of orders", "remove n5");
     var gone = titles.stream().filter(title -> title.contains("pgdata")).findFirst().orElseThrow();
     assertThat(screen(pressed(changed, gone.substring(0, 1))))
         .contains("not possible: this step no longer applies");
