@@ -113,13 +113,8 @@ final class Navigation {
     var resource = Resource.of(ref);
     var name = resource.title(sight, ref);
     return resource.keys().contains(Action.Inspect.SHELL) && name.isPresent()
-        ? lend(model, "service exec -it " + name.get() + RowKeys.SHELL)
+        ? DashStep.of(model, new DashCall.Lend("service exec -it " + name.get() + RowKeys.SHELL))
         : DashStep.of(model.saying("a shell is opened in a task or a service", Style.DIM));
-  }
-
-  /// Runs a command that has the terminal until it ends.
-  static DashStep lend(DashModel model, String line) {
-    return DashStep.of(model, new DashCall.Lend(line));
   }
 
   /// Saves what a text view shows.

@@ -2,6 +2,7 @@ package skep.tui.model;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -35,6 +36,18 @@ public final class Overlaps {
       }
     }
     return warnings;
+  }
+
+  /// A sentence about the first service of the line whose update goes on after its command has
+  /// ended.
+  public static Optional<String> update(DashModel model, String line) {
+    var objects = objects(model, line);
+    return model.sight().services().stream()
+        .filter(
+            row ->
+                row.service().rollout().isUpdating() && objects.contains("service " + row.name()))
+        .map(row -> row.name() + " is still being updated.")
+        .findFirst();
   }
 
   private static SortedSet<String> objects(DashModel model, String line) {

@@ -153,8 +153,16 @@ final class RowKeys {
     }
     return service
         .map(ref -> Resource.nameOf(model.sight(), ref))
-        .map(name -> Navigation.lend(model, "service edit --detach " + name))
+        .map(name -> lendToEditor(model, "service edit --detach " + name))
         .orElse(DashStep.of(model.saying("only a service can be edited", Style.DIM)));
+  }
+
+  /// The editor's question is not on the dashboard, so the warning of an overlap comes before it.
+  private static DashStep lendToEditor(DashModel model, String line) {
+    var warning = "another action is still running on it; press the key again to edit it";
+    return Overlaps.warnings(model, line).isEmpty() || model.echo().text().equals(warning)
+        ? DashStep.of(model, new DashCall.Lend(line))
+        : DashStep.of(model.saying(warning, Style.WARN));
   }
 
   static DashStep copyName(DashModel model) {

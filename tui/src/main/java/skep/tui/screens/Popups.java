@@ -2,6 +2,7 @@ package skep.tui.screens;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import skep.tui.cells.Area;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
@@ -141,7 +142,8 @@ final class Popups {
     var lines = new ArrayList<Line>();
     int width = Math.min(WIDE, area.width() - 6);
     // Warnings and the preview come first, since the end of a long dialog is cut.
-    Overlaps.warnings(model, String.join(" && ", proposal.commands())).stream()
+    var line = String.join(" && ", proposal.commands());
+    Stream.concat(Overlaps.warnings(model, line).stream(), Overlaps.update(model, line).stream())
         .flatMap(warning -> TablePane.wrapped(warning, width).stream())
         .forEach(text -> lines.add(Line.of(text, Style.WARN)));
     proposal

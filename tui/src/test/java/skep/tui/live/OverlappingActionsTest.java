@@ -74,6 +74,19 @@ final class OverlappingActionsTest {
   }
 
   @Test
+  void a_question_names_an_update_that_goes_on() {
+    assertThat(dash.send("3", "u").screen()).contains("api is still being updated");
+    assertThat(dash.send("n", "j", "u").screen()).doesNotContain("still being updated");
+  }
+
+  @Test
+  void the_editor_of_a_busy_service_opens_after_a_warning() {
+    assertThat(type("scale api=2").send("3", "E").screen()).contains("another action");
+    assertThat(dash.send("E").commands())
+        .containsExactly("scale api=2", "service edit --detach api");
+  }
+
+  @Test
   void an_answer_and_a_stop_reach_only_the_command_whose_window_is_open() {
     type(SLOW);
     type("down");
