@@ -101,8 +101,9 @@ final class RetireHostTest {
     assertThat(tmux.await(TIMEOUT, "Enter close")).doesNotContain("FAILED: exit");
     tmux.press("Enter");
 
-    tmux.await(TIMEOUT, "3  replace " + node(3));
-    tmux.answer("3");
+    var steps = tmux.await(TIMEOUT, "  replace " + node(3));
+    int title = steps.indexOf("  replace " + node(3));
+    tmux.answer(steps.substring(title - 1, title));
     tmux.type(hosts.host(2).address());
     tmux.answer("Enter");
     tmux.await(TIMEOUT, "[y/N]");

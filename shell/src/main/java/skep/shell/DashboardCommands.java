@@ -31,9 +31,9 @@ import skep.shell.line.Names;
 import skep.shell.line.ProcessShell;
 import skep.shell.line.StartupFile;
 import skep.shell.prompt.HistoryFile;
+import skep.shell.prompt.SwarmConnection.Site;
 import skep.shell.terminal.Console;
 import skep.shell.waits.SystemPacer.InterruptiblePacer;
-import skep.shell.prompt.SwarmConnection.Site;
 import skep.tui.lists.Fetched;
 import skep.tui.live.Dashboard;
 import skep.tui.model.LocalSetup;
@@ -169,7 +169,8 @@ final class DashboardCommands implements Dashboard.CommandRunner {
   @Override
   public List<Popup.Candidate> complete(String line) {
     var program = swarm.now();
-    var completer = new Completer(table, CommandTable.GLOBALS, shell(shown).builtinSummaries(), habits);
+    var completer =
+        new Completer(table, CommandTable.GLOBALS, shell(shown).builtinSummaries(), habits);
     return completer
         .complete(
             line,

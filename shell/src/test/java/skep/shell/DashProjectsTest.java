@@ -126,7 +126,8 @@ final class DashProjectsTest {
         () -> operator.refresh().type("iqi").screen().contains("3  promote the standby copy"));
     assertThat(operator.press("3", "data")).contains("Type the name");
     dash.type("\n");
-    operator.awaitScreen("4  remove node4");
+    swarm.await(
+        dash::screen, () -> operator.refresh().type("iqi").screen().contains("4  remove node4"));
     operator.press("4node4\n");
     swarm.skep("service wait shop_db").exits(0);
     operator.awaitScreen("HEALTHY");

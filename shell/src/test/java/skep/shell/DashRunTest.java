@@ -1,6 +1,5 @@
 package skep.shell;
 
-import skep.tui.model.LocalSetup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,6 +40,7 @@ import skep.tui.cells.Area.Size;
 import skep.tui.keys.KeyMap;
 import skep.tui.live.Dashboard;
 import skep.tui.live.Dashboard.CommandRunner;
+import skep.tui.model.LocalSetup;
 import skep.tui.resources.LocalProjects;
 import skep.tui.terminal.DashScreen;
 

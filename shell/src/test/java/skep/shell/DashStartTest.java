@@ -25,7 +25,8 @@ import skep.tui.live.Dashboard;
 import skep.tui.live.Dashboard.CommandRunner;
 import skep.tui.model.DemoMode;
 import skep.tui.model.DemoTour.Step;
-import skep.tui.model.LocalProjects;
+import skep.tui.model.LocalSetup;
+import skep.tui.resources.LocalProjects;
 import skep.tui.terminal.DashScreen;
 
 /// The dashboard before its swarm answers: while a demo forms, and while a login asks.
@@ -98,6 +99,7 @@ final class DashStartTest {
             ApiClient.unix(directory.resolve("s")),
             0,
             "demo",
+            LocalSetup.OF_SWARM,
             Optional.of(demo),
             () -> LoginProgress.NONE,
             () -> LocalProjects.NONE);

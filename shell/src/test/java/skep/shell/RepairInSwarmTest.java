@@ -128,10 +128,10 @@ final class RepairInSwarmTest {
     operator.press("\n3", "copied");
     assertThat(dash.screen()).contains("copied is on node", "done");
     dash.type("\n");
-    operator.awaitScreen("3  start single EMPTY");
+    awaitStep("3  start single EMPTY");
     assertThat(operator.press("3node2\n", "single")).contains("starts EMPTY on node2");
     dash.type("\n");
-    operator.awaitScreen("4  remove node4");
+    awaitStep("4  remove node4");
     operator.press("4node4\n");
 
     skep("service wait copied");

@@ -1,6 +1,5 @@
 package skep.tui.live;
 
-import skep.tui.model.LocalSetup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
@@ -38,6 +37,7 @@ import skep.tui.model.DashUpdate;
 import skep.tui.model.DemoKeys;
 import skep.tui.model.DemoMode;
 import skep.tui.model.DemoTour;
+import skep.tui.model.LocalSetup;
 import skep.tui.model.Popup;
 import skep.tui.model.TimeKeys;
 import skep.tui.resources.LocalProjects;

@@ -9,7 +9,6 @@ import skep.tui.resources.MenuAction;
 import skep.tui.resources.Resource;
 import skep.tui.resources.Selection;
 import skep.tui.resources.SwarmResource;
-import skep.watch.SwarmView.DaemonConnection;
 
 /// The menu of actions, and the way from one of its entries to the question.
 public final class Menus {
@@ -32,9 +31,7 @@ public final class Menus {
   public static List<MenuAction> adding(DashModel model) {
     var here = model.here();
     if (model.swarm().objects().isEmpty()) {
-      return model.isWelcome()
-          ? List.of(SwarmResource.bootstrap())
-          : List.of();
+      return model.isWelcome() ? List.of(SwarmResource.bootstrap()) : List.of();
     }
     var hosts = SwarmResource.addHosts();
     var deploy = List.of(SwarmResource.deploy());

@@ -1,8 +1,8 @@
 package skep.tui.model;
 
-import skep.tui.lists.RepairStep;
 import java.util.List;
 import skep.tui.lists.Ref;
+import skep.tui.lists.RepairStep;
 import skep.tui.resources.MenuAction;
 import skep.tui.resources.MenuField;
 import skep.tui.resources.ProposedAction;

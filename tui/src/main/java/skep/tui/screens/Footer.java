@@ -10,9 +10,7 @@ import skep.tui.model.DashModel;
 import skep.tui.model.DemoKeys;
 import skep.tui.model.Popup;
 import skep.tui.model.Streams;
-import skep.tui.model.View;
 import skep.tui.screens.KeyHints.Hint;
-import skep.view.DisplayWidth;
 
 /// The last lines: what was done, what is being typed, which keys there are.
 final class Footer {

@@ -1,6 +1,5 @@
 package skep.tui.screens;
 
-import skep.tui.model.CommandRuns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -11,6 +10,7 @@ import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.keys.Key;
 import skep.tui.lists.Ref;
+import skep.tui.model.CommandRuns;
 import skep.tui.model.DashModel;
 import skep.tui.model.Pane;
 import skep.tui.model.Panes;
@@ -190,11 +190,9 @@ final class KeyHints {
   /// Adds the action's key if the key works here and is not in the row yet.
   private void add(Action action, String text) {
     var key = model.keys().key(action);
-    boolean isKept =
-        action == Action.Do.HELP || (action == Action.Go.VIEWS && model.trail().isTop());
     boolean isNew = hints.stream().noneMatch(it -> it.keys().equals(key));
     if (!key.isEmpty() && isNew && working.has(action)) {
-      hints.add(new Hint(key, text, isKept));
+      hints.add(new Hint(key, text, action == Action.Do.HELP));
     }
   }
 }

@@ -1,6 +1,5 @@
 package skep.tui.live;
 
-import skep.tui.model.LocalSetup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -32,6 +31,7 @@ import skep.tui.model.DashModel;
 import skep.tui.model.DashUpdate;
 import skep.tui.model.DemoMode;
 import skep.tui.model.DemoTour;
+import skep.tui.model.LocalSetup;
 import skep.tui.model.Popup;
 import skep.tui.model.Transcript;
 import skep.tui.model.View;

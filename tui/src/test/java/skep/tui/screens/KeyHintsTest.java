@@ -74,8 +74,7 @@ final class KeyHintsTest {
               "d",
               "Space Space")) {
         var model = pressed(list, keys.split(" "));
-if (model.popup() instanceof Popup.None
-            && model.here().pane() != Pane.LOGS) {
+        if (model.popup() instanceof Popup.None && model.here().pane() != Pane.LOGS) {
           KeyHints.actions(model).stream()
               .filter(action -> !works(model, action))
               .forEach(
