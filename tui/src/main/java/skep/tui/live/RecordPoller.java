@@ -52,7 +52,8 @@ final class RecordPoller implements AutoCloseable {
   private final Consumer<DashEvent> sink;
   private final Semaphore wake = new Semaphore(0);
   private final AtomicBoolean isStale = new AtomicBoolean();
-  private final Thread thread = Thread.ofPlatform().daemon(true).unstarted(this::poll);
+  private final Thread thread =
+      Thread.ofPlatform().daemon(true).name("dash-record").unstarted(this::poll);
   private volatile RecordQuery wanted = RecordedData.NOTHING.query();
 
   // On the thread only.
@@ -66,10 +67,11 @@ final class RecordPoller implements AutoCloseable {
     this.sink = sink;
   }
 
-  void start(RecordQuery query) {
-    wanted = query;
-    thread.setName("dash-record");
-    thread.start();
+  /// Begins to read, unless it has begun already.
+  void start() {
+    if (thread.getState() == Thread.State.NEW) {
+      thread.start();
+    }
   }
 
   void want(RecordQuery query) {

@@ -57,7 +57,7 @@ final class SwarmFeeds implements AutoCloseable {
   void start(RecordQuery query) {
     identity.start();
     watch.start();
-    record.start(query);
+    record.want(query);
     findProjects();
   }
 
@@ -74,6 +74,9 @@ final class SwarmFeeds implements AutoCloseable {
   void handled(DashEvent event) {
     if (event instanceof DashEvent.Logged logged) {
       logs.handled(logged.fetch());
+    } else if (event instanceof DashEvent.SwarmChanged) {
+      // The first rows do not need the record, so they do not compete with it.
+      record.start();
     }
   }
 

@@ -18,29 +18,46 @@ public record WorkingKeys(DashModel model, Optional<Ref> row) {
   public boolean has(Action action) {
     var here = model.here();
     boolean hasSwarm = !model.swarm().objects().isEmpty();
+    // Constants as labels of this switch would delay the first frame, because the JVM links each.
     return switch (action) {
-      case Action.Go.OPEN -> row.filter(it -> leadsOn(Navigation.open(model, it))).isPresent();
-      case Action.Go.BACK -> !model.trail().isTop();
-      case Action.Go.VIEWS -> here.view() != View.VIEWS;
-      case Action.Move.PANE -> hasSwarm && here.view().panes().size() > 1;
-      case Action.ListAct.FILTER ->
+      case Action.Go go -> goes(go);
+      case Action.Move _ when action == Action.Move.PANE ->
+          hasSwarm && here.view().panes().size() > 1;
+      case Action.ListAct _ when action == Action.ListAct.FILTER ->
           row.isPresent() || here.pane() == Pane.TEXT || !here.list().filter().isAll();
-      case Action.Time.PREVIOUS -> hasSwarm && TimeKeys.hasEarlier(model);
-      case Action.Time.NOW -> true;
-      case Action.Time time -> hasSwarm && leadsOn(DashStep.of(TimeKeys.act(model, time)));
+      case Action.Time _ when action == Action.Time.PREVIOUS ->
+          hasSwarm && TimeKeys.hasEarlier(model);
+      case Action.Time time ->
+          time == Action.Time.NOW || (hasSwarm && leadsOn(DashStep.of(TimeKeys.act(model, time))));
       case Action.Inspect inspect -> inspects(inspect);
-      case Action.Do.ACTIONS ->
+      case Action.Do act -> does(act);
+      default -> true;
+    };
+  }
+
+  private boolean goes(Action.Go action) {
+    return switch (action) {
+      case OPEN -> row.filter(it -> leadsOn(Navigation.open(model, it))).isPresent();
+      case BACK -> !model.trail().isTop();
+      default -> true;
+    };
+  }
+
+  private boolean does(Action.Do action) {
+    var here = model.here();
+    return switch (action) {
+      case ACTIONS ->
           Menus.open(model).popup() instanceof Popup.Menu menu
               && menu.items().stream().anyMatch(this::isPossibleChange);
-      case Action.Do.ROLL_BACK ->
+      case ROLL_BACK ->
           here.list().marks().isEmpty()
               && project().filter(it -> canChange(List.of(it))).isPresent();
-      case Action.Do.REPAIR ->
+      case REPAIR ->
           Panes.troubleAt(model.sight(), here).stream()
               .flatMap(it -> it.repair().steps().stream())
               .anyMatch(step -> RepairKeys.refusal(model, step).isEmpty());
-      case Action.Do.COPY_URL -> withOne(it -> RowKeys.copyUrl(model, it));
-      case Action.Do.FORWARD -> withOne(it -> DashStep.of(RowKeys.forward(model, it)));
+      case COPY_URL -> withOne(it -> RowKeys.copyUrl(model, it));
+      case FORWARD -> withOne(it -> DashStep.of(RowKeys.forward(model, it)));
       default -> true;
     };
   }

@@ -166,7 +166,6 @@ final class KeyHints {
     add(Action.Do.COPY_URL, "copy URL");
     add(Action.Do.FORWARD, "forward");
     add(Action.Move.PANE, "pane");
-    add(Action.Go.VIEWS, "views");
     add(Action.Do.HELP, "help");
     add(Action.Do.QUIT, model.isAtStart() ? "quit" : "back");
     return hints;
