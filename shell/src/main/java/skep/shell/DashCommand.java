@@ -94,7 +94,8 @@ public final class DashCommand {
       if (device.isDumb()) {
         throw new IOException("the input is not one");
       }
-      return open(context, device, arguments.isOn(ASCII), arguments.isOn(READ_ONLY), at);
+      show(context, device, arguments.isOn(ASCII), arguments.isOn(READ_ONLY), at);
+return Exit.OK;
     } catch (IOException e) {
       throw UserError.usage(
           "the dashboard needs a terminal: " + Failures.message(e),
@@ -125,21 +126,11 @@ public final class DashCommand {
   public static Exit open(
       CommandContext context, TerminalDevice device, boolean isPlain, boolean isReadOnly)
       throws IOException {
-    return open(context, device, isPlain, isReadOnly, Optional.empty());
-  }
-
-  /// @param at a past time to open on
-  static Exit open(
-      CommandContext context,
-      TerminalDevice device,
-      boolean isPlain,
-      boolean isReadOnly,
-      Optional<Instant> at)
-      throws IOException {
-    show(context, device, isPlain, isReadOnly, at);
+    show(context, device, isPlain, isReadOnly, Optional.empty());
     return Exit.OK;
   }
 
+  /// @param at a past time to open on
   static Dashboard.Departure show(
       CommandContext context,
       TerminalDevice device,

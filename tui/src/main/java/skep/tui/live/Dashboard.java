@@ -344,28 +344,12 @@ public final class Dashboard {
     return Math.max(1_000_000, Duration.between(now, next).toNanos());
   }
 
-  private boolean isUrgent(DashEvent event) {
-    return switch (event) {
-      case DashEvent.Pressed _,
-          DashEvent.Pasted _,
-          DashEvent.Clicked _,
-          DashEvent.Scrolled _,
-          DashEvent.Resized _,
-          DashEvent.Completed _,
-          DashEvent.Ran _,
-          DashEvent.Returned _,
-          DashEvent.Switched _,
-          DashEvent.ProjectsFound _,
-          DashEvent.Identified _,
-          DashEvent.Noticed _ ->
-          true;
-      case DashEvent.Printed _, DashEvent.Streamed _, DashEvent.StreamEnded _ -> false;
-      case DashEvent.Polled _, DashEvent.Asked _, DashEvent.RecordRead _ -> true;
-      case DashEvent.Explained _ -> true;
-      // The watch has paced them.
-      case DashEvent.SwarmChanged _ -> true;
-      case DashEvent.Ticked _, DashEvent.Logged _, DashEvent.LastWords _ -> false;
-    };
+  /// Only output can come in floods. The watch has paced the changes of the swarm.
+  private static boolean isUrgent(DashEvent event) {
+    return !(event instanceof DashEvent.Printed
+        || event instanceof DashEvent.Streamed
+        || event instanceof DashEvent.Logged
+        || event instanceof DashEvent.LastWords);
   }
 
   /// Returns whether the result must be drawn at once.

@@ -79,7 +79,7 @@ public final class DashView {
     if (sight.swarm().objects().isEmpty() && !WITHOUT_SWARM.contains(here.view())) {
       StartScreen.draw(frame, area, model);
       return;
-    } else if (isOver && !isPast && !RecoveryAdvice.of(sight.swarm(), model.settings()).isEmpty()) {
+    } else if (showsWaysOut(model)) {
       QuorumLostScreen.draw(frame, area, model, sight);
       return;
     } else if (isOver) {
@@ -92,6 +92,13 @@ public final class DashView {
         && (isStale(sight) || model.swarm().isSilent(model.now()))) {
       frame.fade(area);
     }
+  }
+
+  static boolean showsWaysOut(DashModel model) {
+    return model.here().view() == View.OVERVIEW
+        && !model.here().isZoomed()
+        && !model.time().isPast()
+        && !RecoveryAdvice.of(model.sight().swarm(), model.settings()).isEmpty();
   }
 
   /// What is drawn of a pane without its frame.

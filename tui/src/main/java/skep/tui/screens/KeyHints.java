@@ -2,6 +2,7 @@ package skep.tui.screens;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import skep.tui.cells.Area;
 import skep.tui.cells.ClickTarget;
@@ -42,7 +43,12 @@ final class KeyHints {
 
   private KeyHints(DashModel model) {
     this.model = model;
-    this.working = new WorkingKeys(model, Panes.chosen(model.sight(), model.here()));
+    // The screen of a lost quorum has no cursor.
+    var row =
+        DashView.showsWaysOut(model)
+            ? Optional.<Ref>empty()
+            : Panes.chosen(model.sight(), model.here());
+    this.working = new WorkingKeys(model, row);
   }
 
   static List<Hint> of(DashModel model) {
@@ -52,9 +58,7 @@ final class KeyHints {
       case Popup.Command _ -> fixed("Enter: run", "Tab: complete", "Up: earlier", "Esc: cancel");
       case Popup.None _, Popup.FilterPrompt _, Popup.LogPrompt _
           when model.here().pane() == Pane.LOGS ->
-          LogScreen.hints(model).stream()
-              .map(it -> new Hint(it.keys(), it.text(), it.isKept()))
-              .toList();
+          LogScreen.hints(model);
       case Popup.FilterPrompt _, Popup.LogPrompt _ ->
           fixed("Enter: keep", "Esc: all rows", "!: not", "-l: label=value");
       case Popup.SearchPrompt _ -> fixed("Enter: search the logs of all tasks", "Esc: cancel");

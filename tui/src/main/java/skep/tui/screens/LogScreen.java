@@ -28,6 +28,7 @@ import skep.tui.model.LogUpdate;
 import skep.tui.model.Pane;
 import skep.tui.model.Popup;
 import skep.tui.model.Texts;
+import skep.tui.screens.KeyHints.Hint;
 import skep.view.DisplayWidth;
 import skep.view.ServiceHealth;
 
@@ -45,9 +46,6 @@ final class LogScreen {
           Style.LIME,
           Style.PINK,
           Style.YELLOW);
-
-  /// @param isKept whether it stays when not all fit
-  record KeyHint(String keys, String text, boolean isKept) {}
 
   private LogScreen() {}
 
@@ -231,9 +229,9 @@ final class LogScreen {
   }
 
   /// The keys for the last line of the screen, the most useful first.
-  static List<KeyHint> hints(DashModel model) {
-    var hints = new ArrayList<KeyHint>();
-    BiConsumer<String, String> fixed = (keys, text) -> hints.add(new KeyHint(keys, text, false));
+  static List<Hint> hints(DashModel model) {
+    var hints = new ArrayList<Hint>();
+    BiConsumer<String, String> fixed = (keys, text) -> hints.add(new Hint(keys, text, false));
     if (!(model.popup() instanceof Popup.None)) {
       if (!(model.popup() instanceof Popup.LogPrompt prompt)) {
         fixed.accept("Enter", "go to the match");
@@ -281,7 +279,7 @@ final class LogScreen {
     actions.put(Action.Do.HELP, "help");
     actions.forEach(
         (action, text) ->
-            hints.add(new KeyHint(model.keys().key(action), text, action == Action.Do.HELP)));
+            hints.add(new Hint(model.keys().key(action), text, action == Action.Do.HELP)));
     hints.removeIf(hint -> hint.keys().isEmpty());
     return hints;
   }

@@ -14,6 +14,7 @@ import skep.tui.cells.Style;
 import skep.tui.lists.DashRows;
 import skep.tui.lists.TroubleTable;
 import skep.tui.model.DashModel;
+import skep.tui.model.DemoTour;
 import skep.tui.model.Panes;
 import skep.view.NodeHealth;
 import skep.watch.SwarmUsage;
@@ -252,9 +253,11 @@ final class OverviewScreen {
 
   /// In place of the services while there are none.
   private static void tour(Frame frame, Area area, DashModel model) {
-    frame.put(area.x() + 2, area.y() + 1, area.right(), "Nothing runs here yet.", Style.STRONG);
+    boolean isForming = DemoTour.isForming(model);
+    var title = isForming ? "A sample shop starts here in a moment." : "Nothing runs here yet.";
+    frame.put(area.x() + 2, area.y() + 1, area.right(), title, Style.STRONG);
     int y = area.y() + 3;
-    for (var line : Tour.lines(model.keys(), true)) {
+    for (var line : Tour.lines(model.keys(), !isForming)) {
       if (y < area.bottom()) {
         line.draw(frame, area.x(), y++, area.right());
       }

@@ -32,7 +32,7 @@ final class Tour {
         line("0-9", "all views; nodes, services, tasks, ports, map"),
         line(
             keys.key(Action.Do.HELP),
-            "lists all keys, %s leaves; the swarm goes on".formatted(keys.key(Action.Do.QUIT))));
+            "lists all keys, and %s leaves".formatted(keys.key(Action.Do.QUIT))));
   }
 
   private static Line line(String key, String does) {

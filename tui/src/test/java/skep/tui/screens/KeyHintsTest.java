@@ -93,8 +93,15 @@ final class KeyHintsTest {
   }
 
   @Test
+  void the_screen_of_a_lost_quorum_offers_no_key_for_a_row() {
+    assertThat(texts(SampleSwarm.withoutQuorum(SIZE)))
+        .contains("ways out (ask first)")
+        .doesNotContain("open", "describe", "logs", "why");
+  }
+
+  @Test
   void without_a_swarm_no_key_needs_one() {
-    assertThat(texts(empty())).containsExactly("command", "views", "help", "quit");
+    assertThat(texts(empty())).containsExactly("command", "help", "quit");
   }
 
   @Test
