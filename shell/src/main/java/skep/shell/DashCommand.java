@@ -95,7 +95,7 @@ public final class DashCommand {
         throw new IOException("the input is not one");
       }
       show(context, device, arguments.isOn(ASCII), arguments.isOn(READ_ONLY), at);
-return Exit.OK;
+      return Exit.OK;
     } catch (IOException e) {
       throw UserError.usage(
           "the dashboard needs a terminal: " + Failures.message(e),

@@ -132,7 +132,7 @@ final class DashboardCommands implements Dashboard.CommandRunner {
   /// dropped, because the header shows which manager answers.
   private int typed(CurrentContext bound, String line, Console console) {
     try (var _ = swarm.noteTo(DashCommand.silent(terminal).with(console.keyboard()))) {
-      return bound.connectingAfter(() -> shell(bound).typed(line, console));
+      return bound.connectingAfter(() -> shell(bound).typed(line, bound.here(console)));
     }
   }
 

@@ -154,6 +154,14 @@ class CurrentContextTest {
   }
 
   @Test
+  void the_pipe_of_an_action_survives_a_ctrl_c_that_is_meant_for_an_editor() {
+    var dashboard = dashboard();
+
+    assertThat(finish(dashboard, dashboard.bind(), NAMES + " | sh -c 'kill -INT $$; cat'"))
+        .isEqualTo("one\n");
+  }
+
+  @Test
   void a_slow_switch_of_the_dashboard_does_not_undo_a_later_one() {
     var dashboard = dashboard();
     var slow = dashboard.bind();

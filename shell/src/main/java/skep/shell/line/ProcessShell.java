@@ -16,6 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 import skep.base.Directories;
 import skep.base.Subprocess;
 import skep.common.Exit;
+import skep.common.TakenTerminal;
 import skep.shell.command.Command;
 import skep.shell.line.LineShell.LocalShell;
 import skep.shell.terminal.Console;
@@ -59,7 +60,9 @@ public final class ProcessShell implements LocalShell {
       // A pipe hides the stand-in's failure, and not every /bin/sh has `pipefail`.
       var line = new StringBuilder(rest);
       ShellRest.condition(rest).ifPresent(at -> line.insert(at, " && " + STATUS));
-      var program = TerminalProgram.shell(STAND_IN + line, directory.toString());
+      // Behind the dashboard, Ctrl-C is meant for an editor that has the terminal meanwhile.
+      var traps = TakenTerminal.isMarked(console.environment()) ? "trap '' INT QUIT; " : "";
+      var program = TerminalProgram.shell(traps + STAND_IN + line, directory.toString());
       // `less` behind a command: it leaves at once if all fits, and keeps the screen
       program.environmentDefault("LESS", "FIRX");
       var shell = new Running(program, console);

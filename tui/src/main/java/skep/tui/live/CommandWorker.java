@@ -2,6 +2,7 @@ package skep.tui.live;
 
 import static java.util.Objects.requireNonNull;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,8 @@ import skep.tui.model.Transcript;
 /// Runs each of the user's commands on a thread of its own, and carries their output and their
 /// questions to the dashboard's loop. Only that loop calls it.
 final class CommandWorker implements AutoCloseable {
+  private static final Duration CLEAN_UP_TIME = Duration.ofSeconds(5);
+
   private final Dashboard.CommandRunner runner;
   private final Consumer<DashEvent> sink;
   private final Map<Integer, Running> running = new TreeMap<>();
@@ -50,12 +53,21 @@ final class CommandWorker implements AutoCloseable {
     requireNonNull(running.remove(id)).bound.applySwitch();
   }
 
-  /// Cancels all questions. It interrupts nothing, because an interrupt means Ctrl-C, which stops
-  /// services or a job, and a closed terminal must not.
+  /// Cancels all questions, and gives stopped commands the time to clean up. It stops none itself,
+  /// because Ctrl-C stops services or a job, and a closed terminal must not.
   @Override
-  public synchronized void close() {
-    isClosed = true;
-    running.values().forEach(command -> command.answer.complete(Optional.empty()));
+  public void close() {
+    synchronized (this) {
+      isClosed = true;
+      running.values().forEach(command -> command.answer.complete(Optional.empty()));
+    }
+    try {
+      for (var command : running.values()) {
+        var _ = command.thread.join(command.isStopped ? CLEAN_UP_TIME : Duration.ZERO);
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private void post(DashEvent event) {

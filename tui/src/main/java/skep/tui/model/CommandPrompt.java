@@ -111,9 +111,7 @@ final class CommandPrompt {
       return DashStep.of(closed);
     }
     if (line.equals("q") || line.equals("quit") || line.equals("exit")) {
-      return model.runs().running().isEmpty()
-          ? DashStep.of(closed, new DashCall.Quit())
-          : DashStep.of(model.withPopup(new Popup.Leave()));
+      return PopupKeys.quit(closed);
     }
     var view = View.named(line);
     if (view.isPresent()) {

@@ -24,6 +24,7 @@ public final class CommandRuns {
   private static final Duration AWAITED = Duration.ofSeconds(3);
 
   public static final int INTERRUPTED = 130;
+  private static final String STOPPED = "stopped";
 
   /// The footer takes at most one in this many rows for commands.
   private static final int ROWS_PER_COMMAND = 6;
@@ -101,12 +102,11 @@ public final class CommandRuns {
     boolean isOpen = model.openRun().equals(Optional.of(before));
     var run = result(before, ran, isOpen);
     boolean isReading = model.isReading(run.command());
-    boolean isTrouble = run.status().style() != Style.GOOD && ran.exit() != INTERRUPTED;
+    boolean isTrouble = run.status().style() != Style.GOOD && !run.status().text().equals(STOPPED);
     // Beside other commands, the next result could replace this output before anybody has seen it.
     boolean isAlone = run.id() == model.runs().lastId() && model.runs().running().size() == 1;
-    var after =
-        withResult(
-            model, run.withIsUnread(!isReading && (isTrouble || (!isAlone && hasMore(run)))));
+    boolean isUnread = isTrouble ? !(isReading && run.isWatched()) : !isAlone && hasMore(run);
+    var after = withResult(model, run.withIsUnread(isUnread));
     boolean isAwaited =
         (isReading && model.now().isBefore(run.started().plus(AWAITED)))
             || run.lines().stream().anyMatch(ADVICE.asPredicate());
@@ -119,8 +119,10 @@ public final class CommandRuns {
   /// that of the user's last command.
   static DashModel returned(DashModel model, DashEvent.Returned lent) {
     boolean isShell = lent.line().endsWith(RowKeys.SHELL);
+    // This command has had the keyboard, so an interrupt was meant for it.
     var begun = next(model, lent.line().replace(RowKeys.SHELL, " sh"));
-    var run = result(begun, new DashEvent.Ran(begun.id(), lent.exit(), "", lent.err()), false);
+    var run =
+        result(begun.stopping(), new DashEvent.Ran(begun.id(), lent.exit(), "", lent.err()), false);
     if (isShell && NOT_STARTED.contains(lent.exit())) {
       var advice =
           "if the image has no shell, run its programs with :exec, and copy files with :cp";
@@ -140,8 +142,8 @@ public final class CommandRuns {
     var output = ran.out() + (ran.err().isBlank() ? "" : "\n" + ran.err());
     var run = running.ended(ran.exit(), output.strip().lines().toList());
     var error = ran.err().lines().filter(ERROR.asPredicate()).findFirst();
-    if (ran.exit() == INTERRUPTED) {
-      return run.saying("stopped", Style.WARN);
+    if (ran.exit() == INTERRUPTED && running.isStopping()) {
+      return run.saying(STOPPED, Style.WARN);
     }
     if (ran.exit() != 0) {
       return run.saying("exit %d: %s".formatted(ran.exit(), error.orElse("failed")), Style.BAD);

@@ -78,8 +78,8 @@ final class CommandWindowKeys {
   }
 
   static DashStep stop(DashModel model, Transcript run) {
-    var stopping = run.answered("").saying("stopping ...", Style.WARN);
     return DashStep.of(
-        model.withRun(run.id(), _ -> stopping).withPopup(Popup.NONE), new DashCall.Stop(run.id()));
+        model.withRun(run.id(), Transcript::stopping).withPopup(Popup.NONE),
+        new DashCall.Stop(run.id()));
   }
 }

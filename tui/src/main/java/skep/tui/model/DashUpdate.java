@@ -360,7 +360,7 @@ public final class DashUpdate {
       return DashStep.of(Streams.stop(model, Streams.forwards(model)));
     }
     if (model.settings().isLeaving()) {
-      return DashStep.of(model, new DashCall.Quit());
+      return PopupKeys.quit(model);
     }
     return DashStep.of(
         model

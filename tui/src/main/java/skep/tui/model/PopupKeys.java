@@ -1,6 +1,7 @@
 package skep.tui.model;
 
 import java.util.List;
+import java.util.stream.Stream;
 import skep.client.LogPattern;
 import skep.tui.cells.Style;
 import skep.tui.keys.Key;
@@ -143,10 +144,18 @@ final class PopupKeys {
         : step;
   }
 
+  /// Stops the running commands, whose questions and results nobody would see any more.
   static DashStep leave(DashModel model, Key key) {
-    return key.isYes()
-        ? DashStep.of(model.withPopup(Popup.NONE), new DashCall.Quit())
-        : DashStep.of(model.withPopup(Popup.NONE));
+    var stops = model.runs().running().stream().<DashCall>map(run -> new DashCall.Stop(run.id()));
+    var calls = Stream.concat(stops, Stream.of(new DashCall.Quit())).toList();
+    return new DashStep(model.withPopup(Popup.NONE), key.isYes() ? calls : List.of());
+  }
+
+  /// Leaves the dashboard, after a question if commands run.
+  static DashStep quit(DashModel model) {
+    return model.runs().running().isEmpty()
+        ? DashStep.of(model, new DashCall.Quit())
+        : DashStep.of(model.withPopup(new Popup.Leave()));
   }
 
   static DashModel unlock(DashModel model, Key key) {

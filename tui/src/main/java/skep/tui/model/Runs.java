@@ -31,11 +31,13 @@ public record Runs(List<Transcript> all, int lastId) {
     return byUrgency().stream().filter(Transcript::isPending).toList();
   }
 
-  /// Questions come first, then unread results, then the newest command.
+  /// Questions come first, then unread results, then running commands, each from the newest.
   List<Transcript> byUrgency() {
     return all.reversed().stream()
         .sorted(
-            Comparator.comparing(run -> run.question().isPresent() ? 0 : run.isUnread() ? 1 : 2))
+            Comparator.comparing(
+                run ->
+                    run.question().isPresent() ? 0 : run.isUnread() ? 1 : run.isRunning() ? 2 : 3))
         .toList();
   }
 

@@ -32,6 +32,7 @@ public record Transcript(
     implements TranscriptBuilder.With {
   private static final int KEPT_LINES = 1000;
   private static final Line.Span RUNNING = new Line.Span("running ...", Style.DIM);
+  private static final Line.Span STOPPING = new Line.Span("stopping ...", Style.WARN);
 
   /// @param isSecret whether the answer must not be shown
   public record Question(String prompt, boolean isSecret) {}
@@ -62,6 +63,14 @@ public record Transcript(
   public String title(String shownContext) {
     return (context.equals(shownContext) ? "" : "[" + context + "] ")
         + CommandRuns.pasteable(command);
+  }
+
+  Transcript stopping() {
+    return answered("").withStatus(STOPPING);
+  }
+
+  boolean isStopping() {
+    return status.equals(STOPPING);
   }
 
   Transcript saying(String text, Style style) {

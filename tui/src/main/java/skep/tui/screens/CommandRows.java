@@ -52,7 +52,9 @@ final class CommandRows {
     if (echo.lines() > 0 && model.here().view() != View.OUTPUT) {
       keys =
           Line.of(model.keys().key(Action.Do.OUTPUT), Style.KEY)
-              .plus(" all %d lines  ".formatted(echo.lines()), Style.DIM);
+              .plus(
+                  echo.lines() == 1 ? " output  " : " all %d lines  ".formatted(echo.lines()),
+                  Style.DIM);
     }
     var withCopy =
         keys.plus(model.keys().key(Action.Do.COPY_COMMAND), Style.KEY)

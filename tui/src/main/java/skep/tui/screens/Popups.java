@@ -59,8 +59,7 @@ final class Popups {
               List.of(
                   model.runs().running().isEmpty()
                       ? Line.of("The swarm goes on without it.")
-                      : Line.of(
-                          "The commands below still run, and may be left unfinished.", Style.WARN),
+                      : Line.of("This stops the running commands, as Ctrl-C does.", Style.WARN),
                   Line.EMPTY,
                   yesNo("leave", "stay")));
       case Popup.Unlock _ ->

@@ -142,6 +142,35 @@ final class OverlappingActionsTest {
     assertThat(type("q").model.popup()).isEqualTo(new Popup.Leave());
   }
 
+  @Test
+  void no_action_goes_on_unseen_after_the_dashboard_is_left() {
+    assertThat(type(SLOW).send("\003", "\003").screen()).contains("This stops the running");
+
+    assertThat(dash.send("y").calls).containsSubsequence(new DashCall.Stop(1), new DashCall.Quit());
+  }
+
+  @Test
+  void only_a_command_that_the_user_has_stopped_leaves_without_being_read() {
+    type("service ps api");
+    type("exec db dump");
+    type(SLOW).send("x", "\003");
+    happen(new DashEvent.Ran(1, 5, "", "error: timed out"));
+    happen(new DashEvent.Ran(2, 130, "", ""));
+    happen(new DashEvent.Ran(3, 130, "", ""));
+    assertThat(dash.screen()).contains(SLOW + "  stopped");
+
+    assertThat(dash.send("m").screen()).contains("timed out", "exit 130").doesNotContain(SLOW);
+  }
+
+  @Test
+  void the_output_key_prefers_a_running_command_to_a_plain_success() {
+    type(SLOW);
+    type("scale api=2");
+    happen(new DashEvent.Ran(2, 0, "", ""));
+
+    assertThat(dash.send("x").model.openRun()).map(Transcript::command).contains(SLOW);
+  }
+
   private Typist type(String line) {
     return dash.send(":", line, "\r");
   }

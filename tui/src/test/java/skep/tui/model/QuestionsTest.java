@@ -79,7 +79,7 @@ final class QuestionsTest {
           1   | web        | Error response from daemon: no | exit 1: Error response from daemon: no
           1   | web is up  | ''                             | exit 1: failed
           8   | ''         | n2 has joined                  | exit 8: failed
-          130 | ''         | It continues on n1.            | stopped
+          130 | ''         | It continues on n1.            | exit 130: failed
           0   | web        | error: no such node            | error: no such node
           """)
   void a_failure_never_reads_like_success(int exit, String out, String err, String shown) {
