@@ -150,7 +150,7 @@ public final class RegistryAuth {
   /// The response of a helper; an empty document when it has no login.
   private static String ask(Path program, String registry, Map<String, String> environment)
       throws IOException, InterruptedException {
-    boolean isTaken = TakenTerminal.isMarked(environment);
+    boolean isTaken = TakenTerminal.isTaken(environment);
     var result =
         ReadingProgram.of(List.of(program.toString(), "get"))
             .environment(isTaken ? environment : Map.of())

@@ -61,7 +61,7 @@ public final class ProcessShell implements LocalShell {
       var line = new StringBuilder(rest);
       ShellRest.condition(rest).ifPresent(at -> line.insert(at, " && " + STATUS));
       // Behind the dashboard, Ctrl-C is meant for an editor that has the terminal meanwhile.
-      var traps = TakenTerminal.isMarked(console.environment()) ? "trap '' INT QUIT; " : "";
+      var traps = TakenTerminal.isTaken(console.environment()) ? "trap '' INT QUIT; " : "";
       var program = TerminalProgram.shell(traps + STAND_IN + line, directory.toString());
       // `less` behind a command: it leaves at once if all fits, and keeps the screen
       program.environmentDefault("LESS", "FIRX");

@@ -14,13 +14,13 @@ import skep.tui.lists.Ref;
 import skep.tui.resources.ChangeResource;
 import skep.tui.resources.ImageResource;
 import skep.tui.resources.ManagerResource;
-import skep.tui.resources.NetworkResource;
 import skep.tui.resources.PortResource;
 import skep.tui.resources.ProjectResource;
 import skep.tui.resources.ReleaseResource;
 import skep.tui.resources.RouteResource;
 import skep.tui.resources.ServiceResource;
 import skep.tui.resources.StoredFileResource;
+import skep.tui.resources.SwarmNetworkResource;
 import skep.tui.resources.TaskResource;
 import skep.tui.resources.VolumeResource;
 import skep.view.SwarmHealth;
@@ -42,7 +42,7 @@ public enum View {
   MANAGERS("managers", "raft managers", Pane.of("Managers", ManagerResource::of)),
   OPERATIONS("operations", "ops operations", Pane.of("Operations", OperationTable::of)),
   MAP("node map", "map", Pane.MAP),
-  NETWORKS("networks", "net network networks", Pane.of("Networks", NetworkResource::networks)),
+  NETWORKS("networks", "net network networks", Pane.of("Networks", SwarmNetworkResource::networks)),
   STACKS(
       "projects",
       "projects stack stacks",
@@ -101,8 +101,8 @@ public enum View {
       "network",
       "",
       Pane.about(
-          "Services, as they are found by name", DashRows::network, NetworkResource::services),
-      Pane.about("Tasks and their addresses", DashRows::network, NetworkResource::tasks)),
+          "Services, as they are found by name", DashRows::network, SwarmNetworkResource::services),
+      Pane.about("Tasks and their addresses", DashRows::network, SwarmNetworkResource::tasks)),
   STACK(
       "project",
       "",

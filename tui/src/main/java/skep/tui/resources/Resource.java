@@ -20,7 +20,7 @@ public interface Resource {
       case TASK -> new TaskResource();
       case STACK -> new ProjectResource();
       case VOLUME -> new VolumeResource();
-      case NETWORK -> new NetworkResource();
+      case NETWORK -> new SwarmNetworkResource();
       case SECRET, CONFIG -> new StoredFileResource();
       case MANAGER -> new ManagerResource();
       case PORT -> new PortResource();

@@ -137,7 +137,8 @@ public record ServicePorts(DashRows sight, String service) {
             ports().stream()
                 .filter(port -> port.protocol().equals("tcp"))
                 .map(IngressPort::targetPort),
-            routes().stream().map(RouteInfo::targetPort).filter(port -> port > 0))
+            routes().stream().map(RouteInfo::targetPort))
+        .filter(port -> port > 0)
         .distinct()
         .map(String::valueOf)
         .toList();

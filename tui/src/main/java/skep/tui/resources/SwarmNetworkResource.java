@@ -16,7 +16,7 @@ import skep.view.NetworkHealth.ServiceInNetwork;
 import skep.view.NetworkHealth.TaskInNetwork;
 
 /// The overlay networks: their columns, keys and actions, and the services and tasks in one.
-public final class NetworkResource implements Resource {
+public final class SwarmNetworkResource implements Resource {
 
   @Override
   public Optional<String> title(DashRows sight, Ref ref) {
@@ -36,7 +36,8 @@ public final class NetworkResource implements Resource {
   @Override
   public List<MenuAction> menu() {
     return List.of(
-        MenuAction.of('r', "remove", NetworkResource::remove).refusedBy(NetworkResource::used));
+        MenuAction.of('r', "remove", SwarmNetworkResource::remove)
+            .refusedBy(SwarmNetworkResource::used));
   }
 
   public static Table<NetworkHealth> networks(DashRows sight) {
@@ -57,8 +58,8 @@ public final class NetworkResource implements Resource {
     return Table.of(
         List.of(
             Column.text("SERVICE", 8, 0, row -> Cell.of(row.service().name())),
-            Column.text("ADDRESS", 13, 0, NetworkResource::address),
-            Column.number("BACKENDS", 8, 0, NetworkResource::backends, row -> row.backends()),
+            Column.text("ADDRESS", 13, 0, SwarmNetworkResource::address),
+            Column.number("BACKENDS", 8, 0, SwarmNetworkResource::backends, row -> row.backends()),
             Column.wide("ALSO CALLED", 11, 1, row -> Cell.of(aliases(row)))),
         network.services(),
         row -> Ref.of(row.service()));
