@@ -279,13 +279,11 @@ public final class AppTable {
         revision.deployment().map(Deployment::verdict).orElse(DeploymentVerdict.SUCCEEDED);
     return switch (verdict) {
       case SUCCEEDED -> Cell.of(name + ", " + sight.age(revision.createdAt()) + " ago");
-      case RUNNING ->
-          new Cell(
-              name
-                  + (revision.deployment().filter(Deployment::isInCanary).isPresent()
-                      ? ", canary"
-                      : ", deploying"),
-              SharedCells.style(verdict));
+      case RUNNING -> {
+        boolean isCanary = revision.deployment().filter(Deployment::isInCanary).isPresent();
+        yield new Cell(
+            name + (isCanary ? ", canary" : next + "deploying"), SharedCells.style(verdict));
+      }
       case FAILED, ROLLED_BACK, REPLACED ->
           new Cell(name + next + verdict.wire().replace('-', ' '), SharedCells.style(verdict));
     };
