@@ -5,13 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
+import org.apache.commons.io.output.TeeOutputStream;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.shell.terminal.Console;
@@ -21,7 +21,7 @@ import skep.tui.live.Dashboard.CommandRunner.Dialog;
 
 /// The console of one command in the dashboard. Its output and its questions go to a dialog, in the
 /// order in which a terminal would show them.
-final class DashConsole implements Keyboard {
+final class DashConsole extends OutputStream implements Keyboard {
   private final Consumer<List<String>> output;
   private final BiFunction<String, Boolean, Optional<String>> questions;
   private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
@@ -47,7 +47,7 @@ final class DashConsole implements Keyboard {
               return answer;
             });
     try {
-      return captured(command, environment, console, console::printed);
+      return captured(command, environment, console, console);
     } finally {
       console.send();
     }
@@ -59,21 +59,7 @@ final class DashConsole implements Keyboard {
       Map<String, String> environment,
       Consumer<List<String>> output) {
     var lines = new DashConsole(output, (_, _) -> Optional.empty());
-    var both =
-        new PrintStream(
-            new OutputStream() {
-              @Override
-              public void write(int octet) {
-                lines.printed(new byte[] {(byte) octet});
-              }
-
-              @Override
-              public void write(byte[] bytes, int from, int length) {
-                lines.printed(Arrays.copyOfRange(bytes, from, from + length));
-              }
-            },
-            false,
-            UTF_8);
+    var both = new PrintStream(lines, false, UTF_8);
     return command.applyAsInt(
         new Console(both, both, false, environment, Keyboard.NOBODY).forPerson());
   }
@@ -81,25 +67,20 @@ final class DashConsole implements Keyboard {
   /// Nobody can be asked.
   static Dashboard.CommandRunner.Outcome run(
       ToIntFunction<Console> command, Map<String, String> environment) {
-    return captured(command, environment, Keyboard.NOBODY, _ -> {});
+    return captured(command, environment, Keyboard.NOBODY, OutputStream.nullOutputStream());
   }
 
   private static Dashboard.CommandRunner.Outcome captured(
       ToIntFunction<Console> command,
       Map<String, String> environment,
       Keyboard keyboard,
-      Consumer<byte[]> both) {
-    var out = new Kept(both);
-    var err = new Kept(both);
+      OutputStream both) {
+    var out = new ByteArrayOutputStream();
+    var err = new ByteArrayOutputStream();
+    var toOut = new PrintStream(new TeeOutputStream(out, both), false, UTF_8);
+    var toErr = new PrintStream(new TeeOutputStream(err, both), false, UTF_8);
     int exit =
-        command.applyAsInt(
-            new Console(
-                    new PrintStream(out, false, UTF_8),
-                    new PrintStream(err, false, UTF_8),
-                    false,
-                    environment,
-                    keyboard)
-                .forPerson());
+        command.applyAsInt(new Console(toOut, toErr, false, environment, keyboard).forPerson());
     return new Dashboard.CommandRunner.Outcome(exit, out.toString(UTF_8), err.toString(UTF_8));
   }
 
@@ -125,43 +106,29 @@ final class DashConsole implements Keyboard {
         .orElseThrow(() -> new UserError(Exit.INTERRUPTED, "interrupted", ""));
   }
 
+  @Override
+  public void write(int octet) {
+    write(new byte[] {(byte) octet}, 0, 1);
+  }
+
   /// Passes on whole lines, so that no character is split.
-  private synchronized void printed(byte[] bytes) {
-    int whole = bytes.length;
-    while (whole > 0 && bytes[whole - 1] != '\n') {
+  @Override
+  public synchronized void write(byte[] bytes, int from, int length) {
+    int whole = length;
+    while (whole > 0 && bytes[from + whole - 1] != '\n') {
       whole--;
     }
     if (whole > 0) {
-      pending.write(bytes, 0, whole);
+      pending.write(bytes, from, whole);
       send();
     }
-    pending.write(bytes, whole, bytes.length - whole);
+    pending.write(bytes, from + whole, length - whole);
   }
 
   private synchronized void send() {
     if (pending.size() > 0) {
       output.accept(pending.toString(UTF_8).lines().toList());
       pending.reset();
-    }
-  }
-
-  /// Keeps what is written, and passes it on.
-  private static final class Kept extends ByteArrayOutputStream {
-    private final Consumer<byte[]> next;
-
-    Kept(Consumer<byte[]> next) {
-      this.next = next;
-    }
-
-    @Override
-    public synchronized void write(int octet) {
-      write(new byte[] {(byte) octet}, 0, 1);
-    }
-
-    @Override
-    public synchronized void write(byte[] bytes, int from, int length) {
-      super.write(bytes, from, length);
-      next.accept(Arrays.copyOfRange(bytes, from, from + length));
     }
   }
 }
