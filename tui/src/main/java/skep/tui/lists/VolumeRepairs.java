@@ -142,7 +142,7 @@ record VolumeRepairs(DashRows rows, VolumeInfo volume) {
 
   /// A copy may have been old already when it was set aside, so that time is only a bound.
   private String missingWrites(CopyInfo copy) {
-    return Stream.ofNullable(rows.swarm().objects().volumes().get(volume.name()))
+    return Optional.ofNullable(rows.swarm().objects().volumes().get(volume.name())).stream()
         .flatMap(stored -> stored.setAside().stream())
         .filter(aside -> aside.nodeId().equals(copy.nodeId()))
         .map(

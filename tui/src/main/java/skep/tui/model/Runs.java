@@ -35,7 +35,7 @@ public record Runs(List<Transcript> all, int lastId) {
   List<Transcript> byUrgency() {
     return all.reversed().stream()
         .sorted(
-            Comparator.comparing(
+            Comparator.comparingInt(
                 run ->
                     run.question().isPresent() ? 0 : run.isUnread() ? 1 : run.isRunning() ? 2 : 3))
         .toList();
