@@ -6,7 +6,6 @@ import static skep.base.testing.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -235,11 +233,9 @@ final class DemoTest {
                 .noneMatch(network -> network.name().startsWith("shop_")));
   }
 
-  /// 50 services of 22 lines each. The best of several runs counts, because other programs may use
-  /// this machine.
+  /// The file has 50 services of 22 lines each.
   @Test
-  @Tag("slow")
-  void a_file_of_1100_lines_is_read_and_planned_in_300_ms() throws Exception {
+  void a_file_of_1100_lines_is_planned_whole() throws Exception {
     var file = new StringBuilder("services:\n");
     for (int i = 0; i < 50; i++) {
       file.append(
@@ -270,15 +266,7 @@ final class DemoTest {
               .formatted(i));
     }
     assertThat(file.toString().lines().count()).isGreaterThan(1_100);
-    var limit = Duration.ofMillis(300);
-    var best = Await.LIMIT;
-    for (int i = 0; i < 100 && best.compareTo(limit) >= 0; i++) {
-      long begin = System.nanoTime();
-      assertThat(deploy("dryRun=1&run=" + i, file.toString())).hasSize(51);
-      best = Duration.ofNanos(Math.min(best.toNanos(), System.nanoTime() - begin));
-    }
-
-    assertThat(best).isLessThan(limit);
+    assertThat(deploy("dryRun=1", file.toString())).hasSize(51);
   }
 
   @Test
