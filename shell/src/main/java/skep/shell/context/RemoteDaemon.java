@@ -79,7 +79,7 @@ public final class RemoteDaemon implements DaemonDialer {
             name,
             endpoint.ways().getFirst().isOfUser()
                 ? "an administrator sees keys with `skep user ls`, and logins with `skep doctor`"
-                : "see `skep bootstrap status`, or name another swarm: --context",
+                : "see `skep bootstrap status`, or choose another swarm of `skep context ls`",
             this)
         .withConnectTimeout(CONNECT_TIMEOUT);
   }

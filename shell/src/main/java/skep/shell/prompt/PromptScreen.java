@@ -369,13 +369,13 @@ final class PromptScreen implements AutoCloseable {
         : shown(styled(text.toString(), AttributedStyle.DEFAULT.foreground(AttributedStyle.RED)));
   }
 
-  private AttributedString status() {
+  AttributedString status() {
     int columns = Math.max(20, terminal.getWidth());
-    String text;
     synchronized (this) {
-      text = StatusLine.of(view, reach.name(), Instant.now(), ZoneId.systemDefault(), columns);
+      var text = StatusLine.of(view, reach.name(), Instant.now(), ZoneId.systemDefault(), columns);
+      boolean isNew = isAtBeginning() && view.status().isEmpty();
+      return styled(isNew ? "no swarm on this machine" : text, AttributedStyle.INVERSE);
     }
-    return styled(text, AttributedStyle.INVERSE);
   }
 
   /// Colours, unless they are turned off.

@@ -140,6 +140,7 @@ class PromptScreenTest {
               offered);
 
       assertThat(offered).map(Candidate::value).containsExactly("bootstrap", "demo");
+      assertThat(screen.status()).hasToString("no swarm on this machine");
     }
   }
 
