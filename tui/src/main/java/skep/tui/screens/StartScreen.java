@@ -66,14 +66,20 @@ final class StartScreen {
     offer(lines, "Make a swarm of your hosts", "press", model.keys().key(Action.Do.ACTIONS));
     offer(lines, "Try a simulated swarm, without Docker", "leave, and run", "skep demo");
     offer(lines, "Connect to " + (known.isEmpty() ? "a swarm" : known), "type", prompt + connect);
+    if (known.isEmpty()) {
+      lines.set(lines.size() - 1, step("then", prompt + "context use NAME"));
+    }
     if (lines.size() + HIVE.size() < area.height()) {
       lines.addAll(0, HIVE.stream().map(row -> Line.of(row, Style.YELLOW)).toList());
     }
   }
 
   private static void offer(List<Line> lines, String title, String verb, String keys) {
-    var how = Line.of("  " + verb + " ", Style.DIM).plus(keys, Style.KEY);
-    lines.addAll(List.of(Line.of(title), how, Line.EMPTY));
+    lines.addAll(List.of(Line.of(title), step(verb, keys), Line.EMPTY));
+  }
+
+  private static Line step(String verb, String keys) {
+    return Line.of("  " + verb + " ", Style.DIM).plus(keys, Style.KEY);
   }
 
   /// Adds a paragraph. A long one is cut, so that the next step stays on the screen.

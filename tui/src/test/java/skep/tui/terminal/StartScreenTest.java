@@ -33,7 +33,7 @@ final class StartScreenTest {
     var opening = opening(size, "prod", LocalSetup.OF_SWARM);
 
     assertThat(screen(welcome(size)))
-        .contains("make a swarm", "skep demo", "context create")
+        .contains("make a swarm", "skep demo", "context create", "context use NAME")
         .doesNotContain("OFFLINE", "refused");
     assertThat(screen(opening)).contains("connecting to prod").doesNotContain("OFFLINE");
     assertThat(screen(lost(opening, false)))
