@@ -111,7 +111,7 @@ final class CommandPrompt {
       return DashStep.of(closed);
     }
     if (line.equals("q") || line.equals("quit") || line.equals("exit")) {
-      return PopupKeys.quit(closed);
+      return PopupKeys.quit(closed, new DashCall.Quit());
     }
     var view = View.named(line);
     if (view.isPresent()) {

@@ -46,7 +46,8 @@ public final class Consent {
           lines.stream()
               .anyMatch(line -> !model.isReading(line) && !model.streams().containsKey(line));
       case DashCall.KillNode _, DashCall.ReviveNodes _ -> true;
-      case DashCall.Quit _ -> model.popup() instanceof Popup.Leave && !model.isTooSmall();
+      case DashCall.Quit _, DashCall.ToPrompt _ ->
+          model.popup() instanceof Popup.Leave && !model.isTooSmall();
       default -> false;
     };
   }

@@ -309,16 +309,16 @@ public final class DashUpdate {
       case Popup.Ask ask -> PopupKeys.ask(calm, ask, key);
       case Popup.SortMenu menu -> DashStep.of(PopupKeys.sort(calm, menu, key));
       case Popup.Confirm confirm -> PopupKeys.confirm(calm, confirm, key);
-      case Popup.Leave _ -> PopupKeys.leave(calm, key);
+      case Popup.Leave(var departure) -> PopupKeys.leave(calm, departure, key);
       case Popup.Unlock _ -> DashStep.of(PopupKeys.unlock(calm, key));
     };
   }
 
-  /// A window that is too small cannot show a question, so its keys leave without one.
+  /// A window that is too small cannot show a question, so it is left only while no command runs.
   private static DashStep leaving(DashModel model, Key key) {
     return switch (model.keys().action(key).orElse(Action.Do.REDRAW)) {
-      case Action.Do.QUIT -> DashStep.of(model, new DashCall.Quit());
-      case Action.Do.CLOSE -> DashStep.of(model, new DashCall.ToPrompt());
+      case Action.Do.QUIT -> PopupKeys.quit(model, new DashCall.Quit());
+      case Action.Do.CLOSE -> PopupKeys.quit(model, new DashCall.ToPrompt());
       case Action.Do.SUSPEND -> DashStep.of(model, new DashCall.Suspend());
       default -> DashStep.of(model);
     };
@@ -360,7 +360,7 @@ public final class DashUpdate {
       return DashStep.of(Streams.stop(model, Streams.forwards(model)));
     }
     if (model.settings().isLeaving()) {
-      return PopupKeys.quit(model);
+      return PopupKeys.quit(model, new DashCall.Quit());
     }
     return DashStep.of(
         model

@@ -29,7 +29,7 @@ public final class DemoKeys {
       return tour;
     }
     if (key.equals(PROMPT)) {
-      return Optional.of(DashStep.of(model, new DashCall.ToPrompt()));
+      return Optional.of(PopupKeys.quit(model, new DashCall.ToPrompt()));
     }
     if (!key.equals(KILL) && !key.equals(REVIVE)) {
       return Optional.empty();

@@ -157,12 +157,9 @@ final class Keys {
       case SUSPEND -> DashStep.of(model, new DashCall.Suspend());
       case QUIT ->
           model.isAtStart()
-              ? DashStep.of(model.withPopup(new Popup.Leave()))
+              ? DashStep.of(model.withPopup(new Popup.Leave(new DashCall.Quit())))
               : DashStep.of(model.withTrail(model.trail().up()));
-      case CLOSE ->
-          !model.runs().running().isEmpty() && !settings.demo().isOn()
-              ? DashStep.of(model.withPopup(new Popup.Leave()))
-              : DashStep.of(model, new DashCall.ToPrompt());
+      case CLOSE -> PopupKeys.quit(model, new DashCall.ToPrompt());
       case INTERRUPT -> DashStep.of(model);
     };
   }

@@ -100,7 +100,9 @@ public sealed interface Popup {
   }
 
   /// The question before the dashboard is left.
-  record Leave() implements Popup {}
+  ///
+  /// @param departure the call that a yes makes
+  record Leave(DashCall departure) implements Popup {}
 
   /// The question before read-only mode ends.
   record Unlock() implements Popup {}

@@ -145,17 +145,17 @@ final class PopupKeys {
   }
 
   /// Stops the running commands, whose questions and results nobody would see any more.
-  static DashStep leave(DashModel model, Key key) {
+  static DashStep leave(DashModel model, DashCall departure, Key key) {
     var stops = model.runs().running().stream().<DashCall>map(run -> new DashCall.Stop(run.id()));
-    var calls = Stream.concat(stops, Stream.of(new DashCall.Quit())).toList();
+    var calls = Stream.concat(stops, Stream.of(departure)).toList();
     return new DashStep(model.withPopup(Popup.NONE), key.isYes() ? calls : List.of());
   }
 
   /// Leaves the dashboard, after a question if commands run.
-  static DashStep quit(DashModel model) {
+  static DashStep quit(DashModel model, DashCall departure) {
     return model.runs().running().isEmpty()
-        ? DashStep.of(model, new DashCall.Quit())
-        : DashStep.of(model.withPopup(new Popup.Leave()));
+        ? DashStep.of(model, departure)
+        : DashStep.of(model.withPopup(new Popup.Leave(departure)));
   }
 
   static DashModel unlock(DashModel model, Key key) {

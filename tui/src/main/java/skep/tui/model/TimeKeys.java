@@ -73,9 +73,7 @@ public final class TimeKeys {
       return DemoKeys.pressed(model, key)
           .map(
               step ->
-                  step.calls().contains(new DashCall.ToPrompt()) || key.equals(DemoTour.LEAVE)
-                      ? step
-                      : refused(model))
+                  key.equals(DemoKeys.PROMPT) || key.equals(DemoTour.LEAVE) ? step : refused(model))
           .orElseGet(() -> DashStep.of(Keys.sortLetter(model, key).orElse(model)));
     }
     if (action.get() == Action.Go.BACK) {

@@ -131,14 +131,11 @@ public final class DashView {
     var line = model.isWelcome() ? Line.of("no swarm yet") : Header.brief(sight);
     line.draw(frame, 0, 0, frame.size().width());
     if (frame.size().height() > 1) {
-      Line.of(
-              "enlarge the terminal to %d x %d (now %d x %d), or press q"
-                  .formatted(
-                      DashModel.SMALLEST.width(),
-                      DashModel.SMALLEST.height(),
-                      model.size().width(),
-                      model.size().height()),
-              Style.DIM)
+      var least = "%d x %d".formatted(DashModel.SMALLEST.width(), DashModel.SMALLEST.height());
+      var now = "%d x %d".formatted(model.size().width(), model.size().height());
+      var advice = "enlarge the terminal to %s (now %s)".formatted(least, now);
+      boolean isIdle = model.runs().running().isEmpty();
+      Line.of(isIdle ? advice + ", or press q" : "for the running commands, " + advice, Style.DIM)
           .draw(frame, 0, 1, frame.size().width());
     }
   }

@@ -10,6 +10,7 @@ import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.lists.Fetched;
 import skep.tui.model.CommandRuns;
+import skep.tui.model.DashCall;
 import skep.tui.model.DashModel;
 import skep.tui.model.DemoMode;
 import skep.tui.model.EditLine;
@@ -45,7 +46,8 @@ final class Popups {
       case Popup.Ask ask -> ask(frame, area, ask);
       case Popup.SortMenu menu -> sort(frame, area, menu);
       case Popup.Confirm(var proposal, var typed) -> confirm(frame, area, model, proposal, typed);
-      case Popup.Leave _ when model.settings().demo().kind() == DemoMode.Kind.FIRST_SCREEN ->
+      case Popup.Leave(DashCall.Quit _)
+          when model.settings().demo().kind() == DemoMode.Kind.FIRST_SCREEN ->
           box(
               frame,
               area,

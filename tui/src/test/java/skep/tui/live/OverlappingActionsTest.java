@@ -3,12 +3,14 @@ package skep.tui.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
+import skep.tui.keys.Key;
 import skep.tui.model.DashCall;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DemoMode;
@@ -139,7 +141,7 @@ final class OverlappingActionsTest {
     }
 
     assertThat(dash.screen()).contains("6 more commands");
-    assertThat(type("q").model.popup()).isEqualTo(new Popup.Leave());
+    assertThat(type("q").model.popup()).isEqualTo(new Popup.Leave(new DashCall.Quit()));
   }
 
   @Test
@@ -147,6 +149,29 @@ final class OverlappingActionsTest {
     assertThat(type(SLOW).send("\003", "\003").screen()).contains("This stops the running");
 
     assertThat(dash.send("y").calls).containsSubsequence(new DashCall.Stop(1), new DashCall.Quit());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "NONE, 80, F2",
+    "NONE, 40, F2",
+    "NONE, 40, q",
+    "FIRST_SCREEN, 80, F2",
+    "FIRST_SCREEN, 80, P"
+  })
+  void every_key_that_leaves_asks_while_a_command_runs(DemoMode.Kind kind, int width, String key) {
+    var demo = new DemoMode(kind, OptionalInt.empty());
+    type(SLOW).happen(model -> model.withSettings(model.settings().withDemo(demo)));
+    happen(new DashEvent.Resized(new Size(width, 24)));
+
+    happen(new DashEvent.Pressed(new Key(key)));
+    assertThat(dash.calls).doesNotContain(new DashCall.Quit(), new DashCall.ToPrompt());
+    assertThat(dash.screen()).contains("running commands");
+
+    happen(new DashEvent.Resized(new Size(80, 24)));
+    assertThat(dash.send("y").calls)
+        .containsSubsequence(
+            new DashCall.Stop(1), key.equals("q") ? new DashCall.Quit() : new DashCall.ToPrompt());
   }
 
   @Test

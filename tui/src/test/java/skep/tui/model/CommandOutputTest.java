@@ -71,7 +71,7 @@ final class CommandOutputTest {
     var step = DashUpdate.update(typed("up"), new DashEvent.Pressed(new Key("F2")));
 
     assertThat(step.calls()).isEmpty();
-    assertThat(step.model().popup()).isEqualTo(new Popup.Leave());
+    assertThat(step.model().popup()).isEqualTo(new Popup.Leave(new DashCall.ToPrompt()));
   }
 
   private DashModel typed(String line) {
