@@ -27,7 +27,8 @@ public final class Consent {
               List.of(model.here().view(), model.here().about(), list.cursor(), list.marks());
           default -> List.of();
         };
-    return new Question(model.popup().getClass(), subject, !model.isTooSmall());
+    boolean isVisible = !model.isTooSmall() || model.popup() instanceof Popup.Leave;
+    return new Question(model.popup().getClass(), subject, isVisible);
   }
 
   /// Whether the step that a key leads to changes something, or hands later keys to a program that
@@ -46,8 +47,7 @@ public final class Consent {
           lines.stream()
               .anyMatch(line -> !model.isReading(line) && !model.streams().containsKey(line));
       case DashCall.KillNode _, DashCall.ReviveNodes _ -> true;
-      case DashCall.Quit _, DashCall.ToPrompt _ ->
-          model.popup() instanceof Popup.Leave && !model.isTooSmall();
+      case DashCall.Quit _, DashCall.ToPrompt _ -> model.popup() instanceof Popup.Leave;
       default -> false;
     };
   }

@@ -283,7 +283,7 @@ public final class DashUpdate {
     if (isInterrupt) {
       return interrupted(model);
     }
-    if (model.isTooSmall()) {
+    if (model.isTooSmall() && !(model.popup() instanceof Popup.Leave)) {
       return leaving(model, key);
     }
     // This works over a dialog too, which would otherwise get the line that is meant for the shell.
@@ -314,7 +314,7 @@ public final class DashUpdate {
     };
   }
 
-  /// A window that is too small cannot show a question, so it is left only while no command runs.
+  /// A window that is too small takes only the keys that leave it.
   private static DashStep leaving(DashModel model, Key key) {
     return switch (model.keys().action(key).orElse(Action.Do.REDRAW)) {
       case Action.Do.QUIT -> PopupKeys.quit(model, new DashCall.Quit());
@@ -360,7 +360,7 @@ public final class DashUpdate {
       return DashStep.of(Streams.stop(model, Streams.forwards(model)));
     }
     if (model.settings().isLeaving()) {
-      return PopupKeys.quit(model, new DashCall.Quit());
+      return PopupKeys.quit(model.saying("", Style.PLAIN), new DashCall.Quit());
     }
     return DashStep.of(
         model

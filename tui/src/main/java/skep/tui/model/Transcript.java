@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.text.ShellWords;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 
@@ -59,10 +60,13 @@ public record Transcript(
     return isRunning() || isUnread;
   }
 
-  /// The command, after the name of its swarm if the dashboard shows another one.
+  /// The command for bash, which names its swarm if the dashboard shows another one. A socket has
+  /// no context's name, so its command gets a label that keeps a copy from running on the wrong
+  /// swarm.
   public String title(String shownContext) {
-    return (context.equals(shownContext) ? "" : "[" + context + "] ")
-        + CommandRuns.pasteable(command);
+    var other = context.isEmpty() ? "[local] skep" : "skep --context " + ShellWords.quoted(context);
+    var line = CommandRuns.pasteable(command);
+    return context.equals(shownContext) ? line : other + line.substring("skep".length());
   }
 
   Transcript stopping() {

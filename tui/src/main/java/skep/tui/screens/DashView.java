@@ -128,14 +128,16 @@ public final class DashView {
   }
 
   private static void tiny(Frame frame, DashModel model, DashRows sight) {
+    if (model.popup() instanceof Popup.Leave) {
+      frame.put(0, 0, frame.size().width(), "y stops running commands and leaves", Style.WARN);
+      return;
+    }
     var line = model.isWelcome() ? Line.of("no swarm yet") : Header.brief(sight);
     line.draw(frame, 0, 0, frame.size().width());
     if (frame.size().height() > 1) {
       var least = "%d x %d".formatted(DashModel.SMALLEST.width(), DashModel.SMALLEST.height());
       var now = "%d x %d".formatted(model.size().width(), model.size().height());
-      var advice = "enlarge the terminal to %s (now %s)".formatted(least, now);
-      boolean isIdle = model.runs().running().isEmpty();
-      Line.of(isIdle ? advice + ", or press q" : "for the running commands, " + advice, Style.DIM)
+      Line.of("enlarge the terminal to %s (now %s), or press q".formatted(least, now), Style.DIM)
           .draw(frame, 0, 1, frame.size().width());
     }
   }

@@ -58,12 +58,14 @@ final class Popups {
               frame,
               area,
               "Leave the dashboard?",
-              List.of(
-                  model.runs().running().isEmpty()
-                      ? Line.of("The swarm goes on without it.")
-                      : Line.of("This stops the running commands, as Ctrl-C does.", Style.WARN),
-                  Line.EMPTY,
-                  yesNo("leave", "stay")));
+              model.runs().running().isEmpty()
+                  ? List.of(
+                      Line.of("The swarm goes on without it."), Line.EMPTY, yesNo("leave", "stay"))
+                  : List.of(
+                      Line.of("This stops the running commands, as Ctrl-C does.", Style.WARN),
+                      Line.of("What they have started on the hosts may go on."),
+                      Line.EMPTY,
+                      yesNo("leave", "stay")));
       case Popup.Unlock _ ->
           box(
               frame,

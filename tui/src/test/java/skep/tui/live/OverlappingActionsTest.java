@@ -112,7 +112,8 @@ final class OverlappingActionsTest {
     happen(new DashEvent.Switched(new DashEvent.Ran(2, 0, "", ""), "staging", "", DemoMode.NONE));
 
     assertThat(type("down").commands()).containsExactly("down", "use staging", "down");
-    assertThat(dash.screen()).contains("$ [prod] skep down  running", "$ skep down  running");
+    assertThat(dash.screen())
+        .contains("$ skep --context prod down  running", "$ skep down  running");
   }
 
   @Test
@@ -146,7 +147,9 @@ final class OverlappingActionsTest {
 
   @Test
   void no_action_goes_on_unseen_after_the_dashboard_is_left() {
-    assertThat(type(SLOW).send("\003", "\003").screen()).contains("This stops the running");
+    assertThat(type(SLOW).send("\003", "\003").screen())
+        .contains("This stops the running", "on the hosts may go on")
+        .doesNotContain("once more");
 
     assertThat(dash.send("y").calls).containsSubsequence(new DashCall.Stop(1), new DashCall.Quit());
   }
@@ -167,8 +170,6 @@ final class OverlappingActionsTest {
     happen(new DashEvent.Pressed(new Key(key)));
     assertThat(dash.calls).doesNotContain(new DashCall.Quit(), new DashCall.ToPrompt());
     assertThat(dash.screen()).contains("running commands");
-
-    happen(new DashEvent.Resized(new Size(80, 24)));
     assertThat(dash.send("y").calls)
         .containsSubsequence(
             new DashCall.Stop(1), key.equals("q") ? new DashCall.Quit() : new DashCall.ToPrompt());
