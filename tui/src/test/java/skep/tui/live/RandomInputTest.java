@@ -47,8 +47,9 @@ final class RandomInputTest {
     return first(5);
   }
 
+  /// Seed 36 clicks on the cursor's line.
   static LongStream logSeeds() {
-    return first(4);
+    return LongStream.concat(first(4), LongStream.of(36)).distinct();
   }
 
   private static LongStream first(int usual) {
@@ -142,6 +143,11 @@ final class RandomInputTest {
             dash.send(keys.isBlank() ? new String[] {keys} : keys.split(" ", -1));
           }
         }
+        // A click on the cursor's line opens that line.
+        if (dash.model.here().view() == View.LINE) {
+          dash.send("\033");
+        }
+        assertThat(dash.model.here().view()).isEqualTo(View.LOGS);
         check();
         // Responses come late, so the next key may meet a log that is still loading.
         for (int responses = random.nextInt(4); responses > 0; responses--) {
