@@ -183,6 +183,19 @@ final class StoppedContainersTest {
     swarm.awaitContainer("crash_web", List.of(killed));
   }
 
+  @Test
+  void a_kill_reaches_a_service_that_only_a_label_puts_into_the_project() throws IOException {
+    deploy("joined");
+    skep("up --movable").exits(0);
+    skep("service create --no-resolve-image --name extra --label com.docker.stack.namespace=joined web")
+        .exits(0);
+    var killed = swarm.container("extra");
+
+    skep("compose -p joined kill").exits(0);
+
+    swarm.awaitContainer("extra", List.of(killed));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"compose up -d", "compose create", "start db"})
   void a_created_container_stays_removed_until(String command) throws IOException {
