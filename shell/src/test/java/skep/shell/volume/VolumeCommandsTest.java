@@ -1,5 +1,10 @@
 package skep.shell.volume;
 
+import java.util.List;
+import java.util.Map;
+import skep.common.Api;
+import skep.client.ApiPath;
+import skep.shell.ClientApi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -119,6 +124,45 @@ final class VolumeCommandsTest {
     skep("volume prune --yes moved").exits(0).prints("nothing to delete\n");
     assertThat(skep("events --filter type=volume --filter name=moved").out())
         .contains("node=node3, set-aside=node5");
+  }
+
+  @Test
+  void prune_goes_on_if_somebody_removes_a_listed_volume_first() {
+    for (var name : List.of("early", "late")) {
+      database(name, "node5");
+      skep("volume home %s node3 --empty".formatted(name), name).exits(0);
+      skep("service wait " + name).exits(0);
+      skep("service rm " + name).exits(0);
+    }
+    var api = new ClientApi(swarm.client());
+    var overtaken =
+        new Api() {
+          @Override
+          public String get(ApiPath path) {
+            return api.get(path);
+          }
+
+          @Override
+          public String post(ApiPath path, String json) {
+            return api.post(path, json);
+          }
+
+          @Override
+          public String delete(ApiPath path) {
+            skep("volume rm --force --confirm early early").exits(0);
+            return api.delete(path);
+          }
+
+          @Override
+          public LineFeed stream(ApiPath path) {
+            return api.stream(path);
+          }
+        };
+
+    var pruned = swarm.skep(Map.of(), overtaken, "volume prune early late", "delete");
+
+    assertThat(pruned.exits(0).out())
+        .contains("the swarm no longer has early on node5", "deleted late on node5");
   }
 
   @Test
