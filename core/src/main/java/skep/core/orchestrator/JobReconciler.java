@@ -81,7 +81,8 @@ public final class JobReconciler implements Reconciler {
       if (slot.newest().isEmpty()) {
         free.add(slot);
       } else {
-        running += keeper.keep(slot).isLive() ? 1 : 0;
+        // A task that has ended counts too while its replacement is delayed.
+        running += keeper.keep(slot).desiredState().compareTo(TaskState.RUNNING) <= 0 ? 1 : 0;
       }
     }
     for (var slot : slots.tailMap(total + 1).values()) {

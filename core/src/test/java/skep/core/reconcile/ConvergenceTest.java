@@ -1,5 +1,6 @@
 package skep.core.reconcile;
 
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -39,6 +40,12 @@ final class ConvergenceTest {
 
   static LongStream seeds() {
     return Seeds.from(1, 8);
+  }
+
+  /// A slot whose task has failed during its restart delay still counts against the job's limit.
+  @Test
+  void a_job_never_runs_more_tasks_at_once_than_it_allows() {
+    every_service_ends_with_exactly_its_replicas(802_092_969);
   }
 
   @ParameterizedTest
