@@ -13,6 +13,7 @@ import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.Dirty;
 import skep.core.orchestrator.StopOrder;
 import skep.core.reconcile.Pass;
+import skep.core.routing.IngressRouter;
 import skep.core.scheduler.Scheduler;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
@@ -134,9 +135,7 @@ final class Aftermath {
   }
 
   private boolean runsBehindLink(Task task) {
-    return task.state() == TaskState.RUNNING
-        && task.isLive()
-        && task.nodeId().flatMap(state::node).filter(Node::isCutOff).isPresent();
+    return task.state() == TaskState.RUNNING && IngressRouter.isKept(state, task);
   }
 
   /// Whether the task runs, or will.
