@@ -76,7 +76,7 @@ final class Recovery implements RecoveryControl {
   }
 
   private CompletableFuture<Surveyor> surveyor() {
-    return thread.run(() -> manager(recoverable())).thenApply(it -> Surveyor.of(it, it.reports()));
+    return thread.run(() -> manager(recoverable())).thenApply(Surveyor::of);
   }
 
   @Override
@@ -170,7 +170,7 @@ final class Recovery implements RecoveryControl {
   private Parts recoverable() {
     var running = running();
     if (running.identity().hasExpired(clock)) {
-      var others = List.copyOf(manager(running).reports().addresses().values());
+      var others = manager(running).reports().addresses();
       var other = new ExpiredCertificate(running.identity(), others, clock).alternativeToRecovery();
       if (other.isPresent()) {
         throw ControlException.rpc(Kind.PRECONDITION, other.get());
@@ -184,7 +184,7 @@ final class Recovery implements RecoveryControl {
   }
 
   private Recovered beginNewEpoch(Parts running, HostPort advertise) throws IOException {
-    var others = manager(running).reports().addresses().values();
+    var others = manager(running).reports().addresses();
     var identity = running.identity();
     var raftId = running.raftId();
     member.stop();

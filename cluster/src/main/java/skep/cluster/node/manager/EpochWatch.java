@@ -218,7 +218,7 @@ public final class EpochWatch {
         .map(ManagerStatus::addr);
   }
 
-  private List<ManagerStatus> others() {
+  List<ManagerStatus> others() {
     return manager.knownState().nodes().values().stream()
         .flatMap(node -> node.managerStatus().stream())
         .filter(status -> !status.raftId().equals(manager.group().self()))

@@ -3,10 +3,10 @@ package skep.cluster.node.manager;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import skep.base.Failures;
@@ -115,15 +115,12 @@ public final class GroupReports implements GroupReporter, AutoCloseable {
             });
   }
 
-  /// `host:port` of the other managers' swarm ports, by raft id.
-  public SortedMap<String, String> addresses() {
-    var addresses = new TreeMap<String, String>();
-    manager.knownState().nodes().values().stream()
-        .map(Node::managerStatus)
-        .flatMap(Optional::stream)
-        .forEach((ManagerStatus status) -> addresses.put(status.raftId(), status.addr()));
-    addresses.remove(manager.group().self());
-    return addresses;
+  /// `host:port` of the other managers' swarm ports.
+  public List<String> addresses() {
+    return epochs.others().stream()
+        .sorted(Comparator.comparing(ManagerStatus::raftId))
+        .map(ManagerStatus::addr)
+        .toList();
   }
 
   public static PeerReport reportOf(ManagerAccess manager, LogEnd end) {

@@ -10,7 +10,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.client.ManagerReport.PeerReport;
 import skep.client.ManagerReport.Survey;
-import skep.cluster.api.ManagerAccess;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.core.store.ClusterState;
@@ -32,7 +31,8 @@ public record Surveyor(
     Supplier<CompletableFuture<PeerReport>> own,
     Function<String, CompletableFuture<PeerReport>> ask) {
 
-  public static Surveyor of(ManagerAccess manager, GroupReports reports) {
+  public static Surveyor of(ManagerRuntime manager) {
+    var reports = manager.reports();
     return new Surveyor(
         manager.group(), manager.knownState(), manager.epoch(), reports::own, reports::ask);
   }
