@@ -27,7 +27,7 @@ import skep.model.Fields;
 /// @param writeAgeMs time since a majority last acknowledged a write; set on the leader only, and
 ///   not by earlier versions
 /// @param failingJobs why background jobs of its node fail; empty from earlier versions
-/// @param heard empty from earlier versions
+/// @param heard the nodes that this manager hears from; empty from earlier versions
 @Json
 public record ManagerReport(
     @Json.Property("ID") String id,

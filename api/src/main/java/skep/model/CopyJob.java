@@ -16,7 +16,8 @@ import skep.model.Volume.Marker;
 /// @param sourceId node that a round reads
 /// @param maxPause of a [CopyAction#FROZEN_ROUND]
 /// @param images of a [CopyAction#PULL]
-/// @param knownRounds of `copy`, as the log has them. Its node gives up no round that the log lacks
+/// @param knownRounds the rounds of `copy` that the Raft log records. The copy's node refuses to
+///   delete or supersede a round that is not among them
 /// @param checksRounds false while the log stores no rounds
 @Json
 public record CopyJob(

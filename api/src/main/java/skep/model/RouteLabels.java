@@ -124,7 +124,7 @@ public final class RouteLabels {
             if (routes.putIfAbsent(route.match(), route) != null) {
               throw new IllegalArgumentException("the service has it twice");
             }
-            // Earlier versions have stored these faults. Such a route stays.
+            // Earlier versions accepted these invalid values, so the route is kept despite them.
             checkValues(route, value);
           } catch (IllegalArgumentException e) {
             faults.add("label " + label + ": " + e.getMessage());

@@ -17,8 +17,9 @@ import skep.model.ClusterObject.Version;
 /// @param previousServes whether the service's previous spec is the version that serves. No change
 ///   of the service replaces that spec meanwhile
 /// @param comparison present if the requests of the old and the new tasks are compared
-/// @param healthyMembers names of the service's members of a cluster that may have been healthy
-///   when this version was asked for. A rollback or a restart has a trial only to record them
+/// @param healthyMembers if the service belongs to a cluster, the names of its members that may
+///   have been healthy when this version was requested. A rollback or a restart has a trial only to
+///   record them
 @Json
 @RecordBuilder
 public record Trial(

@@ -77,7 +77,8 @@ public final class DivergedText {
     return lines;
   }
 
-  /// Both times of a volume that went back. Tasks store this text, so it has no ages.
+  /// Says that a volume went back in time, with the times of its data and of the newer copy. Tasks
+  /// store this text, so it gives timestamps instead of ages.
   public static String wentBack(String volume, NewerCopy copy) {
     var own =
         copy.homeAsOf()

@@ -103,9 +103,9 @@ public record GroupView(
     return role == RaftRole.LEADER;
   }
 
-  /// Whether `member` takes part, as far as this member can see. A voter that is behind can replace
-  /// no other, so it counts only if there is no majority without it. Such a group is stalled, but
-  /// has not lost its quorum: it can still elect another leader.
+  /// Whether `member` takes part, as far as this member can see. A voter that is behind
+  /// acknowledges no writes, so it counts only if there is no majority without it. Such a group is
+  /// stalled, but has not lost its quorum: it can still elect another leader.
   public boolean answers(Member member) {
     if (!member.isBehind() || !isInContact(member)) {
       return isInContact(member);

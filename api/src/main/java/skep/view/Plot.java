@@ -157,7 +157,7 @@ public record Plot(
     return Optional.of((int) (Math.ceilDiv((index + 1) * columns, values.size()) - 1));
   }
 
-  /// The eighth of a value, from the bottom. Only zero is on the lowest one.
+  /// The height of a value in eighths of a cell, counted from 0. No positive value gets level 0.
   private static int level(double value, double top, int levels) {
     return Math.clamp(Math.round(value / top * (levels - 1)), value > 0 ? 1 : 0, levels - 1);
   }

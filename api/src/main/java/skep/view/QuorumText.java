@@ -45,7 +45,7 @@ public final class QuorumText {
     return withoutRecovery(quorum, elsewhere).orElseGet(() -> waysOut(quorum));
   }
 
-  /// The same, if no manager has a leader.
+  /// What to do when the quorum is lost and no manager has a leader.
   public static String waysOut(Quorum quorum) {
     var some =
         switch (quorum.missing()) {

@@ -34,7 +34,7 @@ public final class VolumeText {
     return StandbyText.runningMove(volume).isPresent() ? "moving" : volume.state().wire();
   }
 
-  /// The [#state] where no script reads it.
+  /// The [#state] for people. It may also be `CUT OFF`, which output for scripts does not use.
   public static String shownState(VolumeInfo volume) {
     boolean isCutOff = volume.state() == VolumeState.UNAVAILABLE && StandbyText.isCutOff(volume);
     return isCutOff ? "CUT OFF" : state(volume);
