@@ -21,11 +21,11 @@ public final class SecretText {
   private static final Pattern WORD =
       Pattern.compile("(?s)(?:'[^']*'?|\"(?:\\\\.|[^\"])*+\"?|\\\\.|\\S)++");
 
-  /// A secret variable and the rest of its word. Its capitals tell it from `scale auth=3`.
+  /// A secret variable and its value. The name must be in capitals, so `scale auth=3` is no match.
   private static final Pattern VARIABLE =
       Pattern.compile("(?s)((?=[A-Z\\d_]{1,80}=)" + NAMES + "\\w*(?<!_FILE)=).+");
 
-  /// A name and its sign. A word of base64 may end in that sign too.
+  /// A name and its `=`. The padding at the end of a base64 word does not match.
   private static final Pattern ASSIGNMENT = Pattern.compile("[\\w.-]+=(?!=*$)");
 
   /// Some drivers take `USER:PASSWORD@HOST` without a scheme. `:PORT/` begins a path.
