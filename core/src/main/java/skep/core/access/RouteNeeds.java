@@ -120,7 +120,7 @@ final class RouteNeeds {
         && (hasPathOf(own, other) || hasPathOf(other, own));
   }
 
-  /// A route that protects gets its path in every letter case.
+  /// Ignores letter case, as a route that restricts access does when it matches a path.
   private static boolean hasPathOf(Match outer, Match inner) {
     return new Match(outer.host(), lower(outer.path())).hasPath(lower(inner.pathPrefix()));
   }

@@ -7,13 +7,13 @@ import skep.model.Service;
 import skep.model.Service.Endpoint;
 import skep.model.Service.VirtualIp;
 
-/// Turns the virtual addresses of a running named member of a cluster into its task's own. The
-/// addresses stay the same, because peers such as Sentinel have stored them, so this takes a new
-/// task. Only a deployment asks for it.
+/// Gives the virtual addresses of a named member of a cluster to its task. The addresses must stay
+/// the same, because peers such as Sentinel have stored them. So a running member needs a new task,
+/// and only a deployment starts this change.
 public final class MemberAddresses {
   private MemberAddresses() {}
 
-  /// Whether a task that no update is to replace runs behind an address that it should have.
+  /// Whether a live task of the member lacks one of these addresses, and no update will replace it.
   public static boolean needsNewTask(ClusterState state, Service service) {
     var addresses = reserved(state, service).taskAddresses();
     return ServiceCluster.nameOf(service.spec()).isPresent()

@@ -162,10 +162,10 @@ public final class NetworkAddresses {
   /// One virtual address for each network of the service; existing ones are kept, also in the
   /// [ReachedNetworks] of an earlier version.
   ///
-  /// No address changes here between being a task's own and being balanced, because the ARP caches
-  /// of clients would lead to the wrong interface for up to a minute. So a balanced one stays
-  /// balanced unless [MemberAddresses] reserves it, and a service that outgrows its task's address
-  /// gets a new one.
+  /// This method never turns a balanced address into a task's own address or back, because the ARP
+  /// caches of clients would lead to the wrong interface for up to a minute. So a balanced one
+  /// stays balanced unless [MemberAddresses] reserves it, and a service that outgrows its task's
+  /// address gets a new one.
   ///
   /// @throws NoneFree when a network is full
   List<VirtualIp> virtualIps(Service service) throws NoneFree {

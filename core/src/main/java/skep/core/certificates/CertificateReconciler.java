@@ -35,8 +35,8 @@ public final class CertificateReconciler {
   /// How long a node that is ready may take to serve the challenge responses.
   private static final Duration NODE_TIMEOUT = Duration.ofSeconds(30);
 
-  /// The last days of a certificate, in which it is renewed although other hosts lose it. Its
-  /// expiry has been reported as a problem for some days by then.
+  /// This long before its expiry, a certificate is renewed even if that leaves its other hosts
+  /// without one. The coming expiry has been reported as a problem for some days by then.
   private static final Duration LAST_DAYS = Duration.ofDays(3);
 
   private final ClusterState state;

@@ -22,7 +22,7 @@ public final class RouteCertificates {
   private final String directory;
   private final Instant now;
 
-  /// Whether clients get a valid certificate. The placeholder is none.
+  /// Whether clients get a valid certificate. The placeholder certificate does not count.
   public enum Coverage {
     /// They do, or the route is plain HTTP.
     COVERED,

@@ -17,7 +17,7 @@ import skep.model.UrlCheck.UrlBaseline;
 /// the time before the service's last update.
 public record GoodRelease(String stack, Instant from, Instant until) {
 
-  /// A burst this early in a release may be the responses that its predecessor's tasks have cut.
+  /// Failures this early in a release may be responses that were cut when the old tasks stopped.
   private static final Duration HANDOVER = Duration.ofMinutes(2);
 
   /// Empty if there is no release to blame.

@@ -12,8 +12,8 @@ import skep.model.Deployment.ServiceRollout;
 import skep.model.Service;
 import skep.spec.StartTimeout;
 
-/// Corrects what [RolloutJudge] has found for one service of a cluster by the state of the other
-/// members.
+/// Adjusts the result of [RolloutJudge] for one service of a cluster, taking the state of the other
+/// members into account.
 record MemberRollout(ClusterState state, ServiceCluster cluster, Service service, Instant now) {
 
   ServiceRollout judged(ServiceRollout own) {
@@ -70,8 +70,8 @@ record MemberRollout(ClusterState state, ServiceCluster cluster, Service service
                     .formatted(name)));
   }
 
-  /// Until when a member that is past its start timeout may still get healthy, because the release
-  /// goes on with the others, as after `--ignore-clusters`.
+  /// The deadline of a member that has exceeded its start timeout. While the release goes on, as
+  /// after `--ignore-clusters`, the member may become healthy once the others have the new version.
   Optional<Instant> recoveryEndsAt() {
     if (cluster.membersOf(service).noneMatch(Member::isOverdue)
         || cluster.members().stream().anyMatch(member -> member.service().rollout().isPaused())) {

@@ -8,9 +8,10 @@ import skep.view.GroupView;
 
 /// Decides what a side of the swarm does when it meets a manager of another epoch. Pure.
 ///
-/// A side with a leader yields only to a voter that the leader misses, and that responds at its
-/// recorded address. Any other manager may be a drill from a backup, or a clone. A side without a
-/// leader yields to every newer epoch, but an election does not count as being without a leader.
+/// A side with a leader yields only to a voter that no longer responds to that leader, and that is
+/// found at its recorded address. Any other manager may be a clone, or a backup that was restored
+/// as a drill. A side that has had no leader for longer than an election takes yields to every
+/// newer epoch.
 public final class EpochRule {
   /// Longer than an election takes.
   private static final Duration LEADERLESS_LIMIT = Duration.ofSeconds(5);
@@ -36,7 +37,8 @@ public final class EpochRule {
       @Json.Property("NodeID") String nodeId,
       @Json.Property("Addr") String address) {}
 
-  /// For a manager that has dialled the address of another member of its group.
+  /// Decides how a manager reacts to `met`, which it has found at the address of another manager of
+  /// its group.
   public static Reaction reaction(Epoch own, GroupView group, ClusterState state, Sighting met) {
     if (!isRival(own, met.epoch())) {
       return Reaction.IGNORE;
@@ -63,7 +65,9 @@ public final class EpochRule {
     return group.leader().isPresent() ? Reaction.TELL_LEADER : Reaction.YIELD;
   }
 
-  /// For an epoch from any other source, and for agents, which do not know the group.
+  /// Whether to yield to `other`, whichever manager it comes from. Agents use this rule because
+  /// they do not know the group, and managers use it when they have not dialled a voter of that
+  /// epoch.
   ///
   /// @param leaderless how long no leader of the epoch `own` has been known
   public static boolean yieldsToAny(Epoch own, Duration leaderless, Epoch other) {

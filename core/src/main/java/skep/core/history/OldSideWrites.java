@@ -17,7 +17,8 @@ import skep.view.GroupView;
 
 /// Compares what the old side of a recovery holds with what the recovered swarm has. Pure.
 public final class OldSideWrites {
-  /// For the volumes and for the changes of a host, so that they fit into one small request.
+  /// A host's report lists at most this many volumes and this many changes, so that it fits into
+  /// one small request.
   public static final int LISTED_MAX = 25;
 
   /// Limits what removed nodes can make the swarm store.
@@ -55,8 +56,8 @@ public final class OldSideWrites {
     return new KeptWrites(node.id(), Version.NONE, now, node.name(), volumes.toList(), changes);
   }
 
-  /// The part of `held` that the recovered swarm lacks, together with the changes that it knows to
-  /// be on that host. Empty if it lacks nothing.
+  /// Returns the volumes and changes of `held` that the recovered swarm lacks, or empty if there
+  /// are none. If `held` has no such changes, those that are already stored for the host are kept.
   public static Optional<KeptWrites> lacked(ClusterState state, KeptWrites held) {
     var own = HistorySeries.CHANGES.entries(state);
     var changes = new TreeMap<>(held.changes());

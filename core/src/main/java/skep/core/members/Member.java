@@ -49,8 +49,8 @@ public record Member(ClusterState state, Service service, int slot, String name,
     return tasks.reversed().stream().filter(Member::runs).findFirst();
   }
 
-  /// The task whose version it has: the oldest that is to run, or else the last to have ended. A
-  /// successor that only waits beside its old task does not count.
+  /// The task that determines the member's version: the oldest that should run, or else the last to
+  /// have ended. A successor that only waits beside its old task does not count.
   public Optional<Task> current() {
     return tasks.reversed().stream()
         .filter(task -> task.desiredState().compareTo(TaskState.RUNNING) <= 0)
@@ -59,7 +59,8 @@ public record Member(ClusterState state, Service service, int slot, String name,
         .or(() -> tasks.stream().max(Comparator.comparing(Task::updatedAt)));
   }
 
-  /// Its node may report the end of a withdrawn successor even later.
+  /// Such a task takes precedence over the last one to have ended, because the node may report the
+  /// end of a withdrawn successor even later.
   private boolean hasJustEndedWithNode(Task task) {
     return task.status().cause().kind() == CauseKind.ENDED_WITH_NODE
         && task.updatedAt().isAfter(tasks.getFirst().createdAt());
@@ -155,7 +156,7 @@ public record Member(ClusterState state, Service service, int slot, String name,
         .toList();
   }
 
-  /// Whether a task of it was let go, or its volumes have data.
+  /// Whether one of the member's tasks has left the state NEW, or its volumes have data.
   public boolean hasRun() {
     return tasks.stream().anyMatch(task -> task.state() != TaskState.NEW)
         || homes().stream().anyMatch(home -> home.state() != Volume.HomeState.NEW);

@@ -41,7 +41,8 @@ public record ServiceCluster(String stack, String name, List<Member> members) {
     return isMember(service) && nameOf(service.spec()).isEmpty();
   }
 
-  /// `next` as it is stored in place of the service's spec. It remembers a cluster that it drops.
+  /// Returns the spec to store when `next` replaces the service's spec. If `next` drops the label
+  /// of the cluster, the result records which cluster the service is leaving.
   public static ServiceSpec following(Service service, ServiceSpec next) {
     var labels = new TreeMap<>(left(next).labels());
     if (nameOf(next).isEmpty()) {

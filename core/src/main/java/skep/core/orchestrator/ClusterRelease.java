@@ -17,7 +17,7 @@ import skep.model.Service.UpdateStatus;
 import skep.model.Task;
 import skep.model.Trial;
 
-/// Makes one release of the updates of a cluster's services. A member's health may depend on its
+/// Treats the updates of a cluster's services as one release. A member's health may depend on its
 /// peers, so [ServiceCluster#obstacle] alone would let one broken member take all others with it.
 ///
 /// 1. While a member with the new version is not healthy, each member that was healthy when the
@@ -26,8 +26,8 @@ import skep.model.Trial;
 ///
 /// @param service one of the cluster's services; all results are empty for any other service
 public record ClusterRelease(ClusterState state, Service service) {
-  /// A command sends `--ignore-clusters` after its change. It gets this time for that, before an
-  /// earlier failure ends the update again.
+  /// A command sends `--ignore-clusters` only after it has changed the service. An earlier failure
+  /// does not end the new update for this long, so that the override can arrive.
   private static final Duration OVERRIDE_TIME = Duration.ofSeconds(10);
 
   /// The trial of a release that begins now. It records which members may be healthy.
@@ -44,7 +44,8 @@ public record ClusterRelease(ClusterState state, Service service) {
     return Optional.of(Trial.of(service, now).withHealthyMembers(List.copyOf(names)));
   }
 
-  /// The member because of which the member with this name keeps its earlier version.
+  /// Returns the updated but unhealthy member that makes the member `name` keep its earlier
+  /// version.
   Optional<Member> awaitedBy(String name) {
     boolean isProtected =
         ServiceCluster.isMember(service)
@@ -97,7 +98,7 @@ public record ClusterRelease(ClusterState state, Service service) {
                 && member.running().orElseThrow().specVersion().equals(service.specVersion())));
   }
 
-  /// Whether a failure of the member's version lasts, whichever try has started it.
+  /// Whether the member's version still fails, even if an earlier attempt has started its task.
   private static boolean staysFailed(Member member) {
     boolean isStuck =
         member.isOverdue() || member.current().filter(Restarts::endedByItself).isPresent();
@@ -109,7 +110,8 @@ public record ClusterRelease(ClusterState state, Service service) {
     return service.updateRules().failureAction().equals("continue");
   }
 
-  /// The automatic rollbacks of the members follow each other, and do not fail each other.
+  /// Whether the update of `other` has paused or was rolled back automatically. Such a rollback
+  /// does not count if this service is rolling back too, or the rollbacks would fail each other.
   private boolean hasGivenUp(Service other) {
     return other.rollout().isPaused() || (isTakenBack(other) && !isTakenBack(service));
   }

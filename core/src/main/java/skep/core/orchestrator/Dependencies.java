@@ -76,9 +76,10 @@ public final class Dependencies implements Reconciler {
         .filter(other -> other.schedule().isEmpty());
   }
 
-  /// The dependencies of `service` that count now, by name. One on another member of its cluster
-  /// orders only the first start, because any member may be the primary later. A new member does
-  /// not wait for the update of another either, which would wait for the new one in turn.
+  /// The dependencies of `service` that apply now, by name. A dependency on another member of its
+  /// cluster orders only the first start, because any member may be the primary later. It is also
+  /// ignored while a member is outdated, because a new member and that update would wait for each
+  /// other.
   public static Map<String, Dependency> of(ClusterState state, Service service) {
     var all = new LinkedHashMap<>(ComposeOrder.of(service.spec()).dependencies());
     var members = ServiceCluster.of(state, service).map(ServiceCluster::members).orElse(List.of());

@@ -46,8 +46,9 @@ public final class TrialReconciler implements Reconciler {
     return plan.plan();
   }
 
-  /// A paused update without tasks has taken nothing over: its service was stopped. Nor has that of
-  /// a member whose old task has ended with its host.
+  /// A paused update without tasks has not taken over, because its service was only stopped. An
+  /// update has not taken over either if a member's old task is gone only because its host went
+  /// down.
   private static boolean hasTakenOver(ClusterState state, Service service) {
     List<Task> wanted =
         state.tasksOfService(service.id()).values().stream()

@@ -49,7 +49,7 @@ public final class RehearsalText {
     this.width = width;
   }
 
-  /// @param state that was rehearsed
+  /// @param state the state that was rehearsed
   /// @param width of a line, in columns
   public static String of(RehearsalReport report, ClusterState state, int width) {
     var text = new RehearsalText(report, state, width);

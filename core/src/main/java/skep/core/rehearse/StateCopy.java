@@ -23,8 +23,8 @@ import skep.view.Quorum;
 
 /// The state that rehearsals work on, as a manager exported it.
 ///
-/// @param problems of the swarm's status, which name the broken links. They are not in the export,
-///   because finding them takes the reports of all managers.
+/// @param problems the problems in the swarm's status, which name the broken links. They are not in
+///   the export, because finding them takes the reports of all managers.
 public record StateCopy(CopyHeader header, ClusterState state, List<Problem> problems)
     implements ManagerLinks {
 

@@ -297,7 +297,8 @@ public sealed interface ControlRequest {
   /// @param movesName false if the image is only held, for a deployment that names it
   record PushImage(PushedImage image, boolean hasContent, boolean movesName)
       implements ControlRequest {
-    /// For a client that does not say so: only one with the content has sent it to a node.
+    /// For a request without the flag `content`. If the image lists a node, the client must have
+    /// sent it there, so the client counts as having the content.
     public PushImage(PushedImage image) {
       this(image, image.variants().stream().anyMatch(variant -> !variant.nodes().isEmpty()), true);
     }
@@ -346,6 +347,6 @@ public sealed interface ControlRequest {
   /// Stores those of a host's writes from an earlier epoch that this swarm lacks.
   record NoteWrites(KeptWrites held) implements ControlRequest {}
 
-  /// @param node its name or id, also of a removed one
+  /// @param node the name or id of the node, which may have been removed
   record ForgetWrites(String node) implements ControlRequest {}
 }

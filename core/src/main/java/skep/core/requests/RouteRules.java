@@ -20,7 +20,7 @@ import skep.model.ServiceSpec;
 /// anything is stored. Labels of Traefik are never refused, since Traefik may be there to read
 /// them.
 public final class RouteRules {
-  /// Browsers follow no more.
+  /// Browsers give up after this many redirects.
   private static final int REDIRECTS_MAX = 20;
 
   private RouteRules() {}

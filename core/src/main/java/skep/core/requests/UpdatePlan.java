@@ -31,8 +31,8 @@ final class UpdatePlan {
     return new StackChange(change.action(), change.kind(), change.id(), change.name(), details);
   }
 
-  /// Whether the service's update has failed and the old version still serves, or its members of a
-  /// cluster have recovered, so that the release can go on.
+  /// Whether the service's update has failed and can be tried again: either the old version still
+  /// serves, or the service belongs to a cluster and its own members are healthy again.
   static boolean isUnfinished(ClusterState state, Service service) {
     var rollout = Trials.of(state, service);
     boolean hasRecovered =

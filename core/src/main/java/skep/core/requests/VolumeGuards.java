@@ -146,7 +146,8 @@ final class VolumeGuards {
                         }));
   }
 
-  /// Another home would lose writes, and start a second writer.
+  /// Refuses to replace a home whose node is only cut off. Its task may still run, so a new home
+  /// would lose writes and start a second writer.
   static void checkNotCutOff(ClusterState state, String name, List<Home> homes) {
     for (var home : homes) {
       var advice = state.node(home.nodeId()).flatMap(NodeHealth::linkAdvice);

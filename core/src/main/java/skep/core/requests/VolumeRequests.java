@@ -229,7 +229,8 @@ final class VolumeRequests {
     }
   }
 
-  /// Volumes that were copied together and went back together are chosen together.
+  /// Also keeps this node's data of the other volumes that share a newer copy with `name` and went
+  /// back in time with it, so that the volumes stay consistent with each other.
   private void chooseGroup(String name, Home home) {
     var others = new TreeSet<String>();
     facts.newer().of(name, home).forEach(copy -> others.addAll(copy.volumes()));

@@ -123,8 +123,8 @@ public record ReleaseEvidence(
   /// @param since when the leader began to ask the new version, or an interference ended
   /// @param wasDown whether it gave no good response before the release, and none from the old
   ///   tasks since
-  /// @param mayHaveBeenDown whether a request from before the release failed only after that had
-  ///   stopped a task, and none got a good response
+  /// @param mayHaveBeenDown whether its earlier state is unknown: no request got a good response,
+  ///   and one that was sent before the release failed only after the release had stopped a task
   /// @param before the leader's requests before any new task started
   /// @param old those to the old tasks of the URL's service since then
   /// @param probes those to the new version, from its first good response on

@@ -6,13 +6,13 @@ import java.util.List;
 import skep.core.urls.UrlTargets.UrlTarget;
 import skep.ingress.table.IngressTable.Backend;
 
-/// How a release stands around its URLs at one moment.
+/// The state of a release at one moment, as far as the checks of its URLs depend on it.
 ///
 /// @param changed names of the services that the release changes
 /// @param compared names of the services whose visitors are counted
 /// @param requiredUrls names of the URLs that have to work, even if they do not now
 /// @param oldTasks ids of the serving tasks that the release replaces, in all its services
-/// @param observedAt until then the leader's requests keep their pace
+/// @param observedAt the end of the observation, after which a working URL is probed less often
 public record Surroundings(
     ReleaseStage stage,
     TaskCoverage coverage,

@@ -34,7 +34,8 @@ public final class UrlPacer {
 
   private static final Duration LONG_TIMEOUT = Duration.ofSeconds(30);
 
-  /// For all URLs of a service that works, so that they fit into the burst of a rate limit.
+  /// The number of requests before a release. The working URLs of a service share it, so that the
+  /// requests fit into the burst of a rate limit.
   private static final int BEFORE_MAX = 5;
 
   private static final String OLD = "old";

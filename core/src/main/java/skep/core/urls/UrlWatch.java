@@ -63,7 +63,8 @@ public final class UrlWatch {
     answered.addAll(admitted);
   }
 
-  /// An outage that no release has caused says nothing about the releases after its end.
+  /// Returns the baseline of a URL that works again. An outage that no release has caused says
+  /// nothing about later releases.
   public static UrlBaseline recovered(UrlBaseline baseline) {
     return baseline
         .withFailure(Optional.empty())
@@ -107,7 +108,7 @@ public final class UrlWatch {
 
   /// Follows a release that has not reached the URL yet.
   ///
-  /// @return what takes the reply to a request that is sent now
+  /// @return the handler for the reply to a request that is sent now
   ReplyHandler followBefore(UrlTarget target, Surroundings around, Instant now) {
     var leaving = List.copyOf(around.oldTasks());
     boolean isUntouched = around.stage() == ReleaseStage.UNTOUCHED;
@@ -260,8 +261,8 @@ public final class UrlWatch {
     }
   }
 
-  /// Failures that the old tasks gave too, and that go on, belong to the baseline, so that the
-  /// release is not blamed for them later.
+  /// Raises the baseline to the old tasks' share of failures if the route still fails that often,
+  /// so that the release is not blamed for these failures later.
   ///
   /// @param sides the visitors of the URL's service while both versions served
   public void countOldTasks(CanaryCounts sides, RouteOutcomes outcomes, Instant now) {

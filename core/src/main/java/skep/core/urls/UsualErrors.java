@@ -96,7 +96,8 @@ public final class UsualErrors {
     return CanaryJudge.fails(new UrlSample(List.of(now)).against(usual.requests(), usual.failed()));
   }
 
-  /// Whether the earlier failures were a small burst, and those of now are about as many.
+  /// Whether the earlier failures are few enough for a small burst, and the current ones are at
+  /// most [#VISIT_FACTOR] times as many.
   public static boolean areRepeated(long earlier, long now) {
     return earlier >= BURST_FAILURES && earlier <= VISIT_FAILURES && now <= VISIT_FACTOR * earlier;
   }
@@ -118,7 +119,7 @@ public final class UsualErrors {
 
   /// The sum of the periods after the last recovery, or of all.
   ///
-  /// @param kept a recovery leaves out only more failures than these
+  /// @param kept a recovery counts only if more than this many failures precede it
   private static RouteOutcomes.Outcome sinceRecovery(
       List<RouteOutcomes.Outcome> periods, int kept) {
     var all = sum(periods);

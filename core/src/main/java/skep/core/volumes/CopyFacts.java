@@ -131,12 +131,12 @@ public record CopyFacts(VolumeFacts volumes) {
         && volumes.marker(home.nodeId(), name).equals(Optional.of(home.marker()));
   }
 
-  /// The same, and no copy is newer.
+  /// Whether the home [#hasData], and no copy is newer.
   public boolean hasCurrentData(String name, Home home) {
     return hasData(name, home) && !volumes.newer().wentBack(name, home);
   }
 
-  /// The same, or the home has a volume that it is about to mark.
+  /// Whether the home [#hasCurrentData], or has a volume that it is about to mark.
   public boolean isIntact(String name, Home home) {
     return hasCurrentData(name, home)
         || (home.state() == HomeState.EXISTING && volumes.copy(home.nodeId(), name).isPresent());

@@ -88,7 +88,8 @@ public final class CopyJobs {
                     standby.policy().maxPause()));
   }
 
-  /// Every deletion of a copy passes here, so none hits a copy that may be newer than its home.
+  /// Returns the job that deletes an obsolete copy, unless the copy may be newer than its home. The
+  /// leader creates no other job that deletes a copy.
   private static Optional<CopyJob> job(ClusterState state, RetiredCopy copy) {
     var newer = new VolumeFacts(state).newer();
     var known = newer.roundsIn(copy.location());

@@ -101,7 +101,8 @@ public record NewerCopies(VolumeFacts facts) {
                     copy.location(), copy.asOf(), home.nodeName(), homeAsOf, hasChoice(name)));
   }
 
-  /// The copy because of which no task may run at this home. A marker of 0.8.0 holds no task.
+  /// Returns the newer copy that keeps tasks from running at this home. A home whose marker was
+  /// written by 0.8.0 has no record of rounds, and its tasks keep running.
   public Optional<NewerCopy> holding(String name, Home home) {
     return newest(name, home).filter(it -> it.isPromotable() && !record(name, home).isEmpty());
   }
@@ -126,8 +127,9 @@ public record NewerCopies(VolumeFacts facts) {
         .map(Map.Entry::getKey);
   }
 
-  /// The rounds with which a home has to compare its disk. A new generation need not have the data
-  /// that is kept elsewhere.
+  /// The rounds with which a home has to compare its disk. For a home that is about to get a new
+  /// marker, this omits the rounds whose data is safe in a copy that is set aside or on another
+  /// node.
   List<VolumeRound> claimed(String name, Home home) {
     return roundsOf(name)
         .filter(

@@ -19,7 +19,8 @@ import skep.model.VolumeRound;
 /// home catch up. A move takes the record along. Any other new generation begins a new record, and
 /// so supersedes the earlier copies; see [SupersededCopies]. A marker of 0.8.0 has an empty record.
 public final class RoundRules {
-  /// A move leaves a longer record behind, because each move adds an entry.
+  /// Each move adds an entry to the record, so a move begins a new record once it exceeds this
+  /// size.
   private static final int RECORD_MAX = 64;
 
   private static final String UNSEEN = "the copy is kept until the leader knows its last round";

@@ -71,7 +71,9 @@ public final class VolumeReports {
         : List.of();
   }
 
-  /// A daemon that restarts may report before it has its claims, which must not end a wait.
+  /// Returns the reported volumes, and keeps the flag of those that are still behind a copy. A
+  /// restarted daemon may report before it has received its claims, and that report must not let
+  /// the waiting tasks start.
   private static SortedMap<String, VolumeCopy> stillBehind(
       ClusterState state, String nodeId, SortedMap<String, VolumeCopy> copies) {
     var facts = new VolumeFacts(state);

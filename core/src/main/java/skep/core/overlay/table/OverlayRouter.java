@@ -143,7 +143,8 @@ public final class OverlayRouter {
                     .map(removed::asService));
   }
 
-  /// The tasks of a service that have a container, on nodes that are not Down or only cut off.
+  /// The tasks of a service that have a container. Tasks on nodes that are Down are left out,
+  /// unless they are kept on a node that is only cut off.
   private record Tasks(
       List<NamedTask> serving, List<NamedTask> starting, List<NamedTask> stopping) {
     static Tasks of(ClusterState state, Service service) {
