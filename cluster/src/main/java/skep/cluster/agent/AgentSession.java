@@ -163,8 +163,9 @@ public final class AgentSession {
         .ifPresent(l -> l.send(message));
   }
 
-  /// Whether this node obeys a manager of `epoch`. It moves to a newer epoch only when none of its
-  /// other managers knows a leader, so that a drill takes no node from a working swarm.
+  /// Whether this node obeys a manager of `epoch`. The node enters a newer epoch here only when
+  /// none of its other managers knows a leader, so that a backup which is restored as a drill takes
+  /// no node from a working swarm.
   boolean follows(Epoch epoch) {
     var leaderless = Duration.ofNanos(loop.nanoTime() - ledNanos);
     if (tried.containsAll(managers)

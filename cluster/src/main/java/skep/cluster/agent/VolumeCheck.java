@@ -24,7 +24,7 @@ record VolumeCheck(VolumeClaim claim, Optional<VolumeCopy> copy) {
     return new VolumeCheck(claim, Optional.ofNullable(copies.get(claim.name())));
   }
 
-  /// The volumes, with a note on each that is behind a copy in its claim.
+  /// Returns the volumes, and flags each one that is older than a copy which its claim names.
   static SortedMap<String, VolumeCopy> compared(
       List<VolumeClaim> claims, SortedMap<String, VolumeCopy> copies) {
     var compared = new TreeMap<>(copies);

@@ -29,7 +29,8 @@ public interface Admission {
   /// @param nodeId empty: about no node
   Standing standing(String nodeId);
 
-  /// Takes a manager's [Greeting], also that of a removed one, and returns this manager's epoch.
+  /// Handles another manager's [Greeting], even if that manager was removed, and returns this
+  /// manager's epoch.
   CompletableFuture<Epoch> greeted(SignedText greeting);
 
   /// Checks that a request with a node's certificate comes from that node's host.
@@ -71,7 +72,8 @@ public interface Admission {
 
   /// @param time the manager's clock
   /// @param removed whether the node in question was removed from the swarm
-  /// @param epoch the manager's, only for a removed node; absent from earlier versions
+  /// @param epoch the manager's epoch; absent unless the node was removed, and from earlier
+  ///   versions
   @Json
   record Standing(
       @Json.Property("Time") Instant time,

@@ -11,7 +11,7 @@ import skep.model.KeptWrites;
 ///
 /// @param address of the sender, only for display
 /// @param met a voter of the sender's group that has begun a newer epoch
-/// @param held by a host on the old side of a recovery
+/// @param held the writes that a host on the old side of a recovery holds
 @Json
 public record Greeting(
     @Json.Property("Epoch") Epoch epoch,

@@ -12,7 +12,8 @@ import skep.ingress.pem.CaException;
 import skep.ingress.pem.Pem;
 import skep.model.Fields;
 
-/// A text that proves its author without a handshake, which a removed node does not pass.
+/// A text with its author's signature and certificate. It authenticates a removed node, whose
+/// certificate is refused in a TLS handshake.
 @Json
 public record SignedText(
     @Json.Property("Text") String text,

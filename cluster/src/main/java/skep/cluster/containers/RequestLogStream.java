@@ -83,7 +83,7 @@ final class RequestLogStream implements LineSource {
         lines.add(LogLine.of(each.time(), each.taskId(), each.request()));
       }
     }
-    // A follower is told again whenever the number has doubled.
+    // A client that follows the log gets this note again whenever the number has doubled.
     if (blocks.isEmpty() && dropped >= Math.max(1, 2 * toldDropped)) {
       toldDropped = dropped;
       lines.add(note(LogLine.NOTE, "lines dropped from its access log: " + dropped));
@@ -103,7 +103,7 @@ final class RequestLogStream implements LineSource {
     unseen.requests().stream().filter(this::isWanted).forEach(unsent::add);
     if (!hasBegun) {
       hasBegun = true;
-      // A request's time identifies it. A follower gets later requests from memory.
+      // A request's time identifies it. A client that follows gets later requests from memory.
       var times = new TreeSet<>(unseen.requests().stream().map(LoggedRequest::time).toList());
       var end = times.higher(now) == null ? now : times.last();
       isOnlySaved = it -> it.time().isBefore(end) && !times.contains(it.time()) && isWanted(it);
@@ -135,7 +135,7 @@ final class RequestLogStream implements LineSource {
 
   private boolean isWanted(LoggedRequest logged) {
     var request = logged.request();
-    // A route that restricts access gets its path in every letter case.
+    // A route that restricts access matches its path regardless of letter case.
     var path = request.path().toLowerCase(Locale.ROOT);
     return !logged.time().isBefore(since) && route.has(request.host(), path);
   }

@@ -19,10 +19,10 @@ import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.view.GroupView;
 
-/// Tells a broken link from a dead host. Every manager notes which nodes it hears: managers in the
-/// group, and agents that look for the leader. While the leader misses a node, it asks the others.
-/// A manager that has heard the node clearly later than the leader is a witness that the node
-/// lives.
+/// Distinguishes a broken link from a dead host. Every manager notes which nodes it hears from:
+/// managers in the group, and agents that look for the leader. While the leader hears nothing from
+/// a node, it asks the other managers. One that has heard from the node clearly later than the
+/// leader is a witness that the node is running.
 ///
 /// Runs on the dispatcher's loop. Times are monotonic milliseconds.
 public final class NodeContacts {
@@ -32,7 +32,8 @@ public final class NodeContacts {
   /// within this time.
   private static final long MARGIN = 2_000;
 
-  /// An agent without a session tries every manager within this many heartbeats, or seconds.
+  /// An agent without a session tries every manager within this many heartbeat periods, each
+  /// counted as at least a second.
   private static final int ROUND_PERIODS = 30;
 
   private record Witness(String name, long heardAt) {}

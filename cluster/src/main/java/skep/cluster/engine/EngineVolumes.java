@@ -42,7 +42,7 @@ public interface EngineVolumes {
   /// @param rounds the record that is stored with the marker; see [RoundRules]
   CompletableFuture<Void> mark(String name, Marker marker, List<VolumeRound> rounds);
 
-  /// The same with a new record.
+  /// Stores `marker` with a new record of rounds.
   default CompletableFuture<Void> mark(String name, Marker marker) {
     return mark(name, marker, RoundRules.begun(name, marker, List.of()));
   }

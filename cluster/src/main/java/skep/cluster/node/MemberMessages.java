@@ -89,7 +89,8 @@ final class MemberMessages implements AgentListener, Renewal.Listener, GroupStor
         .ifPresent(parts -> parts.agent().managerOutdated());
   }
 
-  /// The manager stops for this epoch. The agent may have met another recovery.
+  /// Called when the manager yields to `epoch`. If the agent already follows another recovery with
+  /// the same number, the node stays with that one.
   void yielded(Epoch epoch) {
     now(() -> steps.epochSeen(epoch, /* isFollowed= */ false));
   }

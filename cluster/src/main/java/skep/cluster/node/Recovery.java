@@ -240,7 +240,8 @@ final class Recovery implements RecoveryControl {
     log.forceNewCluster(self.raftId(), epoch, List.of(StoreCodec.encode(batch)));
   }
 
-  /// Managers that live find out by themselves, but need not wait for it.
+  /// Announces the new epoch to the former managers. Those that still run then need not wait for
+  /// their next check of the other managers to learn of it.
   private void tell(Collection<String> addresses) {
     manager(member.parts().orElseThrow()).reports().announce(addresses);
   }

@@ -99,7 +99,7 @@ record Rejoining(StateDirectory directory, Membership member, InstantSource cloc
         saved = saved.asWorker();
       }
       saved.save(directory.path());
-      // Only now, so that the log of another recovery never runs under this epoch.
+      // This follows the move of the log, so that another recovery's log never runs in this epoch.
       member.epochs().follow(ticket.epoch());
       identity.save(directory.certificates(), member.keys());
     } finally {

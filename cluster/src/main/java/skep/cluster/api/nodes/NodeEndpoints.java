@@ -57,8 +57,8 @@ public final class NodeEndpoints {
   }
 
   /// Adds the current leadership and reachability. Docker's clients, which name an API version,
-  /// ignore the headers that mark stale state. skep's clients get the last known state, so that an
-  /// election does not change a plan.
+  /// ignore the headers that mark stale state, so they get [Node#withoutLeader] in a stale
+  /// response. skep's clients get the last known state, so that an election does not change a plan.
   private static Node seen(ClusterReads reads, Call call, Node node) {
     var seen =
         node.withManagerStatus(node.managerStatus().map(it -> seen(reads.group(), node, it)));

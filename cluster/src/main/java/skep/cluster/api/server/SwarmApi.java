@@ -193,7 +193,7 @@ public final class SwarmApi {
             () -> {
               Call admitted;
               try {
-                // Entries that no leader has confirmed yet may close a route, but open none.
+                // Both states must admit the call, so that unconfirmed log entries grant no access.
                 var _ = UserGate.admit(route, call, here.state(), clock.instant());
                 admitted = UserGate.admit(route, call, here.knownState(), clock.instant());
               } catch (ControlException refusal) {

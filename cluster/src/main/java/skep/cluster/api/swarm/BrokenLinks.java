@@ -78,8 +78,8 @@ record BrokenLinks(
     return !one.equals(other) && links.stream().anyMatch(link -> link.has(one) && link.has(other));
   }
 
-  /// How many of `voters`, whichever they are, may fail so that one of the rest still reaches a
-  /// majority; -1 if none does now.
+  /// The largest number of arbitrary `voters` that may fail while a remaining one still reaches a
+  /// majority; -1 if none reaches a majority now.
   int tolerance(List<String> voters, int needed) {
     if (voters.stream()
         .noneMatch(one -> voters.stream().anyMatch(other -> separates(one, other)))) {
@@ -125,7 +125,8 @@ record BrokenLinks(
         ProblemKind.LINK_BROKEN.word(), name, name, hasLeader, text, text, fix);
   }
 
-  /// A follower without a broken link. Only a worker's witness is known to reach that worker.
+  /// Returns a follower without a broken link. If a worker is cut off, the follower must be that
+  /// worker's witness, because no other manager is known to reach the worker.
   private Optional<String> betterLeader() {
     var witnesses =
         state.nodes().values().stream()

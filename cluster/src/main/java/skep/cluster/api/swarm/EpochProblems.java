@@ -67,7 +67,8 @@ final class EpochProblems {
         String.join("; ", steps));
   }
 
-  /// A removed node may have chosen the text, and the operator copies it into a shell.
+  /// Replaces the characters that are unsafe in a command. The text may come from a removed node,
+  /// and the operator copies it into a shell.
   private static String word(String text) {
     return text.replaceAll("^-|[^\\w.:/\\[\\]-]", "_");
   }

@@ -34,7 +34,7 @@ public record CopyRound(
     expected = Fields.map(expected);
   }
 
-  /// Into a copy that the log does not know.
+  /// A round into a copy that is not recorded in the Raft log.
   public CopyRound(
       String name,
       List<String> volumes,

@@ -41,7 +41,7 @@ final class RoundMessages {
     }
   }
 
-  /// @param rounds with an instant: the source's records, which include this round
+  /// @param rounds the source's records, which include this round; sent only with `instant`
   @Json
   record RoundStep(
       @Json.Property("Pass") Optional<VolumePass> pass,

@@ -49,7 +49,7 @@ final class MarkerVolumes {
         .anyMatch(volume -> isCompanion(volume) && !names.contains(volume.labels().get(VOLUME)));
   }
 
-  /// There may be several; see {@link #write}.
+  /// A volume may have several markers; see {@link #write}.
   static Stream<StoredMarker> read(DockerVolume volume, List<DockerVolume> companions) {
     return companions.stream()
         .map(DockerVolume::labels)

@@ -30,7 +30,7 @@ public final class EpochWatch {
   private static final Duration ASK_EVERY = Duration.ofSeconds(2);
   private static final Duration ANNOUNCE_EVERY = Duration.ofSeconds(5);
 
-  /// The address of a lost host goes to a stranger in the end.
+  /// Announcements end after this time, because a lost host's address is eventually reassigned.
   private static final Duration ANNOUNCE_FOR = Duration.ofDays(7);
 
   /// Another swarm counts as gone after this silence.
@@ -48,7 +48,7 @@ public final class EpochWatch {
 
   private record Rival(String address, long heardNanos) {}
 
-  /// The way to other managers, including those that have removed this node.
+  /// Sends greetings to other managers, including those that have removed this node.
   public interface Peers {
     CompletableFuture<Sighting> greet(String address, Greeting greeting);
   }
@@ -102,8 +102,9 @@ public final class EpochWatch {
     }
   }
 
-  /// Takes the greeting of a node with a manager's certificate, and returns the response. The
-  /// sender's own epoch stops nothing, because a drill greets for as long as it runs.
+  /// Handles the greeting of a node with a manager's certificate, and returns this manager's epoch.
+  /// The sender's epoch never makes this manager yield, because a backup that is restored as a
+  /// drill keeps sending greetings too.
   public CompletableFuture<Epoch> greeted(String nodeId, Greeting greeting) {
     var own = manager.epoch();
     noteRival(nodeId, greeting.address(), greeting.epoch());
@@ -125,8 +126,8 @@ public final class EpochWatch {
     return stored.thenApply(_ -> own);
   }
 
-  /// After a recovery or restore: keeps greeting the former managers, so that a side that goes on
-  /// reports two swarms.
+  /// Keeps greeting the former managers after a recovery or restore, so that they report two swarms
+  /// if their side is still working.
   public void announce(Collection<String> addresses) {
     var end = loop.now().plus(ANNOUNCE_FOR);
     for (var address : addresses) {
@@ -139,8 +140,8 @@ public final class EpochWatch {
     }
   }
 
-  /// Before this manager retires: tells its group why, and the recovered swarm what this side
-  /// holds. Completes when that is stored, or after a week of trying.
+  /// Tells this manager's group why it retires, and reports this side's writes to the recovered
+  /// swarm. Completes when that swarm has stored the report, or after a week of trying.
   ///
   /// @param timer must outlast this manager and its loop
   public CompletableFuture<Void> farewell(BiConsumer<Duration, Runnable> timer) {
@@ -157,7 +158,7 @@ public final class EpochWatch {
     return done;
   }
 
-  /// One request after the other, because a manager limits connections without a certificate.
+  /// Sends one request at a time, because a manager limits connections without a certificate.
   private CompletableFuture<Sighting> report(String address, Greeting last, List<KeptWrites> held) {
     var sent = peers.greet(address, last);
     for (var host : held) {

@@ -26,8 +26,8 @@ import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
 
-/// What this manager says of itself to the others, and asks them. It also connects the [EpochWatch]
-/// to them.
+/// Serves this manager's report to the other managers, and fetches theirs. It also sends the
+/// greetings of the [EpochWatch].
 public final class GroupReports implements GroupReporter, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(GroupReports.class.getName());
 
@@ -73,8 +73,9 @@ public final class GroupReports implements GroupReporter, AutoCloseable {
     return new Sighting(report.epoch(), nodeId, address);
   }
 
-  /// Tells the former managers of a recovery or restore. One that has a leader is only greeted,
-  /// because below feature level 48 it would stop even for a drill.
+  /// Announces a recovery or restore to the former managers. All are greeted, but only those
+  /// without a quorum also get the new epoch through [#ask]. A manager below feature level 48 stops
+  /// on that request, even if the restore is only a drill.
   public void announce(Collection<String> addresses) {
     epochs.announce(addresses);
     for (var address : addresses) {
@@ -101,7 +102,7 @@ public final class GroupReports implements GroupReporter, AutoCloseable {
     return group.logEnd().thenApply(end -> reportOf(manager, end));
   }
 
-  /// The word of the manager at `address`.
+  /// Fetches the report of the manager at `address`. The request names this manager's epoch.
   public CompletableFuture<PeerReport> ask(String address) {
     return client
         .ask(address, manager.epoch())

@@ -22,7 +22,7 @@ final class QuorumWatch {
   private static final System.Logger LOG = System.getLogger(QuorumWatch.class.getName());
   private static final Duration PERIOD = Duration.ofMillis(250);
 
-  /// An election, or a daemon that restarts, is over by then.
+  /// A shorter time without a leader is not recorded, because it may be an election or a restart.
   private static final Duration LOSS_MIN = Duration.ofSeconds(20);
 
   private final EventLoop loop;
@@ -71,8 +71,9 @@ final class QuorumWatch {
     return whole.revision() > applied.revision() ? whole : applied;
   }
 
-  /// Only a manager with all committed entries is elected, and even an idle leader commits every
-  /// few seconds. So a gap in a new leader's own confirmations was one for the whole group.
+  /// Notes that the state was up to date at `time`. Only a manager with all committed entries is
+  /// elected, and even an idle leader commits every few seconds. So if a new leader has had no
+  /// confirmation for a long time, the whole group had no quorum during that time.
   private void confirm(GroupView seen, Instant time) {
     boolean isElected =
         seen.isLeader() && seen.term() != confirmedTerm && seen.quorum().voters() > 1;

@@ -49,8 +49,8 @@ public final class ProxyProcess {
   private final ListeningSockets fromSystemd = new ListeningSockets();
   private Optional<ListenerOffer> offer = Optional.empty();
 
-  /// The connections for the access log, by instance. One to a proxy that drains outlives its
-  /// socket's file.
+  /// The connections for the access log, by proxy instance. They are kept open because a draining
+  /// proxy no longer has a socket file to connect to.
   private final Map<String, ProxyConnection> logging = new ConcurrentHashMap<>();
 
   /// When a proxy was started that has served no table since.

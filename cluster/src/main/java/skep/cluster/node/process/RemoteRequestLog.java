@@ -25,7 +25,7 @@ final class RemoteRequestLog implements RequestSource {
 
   final AccessFiles files;
 
-  /// @param table the kept table, beside which the access log has its directory
+  /// @param table the file of the saved ingress table; the access log's directory is beside it
   RemoteRequestLog(ProxyProcess process, Path table) {
     this.process = process;
     this.files = new AccessFiles(table.resolveSibling("access-log"), process::takeLines, 4_000);

@@ -47,8 +47,8 @@ public final class EpochFile {
     }
   }
 
-  /// The same, but `chosen` also replaces another recovery with the same number. A node belongs to
-  /// the one that its agent follows, or that the operator keeps.
+  /// Stores `chosen` like [#saw], but also replaces another epoch with the same number. After two
+  /// recoveries, a node belongs to the one that its agent follows, or that the operator keeps.
   public synchronized void follow(Epoch chosen) throws IOException {
     if (!chosen.isOlderThan(newest)) {
       AtomicFile.at(file).write(ModelJson.write(chosen));

@@ -252,7 +252,8 @@ public record StateDirectory(Path path) {
         .orElseGet(InstantSource.system()::instant);
   }
 
-  /// Creates the file for [#confirmLog]. On a full disk, the log's own time has to do.
+  /// Creates the file for [#confirmLog]. If the disk is full, [#logConfirmed] falls back to the
+  /// log's modification time.
   public void beginConfirmations(Instant time) {
     try {
       Files.write(confirmation(), new byte[0], StandardOpenOption.CREATE_NEW);
@@ -262,7 +263,8 @@ public record StateDirectory(Path path) {
     }
   }
 
-  /// Not durable, and may fail: the log then only seems older than it is.
+  /// Records that the log was up to date at `time`. The write is not synced and may fail, which
+  /// only makes the log seem older than it is.
   public void confirmLog(Instant time) {
     var _ = confirmation().toFile().setLastModified(time.toEpochMilli());
   }
