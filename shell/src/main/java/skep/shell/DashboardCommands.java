@@ -170,7 +170,7 @@ final class DashboardCommands implements Dashboard.CommandRunner {
   public List<Popup.Candidate> complete(String line) {
     var program = swarm.now();
     var completer =
-        new Completer(table, CommandTable.GLOBALS, shell(shown).builtinSummaries(), habits);
+        new Completer(table, shell(shown).builtinSummaries(), habits);
     return completer
         .complete(
             line,

@@ -6,7 +6,6 @@ import java.util.List;
 import skep.base.Failures;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.shell.command.CommandTable;
 import skep.shell.line.LineShell;
 import skep.shell.line.ProcessShell;
 import skep.shell.prompt.Repl;
@@ -73,7 +72,6 @@ final class ScriptsAndPrompt {
     var swarm = new CurrentContext(faces, InterruptiblePacer::new);
     return new ReplParts(
         faces.table(),
-        CommandTable.GLOBALS,
         swarm,
         swarm.builtins(),
         new ProcessShell(),

@@ -55,7 +55,7 @@ final class ShellCompletion {
     }
     var before = words.subList(0, words.size() - 1);
     var current = words.getLast();
-    var completer = new Completer(table, CommandTable.GLOBALS, new LinkedHashMap<>());
+    var completer = new Completer(table, new LinkedHashMap<>());
     var found =
         completer.complete(before, current, wantsNames(before, current) ? names.get() : Names.NONE);
     for (var candidate : found) {

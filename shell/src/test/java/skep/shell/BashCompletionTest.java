@@ -12,7 +12,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.Subprocess;
-import skep.shell.command.CommandTable;
 import skep.shell.docs.BashCompletion;
 
 /// The script in a real bash, which is given the words as Readline gives them: split at `=` and `:`
@@ -47,7 +46,7 @@ class BashCompletionTest {
   void completes(String words, String expected) throws Exception {
     assumeTrue(Files.isExecutable(BASH), "no bash here");
     var script = directory.resolve("skep.bash");
-    Files.writeString(script, BashCompletion.of(Commands.table(), CommandTable.GLOBALS));
+    Files.writeString(script, BashCompletion.of(Commands.table()));
 
     assertThat(run(script, words)).isEqualTo(expected);
   }

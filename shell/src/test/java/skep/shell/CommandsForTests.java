@@ -1,7 +1,5 @@
 package skep.shell;
 
-import java.util.List;
-import skep.shell.command.Command.Option;
 import skep.shell.command.CommandTable;
 
 /// The real command table, for tests of the packages below it.
@@ -13,9 +11,5 @@ public final class CommandsForTests {
 
   public static CommandTable table() {
     return TABLE;
-  }
-
-  public static List<Option> globals() {
-    return CommandTable.GLOBALS;
   }
 }

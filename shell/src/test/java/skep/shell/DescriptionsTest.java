@@ -21,7 +21,7 @@ import skep.shell.help.ManualEntry;
 /// The descriptions fit the command table, and reach the help and the manual pages.
 final class DescriptionsTest {
   private static final CommandTable TABLE = CommandsForTests.table();
-  private static final Map<String, String> PAGES = GeneratedDocs.of(TABLE, CommandTable.GLOBALS);
+  private static final Map<String, String> PAGES = GeneratedDocs.of(TABLE);
   private static final Path FILE = Path.of("src/main/resources/skep/shell/help/descriptions.txt");
 
   private static final List<String> SECTIONS =

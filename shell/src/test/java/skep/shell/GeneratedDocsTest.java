@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import skep.shell.command.CommandTable;
 import skep.shell.docs.GeneratedDocs;
 
 /// Completions and manual pages in the repository are those of the command table. With
@@ -26,7 +25,7 @@ class GeneratedDocsTest {
 
   @Test
   void completions_and_manual_pages_are_those_of_the_command_table() throws IOException {
-    var expected = GeneratedDocs.of(Commands.table(), CommandTable.GLOBALS);
+    var expected = GeneratedDocs.of(Commands.table());
     assertThat(ROOT.resolve("mvnw")).as("the project's root").exists();
 
     if (Boolean.getBoolean("skep.rewrite")) {
@@ -38,7 +37,7 @@ class GeneratedDocsTest {
 
   @Test
   void every_command_has_a_manual_page_that_names_its_flags() {
-    var files = GeneratedDocs.of(Commands.table(), CommandTable.GLOBALS);
+    var files = GeneratedDocs.of(Commands.table());
 
     for (var command : Commands.table().commands()) {
       var page = files.get("man/skep-" + String.join("-", command.path()) + ".1");
@@ -50,7 +49,7 @@ class GeneratedDocsTest {
 
   @Test
   void completion_prints_the_script_of_a_shell() {
-    var files = GeneratedDocs.of(Commands.table(), CommandTable.GLOBALS);
+    var files = GeneratedDocs.of(Commands.table());
 
     for (var shell : List.of("bash", "fish")) {
       Run.of(new FakeApi(), "completion " + shell)

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.testing.Await;
-import skep.shell.command.CommandTable;
 import skep.shell.docs.BashCompletion;
 import skep.shell.docs.FishCompletion;
 import skep.shell.docs.ZshCompletion;
@@ -46,11 +45,11 @@ class LiveCompletionTest {
     var skep = Files.writeString(directory.resolve("skep"), ANSWERS);
     Files.setPosixFilePermissions(skep, PosixFilePermissions.fromString("rwxr-xr-x"));
     Files.writeString(
-        directory.resolve("skep.bash"), BashCompletion.of(Commands.table(), CommandTable.GLOBALS));
+        directory.resolve("skep.bash"), BashCompletion.of(Commands.table()));
     Files.writeString(
-        directory.resolve("skep.fish"), FishCompletion.of(Commands.table(), CommandTable.GLOBALS));
+        directory.resolve("skep.fish"), FishCompletion.of(Commands.table()));
     Files.writeString(
-        directory.resolve("_skep"), ZshCompletion.of(Commands.table(), CommandTable.GLOBALS));
+        directory.resolve("_skep"), ZshCompletion.of(Commands.table()));
     Files.writeString(directory.resolve("state.skbak"), "");
   }
 

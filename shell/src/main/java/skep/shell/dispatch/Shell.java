@@ -249,7 +249,7 @@ public final class Shell {
     var words = line.stream().filter(word -> !word.startsWith("-")).toList();
     if (words.isEmpty()) {
       return line.contains(ProgramHelp.ALL.name())
-          ? ProgramHelp.all(table, CommandTable.GLOBALS)
+          ? ProgramHelp.all(table)
           : ProgramHelp.brief(table);
     }
     if (words.equals(List.of("guide"))) {

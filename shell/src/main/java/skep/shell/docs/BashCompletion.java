@@ -121,11 +121,11 @@ public final class BashCompletion {
   private BashCompletion() {}
 
   /// The script.
-  public static String of(CommandTable table, List<Option> globals) {
+  public static String of(CommandTable table) {
     var out = new StringBuilder(BEGIN);
     out.append("    ").append(String.join(" | ", table.nouns().keySet())).append(")\n");
     out.append(MIDDLE);
-    arm(out, "''", table.firstWords(), names(globals), List.of(), false);
+    arm(out, "''", table.firstWords(), names(CommandTable.GLOBALS), List.of(), false);
     for (var noun : table.nouns().keySet()) {
       var verbs = table.under(noun).stream().map(command -> command.path().getLast()).toList();
       arm(out, noun, verbs, List.of(), List.of(), false);

@@ -56,9 +56,9 @@ public final class FishCompletion {
   private FishCompletion() {}
 
   /// The script.
-  public static String of(CommandTable table, List<Option> globals) {
+  public static String of(CommandTable table) {
     var out = new StringBuilder(BEGIN);
-    for (var option : globals) {
+    for (var option : CommandTable.GLOBALS) {
       if (!option.name().equals("--help")) {
         flag(out, "--only", option);
       }

@@ -4,7 +4,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import skep.shell.command.Command.Option;
 import skep.shell.command.CommandTable;
 
 /// Documents that are generated from the command table and committed beside the sources.
@@ -12,14 +11,12 @@ public final class GeneratedDocs {
   private GeneratedDocs() {}
 
   /// Text by path from the project's root.
-  ///
-  /// @param globals flags of the program itself
-  public static SortedMap<String, String> of(CommandTable table, List<Option> globals) {
+  public static SortedMap<String, String> of(CommandTable table) {
     var files = new TreeMap<String, String>();
-    files.put("completions/skep.bash", BashCompletion.of(table, globals));
-    files.put("completions/_skep", ZshCompletion.of(table, globals));
-    files.put("completions/skep.fish", FishCompletion.of(table, globals));
-    files.put("man/skep.1", ManPage.of(table, globals));
+    files.put("completions/skep.bash", BashCompletion.of(table));
+    files.put("completions/_skep", ZshCompletion.of(table));
+    files.put("completions/skep.fish", FishCompletion.of(table));
+    files.put("man/skep.1", ManPage.of(table));
     for (var command : table.commands()) {
       files.put("man/" + ManPage.name(command.path()) + ".1", ManPage.of(table, command));
     }

@@ -31,13 +31,13 @@ final class ManPage {
   }
 
   /// The page of the program.
-  static String of(CommandTable table, List<Option> globals) {
+  static String of(CommandTable table) {
     var page = new ManPage("skep");
     page.title("skep", "runs Docker Compose projects on a swarm of your own hosts");
     page.section("SYNOPSIS");
     page.line(".B skep", " [OPTIONS] COMMAND");
     page.entry("DESCRIPTION");
-    page.options("Options", globals);
+    page.options("Options", CommandTable.GLOBALS);
     List.of("OUTPUT", "SCRIPTS").forEach(page::entry);
     page.exitStatus();
     List.of("ENVIRONMENT", "FILES").forEach(page::entry);

@@ -46,7 +46,7 @@ public final class ZshCompletion {
   private ZshCompletion() {}
 
   /// The script: an autoloaded function for a file named `_skep` in `$fpath`, or to be sourced.
-  public static String of(CommandTable table, List<Option> globals) {
+  public static String of(CommandTable table) {
     var out = new StringBuilder();
     out.append("#compdef skep\n");
     out.append("# zsh completion for skep. Generated from the command table; do not edit.\n");
@@ -55,7 +55,7 @@ public final class ZshCompletion {
     table.nouns().forEach((noun, summary) -> first.add(described(noun, summary)));
     table.single().forEach(c -> first.add(described(c.path().getFirst(), c.summary())));
     out.append(LIVE);
-    group(out, "_skep_static", first, globals);
+    group(out, "_skep_static", first, CommandTable.GLOBALS);
     for (var noun : table.nouns().keySet()) {
       var verbs =
           table.under(noun).stream().map(c -> described(c.path().getLast(), c.summary())).toList();

@@ -66,11 +66,11 @@ public final class ProgramHelp {
     return out.append(GUIDE).toString();
   }
 
-  public static String all(CommandTable table, List<Option> globals) {
+  public static String all(CommandTable table) {
     var out = new StringBuilder(HEAD);
     section(out, "Commands", rows(table.single()));
     table.nouns().forEach((noun, summary) -> section(out, summary, rows(table.under(noun))));
-    section(out, "Global Options", globals.stream().map(HelpText::row).toList());
+    section(out, "Global Options", CommandTable.GLOBALS.stream().map(HelpText::row).toList());
     return out.append("\nRun 'skep COMMAND --help' for more information on a command.\n")
         .toString();
   }

@@ -30,23 +30,21 @@ public final class Completer {
   private final Positions positions;
   private final FlagValues flagValues;
 
-  /// @param globals flags of the program itself
   /// @param builtins commands of the line itself, with what each does; empty: not behind a prompt
   public Completer(
-      CommandTable table, List<Option> globals, SequencedMap<String, String> builtins) {
-    this(table, globals, builtins, new LineWords(table));
+      CommandTable table, SequencedMap<String, String> builtins) {
+    this(table, builtins, new LineWords(table));
   }
 
   /// @param habits has the user's aliases
   public Completer(
       CommandTable table,
-      List<Option> globals,
       SequencedMap<String, String> builtins,
       LineWords habits) {
     this.table = table;
     this.habits = habits;
     this.builtins = new LinkedHashMap<>(builtins);
-    this.positions = new Positions(table, globals);
+    this.positions = new Positions(table);
     this.flagValues = new FlagValues();
   }
 
@@ -312,11 +310,9 @@ public final class Completer {
     private static final Pattern SEPARATORS = Pattern.compile("[^A-Za-z_-]+");
 
     private final CommandTable table;
-    private final List<Option> globals;
 
-    Positions(CommandTable table, List<Option> globals) {
+    Positions(CommandTable table) {
       this.table = table;
-      this.globals = List.copyOf(globals);
     }
 
     /// Nouns and commands of one word; the program's own flags once a dash is typed.
@@ -330,7 +326,7 @@ public final class Completer {
         }
       }
       if (current.startsWith("-")) {
-        globals.forEach(option -> found.add(flag(option)));
+        CommandTable.GLOBALS.forEach(option -> found.add(flag(option)));
       }
       return found;
     }

@@ -136,7 +136,7 @@ public final class Repl implements AutoCloseable {
 
   private void prepareEditor() {
     var completer =
-        new Completer(parts.table(), parts.globals(), shell.builtinSummaries(), shell.words());
+        new Completer(parts.table(), shell.builtinSummaries(), shell.words());
     editor.setParser(new LanguageParser());
     editor.setCompleter(new TabCompleter(completer, surface::names, surface::isAtBeginning));
     editor.setHighlighter(
@@ -363,7 +363,6 @@ public final class Repl implements AutoCloseable {
 
   /// Parts of an interactive shell.
   ///
-  /// @param globals flags of the program itself
   /// @param commands runs what is in the table
   /// @param builtins words of the line beside those that every line knows
   /// @param local this machine's own shell
@@ -371,7 +370,6 @@ public final class Repl implements AutoCloseable {
   /// @param isAscii whether to keep to ASCII
   public record ReplParts(
       CommandTable table,
-      List<skep.shell.command.Command.Option> globals,
       CommandRunner commands,
       List<Builtin> builtins,
       LocalShell local,

@@ -169,7 +169,7 @@ final class InstallCommand {
   private static Map<String, String> texts(Path prefix, CommandTable table) {
     var texts = new TreeMap<String, String>();
     texts.put("bin/skep", launcher(prefix));
-    GeneratedDocs.of(table, CommandTable.GLOBALS)
+    GeneratedDocs.of(table)
         .forEach(
             (file, text) ->
                 texts.put(

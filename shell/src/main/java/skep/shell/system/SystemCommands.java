@@ -78,9 +78,9 @@ public final class SystemCommands {
       CommandContext context, Arguments arguments, CommandTable table) {
     var script =
         switch (arguments.positional(0)) {
-          case "bash" -> BashCompletion.of(table, CommandTable.GLOBALS);
-          case "zsh" -> ZshCompletion.of(table, CommandTable.GLOBALS);
-          case "fish" -> FishCompletion.of(table, CommandTable.GLOBALS);
+          case "bash" -> BashCompletion.of(table);
+          case "zsh" -> ZshCompletion.of(table);
+          case "fish" -> FishCompletion.of(table);
           case String other ->
               throw UserError.usage("unknown shell " + other, "use bash, zsh or fish");
         };

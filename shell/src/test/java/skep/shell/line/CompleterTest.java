@@ -39,7 +39,6 @@ class CompleterTest {
   private final Completer completer =
       new Completer(
           CommandsForTests.table(),
-          CommandsForTests.globals(),
           names("alias", "Show aliases", "watch", "Again", "use", "Another context"));
 
   private String values(String line) {
@@ -169,7 +168,7 @@ class CompleterTest {
   void an_alias_is_completed_like_the_words_that_it_stands_for() {
     var table = CommandsForTests.table();
     var habits = new LineWords(table);
-    var own = new Completer(table, List.of(), new LinkedHashMap<>(), habits);
+    var own = new Completer(table, new LinkedHashMap<>(), habits);
     List.of("s=service", "slog=s logs", "sd=stack deploy -c").forEach(habits::alias);
 
     for (var line : List.of("slog w", "s logs w", "node ls; skep slog -f w")) {

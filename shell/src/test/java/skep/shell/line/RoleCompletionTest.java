@@ -16,7 +16,7 @@ import skep.shell.Commands;
 
 final class RoleCompletionTest {
   private static final Completer COMPLETER =
-      new Completer(Commands.table(), List.of(), new LinkedHashMap<>());
+      new Completer(Commands.table(), new LinkedHashMap<>());
 
   private static List<String> offered(UserRole role, String line) {
     var grants = new UserGrants(List.of("shop"), List.of(), List.of(), List.of(), List.of());

@@ -159,7 +159,7 @@ final class ShortNamesTest {
   void tab_offers_short_names_where_they_are_accepted() {
     var one = new LinkedHashMap<>(Map.of("shop_web", ""));
     var names = new Names(_ -> one).withProject(() -> Optional.of("shop"));
-    var completer = new Completer(TABLE, CommandTable.GLOBALS, new LinkedHashMap<>());
+    var completer = new Completer(TABLE, new LinkedHashMap<>());
     for (var command : takingNames()) {
       assertThat(completer.complete(command.path(), "w", names).isEmpty())
           .as(command.fullName())

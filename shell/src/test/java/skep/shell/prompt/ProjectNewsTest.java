@@ -135,7 +135,7 @@ final class ProjectNewsTest {
   }
 
   private static List<String> offered(String line, Names names) {
-    return new Completer(CommandsForTests.table(), List.of(), new LinkedHashMap<>())
+    return new Completer(CommandsForTests.table(), new LinkedHashMap<>())
         .complete(line, line.length(), names).stream()
             .map(each -> each.value() + " " + each.description())
             .toList();

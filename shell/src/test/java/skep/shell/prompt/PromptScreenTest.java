@@ -130,7 +130,7 @@ class PromptScreenTest {
           new SwarmConnection("local", SwarmConnection.Site.FRESH, connection("none").client(), 0));
       var words =
           new Completer(
-              CommandsForTests.table(), CommandsForTests.globals(), new LinkedHashMap<>());
+              CommandsForTests.table(), new LinkedHashMap<>());
       var offered = new ArrayList<Candidate>();
 
       new TabCompleter(words, () -> Names.NONE, screen::isAtBeginning)
@@ -208,7 +208,6 @@ class PromptScreenTest {
         };
     return new ReplParts(
         CommandsForTests.table(),
-        CommandsForTests.globals(),
         new SampleSwarm(),
         List.of(),
         new ProcessShell(),

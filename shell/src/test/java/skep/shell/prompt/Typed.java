@@ -46,7 +46,6 @@ record Typed(int exit, String screen) {
   private static ReplParts parts(String state, LocalShell local) {
     return new ReplParts(
         CommandsForTests.table(),
-        CommandsForTests.globals(),
         new SampleSwarm(),
         List.of(),
         local,
