@@ -150,7 +150,7 @@ public final class ServiceWhy {
         .with("Warning", isWarning);
   }
 
-  private Exit explain(ProblemReader.ServiceFindings findings, Set<String> shown) {
+  private void explain(ProblemReader.ServiceFindings findings, Set<String> shown) {
     findings.incidents().stream().filter(it -> shown.add(it.cause())).forEach(this::incident);
     var service = health.service();
     boolean isJob = service.spec().mode().isJob();
@@ -158,7 +158,7 @@ public final class ServiceWhy {
         .scheduleStatus()
         .ifPresent(runs -> line(health.name() + ": " + ScheduleText.summary(runs)));
     if (health.state() == ServiceState.SCHEDULED) {
-      return Exit.OK;
+      return;
     }
     var run = CauseText.behindLink(health, nodes).isPresent() ? "are known to run" : "run";
     line(
@@ -169,7 +169,8 @@ public final class ServiceWhy {
                 .formatted(health.name(), health.running(), health.desired(), run));
     // The incident has said all that the tasks, nodes and volumes could add.
     if (findings.incidents().stream().anyMatch(this::isWholeReason)) {
-      return finish(findings.problems());
+      finish(findings.problems());
+      return;
     }
     boolean isExplained = !findings.incidents().isEmpty();
     if (service.rollout() instanceof Held(var hold, _) && health.isUpdateStopped()) {
@@ -211,7 +212,7 @@ public final class ServiceWhy {
     RunningImages.of(health).lines().forEach(this::line);
     explainData();
     new Names().explain(findings.problems().isEmpty() && !isExplained);
-    return finish(findings.problems());
+    finish(findings.problems());
   }
 
   /// Whether the service waits for the incident's node, or for a choice between its volume's data.
@@ -238,7 +239,7 @@ public final class ServiceWhy {
         .forEach(problem -> line("    - " + problem.text()));
   }
 
-  private Exit finish(List<Problem> problems) {
+  private void finish(List<Problem> problems) {
     for (var problem : problems) {
       line("problem: " + problem.text());
       if (!problem.steps().contains(StepKind.EXPLAIN.of(health.name()))) {
@@ -246,7 +247,6 @@ public final class ServiceWhy {
       }
     }
     context.console().out().flush();
-    return Exit.OK;
   }
 
   private void oomKills(TaskHealth row) {
