@@ -135,7 +135,7 @@ record BackupSetup(CommandContext context, ProjectVolumes project, SetupFile fil
     for (var volume : volumes) {
       if (!round.holds(volume)) {
         secrets.tryOn(volume);
-        round.backUp(volume, () -> volume, round.hasBackup());
+        round.backUp(volume, round.hasBackup());
       }
       if (round.hasBackup()) {
         secrets.keep();

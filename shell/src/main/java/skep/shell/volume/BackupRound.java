@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import skep.client.ApiException;
 import skep.common.Exit;
@@ -48,14 +47,13 @@ public final class BackupRound {
     this.options = options;
   }
 
-  /// @param owner finds the volume whose backup holds this one; each is backed up once
   /// @param outlastsInterrupt false if the caller cancels the backup then
-  public void backUp(String volume, Supplier<String> owner, boolean outlastsInterrupt) {
+  public void backUp(String volume, boolean outlastsInterrupt) {
     attempt(
         "back up",
         volume,
         () -> {
-          var client = new BackupClient(context, owner.get());
+          var client = new BackupClient(context, volume);
           if (tried.add(client.volume())) {
             context.warn("Backing up " + client.volume());
             report(client.volume(), BackupVerdict.UNKNOWN, row -> row);
@@ -70,6 +68,7 @@ public final class BackupRound {
         });
   }
 
+  /// @param owner finds the volume whose backup holds a given one; each owner is backed up once
   /// @param awaitsLast false to leave the last backup running. The others are always awaited,
   ///   because two at once would block each other's clean-up, or both create the repository
   public void backUpAll(
@@ -78,7 +77,7 @@ public final class BackupRound {
     volumes.forEach(it -> attempt("back up", it.name(), () -> owners.add(owner.apply(it))));
     for (var name : owners) {
       if (awaitsLast || !name.equals(owners.getLast())) {
-        backUp(name, () -> name, true);
+        backUp(name, true);
       } else {
         attempt("back up", name, () -> begin(new BackupClient(context, name)));
       }
