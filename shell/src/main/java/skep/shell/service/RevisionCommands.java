@@ -68,7 +68,7 @@ public record RevisionCommands(String noun) {
     }
     var now = Instant.now();
     boolean isForPeople = Listing.isTable(arguments.text("--format"));
-    var word = noun.equals("stack") ? context.releaseWord() : "revision";
+    var word = versionWord(context);
     var listing =
         Listing.of(revisions)
             .column("Revision", word.toUpperCase(Locale.ROOT), each -> Long.toString(each.number()))
@@ -148,8 +148,12 @@ public record RevisionCommands(String noun) {
 
   private List<RevisionInfo> list(CommandContext context, String name) {
     return NewerManagers.require(
-        noun.equals("stack") ? context.releaseWord() + "s" : "revisions",
+        versionWord(context) + "s",
         () -> context.list(RevisionInfo.class, path(name, "revisions")));
+  }
+
+  private String versionWord(CommandContext context) {
+    return noun.equals("stack") ? context.releaseWord() : "revision";
   }
 
   private ApiPath path(String name, String last) {
@@ -186,7 +190,7 @@ public record RevisionCommands(String noun) {
     for (var warning : preview.warnings()) {
       context.warn("warning: " + (isRelease ? StatusTexts.forPerson(warning) : warning));
     }
-    var word = isRelease ? "release" : "revision";
+    var word = versionWord(context);
     if (preview.changes().isEmpty()) {
       context.line("nothing to change for %s %d of %s".formatted(word, number, name));
       return unchanged(context, arguments, revisions);
