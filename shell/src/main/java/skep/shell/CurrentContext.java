@@ -54,7 +54,8 @@ final class CurrentContext implements CommandRunner, Swarms {
   /// The shell of a job. It follows what the job does to contexts while both are for one swarm.
   private Optional<CurrentContext> parent = Optional.empty();
 
-  /// Each with its own connection, which stays. All copies of this context share the list.
+  /// One program for each endpoint that was used, which keeps its connection open. All copies of
+  /// this context share the list.
   private List<Program> all = new CopyOnWriteArrayList<>();
 
   private final Map<ProjectPlace, LastKnown<Optional<String>>> stacks = new ConcurrentHashMap<>();
@@ -69,7 +70,8 @@ final class CurrentContext implements CommandRunner, Swarms {
 
   private boolean hasMoved;
 
-  /// The number of the pin's switches when this copy was made; empty once it chooses for itself.
+  /// How often the pin had switched swarms when this copy was made. It is empty for the original,
+  /// and once a command of the copy has chosen a swarm.
   private Optional<Integer> boundSwitches = Optional.empty();
 
   /// @param pacers one for each command
@@ -238,8 +240,8 @@ final class CurrentContext implements CommandRunner, Swarms {
     return fork;
   }
 
-  /// A context that stays with the current swarm and directory, and whose commands do not move this
-  /// one.
+  /// Returns a copy that keeps the current swarm and directory. Commands that run in the copy do
+  /// not switch this context.
   synchronized CurrentContext copy(UnaryOperator<Map<String, String>> variables) {
     var copy = new CurrentContext(program, pacers);
     copy.all = all;

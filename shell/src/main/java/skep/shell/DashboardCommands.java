@@ -67,7 +67,8 @@ final class DashboardCommands implements Dashboard.CommandRunner {
   /// The swarm on the screen. A job of the shell may have moved [#swarm] since.
   private volatile CurrentContext shown;
 
-  /// Bound lines are numbered, so that a slow one cannot undo the switch of a later one.
+  /// Each call of [#bind] gets a number, so that a slow command cannot undo a later command's
+  /// switch to another swarm.
   private int lastBound;
 
   private int lastSwitch;

@@ -36,7 +36,7 @@ import skep.view.SafeText;
 /// @param wanted names of the volumes that no node has, and that the user has not skipped
 /// @param isDeployed whether the project has services, so that members with data have a primary
 /// @param snapshots that may be used
-/// @param describe a snapshot's time and swarm
+/// @param describe formats a snapshot's time and swarm
 record MemberRestores(
     List<DataUse> uses,
     Set<String> wanted,
@@ -95,8 +95,8 @@ record MemberRestores(
     return clusters;
   }
 
-  /// A member that has data goes before any snapshot. If none has either, all stay wanted, and are
-  /// refused for that.
+  /// A member that has data is preferred to any snapshot. The result is empty if no member has data
+  /// or a snapshot. All volumes then stay wanted, so the restore fails for their missing snapshots.
   private Optional<Candidate> chosen(String cluster, List<Candidate> members) {
     var open =
         members.stream()

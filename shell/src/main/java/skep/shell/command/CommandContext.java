@@ -119,7 +119,7 @@ public record CommandContext(
     return new ConsoleInterface(console);
   }
 
-  /// What a project's version is called. Programs may rely on the word of earlier versions.
+  /// The word for a project's version. Scripts get "revision", because they may parse that word.
   public String releaseWord() {
     return isForPerson() ? "release" : "revision";
   }

@@ -9,9 +9,9 @@ import skep.shell.terminal.Console;
 import skep.text.JsonText;
 import skep.text.Value;
 
-/// The one object that a command with one of these flags prints for `--format json`. The handler
-/// adds facts as it learns them, so that the object is true whenever the command ends. Thread-safe,
-/// because a signal has it printed by another thread.
+/// The single object that `up`, `rollback`, `backup` and `why` print for `--format json`. The
+/// handler adds facts as it learns them, so that the object is true whenever the command ends.
+/// Thread-safe, because another thread prints it after a signal.
 public final class CommandResult {
   private static final String FLAG = "--format";
   public static final Option OF_UP = format("the release, its verdict and the URLs");
@@ -57,7 +57,8 @@ public final class CommandResult {
     }
   }
 
-  /// Whether facts are worth a request of their own.
+  /// Whether the object will be printed. If not, callers can skip the requests that only fill it
+  /// in.
   public synchronized boolean isWanted() {
     return fields.isPresent();
   }

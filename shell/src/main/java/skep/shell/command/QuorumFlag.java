@@ -40,8 +40,8 @@ public final class QuorumFlag {
     return new LineAndConsole(words, console);
   }
 
-  /// Call it when the command has ended. A command that may write keeps its exit code, because 6
-  /// says that nothing was done, and because a recovery has to read stale state.
+  /// Checks a command that has ended. A command that may write keeps its exit code, because code 6
+  /// means that nothing was done, and because a recovery has to read stale state.
   ///
   /// @throws UserError if the command has used stale state although a quorum is required
   public static void check(CommandContext context, Arguments arguments) {

@@ -50,7 +50,7 @@ public record ReleaseReport(CommandContext context) {
     changed(services);
   }
 
-  /// There is nothing to wait for.
+  /// Records the verdict of a deployment that has no rollout to wait for.
   public void settled(StackChanges changes) {
     verdict(
         hasChanges(changes)

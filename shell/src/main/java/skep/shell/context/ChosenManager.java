@@ -14,7 +14,7 @@ import skep.shell.context.DaemonChannel.Fitness;
 /// The host that a context's last search for a manager has chosen. It is stored beside the context,
 /// so that no command overwrites a change that bootstrap makes to the context meanwhile.
 ///
-/// @param swarmId empty until a manager has told it
+/// @param swarmId empty until a manager has reported it
 record ChosenManager(String url, Fitness fitness, String swarmId, Instant at) {
   static final ChosenManager NONE = new ChosenManager("", Fitness.MANAGER, "", Instant.EPOCH);
 
@@ -54,7 +54,8 @@ record ChosenManager(String url, Fitness fitness, String swarmId, Instant at) {
         && Duration.between(at, Instant.now()).abs().compareTo(SEARCH_PAUSE) < 0;
   }
 
-  /// The context's managers, after this host if it was promoted later.
+  /// The context's managers. If the chosen host is one of the context's other hosts, it has been
+  /// promoted since, and comes first.
   List<Way> knownManagers(Contexts.Context context) {
     var promoted = context.others().orElse(List.of()).stream().filter(way -> way.url().equals(url));
     return Stream.concat(promoted, context.managers().stream()).toList();

@@ -24,7 +24,7 @@ final class ContextHosts {
   private final Map<String, String> environment;
   private final HostLogins logins;
 
-  /// Begins with the one that answered last, because a dead host costs a delay.
+  /// The host that answered last comes first, because trying a dead host takes time.
   private volatile List<Contexts.Way> ways;
 
   private volatile Contexts.Context context;
@@ -43,7 +43,7 @@ final class ContextHosts {
             .toList();
   }
 
-  /// The context as it is now. If it is gone or cannot be read, the hosts that were known.
+  /// Reads the context's file. If that is gone or unreadable, the result has the endpoint's hosts.
   Contexts.Context saved() {
     var known = new Contexts.Context(endpoint.context(), endpoint.ways());
     try {
@@ -156,8 +156,8 @@ final class ContextHosts {
     return !environment.getOrDefault(KeptConnection.VARIABLE, "").equals("0") && context.isKept();
   }
 
-  /// Not if the context has changed since this process read it, or a variable takes part in
-  /// choosing the host.
+  /// Lets the launcher use this host's kept login, unless the host has left the context since this
+  /// process read it, or a variable selects the SSH configuration.
   private void linkForLauncher(Contexts.Way way) {
     if (saved().hosts().contains(way)
         && way.configFile(environment).equals(way.configFile(Map.of()))) {

@@ -59,7 +59,7 @@ public record Contexts(UserDirectories places, ContextListener listener) {
       return Stream.concat(managers.stream(), others.orElse(List.of()).stream()).toList();
     }
 
-    /// The same context with those of `ways` that it lacks, as other hosts.
+    /// Returns this context with the unknown hosts among `ways` added to its other hosts.
     public Context plus(List<Way> ways) {
       var added = ways.stream().filter(way -> hosts().stream().noneMatch(way::isSameHost));
       var all = Stream.concat(others.orElse(List.of()).stream(), added).toList();
@@ -109,7 +109,7 @@ public record Contexts(UserDirectories places, ContextListener listener) {
       return word.login().orElse(new Login("", 0, identity, jump));
     }
 
-    /// A missing port is up to ssh's configuration, and so matches any.
+    /// A missing port matches any port, because ssh's configuration chooses it.
     private boolean isSameHost(Way other) {
       if (!host().equals(other.host())) {
         return false;

@@ -30,7 +30,8 @@ import skep.common.StaleReads;
 
 /// The API of a daemon. Each change carries an id of its own.
 public final class DaemonApi implements Api {
-  /// A daemon may have to stop its manager and start another one. A registry gets 30 s.
+  /// The timeout of slow requests, for which a daemon may have to restart its manager or wait up to
+  /// 30 s for a registry.
   private static final Duration MEMBERSHIP_TIMEOUT = Duration.ofSeconds(45);
 
   /// Keeps a response from outlasting a question to the user.
@@ -188,7 +189,7 @@ public final class DaemonApi implements Api {
   @Override
   public LineFeed stream(ApiPath path) {
     var feed = new QueuedLines(lines -> client.stream(path.toString(), lines));
-    // `run` does not open the log of its task again, so that stream stays where it is.
+    // `run` cannot reopen the log of its task, so that stream stays with its manager.
     if (isEndless(path) && !path.toString().startsWith("/tasks/") && remote.isPresent()) {
       feed.hasMovedOn = remote.get().movedOn();
     }

@@ -17,7 +17,7 @@ import skep.text.Value;
 
 /// An open way to one manager's daemon.
 ///
-/// @param isMultiplexed whether connections cost no SSH channel each, so that many may be open
+/// @param isMultiplexed whether many connections may be open, as none needs its own SSH channel
 /// @param isOfUser whether it leads to the users' socket
 /// @param resource closing it ends all connections
 record DaemonChannel(
@@ -55,7 +55,7 @@ record DaemonChannel(
 
   /// A channel that leads to a daemon.
   ///
-  /// @param swarmId empty if the daemon has not told it
+  /// @param swarmId empty if the daemon has not reported it
   record Probed(DaemonChannel channel, Fitness fitness, String swarmId) {}
 
   /// A probe that has been started.
@@ -110,7 +110,7 @@ record DaemonChannel(
     return new Probed(this, Fitness.MANAGER, "");
   }
 
-  /// Managers before 0.9.0 send neither header.
+  /// Managers before 0.9.0 send neither `Skep-Has-Quorum` nor `Skep-Swarm-Id`.
   private Probed probed(ApiClient.ApiAnswer answer) {
     var swarm = isOfUser ? Value.noFields() : JsonText.read(answer.body()).get("Swarm");
     var control = swarm.get("ControlAvailable");

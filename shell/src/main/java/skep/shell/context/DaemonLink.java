@@ -34,7 +34,7 @@ public record DaemonLink(
     if (endpoint.socket().isEmpty()) {
       return this;
     }
-    // The socket may be forwarded from a distant host, so its requests are sent together too.
+    // The socket may be forwarded from a distant host, so it gets parallel requests, as SSH does.
     var guarded =
         client
             .withDialer(socket -> new DaemonChannel(() -> dial(socket), true, false, () -> {}))

@@ -21,7 +21,8 @@ final class HostLogins {
   /// `ufw limit` blocks an address from its sixth connection in 30 s.
   private static final Duration PAUSE = Duration.ofSeconds(12);
 
-  /// A refused login takes a connection of each client, and sshd adds penalties of its own.
+  /// A refused login costs two connections, one of the built-in client and one of `ssh`, and sshd
+  /// adds penalties of its own.
   private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofMinutes(1);
 
   private final Map<String, String> environment;

@@ -21,7 +21,7 @@ record SshLogin(
     Contexts.Way way, Map<String, String> environment, SshConnector connector, SshHost host)
     implements ManagerLogin {
 
-  /// @param environment its `SKEP_CONTEXT` names the context that remembers the choice of client
+  /// @param environment its `SKEP_CONTEXT` names the context that records which logins need `ssh`
   static SshLogin connect(Contexts.Way way, Map<String, String> environment, Secrets secrets)
       throws HostException {
     var home = UserDirectories.of(environment).home();

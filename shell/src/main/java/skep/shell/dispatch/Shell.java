@@ -64,7 +64,8 @@ public final class Shell {
       result.print(console, exit);
       return exit;
     } catch (RuntimeException bug) {
-      // A daemon hands a reading command back in this way, and the launcher runs it again.
+      // A daemon throws to hand a reading command back to the launcher, which runs it again. Only
+      // that second run may print the result.
       if (!isReading(table, words)) {
         result.fail(new Failure(Exit.FAILED, "this is a bug in skep: " + bug, "", false));
         result.print(console, Exit.FAILED.code());
@@ -73,7 +74,8 @@ public final class Shell {
     }
   }
 
-  /// Prints the result that a line asks for, if any, when its swarm cannot be chosen.
+  /// Prints the JSON result of a line that has failed before its swarm was chosen, if the line asks
+  /// for one.
   public static void printRefusal(
       CommandTable table, List<String> words, Console console, UserError error) {
     var result = resultOf(table, words).orElseGet(CommandResult::new);

@@ -25,8 +25,9 @@ import skep.shell.terminal.TerminalProgram;
 /// `/bin/sh`, with this process's own terminal where a command prints to it.
 public final class ProcessShell implements LocalShell {
 
-  /// Exits with the code of the command of skep, or with 1 if skep ended without leaving one. The
-  /// code is the target of a link, which appears at once and needs no block of a full disk.
+  /// Exits with the code of skep's command, or with 1 if skep ended without recording one. The code
+  /// is stored as the target of a symbolic link, which is created atomically and needs no free disk
+  /// block.
   private static final String STATUS = "(exit \"$(readlink \"$1/status\" || echo 1)\") ";
 
   /// Stands for the command of skep in the shell: prints what comes through two named pipes in the
@@ -60,7 +61,7 @@ public final class ProcessShell implements LocalShell {
       // A pipe hides the stand-in's failure, and not every /bin/sh has `pipefail`.
       var line = new StringBuilder(rest);
       ShellRest.condition(rest).ifPresent(at -> line.insert(at, " && " + STATUS));
-      // Behind the dashboard, Ctrl-C is meant for an editor that has the terminal meanwhile.
+      // The dashboard may lend the terminal to an editor, whose Ctrl-C must not end this shell.
       var traps = TakenTerminal.isTaken(console.environment()) ? "trap '' INT QUIT; " : "";
       var program = TerminalProgram.shell(traps + STAND_IN + line, directory.toString());
       // `less` behind a command: it leaves at once if all fits, and keeps the screen

@@ -105,7 +105,7 @@ public final class ShortNames {
     }
     // What follows a dot is the slot of a task.
     var name = services.contains(word.split("\\.", 2)[0]) ? word : stack + "_" + word;
-    // A name that nothing has may be that of a removed service, whose logs and history remain.
+    // An unknown name may belong to a removed service, whose logs and history remain.
     boolean isOwn = services.contains(name.split("\\.", 2)[0]) || !kinds.contains(NameKind.SERVICE);
     if (!isOwn && kinds.stream().anyMatch(kind -> kind.exists(context, name))) {
       throw new UserError(Exit.NOT_FOUND, "project " + stack + " has no service " + word, hint());

@@ -280,7 +280,7 @@ public final class NodeTools {
     var limit = arguments.duration("--timeout").orElse(TIMEOUT);
     var open = new ArrayList<>(arguments.positionals());
     var drains = new TreeMap<String, DrainProgress>();
-    // An unknown name or an absent daemon is not waited for.
+    // This fails at once for an unknown name or an unreachable daemon.
     open.forEach(name -> NodeCommands.fetch(context, name));
     return new Wait(context.pacer(), limit, Duration.ofMillis(500))
         .until(

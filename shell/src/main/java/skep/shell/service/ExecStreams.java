@@ -55,8 +55,8 @@ record ExecStreams(boolean hasInput, boolean isTty, boolean isDefault) {
     return new ExecStreams(hasInput, isTty, false);
   }
 
-  /// Runs the command, and warns once of input that it does not get. That of a slow producer may
-  /// only be there at the end.
+  /// Runs the command, and warns once if input is waiting that the command does not get. It checks
+  /// again at the end, because a slow producer may have written nothing at the start.
   Exit watching(Console console, Supplier<Exit> command) {
     boolean isSettled = hasInput || warnOfInput(console);
     try {

@@ -284,7 +284,8 @@ public final class ServiceExec {
       }
     }
 
-    /// A reader that has had enough, such as `head`, is a failure only if it cuts the input short.
+    /// The exit code after a reader such as `head` has closed the output. That is a failure only if
+    /// the input was cut short.
     Exit exitWithoutReader() {
       if (isPartlySent) {
         throw lost("its output was closed before all input was sent");

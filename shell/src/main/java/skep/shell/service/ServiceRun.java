@@ -148,7 +148,7 @@ public final class ServiceRun {
     }
     if (!older.stream().allMatch(ServiceRun::isSimulated)) {
       if (streams.isDefault()) {
-        // A terminal that nobody asked for must not cost the entrypoint.
+        // Older nodes skip the entrypoint to provide a terminal, and the user asked for none.
         return attached(context, spec, limit, false, false, false);
       }
       context.warn(

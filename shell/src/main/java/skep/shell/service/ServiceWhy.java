@@ -215,7 +215,7 @@ public final class ServiceWhy {
     finish(findings.problems());
   }
 
-  /// Whether the service waits for the incident's node, or for a choice between its volume's data.
+  /// Whether the service waits for the incident's node, or for the user to choose a volume's copy.
   private boolean isWholeReason(Diagnosis incident) {
     return incident.node().filter(node -> node.services().contains(health.name())).isPresent()
         || incident.consequences().stream()

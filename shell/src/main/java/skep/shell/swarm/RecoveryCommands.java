@@ -92,7 +92,8 @@ public final class RecoveryCommands {
     return Exit.OK;
   }
 
-  /// Runs `force`, the request of `swarm init --force-new-cluster`, and says what it has cost.
+  /// Runs `force`, the request of `swarm init --force-new-cluster`, and warns of the changes and
+  /// managers that were lost.
   static String forced(CommandContext context, Supplier<String> force) {
     var survey = context.get(Survey.class, ApiPath.of("skep", "survey"));
     var response = force.get();

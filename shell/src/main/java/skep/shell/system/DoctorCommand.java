@@ -266,7 +266,8 @@ final class DoctorCommand {
     var askedAt = context.pacer().now();
     var status = context.get(SwarmStatus.class, ApiPath.of("skep", "status").with("check", "1"));
     checkedStatus = Optional.of(status);
-    // The manager reads its clock at some moment of the request, which waits for silent managers.
+    // The request can take long, because it waits for silent managers. So that this does not count
+    // as clock skew, take the moment of the request that is closest to the manager's time.
     var earliest = Collections.max(List.of(askedAt, status.now()));
     statusTime = Collections.min(List.of(earliest, context.pacer().now()));
     return status;

@@ -98,7 +98,7 @@ public record Console(
         out, err, isTerminal, environment, keyboard, pager, table, showsBuilds, true);
   }
 
-  /// Columns of the terminal; 0: there is none, or it does not say.
+  /// The terminal's width in columns, or 0 if there is no terminal or its width is unknown.
   public int width() {
     if (!isTerminal) {
       return 0;

@@ -69,7 +69,8 @@ public final class SystemKeyboard implements Keyboard {
     return RawTerminal.read("-echo echonl", () -> ask(prompt)).orElse("").toCharArray();
   }
 
-  /// Standard error tells a person at a terminal from a script that was only started at one.
+  /// A person who pipes a command leaves standard error on the terminal, and can still be asked.
+  /// A script that redirects standard error is not asked.
   @Override
   public boolean canAskSecret() {
     return isAttended() || (Terminals.isTerminal(2) && Terminals.isForeground());

@@ -294,7 +294,8 @@ final class VolumeRestore {
 
   /// A restore that replaces nothing does not ask.
   ///
-  /// @return whether it replaces lost data, and is newer than all of its standby copies
+  /// @return whether the backup replaces lost data, and is newer than every standby copy of that
+  ///   data
   private boolean confirm(
       Node node,
       SortedMap<String, String> sources,
