@@ -66,7 +66,7 @@ final class NodeEffects {
 
   static List<String> pause(Selection chosen) {
     int kept = chosen.nodes().stream().mapToInt(NodeHealth::running).sum();
-    return List.of("keeps %d task%s, gets no new ones".formatted(kept, kept == 1 ? "" : "s"));
+    return List.of("keeps " + ServiceEffects.tasks(kept) + ", gets no new ones");
   }
 
   static List<String> promote(Selection chosen) {

@@ -306,6 +306,6 @@ public final class ProjectResource implements Resource {
   }
 
   private static ProposedAction watched(String title, List<String> effects, String command) {
-    return new ProposedAction(title, effects, List.of(command), "", Optional.empty(), true);
+    return plain(title, effects, List.of(command)).watched();
   }
 }

@@ -181,11 +181,10 @@ public final class VolumeResource implements Resource {
   private static ProposedAction promote(Selection chosen) {
     var name = chosen.list();
     var offer = volume(chosen).flatMap(it -> StandbyText.offer(it, chosen.sight().now()));
-    return new ProposedAction(
+    return plain(
         "promote the standby copy of " + name,
         offer.map(text -> text + "; what was written since is lost").stream().toList(),
-        List.of("volume promote " + quoted(name)),
-        "");
+        List.of("volume promote " + quoted(name)));
   }
 
   private static ProposedAction prune(Selection chosen) {

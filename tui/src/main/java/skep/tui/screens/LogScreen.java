@@ -231,7 +231,7 @@ final class LogScreen {
   /// The keys for the last line of the screen, the most useful first.
   static List<Hint> hints(DashModel model) {
     var hints = new ArrayList<Hint>();
-    BiConsumer<String, String> fixed = (keys, text) -> hints.add(new Hint(keys, text, false));
+    BiConsumer<String, String> fixed = (keys, text) -> hints.add(new Hint(keys, text));
     if (!(model.popup() instanceof Popup.None)) {
       if (!(model.popup() instanceof Popup.LogPrompt prompt)) {
         fixed.accept("Enter", "go to the match");
