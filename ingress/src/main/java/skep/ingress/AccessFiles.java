@@ -36,7 +36,8 @@ import skep.ingress.RequestLog.Unseen;
 /// The rotated files of the access log, which the daemon fills with the lines of its proxies. No
 /// file stays open, so users may delete, truncate or rename them.
 ///
-/// Thread-safe. Only its own thread uses the disk, and callers wait for it for a limited time.
+/// The class is thread-safe. Only its own thread uses the disk, and callers wait for that thread
+/// for a limited time.
 public final class AccessFiles {
   private static final System.Logger LOG = System.getLogger(AccessFiles.class.getName());
   private static final int FILE_BYTES_MAX = 20 << 20;

@@ -13,12 +13,12 @@ import skep.ingress.RequestLog.LoggedRequest;
 import skep.ingress.http.RequestHead;
 
 /// Writes and reads the lines of the access log. They have Apache's format `vhost_combined`,
-/// followed by what else a {@link LoggedRequest} needs.
+/// followed by the remaining fields of a {@link LoggedRequest}.
 public final class AccessLine {
-  /// GoAccess takes a longer line for two.
+  /// GoAccess would read a longer line as two lines.
   static final int BYTES_MAX = 4096;
 
-  /// A line has five texts of the client.
+  /// The limit for each of the five fields that the client supplies, so that the line fits.
   private static final int TEXT_BYTES_MAX = 700;
 
   /// Programs that read the log reject a line without an address.
@@ -38,10 +38,10 @@ public final class AccessLine {
 
   private AccessLine() {}
 
-  /// The line of a request that begins. A tab stands for the time, and a carriage return for the
-  /// status and the size.
+  /// Returns the template of a new request's line. {@link #end} replaces its tab with the time, and
+  /// its carriage return with the status and the size.
   ///
-  /// @param client an address, or a text without one if it is not known
+  /// @param client the client's IP address, or a word such as `unknown`
   public static String begin(RequestHead head, String client, int port, boolean isHttp2) {
     var address = client.contains(".") || client.contains(":") ? client : NO_ADDRESS;
     var protocol = isHttp2 ? "HTTP/2.0" : head.isVersion11() ? "HTTP/1.1" : "HTTP/1.0";

@@ -19,7 +19,7 @@ public final class RequestLog implements RequestSource {
   /// Longer methods, host names and paths are shortened, which bounds the memory.
   private static final int CHARS_MAX = 500;
 
-  /// Lines of the access log are dropped while so many bytes of them wait.
+  /// New lines of the access log are dropped once the waiting ones have reached this size.
   private static final int LINE_BYTES_MAX = 4 << 20;
 
   /// Entries are written over: new ones would live just long enough to fill the heap with garbage.
@@ -175,7 +175,7 @@ public final class RequestLog implements RequestSource {
       this.path = shortened(path);
     }
 
-    /// Has this request written to the access log too.
+    /// Marks this request for the access log.
     ///
     /// @param line from {@link AccessLine#begin}
     public void keep(String line) {

@@ -151,7 +151,7 @@ public final class ServedRoute {
 
   /// Counts a request that got no complete response.
   ///
-  /// @param isStopped whether its task had left the table
+  /// @param isStopped whether its task had already been removed from the routing table
   public void unanswered(boolean isStopped) {
     if (isStopped) {
       stopped.incrementAndGet();

@@ -242,7 +242,8 @@ public final class ServedTrial {
       count(true);
     }
 
-    /// A task gets the request. If the drawn one has left, the request says nothing about its side.
+    /// Records which task gets the request. If that is not the task that was drawn, the request
+    /// counts for neither version.
     public void sentTo(Target target) {
       if (!target.isSameAs(task)) {
         closed();

@@ -25,7 +25,8 @@ public record Compression(boolean isAccepted, boolean holdsStrongTag) {
   private static final Pattern WEIGHTED =
       Pattern.compile("(?i)(?:x-)?([a-z*]+)\\s*(?:;\\s*q=([01](?:\\.\\d{0,3})?))?");
 
-  /// These describe the bytes that the task has sent.
+  /// These headers describe the body as the task has sent it, so a response with one of them is not
+  /// compressed.
   private static final List<String> OF_BYTES =
       List.of(
           "Content-Encoding",
@@ -92,7 +93,8 @@ public record Compression(boolean isAccepted, boolean holdsStrongTag) {
       headers.put("Content-Encoding", "gzip");
       headers.put("Accept-Ranges", "");
     }
-    // A weak tag still revalidates, but cannot join a range of plain bytes to compressed ones.
+    // A weak ETag still allows revalidation, but keeps a client from resuming a compressed download
+    // with a range of uncompressed bytes.
     var tag = String.join(",", values.apply("ETag"));
     if ((isCompressed || (isUnchanged && isAccepted && !holdsStrongTag))
         && !tag.isEmpty()

@@ -31,10 +31,10 @@ public final class GzipWriter {
     private int size;
     private boolean hasBegun;
 
-    /// Writes what `body` takes of these bytes, and the end once it is complete. Overwrites the
-    /// bytes that it takes.
+    /// Compresses those of the bytes that belong to `body`, and writes the last chunk once the body
+    /// is complete. The consumed part of the array may be overwritten.
     ///
-    /// @return how many were taken
+    /// @return the number of bytes consumed
     public int write(MessageBody body, byte[] bytes, int from, int to, HeadWriter out)
         throws BadMessage {
       int taken = from + (body.isChunked() ? 0 : body.take(to - from));

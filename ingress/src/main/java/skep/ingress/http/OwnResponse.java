@@ -35,8 +35,8 @@ public record OwnResponse(int status, String headerLines, String text) {
     return new OwnResponse(status, lines + headerLines, text);
   }
 
-  /// With those of a route's fixed headers that it does not have itself. HSTS is for HTTPS only
-  /// (RFC 6797, 7.2).
+  /// Adds the route's fixed headers, unless this response already has them. HSTS is added only over
+  /// HTTPS (RFC 6797, 7.2).
   public OwnResponse withHeaders(SortedMap<String, String> fixed, boolean isTls) {
     var lines = new StringBuilder(headerLines);
     fixed.forEach(

@@ -121,7 +121,7 @@ public final class RequestHead {
     }
   }
 
-  /// The value of the first line with this name; empty without.
+  /// Returns the value of the first header with this name, or an empty string if there is none.
   public String first(String name) {
     for (int i = 0; i < lines.count(); i++) {
       if (lines.nameLength(i) == name.length() && lines.name(i).equalsIgnoreCase(name)) {

@@ -161,7 +161,7 @@ public final class ResponseHead {
         : values.stream().map(String::strip).filter(each -> !each.isEmpty()).toList();
   }
 
-  /// The client gets another body than the task sends, whose length is not known yet.
+  /// Switches to chunked encoding, because the proxy changes the body and cannot know its length.
   void sendInChunks() {
     length = MessageBody.CHUNKED;
     lengthLine = -1;

@@ -241,7 +241,8 @@ public final class RouteTable<R> {
         text.append(c);
       }
     }
-    // A few letters outside ASCII, such as the Kelvin sign, have their other case within it.
+    // Decoding as UTF-8 matters when case is ignored: the Kelvin sign, for example, then equals
+    // `k`.
     return new String(text.toString().getBytes(ISO_8859_1), UTF_8);
   }
 }

@@ -78,8 +78,8 @@ final class Http2Head {
     return decoded instanceof MetaData.Request request && request.getMethod().equals("HEAD");
   }
 
-  /// Writes it as a request, without the lines about chunks and the connection, and without its
-  /// end.
+  /// Writes the head as an HTTP/1.1 request. The caller adds `Transfer-Encoding`, `Connection` and
+  /// the final empty line.
   ///
   /// @param isComplete whether no body follows
   /// @return length of the body, or {@link MessageBody#CHUNKED}
@@ -135,7 +135,7 @@ final class Http2Head {
     return status;
   }
 
-  /// Writes it as a response, as far as {@link #request} does.
+  /// Writes the head as an HTTP/1.1 response, and omits the same lines as {@link #request}.
   ///
   /// @param isToHead whether the request was a HEAD, whose response has a length but no body
   /// @return length of the body, or {@link MessageBody#CHUNKED}
@@ -162,7 +162,7 @@ final class Http2Head {
     return isToHead || code < 200 || code == 204 || code == 304;
   }
 
-  /// Whether it names trailers, or is of gRPC, which always has them.
+  /// Whether the head has a `Trailer` header or belongs to gRPC, which always sends trailers.
   boolean announcesTrailers() throws MalformedHead {
     var type = Objects.requireNonNullElse(fields().get(HttpHeader.CONTENT_TYPE), "");
     return fields().contains(HttpHeader.TRAILER) || type.startsWith("application/grpc");

@@ -23,8 +23,8 @@ public final class Http2Session {
   /// Payload of a frame. Every peer must accept this size, and no larger one is offered.
   static final int FRAME_MAX = 16 * 1024;
 
-  /// Data of all streams that may be on its way to here. Their own windows limit the memory, so
-  /// this one is large enough not to slow them.
+  /// The connection's receive window. The streams' own windows already limit the memory, so this
+  /// one is large enough not to slow them down.
   private static final int WINDOW = 16 * 1024 * 1024;
 
   /// What the windows of all streams may grow together.

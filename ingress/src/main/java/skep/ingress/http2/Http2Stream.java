@@ -102,8 +102,8 @@ public final class Http2Stream {
     return isUnprocessed;
   }
 
-  /// Has the response read in chunks even if it has a length and announces no trailers. Its head
-  /// then has both lines, and a body of another length breaks the stream.
+  /// Delivers the response in chunks even if it has a length and announces no trailers. Its head
+  /// then has both `Content-Length` and `Transfer-Encoding`, and the length is still enforced.
   public void wantTrailers() {
     wantsTrailers = true;
   }
@@ -286,8 +286,8 @@ public final class Http2Stream {
     return at;
   }
 
-  /// Asks for more data in small steps, because credit that is held back is missing in each round
-  /// trip.
+  /// Sends window updates in small steps, because credit that is held back reduces the data that
+  /// the peer can send in each round trip.
   private void allowMore() {
     if (isReceived) {
       return;

@@ -294,7 +294,8 @@ final class EpollLoop {
     }
   }
 
-  /// A waiting verdict of {@link AccessChecks} holds its request's head even after an eviction.
+  /// A queued verdict of {@link AccessChecks} holds its request's head even after an eviction, so
+  /// running the queue early frees memory.
   private void runTasksIfTight() {
     if (memory.isTight()) {
       runTasks();

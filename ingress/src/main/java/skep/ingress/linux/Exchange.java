@@ -34,7 +34,7 @@ final class Exchange {
   /// row.
   private static final int REFUSALS = 5;
 
-  /// A byte that is compressed uses so much more of a connection's turn than one that is copied.
+  /// A compressed byte counts as this many copied bytes against a connection's turn.
   private static final int GZIP_COST = 32;
 
   private final ServerConnection client;

@@ -17,7 +17,8 @@ final class ExchangeOutcome {
     this.draw = draw;
   }
 
-  /// A response begins. If an update would wait for it, it has succeeded only when it has ended.
+  /// Records the start of a response. A server error counts at once, and so does a stream for which
+  /// an update would not wait. Other responses count at their end, because they may still fail.
   void began(int status, long nanos, boolean isAwaited) {
     this.status = status;
     route.began(nanos);
@@ -28,10 +29,10 @@ final class ExchangeOutcome {
     }
   }
 
-  /// No task responds, or one has cut its response.
+  /// Counts a request that got no response from a task, or an incomplete one.
   ///
   /// @param isOfTask false if the failure is the proxy's own, and says nothing of a version
-  /// @param isStopped whether the task had left the table
+  /// @param isStopped whether the task had already been removed from the routing table
   void failed(boolean isOfTask, boolean isStopped) {
     if (!isCounted) {
       isCounted = true;
@@ -42,7 +43,7 @@ final class ExchangeOutcome {
     }
   }
 
-  /// The client has left after waiting so long for the head of a response.
+  /// Records that the client has left after waiting `nanos` for the head of a response.
   void abandoned(long nanos) {
     isAbandoned = isAbandoned || route.abandoned(nanos);
     if (draw != null) {

@@ -148,8 +148,9 @@ public final class HostCertificates {
     return library().accept(certificate, PROTOCOLS, hello.isVersion13());
   }
 
-  /// For every name without a certificate. Nobody trusts it, but a balancer's health check or a CDN
-  /// that passes on a CA's challenge may not verify it.
+  /// Returns the certificate for names that have none. No client trusts it, but it is enough for
+  /// those that skip verification, such as a balancer's health check or a CDN that forwards a CA's
+  /// challenge.
   private synchronized TlsCertificate placeholder() throws TlsException {
     var loaded = placeholder;
     if (loaded == null) {
