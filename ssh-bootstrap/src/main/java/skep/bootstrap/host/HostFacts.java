@@ -106,7 +106,7 @@ public record HostFacts(
   /// @param version of the running Engine; empty if none answers, or without permission to ask
   /// @param swarm state of Docker's own swarm mode; `inactive` when it is off
   /// @param foreign running containers that skep did not create, as `id started` lines
-  /// @param isDisabled whether it has a service, and that does not start at boot
+  /// @param isDisabled whether Docker has a system service that does not start at boot
   /// @param process id of dockerd; empty when it is not running
   /// @param unsupported engines on the host that skep cannot use
   public record DockerFacts(

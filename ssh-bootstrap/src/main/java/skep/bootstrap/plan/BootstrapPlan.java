@@ -35,7 +35,8 @@ public record BootstrapPlan(List<Stage> stages) {
     return stages.isEmpty();
   }
 
-  /// Whether a step has to succeed. A host may fail the optional steps in every run.
+  /// Whether there is any mandatory step. Optional steps do not count, because they may fail on a
+  /// host in every run.
   public boolean isRequired() {
     return steps().stream().anyMatch(step -> step.costOfSkipping().isEmpty());
   }

@@ -1,9 +1,9 @@
 package skep.bootstrap.plan;
 
-/// What commands delete, for the hints that advise them.
+/// Warnings about what a command deletes, for the hints that recommend that command.
 public final class Deletions {
-  /// The whole advice for an Engine in swarm mode. It names no command, because the steps before
-  /// that command save the secrets.
+  /// The advice for an Engine in swarm mode. It refers to the manual instead of naming `docker
+  /// swarm leave`, because users must save their secrets first.
   public static final String SWARM_MODE =
       "leaving swarm mode stops its tasks, and on the last manager deletes all services, secrets and configs: follow docs/start/from-swarm.md";
 

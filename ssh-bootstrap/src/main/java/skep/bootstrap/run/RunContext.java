@@ -64,7 +64,8 @@ public record RunContext(
   /// Waits for a change in the swarm, by the rule of [ProgressWait].
   ///
   /// @param limit longest time without progress
-  /// @param grace time for a daemon that does not answer at all, from its first failure in a row
+  /// @param grace how long a daemon may stay unreachable, counted from the first of consecutive
+  ///   failures
   /// @param poll time between two checks
   public record WaitLimits(Duration limit, Duration grace, Duration poll) {
     public static final WaitLimits USUAL =

@@ -54,7 +54,8 @@ final class ConnectErrors {
             + target.testCommand());
   }
 
-  /// The error of `ssh`, unless JSch got further: a server may block the second connection.
+  /// Chooses the error to report after both clients have failed. That is the error of `ssh` unless
+  /// JSch got further, as it does when a server blocks the second connection.
   static HostException ofBothClients(HostException jsch, HostException ssh) {
     if (jsch.reason() == Reason.KEY_UNCONFIRMED && ssh.reason() != Reason.KEY_CHANGED) {
       return jsch;

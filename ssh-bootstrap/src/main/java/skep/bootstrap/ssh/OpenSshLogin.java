@@ -71,7 +71,8 @@ final class OpenSshLogin {
   }
 
   /// @param options more options of ssh, each `Name=value`
-  /// @param sight the key that JSch has accepted, which saves the connections that would find it
+  /// @param sight the host key that JSch has seen, so that `ssh` needs no extra connections to find
+  ///   it
   Transport open(List<String> options, Optional<KnownHosts.Sight> sight)
       throws HostException, IOException {
     if (sight.isPresent()) {

@@ -86,7 +86,7 @@ public final class SshConnector implements AutoCloseable {
     return target.trust().policy() == HostKeyPolicy.ACCEPT_NEW && !new KnownHosts(target).hasKey();
   }
 
-  /// The connections that one login takes.
+  /// One login to a host, which may need several connection attempts.
   private final class HostLogin {
     private final SshTarget target;
     private final LoginBanner banner;

@@ -212,7 +212,7 @@ public final class SshHost implements RemoteHost {
     };
   }
 
-  /// The last line of sudo, apart from the one that only says that it has reported the attempt.
+  /// Returns sudo's last line of output, ignoring its notice that the incident was reported.
   private static String sudoMessage(Outcome outcome) {
     var err = outcome.err().replaceAll("This incident .*", "");
     return new Outcome(outcome.exit(), outcome.out(), err).complaint();
