@@ -18,7 +18,7 @@ public final class SharedCells {
 
   private SharedCells() {}
 
-  /// How far its update is; empty without one.
+  /// Returns the progress bar of the service's update, if one is running or paused.
   public static Optional<String> progress(ServiceHealth row) {
     var bar = Amounts.bar(row.updated(), row.desired(), BAR);
     return row.state() == ServiceState.UPDATING || row.state() == ServiceState.PAUSED
@@ -26,7 +26,8 @@ public final class SharedCells {
         : Optional.empty();
   }
 
-  /// Names the old image too while only tasks of that one run, as after a failed update.
+  /// Returns the service's image. If an update is paused and no task runs the new image, the text
+  /// also names the one that runs.
   public static String image(ServiceHealth row) {
     var running =
         row.tasks().stream()
@@ -58,7 +59,8 @@ public final class SharedCells {
         });
   }
 
-  /// Shows a share of one core, of which more than 100% is nothing wrong.
+  /// Shows CPU use as a percentage of one core. It gets no warning colour, because values above
+  /// 100% are normal.
   public static Cell cores(double percent) {
     return Cell.of(Math.round(percent) + "%");
   }

@@ -48,13 +48,14 @@ final class CommandWorker implements AutoCloseable {
     }
   }
 
-  /// The loop has taken the command's result.
+  /// Forgets a command whose result has reached the loop, and applies its switch of swarms, if any.
   void ended(int id) {
     requireNonNull(running.remove(id)).bound.applySwitch();
   }
 
-  /// Cancels all questions, and gives stopped commands the time to clean up. It stops none itself,
-  /// because Ctrl-C stops services or a job, and a closed terminal must not.
+  /// Cancels all questions, and gives stopped commands time to clean up. It interrupts no command:
+  /// an interrupt acts like Ctrl-C, which can stop services or a job, and closing the terminal must
+  /// not do that.
   @Override
   public void close() {
     synchronized (this) {

@@ -332,7 +332,7 @@ public final class Dashboard {
       feeds.start(TimeKeys.query(model));
     }
     if (step != before && step == DemoTour.Step.STARTING) {
-      // The made-up night causes no event.
+      // The demo's generated history causes no event, so it has to be fetched.
       feeds.carryOut(new DashCall.Refresh());
       update(new DashEvent.Noticed(demo.greeting()));
     }
@@ -344,7 +344,8 @@ public final class Dashboard {
     return Math.max(1_000_000, Duration.between(now, next).toNanos());
   }
 
-  /// Only output can come in floods. The watch has paced the changes of the swarm.
+  /// Whether the event is drawn at once. Only output needs throttling here, because the watch
+  /// already limits the rate of the swarm's changes.
   private static boolean isUrgent(DashEvent event) {
     return !(event instanceof DashEvent.Printed
         || event instanceof DashEvent.Streamed
@@ -494,8 +495,8 @@ public final class Dashboard {
       /// Runs the line, without its leading `skep`, to its end.
       Outcome run(String line, Dialog dialog);
 
-      /// Makes [#connection] follow the ended line if that has chosen another swarm, unless a later
-      /// line has chosen one already. Does not block.
+      /// If the finished line has selected another swarm, switches [#connection] to that swarm,
+      /// unless a later line has already selected one. Does not block.
       void applySwitch();
     }
 

@@ -75,7 +75,7 @@ final class SwarmFeeds implements AutoCloseable {
     if (event instanceof DashEvent.Logged logged) {
       logs.handled(logged.fetch());
     } else if (event instanceof DashEvent.SwarmChanged) {
-      // The first rows do not need the record, so they do not compete with it.
+      // The recorded history is fetched only now, so that it does not delay the first rows.
       record.start();
     }
   }

@@ -10,7 +10,8 @@ final class CommandWindowKeys {
 
   private CommandWindowKeys() {}
 
-  /// Shows the most urgent command. A result that is alone opens as a view, which can be searched.
+  /// Shows the most urgent command. If it is the only one and has ended, its output opens as a
+  /// view, which can be searched.
   static DashModel open(DashModel model) {
     var all = model.runs().byUrgency();
     if (all.isEmpty()) {

@@ -72,7 +72,7 @@ public record DashModel(
   ///
   /// @param command as it can be pasted; empty: nothing was done yet
   /// @param text what came of it
-  /// @param lines how many the command has printed; 0 if the text has them all
+  /// @param lines the number of lines that the command has printed, or 0 if `text` shows them all
   /// @param isOfCommand whether the text is about the command, so that both are shown together
   @RecordBuilder
   public record Echo(String command, String text, Style style, int lines, boolean isOfCommand)

@@ -22,7 +22,7 @@ public final class DemoTour {
   static final Key NEXT = new Key("T");
   static final Key LEAVE = new Key("Q");
 
-  /// In their order. The swarm forms during the steps before [#KILL].
+  /// The steps of the tour, in order. The swarm forms during the steps before [#KILL].
   public enum Step {
     FOUNDING("The first manager starts ..."),
     JOINING("Two more managers and two workers join ..."),
@@ -61,7 +61,7 @@ public final class DemoTour {
         : Optional.empty();
   }
 
-  /// Whether the demo's swarm is still being set up, so that its changes are no news.
+  /// Whether the demo's swarm is still being set up, during which its changes raise no alerts.
   public static boolean isForming(DashModel model) {
     return model.tour().filter(step -> step.compareTo(Step.KILL) < 0).isPresent();
   }

@@ -2,7 +2,7 @@ package skep.tui.model;
 
 import java.util.List;
 
-/// What this machine's files say, which tells a first start from an outage.
+/// The local configuration by which the dashboard distinguishes a first start from an outage.
 ///
 /// @param expectsSwarm whether the daemon is on another host, or this host has joined a swarm
 /// @param expectsDaemon whether a daemon was installed or named, so that it should answer

@@ -10,7 +10,7 @@ import skep.tui.resources.Resource;
 import skep.tui.resources.Selection;
 import skep.tui.resources.SwarmResource;
 
-/// The menu of actions, and the way from one of its entries to the question.
+/// Opens the menu of actions, and leads from a chosen entry to its confirmation.
 public final class Menus {
   private Menus() {}
 
@@ -51,7 +51,8 @@ public final class Menus {
     };
   }
 
-  /// What is acted on: what is marked, else what the cursor is on; a task stands for its service.
+  /// Opens the menu for the marked rows, or else for the row under the cursor. A task stands for
+  /// its service.
   static DashModel open(DashModel model) {
     var sight = model.sight();
     var targets =

@@ -78,7 +78,7 @@ final class Navigation {
     };
   }
 
-  /// What a command explains is explained by it, here too.
+  /// Opens the object's explanation, which is the output of a command if its resource names one.
   private static DashStep why(DashModel model, DashRows sight, Ref ref) {
     var place = down(model, Place.of(View.WHY, ref));
     var command = Resource.of(ref).whyCommand(sight, ref);
@@ -87,7 +87,7 @@ final class Navigation {
         : DashStep.of(place, new DashCall.Explain(ref, command));
   }
 
-  /// @param isWhole of the whole service, also where one of its tasks is meant
+  /// @param isWhole whether a task's row opens the log of its whole service
   private static DashModel logs(DashModel model, DashRows sight, Ref ref, boolean isWhole) {
     if ((ref.kind() == Ref.Kind.CHANGE || ref.kind() == Ref.Kind.REVISION)
         && model.here().about().filter(it -> !it.equals(ref)).isPresent()) {
@@ -100,8 +100,8 @@ final class Navigation {
         : model.saying("logs are of projects, services and tasks", Style.DIM);
   }
 
-  /// A shell in a task, or in one of a service's, which takes the terminal; it changes nothing of
-  /// the swarm's own.
+  /// Hands the terminal to a shell in the task, or in one of the service's tasks. This does not
+  /// change the swarm's state.
   private static DashStep shell(DashModel model, DashRows sight, Ref ref) {
     if (model.settings().isReadOnly()) {
       return DashStep.of(model.saying("read-only: no shell", Style.BAD));

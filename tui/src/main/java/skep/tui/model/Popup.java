@@ -101,7 +101,7 @@ public sealed interface Popup {
 
   /// The question before the dashboard is left.
   ///
-  /// @param departure the call that a yes makes
+  /// @param departure the call to make if the user confirms
   record Leave(DashCall departure) implements Popup {}
 
   /// The question before read-only mode ends.

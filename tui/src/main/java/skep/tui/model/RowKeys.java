@@ -84,8 +84,9 @@ final class RowKeys {
     return Navigation.take(model, ProposedAction.plain(title, effects, commands));
   }
 
-  /// The project under the cursor or of the page, else the problem that offers the key, else the
-  /// service under the cursor. A problem in a project is rolled back with its whole release.
+  /// Proposes a rollback of the marked rows. Without marks, it chooses the project under the cursor
+  /// or of the page, then a problem that offers a rollback, and then the service under the cursor.
+  /// A problem in a project is rolled back with its whole release.
   static DashModel rollBack(DashModel model) {
     var sight = model.sight();
     var here = model.here();
@@ -157,7 +158,8 @@ final class RowKeys {
         .orElse(DashStep.of(model.saying("only a service can be edited", Style.DIM)));
   }
 
-  /// The editor's question is not on the dashboard, so the warning of an overlap comes before it.
+  /// The command asks for confirmation outside the dashboard, so the warning about an overlapping
+  /// command has to come before the editor opens.
   private static DashStep lendToEditor(DashModel model, String line) {
     var warning = "another action is still running on it; press the key again to edit it";
     return Overlaps.warnings(model, line).isEmpty() || model.echo().text().equals(warning)

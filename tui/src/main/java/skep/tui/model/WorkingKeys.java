@@ -10,8 +10,8 @@ import skep.tui.resources.Resource;
 import skep.view.TaskHealth;
 import skep.watch.SwarmView.DaemonConnection;
 
-/// Says which keys of the footer would do more than refuse. Where that is cheap, it tries the key,
-/// which has no effect because updates are pure.
+/// Decides which keys work in the current state, so that the footer offers only those. Where it is
+/// cheap, it tries the key, which has no side effect because updates are pure.
 ///
 /// @param row what the cursor is on, which is costly to find in a long list
 public record WorkingKeys(DashModel model, Optional<Ref> row) {
@@ -105,7 +105,7 @@ public record WorkingKeys(DashModel model, Optional<Ref> row) {
     return model.here().list().marks().isEmpty() && row.map(key).filter(this::leadsOn).isPresent();
   }
 
-  /// Whether the step does more than say something.
+  /// Whether the step has any effect besides showing a message.
   private boolean leadsOn(DashStep step) {
     return !step.calls().isEmpty() || !step.model().withEcho(model.echo()).equals(model);
   }

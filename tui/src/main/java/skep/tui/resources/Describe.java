@@ -23,7 +23,7 @@ public final class Describe {
     this.sight = sight;
   }
 
-  /// For people; says so when it is gone.
+  /// Returns the object's description, or a line that says that it no longer exists.
   public static List<String> of(DashRows sight, Ref ref) {
 
     var describe = new Describe(sight);
@@ -31,7 +31,7 @@ public final class Describe {
     return describe.lines.isEmpty() ? List.of("It no longer exists.") : describe.lines;
   }
 
-  /// Why it is not as it should be: the reasons the swarm gave, newest first.
+  /// Returns the reasons that the swarm has given for the object's problems.
   public static List<String> why(DashRows sight, Ref ref) {
     var describe = new Describe(sight);
     Resource.of(ref).why(sight, ref, describe);

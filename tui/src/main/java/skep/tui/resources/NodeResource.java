@@ -37,7 +37,7 @@ public final class NodeResource implements Resource {
     return Optional.of(sight.swarm().objects().nodeName(ref.id()));
   }
 
-  /// Returns the id of a node whose name another one has too.
+  /// Returns the node's host name, or its id if that name is not unique.
   @Override
   public String name(DashRows sight, Ref ref) {
     var name = sight.swarm().objects().node(ref.id()).map(Node::hostname).orElse(ref.id());
@@ -90,7 +90,7 @@ public final class NodeResource implements Resource {
         .labelled(row -> row.node().spec().labels());
   }
 
-  /// With the few columns that fit beside the applications.
+  /// Returns the table with only the columns that fit beside the applications.
   public static Table<NodeHealth> brief(DashRows sight) {
     var columns = new ArrayList<>(columns(sight).subList(0, 6));
     columns.set(0, Column.text("NAME", 4, 0, row -> Cell.of(row.name())));
@@ -170,7 +170,7 @@ public final class NodeResource implements Resource {
     return row.node().description().engine().engineVersion();
   }
 
-  /// Why it is not as it should be, else the user's labels.
+  /// Shows the node's problem, or the user's labels if it has none.
   private static Cell note(NodeHealth row) {
     if (!row.reason().isEmpty()) {
       return new Cell(row.reason(), row.isReady() ? Style.WARN : Style.BAD);

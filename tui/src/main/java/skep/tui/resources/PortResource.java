@@ -15,8 +15,8 @@ import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 
-/// The published ports, the tasks behind one, and how each node does with it. A port's menu is that
-/// of its service.
+/// The published ports, with the tasks behind each and its state on each node. A port's menu is
+/// that of its service.
 public final class PortResource implements Resource {
 
   @Override

@@ -23,8 +23,8 @@ import skep.tui.lists.Table.Column;
 import skep.view.ServiceHealth;
 import skep.view.StackHealth;
 
-/// The projects: their columns, keys and actions. Each command names its project, so it works in
-/// any directory.
+/// The projects: their columns, keys and actions. All commands but `up` name their targets, so they
+/// work in any directory.
 public final class ProjectResource implements Resource {
 
   @Override
@@ -102,7 +102,6 @@ public final class ProjectResource implements Resource {
         row.running() == row.desired() ? Style.PLAIN : Style.of(row.state().tone()));
   }
 
-  /// Why it is not as it should be comes first.
   private static Cell note(DashRows sight, StackHealth row) {
     if (ServiceFacts.isInMaintenance(sight, row.services())) {
       var reason = row.reason().isEmpty() ? "" : "; " + row.reason();
@@ -286,7 +285,7 @@ public final class ProjectResource implements Resource {
     return chosen.each("stack " + verb + " -c " + String.join(" -c ", chosen.typed().split(" +")));
   }
 
-  /// The files that the stack was last deployed from or compared with, as far as it was typed here.
+  /// Returns the Compose files of the last `stack` command for this stack in the command history.
   private static String files(List<String> history, String stack) {
     for (var line : history.reversed()) {
       var words = List.of(line.split(" +"));

@@ -5,12 +5,12 @@ import java.util.Optional;
 import skep.tui.lists.Fetched;
 import skep.tui.lists.Fetched.Request;
 
-/// A change that waits for a yes.
+/// A change that the user has yet to confirm.
 ///
 /// @param title verb and object: `drain node4`
 /// @param effects what it does, computed from what is known, one sentence each
 /// @param commands the one-shot commands that do it, in order
-/// @param name what has to be typed for it; empty: a `y` is enough
+/// @param name the name that the user must type to confirm, or empty if `y` is enough
 /// @param preview a rehearsal or a dry run, whose result is shown with the effects
 /// @param isWatched whether the commands run in a window that shows their output
 public record ProposedAction(

@@ -49,8 +49,8 @@ public record ServicePorts(DashRows sight, String service) {
     return update(chosen, "publish %s for %s", List.of(effect), "--publish-add");
   }
 
-  /// Publishes a route. For a bare name, the complaint has the whole text with the service's port;
-  /// the choice between HTTP and HTTPS stays with the user.
+  /// Publishes a route. A name without a port is refused with a suggestion of the complete text,
+  /// because the user has to choose between HTTP and HTTPS.
   static ProposedAction publishName(Selection chosen) {
     var typed = chosen.typed();
     var name = typed.replaceAll("^https?://|/(https?)?$", "");

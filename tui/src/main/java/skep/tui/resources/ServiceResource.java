@@ -157,7 +157,7 @@ public final class ServiceResource implements Resource {
     return samples.isEmpty() ? -1 : samples.getLast();
   }
 
-  /// The last samples; a full column is a core, or the most that was used if that is more.
+  /// Draws the last samples. The scale ends at one core, or at the peak if that is higher.
   private static String spark(List<Double> cpu) {
     double most = cpu.stream().mapToDouble(value -> value).max().orElse(0);
     return Amounts.spark(
@@ -180,7 +180,6 @@ public final class ServiceResource implements Resource {
     return mode.isJob() ? "job" : mode.isReplicated() ? "replicated" : "global";
   }
 
-  /// Why it is not as it should be comes first.
   private static Cell note(ServiceHealth row, DashRows sight) {
     var nodes = sight.swarm().objects().nodes().values();
     var cause = CauseText.behindLink(row, nodes).orElseGet(() -> CauseText.of(row));

@@ -76,7 +76,6 @@ public final class SwarmNetworkResource implements Resource {
         row -> Ref.of(row.task()));
   }
 
-  /// Problems come first.
   private static Cell note(NetworkHealth row, DashRows sight) {
     var problems = sight.problems(row.network());
     return problems.isEmpty()
@@ -138,7 +137,7 @@ public final class SwarmNetworkResource implements Resource {
         List.of("no service and no task is in it"), List.of("network rm " + chosen.list()));
   }
 
-  /// What the first network that is in use is used by; empty: all are free.
+  /// Names a service or task that uses one of the networks, or returns an empty text.
   private static String used(Selection chosen) {
     return chosen.targets().stream()
         .flatMap(ref -> chosen.sight().network(ref.id()).stream())

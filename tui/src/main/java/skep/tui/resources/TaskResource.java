@@ -52,15 +52,15 @@ public final class TaskResource implements Resource {
     return List.of(Inspect.DESCRIBE, Inspect.SHELL, Inspect.WHY);
   }
 
-  /// @param isAll also tasks that others have taken the place of
+  /// @param isAll whether to include tasks that have been replaced
   public static Table<TaskHealth> of(DashRows sight, List<TaskHealth> rows, boolean isAll) {
     var shown = isAll ? rows : current(rows);
     var swarm = sight.swarm().objects();
     return Table.of(columns(sight), shown, Ref::of).labelled(row -> labels(row, swarm));
   }
 
-  /// Makes a second list of maybe thousands only when there are others. A stream would take several
-  /// times as long as the loop.
+  /// Copies the list, which may have thousands of rows, only if it contains replaced tasks. A
+  /// stream would take several times as long as the loop to find that out.
   private static List<TaskHealth> current(List<TaskHealth> rows) {
     for (var row : rows) {
       if (!row.isCurrent()) {
@@ -72,7 +72,7 @@ public final class TaskResource implements Resource {
 
   /// Tasks of a service that is updated, in half the width.
   ///
-  /// @param isOld those from before the update, or the others
+  /// @param isOld whether to list the tasks from before the update instead of the new ones
   public static Table<TaskHealth> ofRollout(DashRows sight, Ref service, boolean isOld) {
     var rows =
         sight.health().tasksOfService(service.id()).stream()

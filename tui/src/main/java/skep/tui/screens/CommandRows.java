@@ -28,7 +28,8 @@ final class CommandRows {
     }
   }
 
-  /// The last row has the keys for its command. An open field takes its place.
+  /// Draws the last row with the keys for its command. While a prompt is open, the footer draws
+  /// that instead.
   static void drawLast(Frame frame, int rule, int limit, DashModel model) {
     var rows = CommandRuns.rows(model);
     var echo = rows.getLast();
@@ -65,7 +66,7 @@ final class CommandRows {
         : keys;
   }
 
-  /// The status gets its room before most of the command.
+  /// If the row is too long, the command is shortened first, so that the status stays readable.
   private static Line line(DashModel.Echo echo, int width) {
     var status = Line.of(echo.text(), echo.style());
     int room = Math.max(LEAST_COMMAND, width - status.width() - GAP) - 2;

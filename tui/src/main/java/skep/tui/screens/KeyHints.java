@@ -98,7 +98,8 @@ final class KeyHints {
         .toList();
   }
 
-  /// Those that fit, and those that are kept: who does not know the keys must find the help.
+  /// Draws as many hints as fit. Room is reserved for the kept ones, so that the key for help is
+  /// always visible.
   static void draw(Frame frame, int left, int y, int limit, List<Hint> hints) {
     int room = limit + GAP - left;
     for (var hint : hints) {

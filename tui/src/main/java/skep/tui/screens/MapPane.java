@@ -39,7 +39,7 @@ final class MapPane {
   /// The rows of a card that never have tasks: its outline and its load.
   private static final int AROUND = 3;
 
-  /// The columns of a block that has room.
+  /// The preferred width of a task's block, in terminal columns.
   private static final int WIDE = 16;
 
   /// A narrower block has no name.
@@ -173,8 +173,8 @@ final class MapPane {
     }
   }
 
-  /// The number of cards side by side that makes them largest, at three columns to a row. It does
-  /// not depend on the tasks, so no card moves when they do.
+  /// Returns the number of cards side by side that makes them largest, where three terminal columns
+  /// count as much as one row. It does not depend on the tasks, so no card moves when they do.
   private static int columns(int nodes, Area board) {
     int most = Math.clamp(board.width() / LEAST_CARD_WIDTH, 1, nodes);
     ToIntFunction<Integer> size =

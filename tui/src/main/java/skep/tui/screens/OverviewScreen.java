@@ -32,7 +32,7 @@ final class OverviewScreen {
   /// From this many rows on, the nodes are always shown.
   private static final int STRIP_FROM = 16;
 
-  /// With fewer rows than this, plots get only what all lists leave.
+  /// Below this height, the plots get only the rows that the lists do not need.
   private static final int LISTS_FIRST_BELOW = 20;
 
   private static final int PLOT_ROWS = 8;
