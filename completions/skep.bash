@@ -145,55 +145,55 @@ _skep() {
     choices='backup create home inspect ls mv promote prune restore rm snapshots update verify'
     ;;
   'bootstrap add')
-    flags='--cluster --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --role --label --verbose --dry-run --help'
-    takes=' --cluster --ssh-config --identity -i --host-keys --jar --runtime --format --role --label '
+    flags='--cluster --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --role --label --verbose --dry-run --help'
+    takes=' --cluster --swarm --ssh-config --identity -i --host-keys --jar --runtime --format --role --label '
     ;;
   'bootstrap adopt')
-    flags='--file -f --cluster --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --verbose --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
-    takes=' --file -f --cluster --ssh-config --identity -i --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
+    flags='--cluster --file -f --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --verbose --dry-run --default-addr-pool --default-addr-pool-mask-length --help'
+    takes=' --cluster --file -f --swarm --ssh-config --identity -i --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap apply')
-    flags='--file -f --cluster --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --verbose --dry-run --keep --default-addr-pool --default-addr-pool-mask-length --help'
-    takes=' --file -f --cluster --ssh-config --identity -i --host-keys --jar --runtime --format --keep --default-addr-pool --default-addr-pool-mask-length '
+    flags='--cluster --file -f --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --verbose --dry-run --keep --default-addr-pool --default-addr-pool-mask-length --help'
+    takes=' --cluster --file -f --swarm --ssh-config --identity -i --host-keys --jar --runtime --format --keep --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap check')
-    flags='--file -f --cluster --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length --help'
-    takes=' --file -f --cluster --ssh-config --identity -i --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
+    flags='--cluster --file -f --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length --help'
+    takes=' --cluster --file -f --swarm --ssh-config --identity -i --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap init')
-    flags='--cluster --identity -i --install-docker --default-addr-pool --default-addr-pool-mask-length --help'
-    takes=' --cluster --identity -i --default-addr-pool --default-addr-pool-mask-length '
+    flags='--cluster --swarm --identity -i --install-docker --default-addr-pool --default-addr-pool-mask-length --help'
+    takes=' --cluster --swarm --identity -i --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap plan')
-    flags='--file -f --cluster --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --exit-code --default-addr-pool --default-addr-pool-mask-length --help'
-    takes=' --file -f --cluster --ssh-config --identity -i --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
+    flags='--cluster --file -f --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --exit-code --default-addr-pool --default-addr-pool-mask-length --help'
+    takes=' --cluster --file -f --swarm --ssh-config --identity -i --host-keys --jar --runtime --format --default-addr-pool --default-addr-pool-mask-length '
     ;;
   'bootstrap reboot')
-    flags='--cluster --ssh-config --identity -i --host-keys --password-stdin --yes -y --format --if-required --balancer-wait --ignore-clusters --timeout --dry-run --help'
-    takes=' --cluster --ssh-config --identity -i --host-keys --format --balancer-wait --timeout '
+    flags='--cluster --swarm --ssh-config --identity -i --host-keys --password-stdin --yes -y --format --if-required --balancer-wait --ignore-clusters --timeout --dry-run --help'
+    takes=' --cluster --swarm --ssh-config --identity -i --host-keys --format --balancer-wait --timeout '
     ;;
   'bootstrap replace')
-    flags='--cluster --ssh-config --identity -i --host-keys --password-stdin --install-docker --open-firewall --yes -y --jar --runtime --format --move-volumes --verbose --dry-run --help'
-    takes=' --cluster --ssh-config --identity -i --host-keys --jar --runtime --format '
+    flags='--cluster --swarm --ssh-config --identity -i --host-keys --password-stdin --install-docker --open-firewall --yes -y --jar --runtime --format --move-volumes --verbose --dry-run --help'
+    takes=' --cluster --swarm --ssh-config --identity -i --host-keys --jar --runtime --format '
     ;;
   'bootstrap reset')
-    flags='--file -f --cluster --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --verbose --host --confirm --help'
-    takes=' --file -f --cluster --ssh-config --identity -i --host-keys --jar --format --host --confirm '
+    flags='--cluster --file -f --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --verbose --host --confirm --help'
+    takes=' --cluster --file -f --swarm --ssh-config --identity -i --host-keys --jar --format --host --confirm '
     ;;
   'bootstrap resume')
-    flags='--file -f --cluster --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --verbose --dry-run --help'
-    takes=' --file -f --cluster --ssh-config --identity -i --host-keys --jar --runtime --format '
+    flags='--cluster --file -f --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --verbose --dry-run --help'
+    takes=' --cluster --file -f --swarm --ssh-config --identity -i --host-keys --jar --runtime --format '
     ;;
   'bootstrap rm')
-    flags='--cluster --ssh-config --identity -i --host-keys --password-stdin --yes -y --format --node --force --move-volumes --verbose --dry-run --help'
-    takes=' --cluster --ssh-config --identity -i --host-keys --format --node '
+    flags='--cluster --swarm --ssh-config --identity -i --host-keys --password-stdin --yes -y --format --node --force --move-volumes --verbose --dry-run --help'
+    takes=' --cluster --swarm --ssh-config --identity -i --host-keys --format --node '
     ;;
   'bootstrap schema')
     flags='--help'
     ;;
   'bootstrap status')
-    flags='--file -f --cluster --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --help'
-    takes=' --file -f --cluster --ssh-config --identity -i --host-keys --jar --format '
+    flags='--cluster --file -f --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --yes -y --jar --format --help'
+    takes=' --cluster --file -f --swarm --ssh-config --identity -i --host-keys --jar --format '
     ;;
   'certificate add')
     flags='--help'

@@ -59,7 +59,7 @@ class SecondSwarmTest {
           .complains(
               "error: n4 is not in the swarm skep (m1 m2 m3); nothing was changed\n"
                   + "hint:  to add to it: skep bootstrap add root@n4; to make a second swarm: skep"
-                  + " bootstrap apply --cluster NAME root@n4\n");
+                  + " bootstrap apply --swarm NAME root@n4\n");
     }
     Run.at(home, "bootstrap apply root@n4", "n").exits(9);
     assertFirstIsAsBefore();
@@ -83,7 +83,7 @@ class SecondSwarmTest {
 
   @Test
   void a_second_swarm_that_is_named_is_one_of_its_own() {
-    var run = Run.at(home, "bootstrap apply --cluster two root@127.0.0.1:4" + jar).exits(4);
+    var run = Run.at(home, "bootstrap apply --swarm two root@127.0.0.1:4" + jar).exits(4);
 
     assertThat(run.out()).contains("Preflight  1 host ");
     assertFirstIsAsBefore();
@@ -98,7 +98,7 @@ class SecondSwarmTest {
         .complains(
             """
             error: the swarm skep has other hosts (m1 m2 m3); nothing was changed
-            hint:  list them too, or name a second swarm in the file: `cluster: NAME`
+            hint:  list them too, or name a second swarm in the file: `swarm: NAME`
             """);
     assertFirstIsAsBefore();
   }
@@ -124,9 +124,8 @@ class SecondSwarmTest {
 error: no host m7 in the swarm skep
 hint:  there are: m1 (127.0.0.1), m2 (127.0.0.1), m3 (127.0.0.1); a node that joined by hand needs skep bootstrap add USER@HOST first
 """);
-    Run.at(home, "bootstrap add --cluster two root@n4")
+    Run.at(home, "bootstrap add --swarm two root@n4")
         .exits(3)
-        .complains(
-            "error: no inventory of the swarm two is kept here\nhint:  use --cluster skep\n");
+        .complains("error: no inventory of the swarm two is kept here\nhint:  use --swarm skep\n");
   }
 }

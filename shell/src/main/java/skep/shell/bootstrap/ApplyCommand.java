@@ -405,7 +405,7 @@ final class ApplyCommand {
         "%d of %d hosts failed; what was reached is safe, log %s"
             .formatted(result.failures().size(), bootstrap.inventory().hosts().size(), directory),
         bootstrap.isForAll()
-            ? "fix it, then: skep bootstrap resume --cluster " + bootstrap.inventory().cluster()
+            ? "fix it, then: skep bootstrap resume --swarm " + bootstrap.inventory().cluster()
             : "fix it, then type the same line again");
   }
 

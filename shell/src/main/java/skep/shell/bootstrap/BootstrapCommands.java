@@ -95,7 +95,7 @@ public final class BootstrapCommands {
         Command.of("bootstrap init", "Print an inventory file for some hosts")
             .takes(Positionals.some("USER@HOST[:PORT] [USER@HOST[:PORT]...]"))
             .flags(
-                HostsOptions.CLUSTER,
+                HostsOptions.SWARM,
                 ContextCommands.IDENTITY,
                 HostsOptions.INSTALL,
                 HostsOptions.POOL,
@@ -121,7 +121,7 @@ public final class BootstrapCommands {
         Command.of("bootstrap reboot", "Reboot hosts one after another, and keep services running")
             .takes(Positionals.any("[HOST...]"))
             .flags(
-                HostsOptions.CLUSTER,
+                HostsOptions.SWARM,
                 ContextCommands.SSH_CONFIG,
                 ContextCommands.IDENTITY,
                 HostsOptions.HOST_KEYS,
@@ -175,12 +175,12 @@ public final class BootstrapCommands {
                     HostsOptions.FORMAT,
                     HostsOptions.VERBOSE,
                     flag("--dry-run", "", "Print the plan and stop")))
-            .examples("skep bootstrap resume", "skep bootstrap resume --cluster prod")
+            .examples("skep bootstrap resume", "skep bootstrap resume --swarm prod")
             .runs(LastRun::resume),
         Command.of("bootstrap rm", "Drain a host, remove it from the swarm and forget it")
             .takes(Positionals.one("HOST"))
             .flags(
-                HostsOptions.CLUSTER,
+                HostsOptions.SWARM,
                 ContextCommands.SSH_CONFIG,
                 ContextCommands.IDENTITY,
                 HostsOptions.HOST_KEYS,
@@ -283,7 +283,7 @@ public final class BootstrapCommands {
     private static Inventory inventory(CommandContext context, Arguments arguments) {
       var runs = UserDirectories.of(context.console().environment()).state().resolve("runs");
       var swarms = KnownSwarms.of(context);
-      var cluster = arguments.text("--cluster");
+      var cluster = arguments.text("--swarm");
       // Not the default context: a new swarm has none until its first run has succeeded.
       if (cluster.isEmpty() && swarms.isContextOverridden()) {
         cluster = swarms.target(arguments).cluster();

@@ -29,8 +29,8 @@ import skep.shell.context.ContextCommands;
 /// The flags that bootstrap commands have in common, and the inventory they add up to.
 final class HostsOptions {
   static final Option FILE = value("--file", "-f", "path", "Inventory file (- for standard input)");
-  static final Option CLUSTER =
-      value("--cluster", "name", "Name of the swarm (default: the one in use, else skep)");
+  static final Option SWARM =
+      value("--swarm", "name", "Name of the swarm (default: the one in use, else skep)");
   static final Option HOST_KEYS =
       value("--host-keys", "string", "What to do with new host keys (accept-new, strict, pin)");
   static final Option PASSWORD =
@@ -60,7 +60,7 @@ final class HostsOptions {
   static final List<Option> COMMON =
       List.of(
           FILE,
-          CLUSTER,
+          SWARM,
           ContextCommands.SSH_CONFIG,
           ContextCommands.IDENTITY,
           HOST_KEYS,
@@ -157,8 +157,8 @@ final class HostsOptions {
       throws InventoryException {
     var words = arguments.positionals();
     var cluster =
-        arguments.has("--cluster")
-            ? arguments.text("--cluster")
+        arguments.has("--swarm")
+            ? arguments.text("--swarm")
             : words.isEmpty() ? KnownSwarms.of(context).nameInUse().orElse("skep") : "skep";
     if (arguments.has("--file") && !words.isEmpty()) {
       throw UserError.usage("hosts are given both by words and by --file", "use one of them");
@@ -173,7 +173,7 @@ final class HostsOptions {
     if (stored.isPresent()) {
       return stored.get();
     }
-    if (!arguments.has("--cluster") && !arguments.has("--file")) {
+    if (!arguments.has("--swarm") && !arguments.has("--file")) {
       KnownSwarms.of(context).requireInUse(cluster);
     }
     var environment = context.console().environment();

@@ -126,7 +126,7 @@ final class KnownSwarms {
           Exit.NOT_FOUND,
           "the context %s has no saved inventory; nothing was changed"
               .formatted(inUse.orElseThrow()),
-          "list its hosts with skep bootstrap apply -f hosts.yaml, or use --cluster " + cluster);
+          "list its hosts with skep bootstrap apply -f hosts.yaml, or use --swarm " + cluster);
     }
   }
 
@@ -146,15 +146,15 @@ final class KnownSwarms {
   /// The swarm that is meant, if this machine has no inventory of it and it has stored its hosts.
   /// They are filled in by [SwarmHosts#merged].
   Optional<Inventory> stored(Arguments arguments) {
-    var name = arguments.has("--cluster") ? Optional.of(arguments.text("--cluster")) : inUse;
+    var name = arguments.has("--swarm") ? Optional.of(arguments.text("--swarm")) : inUse;
     boolean hasContext = name.filter(one -> !HostStore.ways(context, one).isEmpty()).isPresent();
     var cluster = hasContext ? name.orElseThrow() : "skep";
-    boolean isOwnDaemon = !arguments.has("--cluster") && inventories.isEmpty();
+    boolean isOwnDaemon = !arguments.has("--swarm") && inventories.isEmpty();
     if (Files.exists(HostsOptions.saved(places, cluster)) || !(hasContext || isOwnDaemon)) {
       return Optional.empty();
     }
     var hosts = hostsInUse();
-    if (!arguments.has("--cluster")
+    if (!arguments.has("--swarm")
         && inventories.values().stream()
             .flatMap(saved -> saved.hosts().stream())
             .anyMatch(host -> hosts.contains(host.address()))) {
@@ -173,7 +173,7 @@ final class KnownSwarms {
       if (hasContext) {
         context.warn(
             "note: the swarm has not stored its hosts. Run `skep bootstrap apply` where it was set"
-                + " up, or name them once: skep bootstrap apply --cluster %s USER@HOST..."
+                + " up, or name them once: skep bootstrap apply --swarm %s USER@HOST..."
                     .formatted(cluster));
       }
       return Optional.empty();
@@ -205,7 +205,7 @@ final class KnownSwarms {
   }
 
   private Inventory saved(Arguments arguments) {
-    var name = arguments.has("--cluster") ? Optional.of(arguments.text("--cluster")) : nameInUse();
+    var name = arguments.has("--swarm") ? Optional.of(arguments.text("--swarm")) : nameInUse();
     if (name.isEmpty() && inventories.size() == 1) {
       requireInUse(inventories.firstKey());
       return inventories.firstEntry().getValue();
@@ -219,7 +219,7 @@ final class KnownSwarms {
                         .orElse("it is not clear which swarm is meant"),
                     inventories.isEmpty()
                         ? "list all hosts, old and new: skep bootstrap apply -f hosts.yaml"
-                        : "use --cluster " + String.join(" or --cluster ", inventories.keySet())));
+                        : "use --swarm " + String.join(" or --swarm ", inventories.keySet())));
   }
 
   /// The inventory that `apply` is to bring about. Hosts that belong to a known swarm stand for all
@@ -232,7 +232,7 @@ final class KnownSwarms {
     if (arguments.positionals().isEmpty() && !isFile) {
       return asked;
     }
-    var candidates = candidates(asked.cluster(), isFile || arguments.has("--cluster"));
+    var candidates = candidates(asked.cluster(), isFile || arguments.has("--swarm"));
     if (candidates.isEmpty()) {
       requireFree(asked);
       return asked;
@@ -307,7 +307,7 @@ final class KnownSwarms {
     throw new UserError(
         Exit.NEEDS_CONFIRMATION,
         text + "; nothing was changed",
-        "to add to it: skep bootstrap add %s; to make a second swarm: skep bootstrap apply --cluster NAME %s"
+        "to add to it: skep bootstrap add %s; to make a second swarm: skep bootstrap apply --swarm NAME %s"
             .formatted(hosts, hosts));
   }
 
@@ -325,7 +325,7 @@ final class KnownSwarms {
         Exit.CONFLICT,
         "the swarm %s has other hosts (%s); nothing was changed"
             .formatted(known.cluster(), String.join(" ", ShownNames.of(known.hosts()))),
-        "list them too, or name a second swarm in the file: `cluster: NAME`");
+        "list them too, or name a second swarm in the file: `swarm: NAME`");
   }
 
   /// A context that was made by hand is not written over either.
@@ -344,7 +344,7 @@ final class KnownSwarms {
             Exit.CONFLICT,
             "there is a context %s already, for other hosts; nothing was changed"
                 .formatted(asked.cluster()),
-            "name this swarm: --cluster NAME, or `cluster: NAME` in the file");
+            "name this swarm: --swarm NAME, or `swarm: NAME` in the file");
       }
     } catch (IOException e) {
       throw UserError.unreadable("contexts", e, "see ~/.config/skep");

@@ -24,7 +24,7 @@ final class SshConfigFile {
     }
     var swarms = KnownSwarms.of(context);
     var places = UserDirectories.of(context.console().environment());
-    boolean isNamed = arguments.has("--cluster") || arguments.has("--file");
+    boolean isNamed = arguments.has("--swarm") || arguments.has("--file");
     boolean isSaved = swarms.sharesHostWithSaved(inventory);
     var cluster =
         isNamed || isSaved ? inventory.cluster() : swarms.nameInUse().orElse(inventory.cluster());

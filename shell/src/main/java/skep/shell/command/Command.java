@@ -257,15 +257,16 @@ public record Command(
     return path.getFirst().equals("compose");
   }
 
-  /// Adds `-y` for the question of the origin check, and `--no-wait` as a name for `--detach`.
+  /// Adds `-y` for the question of the origin check, and the aliases of flags.
   private Command withCommonFlags() {
     if (followsCompose()) {
       return this;
     }
     var flags = options;
     for (var option : options) {
-      if (option.name().equals("--detach")) {
-        flags = withOption(flags, CommandLineReader.NO_WAIT);
+      var alias = CommandLineReader.ALIASES.get(option.name());
+      if (alias != null) {
+        flags = withOption(flags, alias);
       } else if (option.equals(Confirmation.ORIGIN)) {
         flags = withOption(flags, Confirmation.ORIGIN_YES);
       }

@@ -18,7 +18,11 @@ import skep.text.ClosestWord;
 
 /// Makes arguments of words, by a picocli model of the one command that was asked for.
 public final class CommandLineReader {
-  static final Option NO_WAIT = Option.flag("--no-wait", "", "The same as --detach");
+  /// Second names of flags, by the name that handlers read.
+  static final Map<String, Option> ALIASES =
+      Map.of(
+          "--detach", Option.flag("--no-wait", "", "The same as --detach"),
+          "--swarm", Option.value("--cluster", "name", "The older name of --swarm"));
 
   private CommandLineReader() {}
 
@@ -99,15 +103,22 @@ public final class CommandLineReader {
       for (var text : option.stringValues()) {
         texts.add(option.type() == Boolean.class && text.isEmpty() ? "true" : text);
       }
-      boolean isAlias =
-          option.longestName().equals(NO_WAIT.name()) && command.options().contains(NO_WAIT);
-      values.put(isAlias ? "--detach" : option.longestName(), List.copyOf(texts));
+      values.put(mainName(command, option.longestName()), List.copyOf(texts));
     }
     var positionals = new ArrayList<String>();
     for (var positional : parsed.matchedPositionalsSet()) {
       positionals.addAll(positional.stringValues());
     }
     return counted(command, values, positionals);
+  }
+
+  private static String mainName(Command command, String name) {
+    for (var alias : ALIASES.entrySet()) {
+      if (alias.getValue().name().equals(name) && command.options().contains(alias.getValue())) {
+        return alias.getKey();
+      }
+    }
+    return name;
   }
 
   private static Arguments counted(

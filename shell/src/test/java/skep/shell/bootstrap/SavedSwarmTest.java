@@ -81,10 +81,12 @@ class SavedSwarmTest {
     saveContext("other", "127.0.0.2", "");
 
     for (var line : List.of("apply", "reset", "add 127.0.0.1:4", "rm skep-n2")) {
-      assertThat(run("other", line).exits(3).err()).contains("context other", "--cluster skep");
+      assertThat(run("other", line).exits(3).err()).contains("context other", "--swarm skep");
     }
     run("other", "resume").exits(3);
-    assertThat(run("other", "status --cluster skep").out()).contains("skep-m1");
+    for (var flag : List.of("--swarm skep", "--cluster skep", "--cluster=skep")) {
+      assertThat(run("other", "status " + flag).out()).contains("skep-m1");
+    }
   }
 
   private Run withStoredHost(String address, String line) throws IOException {
@@ -134,8 +136,7 @@ class SavedSwarmTest {
     saveSwarm("pre-prod", "20250103-000000");
 
     assertThat(run("skep", "resume").err()).contains("resuming 20250103-000000-pre-prod");
-    assertThat(run("skep", "resume --cluster prod").err())
-        .contains("resuming 20250102-000000-prod");
+    assertThat(run("skep", "resume --swarm prod").err()).contains("resuming 20250102-000000-prod");
   }
 
   @Test

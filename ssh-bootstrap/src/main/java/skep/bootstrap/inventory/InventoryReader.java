@@ -171,19 +171,27 @@ public final class InventoryReader {
     ssh.end();
     var inventory =
         new Inventory(
-            map.text("cluster", "skep"),
+            swarmName(map),
             login,
             policy,
             map.oneOf("sudo", SudoMode.class, SudoMode.ASK),
             docker(map.map("docker")),
             network(map),
             hosts(map));
-    if (!NAME.matcher(inventory.cluster()).matches()) {
-      map.fault(
-          "cluster", "`cluster: " + shown(inventory.cluster()) + "` is not a valid name", NAME_FIX);
-    }
     map.end();
     return inventory;
+  }
+
+  private static String swarmName(YamlMap map) {
+    var key = map.has("swarm") ? "swarm" : "cluster";
+    if (map.has("cluster") && map.has("swarm")) {
+      map.fault("cluster", "`cluster` is the older name of `swarm`", "leave one out");
+    }
+    var name = map.text(key, "skep");
+    if (!NAME.matcher(name).matches()) {
+      map.fault(key, "`%s: %s` is not a valid name".formatted(key, shown(name)), NAME_FIX);
+    }
+    return name;
   }
 
   private static HostEntry.Login login(YamlMap map, String jump) {

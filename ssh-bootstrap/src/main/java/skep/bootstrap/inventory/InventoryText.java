@@ -6,7 +6,8 @@ import java.util.Map;
 import skep.text.Value;
 import skep.text.YamlText;
 
-/// Writes an inventory as a file.
+/// Writes an inventory as a file. It uses the key `cluster`, because earlier versions refuse
+/// `swarm`, and scripts edit the output of `bootstrap init`.
 public final class InventoryText {
   private InventoryText() {}
 

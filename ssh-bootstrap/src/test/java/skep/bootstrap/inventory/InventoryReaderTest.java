@@ -125,6 +125,18 @@ class InventoryReaderTest {
   }
 
   @Test
+  void the_swarm_is_named_by_one_of_two_keys() throws InventoryException {
+    var hosts = "hosts: [{address: a, role: manager}]\n";
+    for (var key : List.of("swarm", "cluster")) {
+      assertThat(InventoryReader.read("x", key + ": two\n" + hosts, _ -> "").cluster())
+          .isEqualTo("two");
+      assertThat(faults(key + ": a b\n" + hosts).getFirst()).contains("`" + key + ": a b` is not");
+    }
+    assertThat(faults("swarm: two\ncluster: one\n" + hosts))
+        .containsExactly("prod.yaml:2:10: `cluster` is the older name of `swarm`: leave one out");
+  }
+
+  @Test
   void a_variable_that_is_not_set_needs_a_default() {
     assertThat(faults("cluster: ${SET}\nhosts: [{address: \"${UNSET}\", role: manager}]\n"))
         .contains(
