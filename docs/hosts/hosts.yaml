@@ -1,7 +1,7 @@
 # An inventory for `skep bootstrap apply -f hosts.yaml`. Only `hosts` is needed; `skep bootstrap schema` prints the
 # JSON Schema with all keys. ${VARIABLE} and ${VARIABLE:-default} are replaced.
 apiVersion: skep/v1
-cluster: prod                                   # names the swarm's context
+swarm: prod                                     # names the swarm's context
 ssh: {user: ops, port: 22, identity: ~/.ssh/id_ed25519, jump: bastion.example.com, hostKeys: accept-new}
 sudo: ask                                       # none, passwordless, ask
 docker: {install: if-missing, version: ">=24"}
