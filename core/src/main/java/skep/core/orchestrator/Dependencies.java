@@ -173,7 +173,12 @@ public final class Dependencies implements Reconciler {
                     + tasks.stream()
                         .filter(task -> task.isLive() && task.state() != TaskState.RUNNING)
                         .count());
-    long completed = tasks.stream().filter(task -> task.state() == TaskState.COMPLETE).count();
+    long completed =
+        tasks.stream()
+            .filter(task -> task.state() == TaskState.COMPLETE)
+            .map(Task::name)
+            .distinct()
+            .count();
     boolean isJob = other.spec().mode().isJob();
     // A service that starts again has a new task, and that one is waited for.
     boolean hasEnded = tasks.stream().allMatch(task -> task.state().isTerminal());
@@ -181,7 +186,10 @@ public final class Dependencies implements Reconciler {
       case SERVICE_STARTED -> running > 0 || wanted == 0 || (completed > 0 && (isJob || hasEnded));
       case SERVICE_HEALTHY ->
           tasks.stream().filter(task -> NodeFitness.isHealthy(state, task)).count() >= wanted;
-      case SERVICE_COMPLETED_SUCCESSFULLY -> completed >= (isJob ? wanted : 1);
+      case SERVICE_COMPLETED_SUCCESSFULLY ->
+          isJob
+              ? completed >= wanted && (isReplicated || tasks.stream().noneMatch(Task::isLive))
+              : completed > 0;
     };
   }
 

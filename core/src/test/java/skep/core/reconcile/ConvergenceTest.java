@@ -1,14 +1,16 @@
 package skep.core.reconcile;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import skep.base.testing.Seeds;
@@ -46,6 +48,11 @@ final class ConvergenceTest {
   @Test
   void a_job_never_runs_more_tasks_at_once_than_it_allows() {
     every_service_ends_with_exactly_its_replicas(802_092_969);
+  }
+
+  @Test
+  void a_job_runs_all_its_slots_although_one_has_completed_twice() {
+    every_service_ends_with_exactly_its_replicas(802_092_966);
   }
 
   @ParameterizedTest
@@ -138,11 +145,14 @@ final class ConvergenceTest {
       var mode = service.spec().mode();
       long wanted = mode.isReplicated() ? mode.replicas() : world.state().nodes().size();
       if (mode.isJob()) {
-        long completed =
-            world.state().tasksOfService(service.id()).values().stream()
-                .filter(task -> task.state() == TaskState.COMPLETE)
-                .filter(task -> task.specVersion().equals(service.specVersion()))
-                .count();
+        // A task may complete after it has been replaced, as on a node that was cut off. The
+        // replacement then still runs, and decides whether the slot is complete.
+        var newest = new TreeMap<String, TaskState>();
+        world.state().tasksOfService(service.id()).values().stream()
+            .filter(task -> task.specVersion().equals(service.specVersion()))
+            .sorted(Comparator.comparing(Task::createdAt))
+            .forEach(task -> newest.put(task.name(), task.state()));
+        long completed = Collections.frequency(newest.values(), TaskState.COMPLETE);
         wanted =
             Math.min(
                 wanted - completed, mode.replicatedJob().map(JobMode::concurrent).orElse(wanted));

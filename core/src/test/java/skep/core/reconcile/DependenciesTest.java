@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import skep.model.ClusterObject;
+import skep.model.Node.NodeState;
 import skep.model.Service;
 import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
@@ -92,6 +93,36 @@ final class DependenciesTest {
 
     report(TaskState.COMPLETE, newest("db").id());
     assertThat(awaited()).isEmpty();
+  }
+
+  @Test
+  void a_service_waits_for_a_global_job_on_every_node() {
+    runJob(World.globalJob());
+    var tasks = List.copyOf(world.state().tasksOfService("db").keySet());
+
+    report(TaskState.COMPLETE, tasks.getFirst());
+    assertThat(awaited()).isEqualTo("waits for db to complete successfully");
+    report(TaskState.COMPLETE, tasks.getLast());
+    assertThat(awaited()).isEmpty();
+  }
+
+  @Test
+  void a_slot_of_a_job_that_has_completed_twice_counts_once() {
+    runJob(ServiceMode.job(1, 2));
+    var first = newest("db");
+    world.nodeState(first.nodeId().orElseThrow(), NodeState.DOWN);
+    world.run();
+
+    report(TaskState.COMPLETE, first.id(), newest("db").id());
+
+    assertThat(awaited()).isEqualTo("waits for db to complete successfully");
+  }
+
+  private void runJob(ServiceMode mode) {
+    world.remove(Service.KIND, "db");
+    world.run().nodes("n2").service(World.spec("db", mode).withLabels(spec("db", 1).labels()));
+    web(DependencyCondition.SERVICE_COMPLETED_SUCCESSFULLY);
+    world.run();
   }
 
   @Test
