@@ -49,6 +49,15 @@ public record UrlSample(List<RouteOutcomes.Outcome> outcomes) {
     return outcomes.getFirst().time();
   }
 
+  /// The time of the last failure, which must exist.
+  Instant lastFailure() {
+    return outcomes.reversed().stream()
+        .filter(it -> it.failed() > 0)
+        .findFirst()
+        .orElseThrow()
+        .time();
+  }
+
   UrlSample since(Instant time) {
     return new UrlSample(outcomes.stream().filter(it -> !it.time().isBefore(time)).toList());
   }

@@ -77,6 +77,10 @@ record VisitsRule(ReleaseEvidence release, UrlEvidence url, UrlSample visits, Fi
     boolean isOpen = await(isDue ? trouble.start().plus(Trials.DOUBT_TIME) : release.end());
     boolean isProven = CanaryJudge.fails(againstBaseline(trouble)) || (mustProveCure() && !isOpen);
     boolean isNew = !UsualErrors.areRepeated(url.baseline().failed(), trouble.failed());
+    if (isProven && !isNew) {
+      // Failures are a burst only if they end. On a quiet route they need longer to outgrow one.
+      await(trouble.lastFailure().plus(ReleaseJudge.GRACE));
+    }
     if (isDue
         && isProven
         && isNew

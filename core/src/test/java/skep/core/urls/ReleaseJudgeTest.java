@@ -50,6 +50,8 @@ class ReleaseJudgeTest {
           CHANGE     | route    | good   | NONE   | 0      | 01     | 14  | skep.compose.compare=false on proxy
           CHANGE     | route    | burst  | NONE   | 0      | 001    | 16  | WaitUntil
           CHANGE     | route    | burst  | NONE   | 0      | 001    | 20  | 26 of 78 requests failed, and 12 of 2000 with the last good release
+          CHANGE     | route    | burst  | NONE   | 0      | 000001 | 33  | WaitUntil
+          CHANGE     | route    | burst  | NONE   | 0      | 000001 | 38  | 25 of 147 requests failed, and 12 of 2000 with the last good release
           CHANGE     | route    | failed | NONE   | 0      | 01     | 14  | 28 of 55 requests failed, and 0 of 100 with the last good release
           CHANGE     | route    | failed | NONE   | 0      | -      | 29  | WaitUntil
           CHANGE     | route    | failed | NONE   | 0      | -      | 30  | its URL answered; no visitors came
