@@ -2,6 +2,7 @@ package skep.core.history;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -48,11 +49,14 @@ public final class OldSideWrites {
     HistorySeries.CHANGES.entries(state).descendingMap().values().stream()
         .limit(hasLog ? LISTED_MAX : 0)
         .forEach(entry -> changes.put(entry.id(), line(entry)));
+    // The recovered swarm is most likely to lack the volumes that were changed last.
     var volumes =
         state.all(Volume.KIND).values().stream()
             .filter(volume -> volume.homeOn(node.id()).isPresent())
+            .sorted(Comparator.comparingLong(volume -> -volume.version().index()))
+            .limit(LISTED_MAX)
             .map(Volume::name)
-            .limit(LISTED_MAX);
+            .sorted();
     return new KeptWrites(node.id(), Version.NONE, now, node.name(), volumes.toList(), changes);
   }
 
