@@ -156,7 +156,8 @@ final class VolumeGuards {
             Kind.PRECONDITION,
             "volume %s is on %s, which runs and may be writing to it"
                 .formatted(name, home.nodeName()),
-            advice.get() + "; to give the host up, turn it off and wait 30 s");
+            advice.get()
+                + "; to give the host up, turn it off, and wait until `skep swarm status` shows no broken link");
       }
     }
   }
