@@ -77,6 +77,9 @@ final class LentTerminalTest {
       screen.resize(100, 30).press("C-c", "C-z").type("echoed").shows("echoed");
       assertWorks(screen.press("C-d"));
 
+      screen.line("exec -it web cat < /dev/null").shows("never sees its end");
+      assertWorks(screen.press("C-c"));
+
       screen.type("ls web").press("Home").type("service ").press("End", "M-Left");
       screen.type("\033[7~\033[8~\033[99~").shows(PROMPT + "service ls web");
       suspend(screen).shows(PROMPT + "service ls web").press("C-c");

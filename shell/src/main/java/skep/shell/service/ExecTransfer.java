@@ -47,7 +47,8 @@ final class ExecTransfer {
       String opening,
       boolean hasInput,
       boolean isTty) {
-    var terminal = isTty && hasInput ? RawTerminal.open() : Optional.<RawTerminal>empty();
+    var terminal =
+        isTty && hasInput ? ExecInput.rawTerminal(context) : Optional.<RawTerminal>empty();
     var channel = new ExecChannel(stream);
     try (stream;
         var input =
@@ -60,7 +61,7 @@ final class ExecTransfer {
                 size ->
                     send(
                         channel, Packet.ofNumbers(ExecChannel.RESIZE, size.rows(), size.columns())),
-                terminal.isPresent(),
+                isTty && hasInput,
                 ExecChannel.PAYLOAD_BYTES_MAX,
                 why -> {
                   context.warn(why);

@@ -131,14 +131,15 @@ public final class ServiceExec {
   }
 
   private Exit attach(boolean isTty, boolean hasInput) {
-    var terminal = isTty && hasInput ? RawTerminal.open() : Optional.<RawTerminal>empty();
+    var terminal =
+        isTty && hasInput ? ExecInput.rawTerminal(context) : Optional.<RawTerminal>empty();
     try (var feed = context.api().stream(path("exec"));
         var input =
             new ExecInput(
                 context.console().keyboard().input(),
                 this::send,
                 this::resize,
-                terminal.isPresent(),
+                isTty && hasInput,
                 CHUNK,
                 why -> inputFailure = why)) {
       if (hasInput || isTty) {
@@ -257,7 +258,18 @@ public final class ServiceExec {
       boolean send(byte[] bytes, long at, boolean isEnd) throws InterruptedException;
     }
 
-    /// @param isTerminal whether a person types it
+    /// Passes all keys to a command with `-it`. If its input is a file or a pipe, nothing reads the
+    /// keys, so Ctrl-C has to remain a signal.
+    static Optional<RawTerminal> rawTerminal(CommandContext context) {
+      if (Terminals.isTyped(context.console().keyboard().input())) {
+        return RawTerminal.open();
+      }
+      context.warn(
+          "warning: the input is not a terminal, so the command never sees its end; use -T");
+      return Optional.empty();
+    }
+
+    /// @param isTerminal whether the input goes to the command's terminal
     /// @param chunk most bytes to send at once
     /// @param onFailure receives the reason why the input cannot be read
     ExecInput(
