@@ -37,6 +37,8 @@ public enum Severity {
   private static final Pattern REQUEST =
       Pattern.compile("\\b(GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS|HTTP(?=/))\\b");
 
+  private static final Pattern LEVEL_FIELD = Pattern.compile("[ \"](level|lvl)\"?[=:] ?\"?\\w+");
+
   /// The words of a path or a URL are not levels.
   private static final Pattern PATH = Pattern.compile("(?<=[\\s\"=:])/[^\\s\"]*");
 
@@ -46,14 +48,16 @@ public enum Severity {
           "^(\\s|$|Caused by|goroutine \\d|created by |[\\w./*()\\[\\]-]++(?<=\\))$|[\\w./*()-]+\\(0x)"
               + "|\\b(DETAIL|HINT|CONTEXT|STATEMENT|QUERY):  ");
 
-  /// The status of a request decides, unless a worse level stands before the request.
+  /// The status of a request decides, unless a field or the text before it has a worse level.
   public static Severity of(String text) {
     var request = REQUEST.matcher(text).region(0, Math.min(text.length(), 2 * HEAD_CHARS));
     var status = STATUS.matcher(text);
     if (!request.find() || !status.find()) {
       return named(text);
     }
-    var level = status.group(1).equals("5") ? ERROR : named(text.substring(0, request.start()));
+    var field = LEVEL_FIELD.matcher(text);
+    var words = field.find() ? field.group() : text.substring(0, request.start());
+    var level = status.group(1).equals("5") ? ERROR : named(words);
     return level == UNKNOWN ? INFO : level;
   }
 

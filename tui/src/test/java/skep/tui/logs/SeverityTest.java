@@ -20,6 +20,8 @@ final class SeverityTest {
           INFO    > GET /NotFoundError.js 200 3.1 ms
           INFO    > INFO GET /slow 512 ms
           INFO    > {"uri":"/NotFoundError.js","method":"GET","status":200}
+          ERROR   > method=POST path=/pay status=402 level=error
+          WARNING > {"method":"GET","status":404,"level":"warn"}
           ERROR   > level=info method=GET path=/ status=503
           ERROR   > [GIN] 2026/01/01 - 14:02:02 | 500 | 1ms | 192.0.2.7 | GET "/"
           UNKNOWN > loaded /static/NotFoundError.js
