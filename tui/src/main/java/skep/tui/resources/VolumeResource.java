@@ -207,7 +207,7 @@ public final class VolumeResource implements Resource {
 
   /// Names come from the nodes, and a plugin's may contain any character.
   private static String quoted(String name) {
-    return name.matches("\\w[\\w.-]*") ? name : "-- '" + name.replace("'", "'\\\\''") + "'";
+    return name.matches("\\w[\\w.-]*") ? name : "-- " + ShellWords.quoted(name);
   }
 
   private static List<String> effects(

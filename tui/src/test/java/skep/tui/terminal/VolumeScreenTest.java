@@ -1,5 +1,7 @@
 package skep.tui.terminal;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,14 @@ final class VolumeScreenTest {
              {"NodeID":"m2","Node":"m2","NodeState":"ready","Role":"leftover","Exists":true}]}]
           """),
           List.of(new DataWarning("s-api", "api", "api.1 moved from m1 to m2")));
+
+  @Test
+  void a_name_with_an_apostrophe_stays_one_word_of_the_command() {
+    var json = "[{\"Name\":\"a'b\",\"Type\":\"local\",\"State\":\"ok\"}]";
+    var data = new SwarmData(ModelJson.readList(VolumeInfo.class, json), List.of());
+
+    assertThat(after(data, ": v o l Enter a r").popup()).asString().contains("-- 'a'\\''b'");
+  }
 
   @Test
   void a_confirmation_keeps_its_question_with_many_volumes() {
