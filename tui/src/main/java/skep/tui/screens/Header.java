@@ -50,7 +50,7 @@ final class Header {
             "  "
                 + sight.swarm().status().map(status -> quorum(status).getFirst().text()).orElse("")
                 + (sight.swarm().isCurrent(sight.now())
-                    ? "  %d tasks run".formatted(running)
+                    ? "  " + running + (running == 1 ? " task runs" : " tasks run")
                     : "  tasks unknown"));
   }
 

@@ -16,6 +16,7 @@ import skep.tui.model.DashModel;
 import skep.tui.model.Pane;
 import skep.tui.model.Panes;
 import skep.tui.model.Popup;
+import skep.tui.model.RecoveryAdvice;
 import skep.tui.model.RepairKeys;
 import skep.tui.model.View;
 import skep.tui.model.WorkingKeys;
@@ -131,7 +132,8 @@ final class KeyHints {
     if (here.view() != View.OVERVIEW) {
       add(Action.Do.REPAIR, "repair");
     } else if (working.canRecover()) {
-      hints.add(new Hint("1-3", "ways out (ask first)"));
+      int ways = RecoveryAdvice.of(model.swarm(), model.settings()).size();
+      hints.add(new Hint(ways == 1 ? "1" : "1-" + ways, "ways out (ask first)"));
     }
     if (model.swarm().objects().isEmpty() && !isText) {
       add(Action.Do.ACTIONS, "make a swarm");
