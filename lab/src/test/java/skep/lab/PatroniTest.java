@@ -10,9 +10,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -200,6 +202,28 @@ final class PatroniTest {
 
   @Test
   @Order(7)
+  void writes_return_after_a_power_cut_of_all_hosts() throws Throwable {
+    step(
+        "power cut of all hosts",
+        () -> {
+          onAllAtOnce(Host::kill);
+          onAllAtOnce(Host::start);
+          writer.awaitWrites();
+          awaitHealthy();
+        });
+  }
+
+  private void onAllAtOnce(Consumer<Host> action) {
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      living.stream()
+          .map(it -> CompletableFuture.runAsync(() -> action.accept(hosts.host(it)), threads))
+          .toList()
+          .forEach(CompletableFuture::join);
+    }
+  }
+
+  @Test
+  @Order(8)
   void a_new_swarm_continues_from_the_backup_of_one_member() throws Throwable {
     var saved = writer.acknowledged();
     step("backup", () -> skep("backup -p ledger").ok());
