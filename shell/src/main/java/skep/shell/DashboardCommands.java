@@ -170,8 +170,7 @@ final class DashboardCommands implements Dashboard.CommandRunner {
   @Override
   public List<Popup.Candidate> complete(String line) {
     var program = swarm.now();
-    var completer =
-        new Completer(table, shell(shown).builtinSummaries(), habits);
+    var completer = new Completer(table, shell(shown).builtinSummaries(), habits);
     return completer
         .complete(
             line,

@@ -44,12 +44,9 @@ class LiveCompletionTest {
   void installSkep() throws IOException {
     var skep = Files.writeString(directory.resolve("skep"), ANSWERS);
     Files.setPosixFilePermissions(skep, PosixFilePermissions.fromString("rwxr-xr-x"));
-    Files.writeString(
-        directory.resolve("skep.bash"), BashCompletion.of(Commands.table()));
-    Files.writeString(
-        directory.resolve("skep.fish"), FishCompletion.of(Commands.table()));
-    Files.writeString(
-        directory.resolve("_skep"), ZshCompletion.of(Commands.table()));
+    Files.writeString(directory.resolve("skep.bash"), BashCompletion.of(Commands.table()));
+    Files.writeString(directory.resolve("skep.fish"), FishCompletion.of(Commands.table()));
+    Files.writeString(directory.resolve("_skep"), ZshCompletion.of(Commands.table()));
     Files.writeString(directory.resolve("state.skbak"), "");
   }
 

@@ -31,16 +31,12 @@ public final class Completer {
   private final FlagValues flagValues;
 
   /// @param builtins commands of the line itself, with what each does; empty: not behind a prompt
-  public Completer(
-      CommandTable table, SequencedMap<String, String> builtins) {
+  public Completer(CommandTable table, SequencedMap<String, String> builtins) {
     this(table, builtins, new LineWords(table));
   }
 
   /// @param habits has the user's aliases
-  public Completer(
-      CommandTable table,
-      SequencedMap<String, String> builtins,
-      LineWords habits) {
+  public Completer(CommandTable table, SequencedMap<String, String> builtins, LineWords habits) {
     this.table = table;
     this.habits = habits;
     this.builtins = new LinkedHashMap<>(builtins);

@@ -135,8 +135,7 @@ public final class Repl implements AutoCloseable {
   }
 
   private void prepareEditor() {
-    var completer =
-        new Completer(parts.table(), shell.builtinSummaries(), shell.words());
+    var completer = new Completer(parts.table(), shell.builtinSummaries(), shell.words());
     editor.setParser(new LanguageParser());
     editor.setCompleter(new TabCompleter(completer, surface::names, surface::isAtBeginning));
     editor.setHighlighter(

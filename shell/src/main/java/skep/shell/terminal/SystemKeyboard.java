@@ -69,8 +69,8 @@ public final class SystemKeyboard implements Keyboard {
     return RawTerminal.read("-echo echonl", () -> ask(prompt)).orElse("").toCharArray();
   }
 
-  /// A person who pipes a command leaves standard error on the terminal, and can still be asked.
-  /// A script that redirects standard error is not asked.
+  /// A person who pipes a command leaves standard error on the terminal, and can still be asked. A
+  /// script that redirects standard error is not asked.
   @Override
   public boolean canAskSecret() {
     return isAttended() || (Terminals.isTerminal(2) && Terminals.isForeground());

@@ -15,8 +15,7 @@ import skep.model.UserGrants;
 import skep.shell.Commands;
 
 final class RoleCompletionTest {
-  private static final Completer COMPLETER =
-      new Completer(Commands.table(), new LinkedHashMap<>());
+  private static final Completer COMPLETER = new Completer(Commands.table(), new LinkedHashMap<>());
 
   private static List<String> offered(UserRole role, String line) {
     var grants = new UserGrants(List.of("shop"), List.of(), List.of(), List.of(), List.of());

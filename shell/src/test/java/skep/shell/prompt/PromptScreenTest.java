@@ -128,9 +128,7 @@ class PromptScreenTest {
       screen.start();
       screen.follow(
           new SwarmConnection("local", SwarmConnection.Site.FRESH, connection("none").client(), 0));
-      var words =
-          new Completer(
-              CommandsForTests.table(), new LinkedHashMap<>());
+      var words = new Completer(CommandsForTests.table(), new LinkedHashMap<>());
       var offered = new ArrayList<Candidate>();
 
       new TabCompleter(words, () -> Names.NONE, screen::isAtBeginning)

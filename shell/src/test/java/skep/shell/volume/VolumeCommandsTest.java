@@ -1,20 +1,20 @@
 package skep.shell.volume;
 
-import java.util.List;
-import java.util.Map;
-import skep.common.Api;
-import skep.client.ApiPath;
-import skep.shell.ClientApi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.client.ApiPath;
 import skep.cluster.sim.VirtualSwarm;
+import skep.common.Api;
+import skep.shell.ClientApi;
 import skep.shell.Run;
 
 /// What users see of volumes, in a virtual swarm.
