@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jline.terminal.Attributes.LocalFlag;
@@ -51,6 +52,7 @@ public final class SharedTerminal implements TerminalDevice, AutoCloseable {
   private final OutputStream out;
   private final Optional<RawTerminal> original;
   private final ShutdownHooks.Task exit = this::exiting;
+  private final AtomicBoolean hasExited = new AtomicBoolean();
   private volatile Runnable onExit = () -> {};
   private volatile String modes = "";
   private boolean hadNoSize;
@@ -274,7 +276,12 @@ public final class SharedTerminal implements TerminalDevice, AutoCloseable {
     exiting();
   }
 
+  /// After a signal, both the shutdown hook and the main thread get here. Only the first may act,
+  /// because each close of JLine sets the terminal's speed to 0, which is repaired only once.
   private void exiting() throws IOException {
+    if (hasExited.getAndSet(true)) {
+      return;
+    }
     try {
       onExit.run();
       if (hadNoSize) {
