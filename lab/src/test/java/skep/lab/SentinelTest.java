@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -100,18 +99,21 @@ final class SentinelTest {
   @Test
   @Order(2)
   void a_mistyped_option_costs_only_the_primary() {
-    // The update begins with the service that has the lowest id.
-    var first =
-        MEMBERS.stream()
-            .min(
-                Comparator.comparing(it -> swarm.typed("service inspect -f {{.ID}} kv_" + it).ok()))
-            .orElseThrow();
-    makePrimary(first);
+    Project.eventually(
+        LIMIT, () -> assertThat(swarm.typed("status kv").stdout()).contains("redis: 3 of 3"));
+    var first = primary();
+    int host = hostOf(first);
+    var old = container(first);
     var others = MEMBERS.stream().filter(it -> !it.equals(first)).toList();
     var containers = others.stream().map(this::container).toList();
 
     write("", "--maxmemroy 100mb");
-    assertThat(skep("up").exit()).isEqualTo(1);
+    // The update begins with the member whose new task is prepared first.
+    setAvailability(others, "pause");
+    skep("up --no-wait").ok();
+    Await.within(LIMIT, "the primary has stopped", () -> !containerOn(host, first).equals(old));
+    setAvailability(others, "active");
+    assertThat(skep("stack wait kv").exit()).isEqualTo(1);
 
     Project.eventually(
         LIMIT, () -> assertThat(others).extracting(this::address).contains(primaryAddress()));
@@ -227,19 +229,10 @@ final class SentinelTest {
     return found.getFirst();
   }
 
-  private void makePrimary(String service) {
-    cli(service, "config set replica-priority 1");
-    Project.eventually(
-        LIMIT,
-        () -> {
-          if (!primary().equals(service)) {
-            sentinel("sentinel failover kv");
-          }
-          assertThat(primary()).isEqualTo(service);
-        });
-    awaitReplicas();
-    Project.eventually(
-        LIMIT, () -> assertThat(swarm.typed("status kv").stdout()).contains("redis: 3 of 3"));
+  private void setAvailability(List<String> services, String availability) {
+    for (var service : services) {
+      skep("node update --availability " + availability + " docker-node0" + hostOf(service)).ok();
+    }
   }
 
   /// Waits until the primary and Sentinel know both replicas by their containers' addresses.
