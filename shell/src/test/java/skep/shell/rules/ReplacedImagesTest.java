@@ -76,7 +76,10 @@ final class ReplacedImagesTest {
     return swarm.engine(3).containerOf(task.id()).join().orElseThrow();
   }
 
+  /// The virtual clock may have stood still since the updater's stop, and the agent takes an exit
+  /// with the same timestamp for that stop. So some time has to pass first.
   private void crash() {
+    swarm.pass(Duration.ofMillis(1));
     swarm.container("shop_db").run("exit 1");
     swarm.pass(Duration.ofSeconds(70));
   }
