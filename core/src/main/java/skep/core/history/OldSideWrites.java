@@ -2,10 +2,11 @@ package skep.core.history;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import skep.core.store.ClusterState;
 import skep.model.ClusterObject.Version;
 import skep.model.HistoryEntry;
@@ -18,8 +19,8 @@ import skep.view.GroupView;
 
 /// Compares what the old side of a recovery holds with what the recovered swarm has. Pure.
 public final class OldSideWrites {
-  /// A host's report lists at most this many volumes and this many changes, so that it fits into
-  /// one small request.
+  /// A report lists at most this many volumes and this many changes, so that it fits into one small
+  /// request. A host with more volumes gets several reports.
   public static final int LISTED_MAX = 25;
 
   /// Limits what removed nodes can make the swarm store.
@@ -34,7 +35,7 @@ public final class OldSideWrites {
     var self = state.manager(group.self());
     return state.nodes().values().stream()
         .filter(node -> self.equals(Optional.of(node)) || isOnThisSide(node, group))
-        .map(node -> heldBy(state, node, self.equals(Optional.of(node)), now))
+        .flatMap(node -> heldBy(state, node, self.equals(Optional.of(node)), now))
         .toList();
   }
 
@@ -44,24 +45,26 @@ public final class OldSideWrites {
         && group.member(node).map(group::answers).orElse(true);
   }
 
-  private static KeptWrites heldBy(ClusterState state, Node node, boolean hasLog, Instant now) {
+  private static Stream<KeptWrites> heldBy(
+      ClusterState state, Node node, boolean hasLog, Instant now) {
     var changes = new TreeMap<String, String>();
     HistorySeries.CHANGES.entries(state).descendingMap().values().stream()
         .limit(hasLog ? LISTED_MAX : 0)
         .forEach(entry -> changes.put(entry.id(), line(entry)));
-    // The recovered swarm is most likely to lack the volumes that were changed last.
-    var volumes =
+    var parts =
         state.all(Volume.KIND).values().stream()
             .filter(volume -> volume.homeOn(node.id()).isPresent())
-            .sorted(Comparator.comparingLong(volume -> -volume.version().index()))
-            .limit(LISTED_MAX)
             .map(Volume::name)
-            .sorted();
-    return new KeptWrites(node.id(), Version.NONE, now, node.name(), volumes.toList(), changes);
+            .gather(Gatherers.windowFixed(LISTED_MAX))
+            .toList();
+    return (parts.isEmpty() ? Stream.of(List.<String>of()) : parts.stream())
+        .map(
+            volumes -> new KeptWrites(node.id(), Version.NONE, now, node.name(), volumes, changes));
   }
 
   /// Returns the volumes and changes of `held` that the recovered swarm lacks, or empty if there
-  /// are none. If `held` has no such changes, those that are already stored for the host are kept.
+  /// are none. The volumes that are already stored for the host are kept, and so are its stored
+  /// changes if `held` has no such changes.
   public static Optional<KeptWrites> lacked(ClusterState state, KeptWrites held) {
     var own = HistorySeries.CHANGES.entries(state);
     var changes = new TreeMap<>(held.changes());
@@ -70,10 +73,17 @@ public final class OldSideWrites {
     held.changes().keySet().stream()
         .flatMap(id -> state.object(HistoryEntry.KIND, id).stream())
         .forEach(entry -> changes.remove(entry.id(), line(entry)));
+    var stored = state.object(KeptWrites.KIND, held.id());
     if (changes.isEmpty()) { // Only the host itself reports its log.
-      state.object(KeptWrites.KIND, held.id()).ifPresent(known -> changes.putAll(known.changes()));
+      stored.ifPresent(known -> changes.putAll(known.changes()));
     }
-    var volumes = held.volumes().stream().filter(name -> !isTracked(state, held, name)).toList();
+    var volumes =
+        Stream.concat(stored.stream(), Stream.of(held))
+            .flatMap(
+                report -> report.volumes().stream().filter(it -> !isTracked(state, report, it)))
+            .distinct()
+            .limit(LISTED_MAX)
+            .toList();
     return volumes.isEmpty() && changes.isEmpty()
         ? Optional.empty()
         : Optional.of(

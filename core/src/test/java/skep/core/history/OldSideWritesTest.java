@@ -3,9 +3,13 @@ package skep.core.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.core.SampleGroup;
 import skep.core.reconcile.World;
+import skep.model.KeptWrites;
 import skep.model.Volume;
 import skep.model.Volume.Home;
 import skep.model.Volume.HomeState;
@@ -14,18 +18,33 @@ import skep.model.Volume.Marker;
 final class OldSideWritesTest {
   private final World world = new World().nodes("n1");
 
-  @Test
-  void a_volume_that_the_old_side_has_created_is_reported_beside_many_known_ones() {
-    for (int i = 0; i < OldSideWrites.LISTED_MAX; i++) {
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "known30a", "z"})
+  void a_volume_that_the_recovered_swarm_lacks_is_reported_among_many_known_ones(String lacking) {
+    createVolume(lacking);
+    for (int i = 0; i < 3 * OldSideWrites.LISTED_MAX; i++) {
       createVolume("known" + i);
     }
-    var recovered = world.state();
-    createVolume("late");
+    var reports = OldSideWrites.held(world.state(), SampleGroup.alone(), world.now());
+    world.remove(Volume.KIND, lacking);
 
-    var held = OldSideWrites.held(world.state(), SampleGroup.alone(), world.now()).getFirst();
+    assertThat(stored(reports).volumes()).containsExactly(lacking);
+  }
 
-    assertThat(OldSideWrites.lacked(recovered, held).orElseThrow().volumes())
-        .containsExactly("late");
+  @Test
+  void no_report_and_no_stored_list_exceeds_the_limit() {
+    var names = IntStream.range(10, 70).mapToObj(i -> "v" + i).toList();
+    names.forEach(this::createVolume);
+    var reports = OldSideWrites.held(world.state(), SampleGroup.alone(), world.now());
+    names.forEach(name -> world.remove(Volume.KIND, name));
+
+    assertThat(reports).extracting(it -> it.volumes().size()).containsExactly(25, 25, 10);
+    assertThat(stored(reports).volumes()).isEqualTo(names.subList(0, OldSideWrites.LISTED_MAX));
+  }
+
+  private KeptWrites stored(List<KeptWrites> reports) {
+    reports.forEach(it -> OldSideWrites.lacked(world.state(), it).ifPresent(world::put));
+    return world.state().object(KeptWrites.KIND, "n1").orElseThrow();
   }
 
   private void createVolume(String name) {
