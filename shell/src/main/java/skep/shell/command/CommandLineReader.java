@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -103,7 +104,11 @@ public final class CommandLineReader {
       for (var text : option.stringValues()) {
         texts.add(option.type() == Boolean.class && text.isEmpty() ? "true" : text);
       }
-      values.put(mainName(command, option.longestName()), List.copyOf(texts));
+      var name = mainName(command, option.longestName());
+      var earlier = values.put(name, List.copyOf(texts));
+      if (earlier != null && !earlier.equals(texts)) {
+        throw conflictingAlias(command, name);
+      }
     }
     var positionals = new ArrayList<String>();
     for (var positional : parsed.matchedPositionalsSet()) {
@@ -119,6 +124,13 @@ public final class CommandLineReader {
       }
     }
     return name;
+  }
+
+  private static UserError conflictingAlias(Command command, String name) {
+    var alias = Objects.requireNonNull(ALIASES.get(name)).name();
+    return UserError.usage(
+        "%s is another name of %s, but their values differ".formatted(alias, name),
+        "leave one out; " + see(command));
   }
 
   private static Arguments counted(

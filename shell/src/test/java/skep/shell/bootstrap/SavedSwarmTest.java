@@ -89,6 +89,13 @@ class SavedSwarmTest {
     }
   }
 
+  @Test
+  void both_names_of_the_swarms_flag_must_agree() {
+    assertThat(run("prod", "status --swarm skep --cluster skep").out()).contains("skep-m1");
+    assertThat(run("prod", "status --swarm prod --cluster skep").exits(2).err())
+        .contains("--cluster is another name of --swarm, but their values differ");
+  }
+
   private Run withStoredHost(String address, String line) throws IOException {
     saveContext("other", "127.0.0.2", "");
     var api =
