@@ -35,8 +35,9 @@ public final class UsualErrors {
   /// From the leader's counters of the last minutes. A request whose client has left in vain counts
   /// as failed, so that a release may turn a hang into an error.
   ///
-  /// @param since when the release that serves got its verdict. A window that began earlier is left
-  ///   out, because the errors of a start or of a failed release would dominate so few windows
+  /// @param since when the release that serves got its verdict. A window that may have earlier
+  ///   requests is left out, because the errors of a start or of a failed release would dominate so
+  ///   few windows. A window has the time of its first report, which is later than its requests
   public static RouteOutcomes.Outcome of(RouteOutcomes counters, Instant since, Instant now) {
     if (counters.isExpired(now)) {
       return NONE;
@@ -45,7 +46,7 @@ public final class UsualErrors {
     var newest = sinceRecovery(reports, 0);
     var windows =
         counters.windows().windows().reversed().stream()
-            .filter(it -> !it.time().isBefore(since))
+            .filter(it -> !it.time().isBefore(since.plus(ReleaseJudge.REPORT_TIME)))
             .map(UsualErrors::withAbandoned)
             .toList();
     return of(windows, since, newest);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.core.deployments.GoodRelease;
 import skep.core.store.ClusterState;
 import skep.ingress.table.RouteOutcomes;
@@ -95,7 +96,7 @@ class UsualErrorsTest {
       }
     }
 
-    var usual = UsualErrors.of(counters, Instant.EPOCH, now);
+    var usual = UsualErrors.of(counters, Instant.MIN, now);
 
     assertThat(100.0 * usual.failed() / usual.requests())
         .as(name)
@@ -131,6 +132,22 @@ class UsualErrorsTest {
 
     var usual =
         UsualErrors.of(counters, Instant.ofEpochSecond(verdict), Instant.ofEpochSecond(end));
+
+    assertThat(usual.failed()).isZero();
+    assertThat(usual.requests()).isGreaterThanOrEqualTo(100);
+  }
+
+  /// The first report has the few errors of the release's start, and arrives after its verdict.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3})
+  void errors_that_are_reported_after_the_verdict_are_not_usual_either(int delay) {
+    var counters = RouteOutcomes.NONE;
+    for (int second = delay; second < 14; second += 2) {
+      counters =
+          counters.with(new Outcome(Instant.ofEpochSecond(second), 40, second == delay ? 15 : 0));
+    }
+
+    var usual = UsualErrors.of(counters, Instant.EPOCH, Instant.ofEpochSecond(14));
 
     assertThat(usual.failed()).isZero();
     assertThat(usual.requests()).isGreaterThanOrEqualTo(100);

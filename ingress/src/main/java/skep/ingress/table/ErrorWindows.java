@@ -10,7 +10,7 @@ import java.util.Optional;
 /// share of errors from a burst. A window closes after 20 seconds and 20 requests, or after a
 /// minute.
 ///
-/// @param windows each with the time of its first request
+/// @param windows each with the time of its first report
 public record ErrorWindows(List<RouteOutcomes.Outcome> windows) {
   public static final ErrorWindows NONE = new ErrorWindows(List.of());
 

@@ -11,6 +11,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.cluster.sim.AppCell.Expected;
 import skep.cluster.sim.Application.Trait;
 
@@ -41,6 +43,17 @@ class ApplicationTableTest {
     table.run(cells, AppTable.SEED);
 
     assertThat(cells).extracting(AppCell::shape).contains(shapes);
+    table.assertRight();
+  }
+
+  /// Seeds with which a cell has shown a fault.
+  @ParameterizedTest
+  @CsvSource("one-page-500 proxy 4-much, 111424807")
+  void a_cell_is_right_with_this_seed(String cell, long seed) {
+    var table = new AppTable(directory);
+
+    table.run(AppCell.all().stream().filter(it -> it.toString().equals(cell)).toList(), seed);
+
     table.assertRight();
   }
 
