@@ -45,9 +45,14 @@ public final class HostWords {
 
   /// The first three hosts become managers; with fewer than three hosts, only the first.
   ///
-  /// @throws InventoryException for arguments that are not hosts, or name the same host twice
+  /// @throws InventoryException for an invalid name of the swarm, and for arguments that are not
+  ///   hosts or name the same host twice
   public static Inventory inventory(String cluster, List<String> words) throws InventoryException {
     var faults = new ArrayList<InventoryException.Fault>();
+    if (!InventoryReader.NAME.matcher(cluster).matches()) {
+      var text = "\"%s\" is not a valid name for a swarm".formatted(YamlMap.shown(cluster));
+      faults.add(new InventoryException.Fault("", text, InventoryReader.NAME_FIX));
+    }
     var hosts = new ArrayList<HostEntry>();
     var seen = new LinkedHashSet<String>();
     var names = new LinkedHashSet<String>();

@@ -38,7 +38,7 @@ public final class InventoryReader {
   private static final int MAX_PORT = 65_535;
   private static final int MAX_LENGTH = 1024 * 1024;
   private static final int MAX_DEPTH = 8;
-  private static final String NAME_FIX =
+  static final String NAME_FIX =
       "write up to 63 letters, digits, '.', '_' and '-', a letter or digit first";
   private static final String EXAMPLE = "compare it with `skep bootstrap init root@HOST`";
 

@@ -34,4 +34,11 @@ final class HostWordsTest {
     assertThatThrownBy(() -> HostWords.inventory("skep", List.of(word)))
         .hasMessageContaining("names no host");
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "a b", "../prod", "-x"})
+  void a_name_that_an_inventory_file_may_not_have_is_refused(String name) {
+    assertThatThrownBy(() -> HostWords.inventory(name, List.of("web")))
+        .hasMessageContaining("is not a valid name for a swarm");
+  }
 }
