@@ -80,7 +80,15 @@ final class HostsOptions {
   static Inventory inventory(CommandContext context, Arguments arguments) {
     try {
       requireKeyFile(context, arguments);
-      return withFlags(read(context, arguments), arguments);
+      var inventory = read(context, arguments);
+      if (arguments.has("--file")
+          && arguments.has("--swarm")
+          && !arguments.text("--swarm").equals(inventory.cluster())) {
+        context.warn(
+            "warning: --swarm has no effect with --file, so the swarm is %s; to change that, set `swarm:` in the file"
+                .formatted(inventory.cluster()));
+      }
+      return withFlags(inventory, arguments);
     } catch (InventoryException e) {
       throw refused(e);
     }

@@ -96,6 +96,17 @@ class SavedSwarmTest {
         .contains("--cluster is another name of --swarm, but their values differ");
   }
 
+  @Test
+  void a_flag_that_names_another_swarm_than_the_file_gets_a_warning() {
+    var file = " -f " + HostsOptions.saved(contexts.places(), "skep");
+
+    for (var line : List.of("status", "check", "apply", "reset")) {
+      assertThat(run("skep", line + file + " --swarm prod").err())
+          .containsOnlyOnce("--swarm has no effect with --file, so the swarm is skep");
+      assertThat(run("skep", line + file + " --swarm skep").err()).doesNotContain("no effect");
+    }
+  }
+
   private Run withStoredHost(String address, String line) throws IOException {
     saveContext("other", "127.0.0.2", "");
     var api =
