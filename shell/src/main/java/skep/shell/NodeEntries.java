@@ -124,7 +124,8 @@ public final class NodeEntries implements NodeEntry {
         .out()
         .print(
             """
-            A swarm runs: 3 managers, 2 workers, all in this process, on loopback.
+            A swarm runs: 3 managers, 2 workers, all in this process.
+            The nodes talk on loopback, but published ports listen on all addresses.
             %s
 
             Try, in another terminal:
