@@ -378,12 +378,22 @@ public final class AcmeWorker implements CertificateWorker {
       var order = certificate.order().orElseThrow();
       try (var client = client(order)) {
         for (var challenge : order.challenges()) {
-          // The leader before this one may have asked already.
-          if (client.read(challenge.url()).json().get("status").text().equals("pending")) {
-            client.post(challenge.url(), Value.noFields());
-          }
+          requestValidation(client, challenge);
         }
         return collected(certificate, order, client);
+      }
+    }
+
+    /// The previous leader may have asked already, and a CA may refuse a challenge that it has
+    /// decided. That can happen at any moment, so the status is read only after a refusal.
+    private void requestValidation(AcmeClient client, Challenge challenge)
+        throws IOException, InterruptedException {
+      try {
+        client.post(challenge.url(), Value.noFields());
+      } catch (AcmeException refused) {
+        if (client.read(challenge.url()).json().get("status").text().equals("pending")) {
+          throw refused;
+        }
       }
     }
 
