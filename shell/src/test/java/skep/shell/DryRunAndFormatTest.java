@@ -32,6 +32,7 @@ final class DryRunAndFormatTest {
   /// command without a row runs without arguments.
   private static final String TABLE =
       """
+      backup | -p shop | 4 | writes no volume that skep can back up
       certificate inspect, route inspect | web.test
       config inspect, secret inspect | settings
       config update, secret update | settings DIR/stack.yml
@@ -53,6 +54,7 @@ final class DryRunAndFormatTest {
       logs, restart, stop, service inspect, service logs, service ps | web
       service restart, service rm, service rollback, service stop | web
       start, service start | idle
+      why, service why | web
       network create, volume create | new
       network inspect, network rm | spare
       node activate | node2
@@ -127,6 +129,8 @@ final class DryRunAndFormatTest {
     service scale web=2
     stack deploy -c DIR/stack.yml shop
     service update -d --label-add a=b shop_db
+    stack deploy -c DIR/stack.yml wiki
+    service update -d --label-add a=b wiki_db
     swarm backup --key-file DIR/key DIR/backup
     """
         .lines()
@@ -225,7 +229,8 @@ final class DryRunAndFormatTest {
         .prints(
             "create %1$s@node1 Image: registry.test/web:1\nscale %1$s@node1 Replicas: 1 -> 2\n"
                 .formatted(user));
-    skep("changes shop -n 1 --format {{.Details}}").prints("Labels.a added\n");
+    // `rollback --format` really rolls `shop` back, so another project is asked.
+    skep("changes wiki -n 1 --format {{.Details}}").prints("Labels.a added\n");
     assertThat(skep("changes shpo").exits(3).err()).contains("did you mean shop?");
   }
 
