@@ -77,18 +77,25 @@ public final class OldSideWrites {
     if (changes.isEmpty()) { // Only the host itself reports its log.
       stored.ifPresent(known -> changes.putAll(known.changes()));
     }
+    // A full list may have left volumes out, so it stays until the operator forgets the host.
     var volumes =
-        Stream.concat(stored.stream(), Stream.of(held))
-            .flatMap(
-                report -> report.volumes().stream().filter(it -> !isTracked(state, report, it)))
-            .distinct()
-            .limit(LISTED_MAX)
-            .toList();
+        stored
+            .map(KeptWrites::volumes)
+            .filter(listed -> listed.size() >= LISTED_MAX)
+            .orElseGet(() -> untracked(state, Stream.concat(stored.stream(), Stream.of(held))));
     return volumes.isEmpty() && changes.isEmpty()
         ? Optional.empty()
         : Optional.of(
             new KeptWrites(
                 held.id(), Version.NONE, held.updatedAt(), held.name(), volumes, changes));
+  }
+
+  private static List<String> untracked(ClusterState state, Stream<KeptWrites> reports) {
+    return reports
+        .flatMap(report -> report.volumes().stream().filter(it -> !isTracked(state, report, it)))
+        .distinct()
+        .limit(LISTED_MAX)
+        .toList();
   }
 
   /// Whether the host's copy is the volume's home, or diverged data with a problem of its own. A

@@ -42,6 +42,36 @@ final class OldSideWritesTest {
     assertThat(stored(reports).volumes()).isEqualTo(names.subList(0, OldSideWrites.LISTED_MAX));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, OldSideWrites.LISTED_MAX})
+  void a_full_list_stays_when_its_volumes_get_a_home_because_others_may_be_unlisted(int found) {
+    var names = IntStream.range(10, 70).mapToObj(i -> "v" + i).toList();
+    var kept = storedAsLacked(names);
+
+    names.subList(0, found).forEach(this::createVolume);
+
+    assertThat(OldSideWrites.lacked(world.state(), kept).map(KeptWrites::volumes))
+        .contains(kept.volumes());
+  }
+
+  @Test
+  void a_short_list_loses_each_volume_that_gets_a_home() {
+    var kept = storedAsLacked(List.of("a", "b"));
+
+    createVolume("a");
+    assertThat(OldSideWrites.lacked(world.state(), kept).map(KeptWrites::volumes))
+        .contains(List.of("b"));
+    createVolume("b");
+    assertThat(OldSideWrites.lacked(world.state(), kept)).isEmpty();
+  }
+
+  private KeptWrites storedAsLacked(List<String> names) {
+    names.forEach(this::createVolume);
+    var reports = OldSideWrites.held(world.state(), SampleGroup.alone(), world.now());
+    names.forEach(name -> world.remove(Volume.KIND, name));
+    return stored(reports);
+  }
+
   private KeptWrites stored(List<KeptWrites> reports) {
     reports.forEach(it -> OldSideWrites.lacked(world.state(), it).ifPresent(world::put));
     return world.state().object(KeptWrites.KIND, "n1").orElseThrow();
