@@ -106,6 +106,24 @@ final class ClusterReleaseTest {
   }
 
   @Test
+  void only_members_that_turn_unhealthy_before_up_has_changed_anything_are_replaced()
+      throws IOException {
+    start(Shape.NAMED);
+    db.write(2, Build.NEVER_READY, text -> text);
+
+    replication.release(
+        () -> {
+          List.of("pg2", "pg3").forEach(name -> replication.sicken(member(name)));
+          pass(3);
+          db.skep("up --no-wait").exits(0);
+        });
+    pass(120);
+
+    assertThat(withVersion(2)).hasSize(2);
+    assertThat(member("pg1").variable("VERSION")).contains("1");
+  }
+
+  @Test
   void the_verdict_names_the_member_that_failed_although_its_name_is_in_the_command()
       throws IOException {
     UnaryOperator<String> named =

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.cluster.engine.scripted.ScriptedContainer;
 import skep.common.UserError;
 import skep.shell.Operator.End;
@@ -55,6 +56,12 @@ final class MembersSimulationTest {
   @ParameterizedTest
   @MethodSource("moreSeeds")
   void more_seeds(int seed) throws Exception {
+    no_healthy_member_is_stopped_while_another_is_unwell(seed);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = 764369945)
+  void seeds_that_have_failed(int seed) throws Exception {
     no_healthy_member_is_stopped_while_another_is_unwell(seed);
   }
 
@@ -140,8 +147,8 @@ final class MembersSimulationTest {
   }
 
   private void release(String line) {
-    replication.ifPresent(Replication::releaseBegins);
-    db.skep(line);
+    Runnable command = () -> db.skep(line);
+    replication.ifPresentOrElse(own -> own.release(command), command);
   }
 
   private void start(int node) {

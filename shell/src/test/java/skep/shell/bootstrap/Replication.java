@@ -64,6 +64,16 @@ final class Replication {
     sick.clear();
   }
 
+  /// Runs a command that begins a release and does not wait for it. The release begins only when
+  /// the command has made its plan, so a member has to stay healthy until then to be protected.
+  void release(Runnable command) {
+    releaseBegins();
+    command.run();
+    synchronized (this) {
+      healthyAtRelease.retainAll(healthySince.keySet());
+    }
+  }
+
   /// Call it before a command that begins a release.
   synchronized void releaseBegins() {
     var known = db.swarm.now().minus(ClusterSwarm.DETECTION);
