@@ -11,21 +11,23 @@ import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
-import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.common.Anchor;
+import org.snakeyaml.engine.v2.composer.Composer;
 import org.snakeyaml.engine.v2.events.AliasEvent;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
-import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.ScannerException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.parser.Parser;
+import org.snakeyaml.engine.v2.parser.ParserImpl;
+import org.snakeyaml.engine.v2.scanner.StreamReader;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 import skep.base.Failures;
 import skep.compose.ComposeNode.Mapping;
@@ -107,15 +109,28 @@ final class ComposeYaml {
             // The library fails on a character of two code units at the end of its buffer.
             .setBufferSize(text.length() + 1)
             .build();
-    requireFlat(new Parse(settings).parseString(text));
-    return new Compose(settings).composeString(text).map(node -> node(node, place(node), 0));
+    return document(settings, text).map(node -> node(node, place(node), 0));
+  }
+
+  private static Optional<Node> document(LoadSettings settings, String text) {
+    var stream = new StreamReader(settings, text);
+    try {
+      requireFlat(new ParserImpl(settings, stream));
+      stream = new StreamReader(settings, text);
+      return new Composer(settings, new ParserImpl(settings, stream)).getSingleNode();
+    } catch (IllegalArgumentException _) {
+      // The library reports some escapes and tags without a place.
+      throw new ScannerException(
+          "an escape or a tag just before here is invalid", stream.getMark());
+    }
   }
 
   /// The library reads as deep as the file goes: a hundred thousand brackets overflow its stack,
   /// and it never finishes merging a mapping into itself.
-  private static void requireFlat(Iterable<Event> events) {
+  private static void requireFlat(Parser events) {
     var open = new ArrayDeque<String>();
-    for (var event : events) {
+    while (events.hasNext()) {
+      var event = events.next();
       if (event instanceof CollectionStartEvent start) {
         open.push(start.getAnchor().map(Anchor::getValue).orElse(""));
       } else if (event instanceof CollectionEndEvent) {

@@ -253,6 +253,13 @@ class ComposeProjectTest {
   }
 
   @Test
+  void an_invalid_escape_or_tag_is_refused_with_its_line() {
+    for (var value : List.of("\"\\x", "\"\\U", "\"\\U1", "\"\\UFFFFFFFF\"", "!a%20 b")) {
+      assertThat(faults("services: {}\nname: " + value)).startsWith("stack.yml:2: not YAML: ");
+    }
+  }
+
+  @Test
   void what_is_not_yaml_is_refused_with_its_line() {
     assertThat(faults("services:\n  a: [\n")).startsWith("stack.yml:3: not YAML: ");
     assertThat(faults("a: 1\na: 2")).contains("stack.yml:2: a: the key is there twice");

@@ -8,18 +8,20 @@ import java.nio.CharBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
-import org.snakeyaml.engine.v2.api.lowlevel.Parse;
-import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.composer.Composer;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.ScannerException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.parser.Parser;
+import org.snakeyaml.engine.v2.parser.ParserImpl;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 import skep.base.Failures;
 import skep.bootstrap.inventory.Inventory.HostKeyPolicy;
@@ -101,9 +103,7 @@ public final class InventoryReader {
     // into it.
     var settings = LoadSettings.builder().setLabel(file).setBufferSize(text.length() + 1).build();
     try {
-      requireFlat(file, new Parse(settings).parseString(text));
-      return new Compose(settings)
-          .composeString(text)
+      return parsed(file, settings, text)
           .orElseThrow(() -> single(file, text, 0, "the file is empty", EXAMPLE));
     } catch (MarkedYamlEngineException e) {
       int at =
@@ -112,6 +112,20 @@ public final class InventoryReader {
           file, text, at, "not YAML: " + shown(e.getProblem().replaceAll("\\p{Cc}", "")), EXAMPLE);
     } catch (YamlEngineException e) {
       throw single(file, text, 0, "not YAML: " + Failures.message(e), EXAMPLE);
+    }
+  }
+
+  private static Optional<Node> parsed(String file, LoadSettings settings, String text)
+      throws InventoryException {
+    var stream = new StreamReader(settings, text);
+    try {
+      requireFlat(file, new ParserImpl(settings, stream));
+      stream = new StreamReader(settings, text);
+      return new Composer(settings, new ParserImpl(settings, stream)).getSingleNode();
+    } catch (IllegalArgumentException _) {
+      // The library reports some escapes and tags without a place.
+      throw new ScannerException(
+          "an escape or a tag just before here is invalid", stream.getMark());
     }
   }
 
@@ -130,9 +144,10 @@ public final class InventoryReader {
   }
 
   /// The parser recurses for each level: a hundred thousand brackets would overflow the stack.
-  private static void requireFlat(String file, Iterable<Event> events) throws InventoryException {
+  private static void requireFlat(String file, Parser events) throws InventoryException {
     int depth = 0;
-    for (var event : events) {
+    while (events.hasNext()) {
+      var event = events.next();
       depth +=
           switch (event.getEventId()) {
             case MappingStart, SequenceStart -> 1;

@@ -108,6 +108,11 @@ class InventoryFuzzTest {
     run(Seeds.from(0, 400));
   }
 
+  @Test
+  void an_inventory_that_ends_in_an_escape_is_refused() throws Exception {
+    run(LongStream.of(729_937_512));
+  }
+
   @Tag("slow")
   @Tag("long")
   @Test
@@ -144,6 +149,8 @@ class InventoryFuzzTest {
         assertThat(fault.text()).as(replay).hasSizeLessThan(600).matches("\\P{Cc}+");
       }
       return false;
+    } catch (RuntimeException e) {
+      throw new AssertionError(replay, e);
     }
   }
 

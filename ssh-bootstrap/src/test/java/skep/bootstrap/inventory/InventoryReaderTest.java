@@ -114,6 +114,17 @@ class InventoryReaderTest {
   }
 
   @Test
+  void an_invalid_escape_or_tag_is_reported_with_its_line() {
+    for (var value : List.of("\"\\x", "\"\\U", "\"\\U1", "\"\\UFFFFFFFF\"", "!a%20 b")) {
+      assertThat(faults("hosts: []\nswarm: " + value))
+          .singleElement()
+          .asString()
+          .startsWith("prod.yaml:2:")
+          .contains("not YAML");
+    }
+  }
+
+  @Test
   void invalid_yaml_is_reported_with_its_place() {
     assertThat(faults("hosts: [\n"))
         .singleElement()
