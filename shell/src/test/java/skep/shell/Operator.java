@@ -40,12 +40,12 @@ public final class Operator {
       Pattern.compile("^ +[a-z]+ +(ok|note|GAP|UNKNOWN|FAILING)\\b");
   private static final Pattern NAME_QUESTION =
       Pattern.compile("\\((\\S+)\\) to go on|\"(\\S+)\" to go on");
-  private static final Pattern PLACEHOLDER = Pattern.compile("(^| )[A-Z][A-Z-]{2,}( |$)");
+  private static final Pattern PLACEHOLDER = Pattern.compile("(^| )[A-Z][A-Z@-]{2,}( |$)");
 
   /// A command that ends its line, alone or after a dollar sign or a colon, and one that is said to
   /// start something. Others in a sentence are choices for a person.
   private static final Pattern ADVICE =
-      Pattern.compile("(?:^ +|\\$ |: )skep ([^`;,]+)$|`skep ([^`]+)` starts it");
+      Pattern.compile("(?:^ +|\\$ |: )skep ([^`;,]+)$|`skep ([^`]+)` starts it\\b");
 
   private static final Pattern EXPLAINS = Pattern.compile("(service )?why .*|doctor|status.*");
   private static final Pattern READS =

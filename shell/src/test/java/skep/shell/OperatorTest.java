@@ -39,6 +39,16 @@ class OperatorTest {
     assertThat(endOf("service logs shop_web")).isEqualTo(End.ONLY_READS);
     assertThat(endOf("node wait n2")).isEqualTo(End.NEEDS_PERSON);
     assertThat(endOf("swarm update --webhook URL")).isEqualTo(End.NEEDS_PERSON);
+    assertThat(endOf("bootstrap replace n2 USER@HOST")).isEqualTo(End.NEEDS_PERSON);
+  }
+
+  @Test
+  void a_command_in_a_sentence_is_advice_only_if_it_is_said_to_start_it() {
+    var text = "`skep start db` starts it\n`skep bootstrap replace n2 n4` starts its members empty";
+
+    var advice = new Operator(advising("")).advice(new Screen("why db", 0, text));
+
+    assertThat(advice).containsExactly("start db");
   }
 
   @Test
@@ -50,20 +60,22 @@ class OperatorTest {
   }
 
   private static End endOf(String advice) {
+    return new Operator(advising(advice)).attend("status").end();
+  }
+
+  private static Operator.Terminal advising(String advice) {
     UnaryOperator<String> status =
         "shop: 1 failing\n  health  FAILING  x\n    $ skep %s\n"::formatted;
-    var terminal =
-        new Operator.Terminal() {
-          @Override
-          public Screen type(String line) {
-            return line.equals("status")
-                ? new Screen(line, 1, status.apply(advice))
-                : new Screen(line, line.equals("unknown") ? 2 : 0, "");
-          }
+    return new Operator.Terminal() {
+      @Override
+      public Screen type(String line) {
+        return line.equals("status")
+            ? new Screen(line, 1, status.apply(advice))
+            : new Screen(line, line.equals("unknown") ? 2 : 0, "");
+      }
 
-          @Override
-          public void pause(Duration length) {}
-        };
-    return new Operator(terminal).attend("status").end();
+      @Override
+      public void pause(Duration length) {}
+    };
   }
 }

@@ -60,7 +60,7 @@ final class MembersSimulationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = 764369945)
+  @ValueSource(ints = {764369945, 711009251})
   void seeds_that_have_failed(int seed) throws Exception {
     no_healthy_member_is_stopped_while_another_is_unwell(seed);
   }
