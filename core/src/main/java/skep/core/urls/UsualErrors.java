@@ -1,6 +1,7 @@
 package skep.core.urls;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import skep.core.canary.CanaryJudge;
@@ -49,7 +50,25 @@ public final class UsualErrors {
             .filter(it -> !it.time().isBefore(since.plus(ReleaseJudge.REPORT_TIME)))
             .map(UsualErrors::withAbandoned)
             .toList();
-    return of(windows, since, newest);
+    return of(withoutEndedOutages(windows, newest), since, newest);
+  }
+
+  /// Leaves out each window of an outage that has ended. The next window is left out too if it has
+  /// a few failures, which may be the end of that outage and would pass for a burst.
+  private static List<RouteOutcomes.Outcome> withoutEndedOutages(
+      List<RouteOutcomes.Outcome> windows, RouteOutcomes.Outcome newest) {
+    var kept = new ArrayList<RouteOutcomes.Outcome>();
+    boolean followsOutage = false;
+    for (var window : windows) {
+      boolean hasMany = window.failed() > VISIT_FAILURES;
+      boolean isOutage = hasMany && recovery(window, newest) > 0;
+      boolean mayBeItsEnd = followsOutage && window.failed() > 0 && !hasMany;
+      if (!isOutage && !mayBeItsEnd) {
+        kept.add(window);
+      }
+      followsOutage = isOutage;
+    }
+    return kept;
   }
 
   /// The baseline from longer periods and from the newest requests, which alone show a recovery or

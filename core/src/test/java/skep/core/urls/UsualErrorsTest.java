@@ -71,6 +71,9 @@ class UsualErrorsTest {
           # case                           | requests/s | phases              | least % | most %
           an outage has ended              | 21         | 20:0 12:100 68:0    | 0       | 0
           it has ended a moment ago        | 21         | 80:0 12:100 2:0     | 0       | 0
+          its end is in the newest window  | 21         | 8:0 12:100 2:27 2:0 | 0       | 0
+          the same after a calm window     | 21         | 28:0 12:100 2:27 2:0 | 0      | 0
+          its end is in an older window    | 21         | 8:0 12:100 2:27 30:0 | 0      | 0
           it filled all windows            | 21         | 300:100 2:0         | 0       | 0
           it hit only some pages           | 21         | 300:33 10:0         | 0       | 0
           a broken page is left            | 21         | 300:100 10:33       | 30      | 36

@@ -48,7 +48,7 @@ class ApplicationTableTest {
 
   /// Seeds with which a cell has shown a fault.
   @ParameterizedTest
-  @CsvSource("one-page-500 proxy 4-much, 111424807")
+  @CsvSource({"one-page-500 proxy 4-much, 111424807", "just-after-outage proxy 4-much, 803021495"})
   void a_cell_is_right_with_this_seed(String cell, long seed) {
     var table = new AppTable(directory);
 
