@@ -109,10 +109,14 @@ final class SwarmOverSsh implements SwarmAdmin {
   /// A manager that does not tell may have one.
   private static boolean hasQuorum(RemoteHost manager) {
     try {
-      return ask(manager, SwarmReads::status).writable();
+      return isWritable(manager);
     } catch (HostException _) {
       return true;
     }
+  }
+
+  static boolean isWritable(RemoteHost manager) throws HostException {
+    return ask(manager, SwarmReads::status).writable();
   }
 
   /// Empty if the daemon is locked, is still joining, or is of a version before 0.8.0.

@@ -13,6 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.base.testing.Obeys;
 import skep.client.ReportedProblem;
 import skep.client.SwarmRequests.RestoreRequest;
@@ -211,8 +213,11 @@ final class TwoSidesTest extends NodesTest {
     await("there is one swarm", () -> problems("m1", ProblemKind.TWO_SWARMS).isEmpty());
   }
 
-  @Test
-  void the_kept_side_keeps_its_data_although_the_other_has_chosen_another_home() throws Exception {
+  /// A manager that has just started has no leader for a moment.
+  @ParameterizedTest
+  @ValueSource(strings = {"m1", "m2"})
+  void the_kept_side_keeps_its_data_although_the_other_has_chosen_another_home(String startsLast)
+      throws Exception {
     form("m2");
     skep("m1", "volume create --node m1 data");
     skep("m1", "service create -d --name web --mount src=data,dst=/data nginx");
@@ -226,9 +231,12 @@ final class TwoSidesTest extends NodesTest {
     skep("m2", "volume home --empty --yes data m2");
     await("the other side has data", () -> running("m2") == 1 && generation("m2") == 2);
     boot("m1");
-    await("the kept side works", () -> skep("m1", "node ls").contains("Ready"));
+    await("the kept side works", () -> manager("m1").group().hasQuorum());
+    turnOff(startsLast);
+    boot(startsLast);
+    await("it is a manager", () -> daemon(startsLast).node().manager().isPresent());
 
-    new LocalHosts(List.of("m1", "m2"), this::socket).apply("m1");
+    new LocalHosts(List.of("m1", "m2"), this::socket).apply("m1", startsLast);
 
     await("the other data is named", () -> skep("m1", "volume ls").contains("m2 (leftover)"));
     await(

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import skep.bootstrap.host.FactsScript;
 import skep.bootstrap.host.HostException;
+import skep.bootstrap.host.HostFacts.MemberStanding;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.inventory.HostEntry;
@@ -22,10 +23,16 @@ public record LocalHosts(List<String> names, Function<String, Path> sockets) {
 
   /// Brings back the hosts that `apply --keep` would.
   public void apply(String keep) throws HostException {
+    apply(keep, "");
+  }
+
+  /// @param starting the manager that preflight sees before its election
+  public void apply(String keep, String starting) throws HostException {
     var admin = new SwarmOverSsh();
     var reports = new ArrayList<HostReport>();
     for (var name : names) {
-      reports.add(report(name, admin.membership(host(name))));
+      var member = admin.membership(host(name));
+      reports.add(report(name, name.equals(starting) ? withoutLeader(member) : member));
     }
     var marked = LeftBehind.marked(reports, SideChoice.kept(reports, keep));
     KeptVolumes.confirm(marked, report -> host(report.name()));
@@ -34,6 +41,21 @@ public record LocalHosts(List<String> names, Function<String, Path> sockets) {
         admin.rejoin(host(report.name()), host(keep));
       }
     }
+  }
+
+  private static SwarmMembership withoutLeader(SwarmMembership member) {
+    var own = member.standing();
+    return new SwarmMembership(
+        member.state(),
+        member.node(),
+        member.swarm(),
+        member.isManager(),
+        member.version(),
+        member.error(),
+        member.labels(),
+        member.address(),
+        member.pool(),
+        new MemberStanding(own.epoch(), own.epochId(), own.hasLog(), false, own.lapse()));
   }
 
   /// The ids of the nodes that vote, as bootstrap sees them at this manager.
