@@ -53,20 +53,18 @@ public final class UsualErrors {
     return of(withoutEndedOutages(windows, newest), since, newest);
   }
 
-  /// Leaves out each window of an outage that has ended. The next window is left out too if it has
-  /// a few failures, which may be the end of that outage and would pass for a burst.
+  /// Leaves out each window of an outage that has ended. The outage may have begun or ended in the
+  /// windows next to it, so these are left out too if they are worse than the newest requests.
   private static List<RouteOutcomes.Outcome> withoutEndedOutages(
       List<RouteOutcomes.Outcome> windows, RouteOutcomes.Outcome newest) {
     var kept = new ArrayList<RouteOutcomes.Outcome>();
-    boolean followsOutage = false;
-    for (var window : windows) {
-      boolean hasMany = window.failed() > VISIT_FAILURES;
-      boolean isOutage = hasMany && recovery(window, newest) > 0;
-      boolean mayBeItsEnd = followsOutage && window.failed() > 0 && !hasMany;
-      if (!isOutage && !mayBeItsEnd) {
-        kept.add(window);
+    for (int i = 0; i < windows.size(); i++) {
+      boolean isNearOutage =
+          windows.subList(Math.max(0, i - 1), Math.min(windows.size(), i + 2)).stream()
+              .anyMatch(it -> it.failed() > VISIT_FAILURES && recovery(it, newest) > 0);
+      if (!isNearOutage || share(windows.get(i)) <= share(newest)) {
+        kept.add(windows.get(i));
       }
-      followsOutage = isOutage;
     }
     return kept;
   }

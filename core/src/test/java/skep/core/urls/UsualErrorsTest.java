@@ -74,6 +74,8 @@ class UsualErrorsTest {
           its end is in the newest window  | 21         | 8:0 12:100 2:27 2:0 | 0       | 0
           the same after a calm window     | 21         | 28:0 12:100 2:27 2:0 | 0      | 0
           its end is in an older window    | 21         | 8:0 12:100 2:27 30:0 | 0      | 0
+          the same, beside a broken page   | 21         | 108:100 12:33       | 30      | 36
+          it began and ended in a window   | 21         | 12:33 36:100 12:33  | 30      | 36
           it filled all windows            | 21         | 300:100 2:0         | 0       | 0
           it hit only some pages           | 21         | 300:33 10:0         | 0       | 0
           a broken page is left            | 21         | 300:100 10:33       | 30      | 36
