@@ -90,13 +90,15 @@ public final class UsualErrors {
     return sinceRecovery(usual.toList(), VISIT_FAILURES);
   }
 
-  /// The worse of two results, which may have requests in common. Stray errors do not make a result
-  /// worse than one of more requests.
+  /// The worse of two results, which may have requests in common. The one with fewer requests can
+  /// prove less, so it counts as worse only by more than stray errors and one standard deviation.
   static RouteOutcomes.Outcome either(RouteOutcomes.Outcome one, RouteOutcomes.Outcome other) {
     if (one.requests() < other.requests()) {
       return either(other, one);
     }
-    return other.failed() >= BURST_FAILURES && share(other) > share(one) ? other : one;
+    double expected = share(one) * other.requests();
+    double deviation = Math.sqrt(expected * (1 - share(one)));
+    return other.failed() >= BURST_FAILURES && other.failed() > expected + deviation ? other : one;
   }
 
   /// Returns `later` if it shows that `earlier` was an outage that has ended, and else `earlier`.

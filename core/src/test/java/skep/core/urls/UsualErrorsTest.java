@@ -61,6 +61,24 @@ class UsualErrorsTest {
         .isEqualTo(isWorse);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "40/120, 13/38, 40/120",
+    "40/120, 20/38, 20/38",
+    "40/120, 2/38, 40/120",
+    "0/120, 2/38, 0/120",
+    "0/120, 3/38, 3/38"
+  })
+  void a_smaller_sample_is_the_baseline_only_if_it_is_worse_by_more_than_chance(
+      String larger, String smaller, String baseline) {
+    var one = outcome(Instant.EPOCH, larger);
+    var other = outcome(Instant.EPOCH, smaller);
+
+    assertThat(UsualErrors.either(one, other))
+        .isEqualTo(UsualErrors.either(other, one))
+        .isEqualTo(outcome(Instant.EPOCH, baseline));
+  }
+
   /// Each phase is `seconds:percent`, where the percentage of the requests fails evenly. The node
   /// reports every two seconds.
   @ParameterizedTest
