@@ -158,7 +158,7 @@ final class HostsOptions {
         faults.stream()
             .map(InventoryException.Fault::text)
             .collect(Collectors.joining("\n       ")),
-        faults.size() == 1 ? "fix it" : "fix all " + faults.size());
+        faults.size() == 1 ? "" : "fix all " + faults.size());
   }
 
   private static Inventory read(CommandContext context, Arguments arguments)
