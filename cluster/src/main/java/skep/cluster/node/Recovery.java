@@ -15,6 +15,7 @@ import skep.client.SwarmRequests.RestoreRequest;
 import skep.cluster.api.MemberState;
 import skep.cluster.api.NodeControl.RecoveryControl;
 import skep.cluster.api.RejoinTicket;
+import skep.cluster.api.VolumeGeneration;
 import skep.cluster.ca.NodeIdentity;
 import skep.cluster.ca.RandomIds;
 import skep.cluster.node.Membership.Parts;
@@ -133,6 +134,11 @@ final class Recovery implements RecoveryControl {
   @Override
   public CompletableFuture<MemberState> memberState() {
     return thread.run(new Rejoining(directory, member, clock)::state);
+  }
+
+  @Override
+  public CompletableFuture<List<VolumeGeneration>> ownVolumes() {
+    return thread.run(new Rejoining(directory, member, clock)::volumes).thenCompose(own -> own);
   }
 
   @Override

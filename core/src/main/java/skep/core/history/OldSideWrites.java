@@ -98,16 +98,20 @@ public final class OldSideWrites {
         .toList();
   }
 
-  /// Whether the host's copy is the volume's home, or diverged data with a problem of its own. A
-  /// removed host may have joined again under its name.
-  private static boolean isTracked(ClusterState state, KeptWrites held, String name) {
-    var volume = state.object(Volume.KIND, name);
+  /// The host's nodes in the recovered swarm. A removed host may have joined again under its name.
+  public static Stream<Node> nodesOf(ClusterState state, KeptWrites held) {
     return state.nodes().values().stream()
         .filter(
             node ->
                 node.id().equals(held.id())
                     || (node.name().equals(held.name())
-                        && node.createdAt().isAfter(held.updatedAt())))
+                        && node.createdAt().isAfter(held.updatedAt())));
+  }
+
+  /// Whether the host's copy is the volume's home, or diverged data with a problem of its own.
+  private static boolean isTracked(ClusterState state, KeptWrites held, String name) {
+    var volume = state.object(Volume.KIND, name);
+    return nodesOf(state, held)
         .map(Node::id)
         .anyMatch(
             id ->

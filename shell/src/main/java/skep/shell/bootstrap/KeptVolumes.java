@@ -1,21 +1,27 @@
 package skep.shell.bootstrap;
 
+import static java.util.stream.Collectors.joining;
+
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Function;
 import skep.bootstrap.host.HostException;
+import skep.bootstrap.host.HostFacts.MemberStanding;
 import skep.bootstrap.host.HostFacts.MemberStanding.Lapse;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
+import skep.bootstrap.plan.Deletions;
 import skep.bootstrap.plan.HostReport;
 import skep.bootstrap.run.RunContext.WaitLimits;
+import skep.common.Exit;
+import skep.common.UserError;
 import skep.model.Node.NodeState;
-import skep.model.VolumeInfo;
+import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
-import skep.view.StandbyText;
+import skep.model.VolumeInfo.VolumeState;
 
 /// Makes the data of the side that `--keep` names outrank that of the other sides, before their
 /// nodes return. The highest generation wins, so a promotion there would displace the kept data.
@@ -24,72 +30,168 @@ final class KeptVolumes {
   private static final List<String> UNDECIDED =
       List.of(NodeState.UNKNOWN.wire(), NodeState.DISCONNECTED.wire());
 
-  private KeptVolumes() {}
+  private final SwarmOverSsh admin = new SwarmOverSsh();
+  private final List<HostReport> hosts;
+  private final Function<HostReport, RemoteHost> connection;
+
+  /// A copy of a volume as another side knows it.
+  private record OtherCopy(String volume, String nodeId, long generation) {}
+
+  /// Data of the kept side that a copy of another side would displace.
+  ///
+  /// @param behind the number of generations by which that copy is ahead
+  private record Outranked(String volume, CopyInfo home, long behind) {}
+
+  private KeptVolumes(List<HostReport> hosts, Function<HostReport, RemoteHost> connection) {
+    this.hosts = hosts;
+    this.connection = connection;
+  }
 
   /// Does nothing unless a host is marked as not kept.
   ///
-  /// @throws HostException if the kept side does not get a leader
+  /// @throws HostException if a side does not tell which data it has
+  /// @throws UserError if data that would be displaced is on a node that is down
   static void confirm(List<HostReport> hosts, Function<HostReport, RemoteHost> connection)
       throws HostException {
-    var admin = new SwarmOverSsh();
-    var rivals = new TreeMap<String, Long>();
-    for (var host : hosts) {
-      // A manager without a leader still knows what its side has written.
-      if (isRival(host) && admin.membership(connection.apply(host)).isManager()) {
-        admin
-            .volumes(connection.apply(host))
-            .forEach(it -> rivals.merge(it.name(), generation(it), Math::max));
-      }
-    }
     var kept =
         hosts.stream()
             .filter(host -> host.member().filter(SwarmMembership::isManager).isPresent())
-            .max(Comparator.comparing(host -> host.member().orElseThrow().standing().hasQuorum()));
-    if (rivals.isEmpty() || kept.isEmpty()) {
+            .max(Comparator.comparing(host -> standing(host).hasQuorum()));
+    if (kept.isPresent()) {
+      new KeptVolumes(hosts, connection).confirm(kept.get());
+    }
+  }
+
+  private void confirm(HostReport kept) throws HostException {
+    var others = otherCopies(standing(kept).epoch());
+    if (others.isEmpty()) {
       return;
     }
-    var manager = connection.apply(kept.get());
-    WaitLimits.USUAL.await(
-        "the side that you keep is ready", () -> obstacle(admin, manager, rivals));
-    for (var volume : admin.volumes(manager)) {
-      var homes = volume.copies(CopyRole.HOME);
-      long behind = rivals.getOrDefault(volume.name(), 0L) - generation(volume);
-      // Data that the kept side cannot use, such as that on a node of another side, is not its own.
-      if (behind > 0 && homes.size() == 1 && isUsable(volume, homes.getFirst())) {
-        // Each choice raises the generation by at least one.
-        for (long i = 0; i <= behind; i++) {
-          admin.chooseHome(manager, volume.name(), homes.getFirst().nodeId());
-        }
+    var manager = connection.apply(kept);
+    WaitLimits.USUAL.await("the side that you keep is ready", () -> obstacle(manager, others));
+    var outranked = outranked(manager, others);
+    requireUp(outranked);
+    for (var data : outranked) {
+      // Each choice raises the generation by at least one.
+      for (long i = 0; i <= data.behind(); i++) {
+        admin.chooseHome(manager, data.volume(), data.home().nodeId());
       }
     }
   }
 
-  private static boolean isRival(HostReport host) {
-    return host.member()
-        .map(SwarmMembership::standing)
-        .filter(it -> it.hasLog() && it.lapse().equals(Optional.of(Lapse.NOT_KEPT)))
-        .isPresent();
+  /// A manager knows the copies of its whole side, even without a leader. If no manager of another
+  /// recovery runs, each of its hosts is asked for its own copies.
+  ///
+  /// @param epoch number of the kept side's epoch
+  private List<OtherCopy> otherCopies(long epoch) throws HostException {
+    var others = hosts.stream().filter(KeptVolumes::isNotKept).toList();
+    var copies = new ArrayList<OtherCopy>();
+    var knownSides = new HashSet<String>();
+    for (var host : others) {
+      if (standing(host).hasLog() && admin.membership(connection.apply(host)).isManager()) {
+        knownSides.add(standing(host).epochId());
+        for (var volume : admin.volumes(connection.apply(host))) {
+          for (var copy : volume.copies()) {
+            copies.add(new OtherCopy(volume.name(), copy.nodeId(), copy.generation().orElse(0L)));
+          }
+        }
+      }
+    }
+    for (var host : others) {
+      if (standing(host).epoch() == epoch && !knownSides.contains(standing(host).epochId())) {
+        copies.addAll(ownCopies(host));
+      }
+    }
+    return copies;
+  }
+
+  private List<OtherCopy> ownCopies(HostReport host) throws HostException {
+    var nodeId = host.member().orElseThrow().node();
+    try {
+      return admin.ownVolumes(connection.apply(host)).stream()
+          .map(it -> new OtherCopy(it.name(), nodeId, it.generation()))
+          .toList();
+    } catch (HostException e) {
+      throw new HostException(
+          e.reason(),
+          "cannot compare the volumes of %s with those that you keep: %s"
+              .formatted(host.shownName(), e.text()),
+          "repair that host, or start a manager of its side; then run this command again");
+    }
   }
 
   /// Why the kept side cannot tell yet which data it has, as just after the start of its manager.
-  private static Optional<String> obstacle(
-      SwarmOverSsh admin, RemoteHost manager, Map<String, Long> rivals) throws HostException {
+  private Optional<String> obstacle(RemoteHost manager, List<OtherCopy> others)
+      throws HostException {
     if (!SwarmOverSsh.isWritable(manager)) {
       return Optional.of("it has no leader");
     }
-    return admin.volumes(manager).stream()
-        .filter(volume -> rivals.getOrDefault(volume.name(), 0L) > generation(volume))
-        .flatMap(volume -> volume.copies(CopyRole.HOME).stream())
+    return outranked(manager, others).stream()
+        .map(Outranked::home)
         .filter(home -> UNDECIDED.contains(home.nodeState()))
         .findFirst()
         .map(home -> "%s is %s".formatted(home.node(), home.nodeState()));
   }
 
-  private static boolean isUsable(VolumeInfo volume, VolumeInfo.CopyInfo home) {
-    return home.generation().isPresent() && !StandbyText.isLost(volume);
+  private List<Outranked> outranked(RemoteHost manager, List<OtherCopy> others)
+      throws HostException {
+    var outranked = new ArrayList<Outranked>();
+    for (var volume : admin.volumes(manager)) {
+      var homes = volume.copies(CopyRole.HOME);
+      // One home never displaces another.
+      long highest =
+          others.stream()
+              .filter(copy -> copy.volume().equals(volume.name()))
+              .filter(copy -> homes.stream().noneMatch(it -> it.nodeId().equals(copy.nodeId())))
+              .mapToLong(OtherCopy::generation)
+              .reduce(0, Math::max);
+      for (var home : homes) {
+        long behind = highest - home.generation().orElse(highest);
+        if (behind > 0 && volume.state() != VolumeState.MISSING && isOfKeptSide(home)) {
+          outranked.add(new Outranked(volume.name(), home, behind));
+        }
+      }
+    }
+    return outranked;
   }
 
-  private static long generation(VolumeInfo volume) {
-    return volume.copies().stream().flatMap(it -> it.generation().stream()).reduce(0L, Math::max);
+  /// The kept side has no data of its own on a node that it has removed, or that is about to
+  /// return.
+  private boolean isOfKeptSide(CopyInfo home) {
+    boolean isReturning =
+        isDown(home)
+            && hosts.stream()
+                .flatMap(host -> host.member().stream())
+                .anyMatch(
+                    it -> it.node().equals(home.nodeId()) && it.standing().lapse().isPresent());
+    return !isReturning && !home.nodeState().equals(CopyInfo.REMOVED);
+  }
+
+  private static boolean isDown(CopyInfo home) {
+    return home.nodeState().equals(NodeState.DOWN.wire());
+  }
+
+  private static void requireUp(List<Outranked> outranked) {
+    var down = outranked.stream().filter(it -> isDown(it.home())).toList();
+    if (!down.isEmpty()) {
+      var nodes = down.stream().map(it -> it.home().node()).distinct().collect(joining(" "));
+      throw new UserError(
+          Exit.CONFLICT,
+          "the other side's data would replace data on a node that is down: %s; no node was brought back"
+              .formatted(
+                  down.stream()
+                      .map(it -> "volume %s on %s".formatted(it.volume(), it.home().node()))
+                      .collect(joining(", "))),
+          "start %1$s, or use the other side's data with `skep node rm --force %1$s` on the side that you keep%2$s; then run this command again"
+              .formatted(nodes, Deletions.NODE));
+    }
+  }
+
+  private static boolean isNotKept(HostReport host) {
+    return standing(host).lapse().equals(Optional.of(Lapse.NOT_KEPT));
+  }
+
+  private static MemberStanding standing(HostReport host) {
+    return host.member().map(SwarmMembership::standing).orElse(MemberStanding.UNKNOWN);
   }
 }

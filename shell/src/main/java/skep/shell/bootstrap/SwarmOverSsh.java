@@ -30,6 +30,7 @@ import skep.client.SwarmStatus;
 import skep.client.UnreachableException;
 import skep.client.VolumeChanges.HomeChoice;
 import skep.cluster.api.MemberState;
+import skep.cluster.api.VolumeGeneration;
 import skep.common.VersionConflicts;
 import skep.model.Cluster;
 import skep.model.Cluster.JoinTokens;
@@ -153,6 +154,11 @@ final class SwarmOverSsh implements SwarmAdmin {
   List<VolumeInfo> volumes(RemoteHost manager) throws HostException {
     return answer(
         () -> ModelJson.readList(VolumeInfo.class, read(manager, ApiPath.of("skep", "volumes"))));
+  }
+
+  List<VolumeGeneration> ownVolumes(RemoteHost host) throws HostException {
+    var path = ApiPath.of("skep", "member", "volumes");
+    return answer(() -> ModelJson.readList(VolumeGeneration.class, read(host, path)));
   }
 
   void chooseHome(RemoteHost manager, String volume, String nodeId) throws HostException {

@@ -2,12 +2,14 @@ package skep.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static skep.base.testing.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -79,11 +81,13 @@ final class TwoSidesTest extends NodesTest {
             "the old log of m2 holds changes that this swarm lacks");
     assertThat(Run.live(api("m1"), "doctor").out())
         .contains("create network late", "skep volume backup --copy w1 data data-w1.tar")
+        .contains("on w1, run the command")
         .doesNotContain("create service web");
 
     join("w1", tokens().worker());
     await("the copy is within reach", () -> skep("m1", "volume ls").contains("w1 (leftover)"));
-    writes().forEach(problem -> skep("m1", command(problem, "node forget")));
+    assertThat(writes()).hasSize(3).noneMatch(problem -> problem.fix().contains("join-token"));
+    writes().forEach(problem -> skep("m1", command(problem.fix(), "node forget")));
     assertThat(writes()).isEmpty();
     Run.live(api("m1"), "node forget w1").exits(3);
   }
@@ -166,12 +170,15 @@ final class TwoSidesTest extends NodesTest {
     await("it has long had no leader", () -> manager("m1").group().leaderless().toSeconds() > 11);
     boot("m2");
     await("it has a quorum", () -> manager("m1").group().hasQuorum());
-    manager("n1").reports().ask(address("m1")).join();
+    // One request may time out on a busy machine.
+    await(
+        "m1 has heard of the drill's epoch",
+        () -> manager("n1").reports().ask(address("m1")).handle((_, e) -> e == null).join());
 
     skep("m1", "network create still-led");
     var problem = problems("m1", ProblemKind.TWO_SWARMS).getFirst();
     assertThat(problem.text()).contains(address("n1"));
-    skep("n1", command(problem, "swarm leave") + " --yes");
+    skep("n1", command(problem.fix(), "swarm leave") + " --yes");
     await("the problem ends", () -> problems("m1", ProblemKind.TWO_SWARMS).isEmpty());
   }
 
@@ -219,31 +226,134 @@ final class TwoSidesTest extends NodesTest {
   void the_kept_side_keeps_its_data_although_the_other_has_chosen_another_home(String startsLast)
       throws Exception {
     form("m2");
-    skep("m1", "volume create --node m1 data");
-    skep("m1", "service create -d --name web --mount src=data,dst=/data nginx");
-    await("the task runs", () -> running("m1") == 1 && generation("m1") == 1);
-    await("both logs have it", () -> state("m2").revision() == state("m1").revision());
-    recoverWithout("m2");
-    turnOff("m1");
-    boot("m2");
-    daemon("m2").node().recoveryControl().recover(true, "").join();
-    await("the home is down", () -> skep("m2", "node ls").contains("Down"));
-    skep("m2", "volume home --empty --yes data m2");
-    await("the other side has data", () -> running("m2") == 1 && generation("m2") == 2);
-    boot("m1");
-    await("the kept side works", () -> manager("m1").group().hasQuorum());
+    runDatabaseOn("m1");
+    recoverBothSides();
+    chooseHomeOnOtherSide("m2");
+    bootKeptSide();
     turnOff(startsLast);
     boot(startsLast);
     await("it is a manager", () -> daemon(startsLast).node().manager().isPresent());
 
     new LocalHosts(List.of("m1", "m2"), this::socket).apply("m1", startsLast);
 
-    await("the other data is named", () -> skep("m1", "volume ls").contains("m2 (leftover)"));
+    assertThatOnlyKeptDataServes("m1", "m2");
+  }
+
+  @Test
+  void the_kept_side_keeps_its_data_although_no_manager_of_the_other_runs() throws Exception {
+    form("m2", "w1");
+    runDatabaseOn("m1");
+    turnOff("w1");
+    recoverBothSides();
+    boot("w1");
+    await("it follows m2", () -> isIn("m2", info("w1").nodeId(), NodeState.READY));
+    chooseHomeOnOtherSide("w1");
+    turnOff("m2");
+    bootKeptSide();
+
+    new LocalHosts(List.of("m1", "w1"), this::socket).apply("m1");
+
+    assertThatOnlyKeptDataServes("m1", "w1");
+  }
+
+  @Test
+  void the_kept_side_keeps_its_data_in_a_volume_with_two_homes() throws Exception {
+    form("m2", "w1");
+    for (var home : List.of(Map.entry("web", "m1"), Map.entry("other", "w1"))) {
+      skep(
+          "m1",
+          "service create -d --name %s --constraint node.hostname==%s --mount src=data,dst=/data nginx"
+              .formatted(home.getKey(), home.getValue()));
+      await("it has data", () -> generation(home.getValue()) > 0);
+    }
+    recoverBothSides("w1");
+    skep("m2", "service update -d --constraint-rm node.hostname==m1 web");
+    chooseHomeOnOtherSide("m2 --service web");
+    bootKeptSide();
+    boot("w1");
+
+    new LocalHosts(List.of("m1", "m2", "w1"), this::socket).apply("m1");
+
+    assertThatOnlyKeptDataServes("m1", "m2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void no_node_returns_while_the_kept_data_is_on_a_node_that_is_down(boolean comesBack)
+      throws Exception {
+    form("m2", "w1");
+    runDatabaseOn("w1");
+    recoverBothSides("w1");
+    chooseHomeOnOtherSide("m2");
+    bootKeptSide();
+    var hosts = new LocalHosts(List.of("m1", "m2"), this::socket);
+
+    var refusal = catchThrowableOfType(UserError.class, () -> hosts.apply("m1"));
+
+    assertThat(refusal).hasMessageContaining("volume data on w1");
+    assertThat(manager("m2").group().hasQuorum()).isTrue();
+    if (comesBack) {
+      boot("w1");
+      await("it is back", () -> isIn("m1", info("w1").nodeId(), NodeState.READY));
+      hosts.apply("m1");
+      assertThatOnlyKeptDataServes("w1", "m2");
+    } else {
+      skep("m1", command(refusal.hint(), "node rm"));
+      hosts.apply("m1");
+      await("the other data serves", () -> running("m1") == 1 && engine("m2").runningCount() == 1);
+    }
+  }
+
+  private void runDatabaseOn(String home) {
+    skep("m1", "volume create --node %s data".formatted(home));
+    skep("m1", "service create -d --name web --mount src=data,dst=/data nginx");
+    await("the task runs", () -> running("m1") == 1 && generation(home) == 1);
+  }
+
+  /// Recovers m1, turns it off with its `workers`, and recovers m2.
+  private void recoverBothSides(String... workers) throws Exception {
+    await("both logs have it", () -> state("m2").revision() == state("m1").revision());
+    recoverWithout("m2");
+    for (var name : workers) {
+      await(name + " follows m1", () -> memberEpoch(name).equals(manager("m1").epoch()));
+    }
+    turnOff(workers);
+    turnOff("m1");
+    boot("m2");
+    daemon("m2").node().recoveryControl().recover(true, "").join();
+  }
+
+  private Epoch memberEpoch(String name) {
+    return daemon(name).node().recoveryControl().memberState().join().epoch();
+  }
+
+  /// @param choice a node, and options of `volume home`
+  private void chooseHomeOnOtherSide(String choice) {
+    var home = choice.split(" ", 2)[0];
+    await(
+        "the kept side is down",
+        () ->
+            state("m2").nodes().values().stream()
+                .allMatch(
+                    it ->
+                        List.of("m2", home).contains(it.name())
+                            || it.status().state() == NodeState.DOWN));
+    skep("m2", "volume home --empty --yes data " + choice);
+    await("the other side has data", () -> running("m2") == 1 && generation(home) > 1);
+  }
+
+  private void bootKeptSide() throws IOException {
+    boot("m1");
+    await("the kept side works", () -> manager("m1").group().hasQuorum());
+  }
+
+  private void assertThatOnlyKeptDataServes(String kept, String other) {
+    await("the other data is named", () -> skep("m1", "volume ls").contains(other + " (leftover)"));
     await(
         "only the kept data serves",
-        () -> engine("m1").runningCount() == 1 && engine("m2").runningCount() == 0);
+        () -> engine(kept).runningCount() == 1 && engine(other).runningCount() == 0);
     skep("m1", "volume prune --yes");
-    assertThat(generation("m2")).isEqualTo(2);
+    assertThat(generation(other)).isGreaterThan(1);
   }
 
   private long generation(String name) {
@@ -306,8 +416,8 @@ final class TwoSidesTest extends NodesTest {
         .toList();
   }
 
-  private static String command(ReportedProblem problem, String start) {
-    var commands = Pattern.compile("`skep (" + start + "[^`]*)`").matcher(problem.fix());
+  private static String command(String advice, String start) {
+    var commands = Pattern.compile("`skep (" + start + "[^`]*)`").matcher(advice);
     return commands.results().findFirst().orElseThrow().group(1);
   }
 

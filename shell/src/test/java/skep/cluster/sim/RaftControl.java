@@ -16,6 +16,7 @@ import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.MemberState;
 import skep.cluster.api.NodeControl;
 import skep.cluster.api.RejoinTicket;
+import skep.cluster.api.VolumeGeneration;
 import skep.cluster.overlay.Overlay;
 import skep.model.Backup;
 import skep.model.Node;
@@ -132,6 +133,11 @@ record RaftControl(RaftNode node) implements NodeControl, NodeControl.RecoveryCo
 
   @Override
   public CompletableFuture<MemberState> memberState() {
+    throw notSimulated();
+  }
+
+  @Override
+  public CompletableFuture<List<VolumeGeneration>> ownVolumes() {
     throw notSimulated();
   }
 

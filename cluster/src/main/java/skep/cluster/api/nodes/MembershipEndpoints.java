@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import skep.base.Failures;
 import skep.client.DaemonInfo;
 import skep.client.DaemonInfo.DaemonVersion;
 import skep.client.DaemonInfo.Peer;
@@ -22,6 +23,7 @@ import skep.cluster.api.NodeControl;
 import skep.cluster.api.NodeControl.NodeInfo;
 import skep.cluster.api.RejoinTicket;
 import skep.cluster.api.Route;
+import skep.cluster.engine.Engine.EngineException;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.core.store.ClusterState;
@@ -64,6 +66,7 @@ public record MembershipEndpoints(NodeControl node, String version) {
         Route.node("GET", "/skep/backup", _ -> backup()),
         Route.node("POST", RESTORE, this::restore),
         Route.node("GET", "/skep/member", _ -> memberState()),
+        Route.node("GET", "/skep/member/volumes", _ -> ownVolumes()),
         Route.node("POST", "/skep/nodes/{id}/rejoin-ticket", this::rejoinTicket),
         Route.node("POST", "/skep/rejoin", this::rejoin));
   }
@@ -203,6 +206,17 @@ public record MembershipEndpoints(NodeControl node, String version) {
 
   private CompletableFuture<ApiResponse> memberState() {
     return node.recoveryControl().memberState().thenApply(state -> ApiResponse.json(200, state));
+  }
+
+  private CompletableFuture<ApiResponse> ownVolumes() {
+    return node.recoveryControl()
+        .ownVolumes()
+        .thenApply(own -> ApiResponse.json(200, own))
+        .exceptionallyCompose(
+            failure ->
+                Failures.unwrap(failure) instanceof EngineException e
+                    ? CompletableFuture.completedFuture(ApiResponse.error(503, Failures.message(e)))
+                    : CompletableFuture.failedFuture(failure));
   }
 
   private CompletableFuture<ApiResponse> rejoinTicket(Call call) {

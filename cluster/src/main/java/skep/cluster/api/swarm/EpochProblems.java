@@ -20,7 +20,7 @@ final class EpochProblems {
             rivals.stream().map(EpochProblems::word).map(EpochProblems::twoSwarms),
             state.all(KeptWrites.KIND).values().stream()
                 .flatMap(kept -> OldSideWrites.lacked(state, kept).stream())
-                .map(kept -> writes(kept, state.node(kept.id()).isEmpty())))
+                .map(kept -> writes(kept, OldSideWrites.nodesOf(state, kept).findAny().isEmpty())))
         .toList();
   }
 

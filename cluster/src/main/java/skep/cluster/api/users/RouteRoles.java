@@ -170,6 +170,7 @@ public final class RouteRoles {
         GET /skep/logins
         GET /skep/logins/own
         GET /skep/member
+        GET /skep/member/volumes
         GET /skep/middlewares
         POST /skep/middlewares
         DELETE /skep/middlewares/{id}

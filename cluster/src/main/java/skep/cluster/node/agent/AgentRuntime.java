@@ -26,6 +26,7 @@ import skep.cluster.api.server.SwarmApi;
 import skep.cluster.ca.SwarmTls;
 import skep.cluster.data.files.NodeFiles;
 import skep.cluster.engine.Engine;
+import skep.cluster.engine.EngineVolumes;
 import skep.cluster.loop.ThreadLoop;
 import skep.cluster.node.address.Addresses;
 import skep.cluster.node.address.HostPort;
@@ -217,6 +218,10 @@ public final class AgentRuntime implements AutoCloseable {
 
   public Overlay overlay() {
     return means.overlay();
+  }
+
+  public EngineVolumes volumes() {
+    return means.engine().volumes();
   }
 
   /// Why there is no session, for the operator; empty: nothing is known to be wrong.
