@@ -240,6 +240,7 @@ final class Observations {
       Optional<String> engineId,
       Optional<List<VolumeRound>> rounds) {
     if (VolumeReports.isNews(draft.state(), nodeId, copies, engineId, rounds)) {
+      VolumeReports.keepReusedCopies(draft, nodeId, copies, now);
       draft.put(VolumeReports.stored(draft.state(), nodeId, copies, engineId, rounds, now));
     }
   }

@@ -42,6 +42,27 @@ public final class VolumeReports {
                 () -> (!copies.isEmpty() || areNeeded(state)) && new VolumeFacts(state).canStore());
   }
 
+  /// Ends the decision to set a node's copy aside if the node's first report after the log went
+  /// back shows another marker. The other side of a recovery has then used the copy as its home, so
+  /// a prune must not delete it. Call this before the report is written.
+  public static void keepReusedCopies(
+      Draft draft, String nodeId, SortedMap<String, VolumeCopy> copies, Instant now) {
+    var facts = new VolumeFacts(draft.state());
+    if (facts.state().node(nodeId).filter(facts::isOutdated).isEmpty()) {
+      return;
+    }
+    for (var volume : facts.state().all(Volume.KIND).values()) {
+      var marker = Optional.ofNullable(copies.get(volume.name())).flatMap(VolumeCopy::marker);
+      if (volume.isSetAsideOn(nodeId)
+          && volume.divergedOn(nodeId).isEmpty()
+          && marker.isPresent()
+          && !marker.equals(facts.marker(nodeId, volume.name()))) {
+        var others = volume.setAside().stream().filter(it -> !it.nodeId().equals(nodeId)).toList();
+        draft.put(volume.withSetAside(others).withUpdatedAt(now));
+      }
+    }
+  }
+
   /// A node's report as it is written.
   public static NodeVolumes stored(
       ClusterState state,
