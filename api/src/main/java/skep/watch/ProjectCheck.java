@@ -96,6 +96,11 @@ public final class ProjectCheck {
     return swarm.status().get().writable() ? Optional.empty() : Optional.of("no working leader");
   }
 
+  /// A problem of the swarm that fails every project, and that matters even without any.
+  public static Optional<Problem> splitData(SwarmView swarm, Instant now) {
+    return swarm.problemList(now).stream().filter(StatusSheet::splitsData).findFirst();
+  }
+
   private void release(OptionalInt screen) {
     var releases = "skep releases -p " + project.name();
     if (records.revisions().isEmpty()) {

@@ -130,7 +130,7 @@ final class StatusSheet {
   }
 
   /// Whether acknowledged writes are, or may be going, where this swarm does not have them.
-  private static boolean splitsData(Problem problem) {
+  static boolean splitsData(Problem problem) {
     return List.of(ProblemKind.TWO_SWARMS, ProblemKind.WRITES_LEFT_BEHIND).contains(problem.kind());
   }
 

@@ -100,6 +100,12 @@ final class StatusReader {
               .formatted(stale.get(), project.map(name -> "project " + name).orElse("a project")),
           "see `skep swarm status`");
     }
+    if (stacks.isEmpty() && project.isEmpty()) {
+      var split = ProjectCheck.splitData(swarm, swarm.asOf());
+      if (split.isPresent()) {
+        throw new UserError(Exit.FAILED, split.get().text(), "see `skep doctor`");
+      }
+    }
     var numbers =
         attempt(StatusTopic.ERRORS, unread, () -> context.get(StatsHistory.class, history));
     // Refused requests would fill the history.

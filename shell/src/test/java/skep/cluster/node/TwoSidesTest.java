@@ -34,6 +34,7 @@ import skep.model.Epoch;
 import skep.model.KeptWrites;
 import skep.model.ModelJson;
 import skep.model.Network;
+import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.shell.Run;
 import skep.shell.bootstrap.LocalHosts;
@@ -178,6 +179,7 @@ final class TwoSidesTest extends NodesTest {
     skep("m1", "network create still-led");
     var problem = problems("m1", ProblemKind.TWO_SWARMS).getFirst();
     assertThat(problem.text()).contains(address("n1"));
+    assertThat(Run.live(api("m1"), "status").exits(1).err()).contains("there are two swarms");
     skep("n1", command(problem.fix(), "swarm leave") + " --yes");
     await("the problem ends", () -> problems("m1", ProblemKind.TWO_SWARMS).isEmpty());
   }
@@ -254,6 +256,22 @@ final class TwoSidesTest extends NodesTest {
     new LocalHosts(List.of("m1", "w1"), this::socket).apply("m1");
 
     assertThatOnlyKeptDataServes("m1", "w1");
+  }
+
+  @Test
+  void an_old_copy_that_the_other_side_has_used_again_is_not_pruned() throws Exception {
+    form("m2");
+    runDatabaseOn("m2");
+    skep("m1", "volume mv --yes data m1");
+    await("the old data is set aside", () -> skep("m1", "volume ls").contains("m2 (set-aside)"));
+    recoverBothSides();
+    chooseHomeOnOtherSide("m2");
+    await("it has marked that data", () -> generation("m2") > generation("m1"));
+    bootKeptSide();
+
+    new LocalHosts(List.of("m1", "m2"), this::socket).apply("m1");
+
+    assertThatOnlyKeptDataServes("m1", "m2");
   }
 
   @Test
@@ -334,12 +352,13 @@ final class TwoSidesTest extends NodesTest {
         "the kept side is down",
         () ->
             state("m2").nodes().values().stream()
-                .allMatch(
-                    it ->
-                        List.of("m2", home).contains(it.name())
-                            || it.status().state() == NodeState.DOWN));
+                .allMatch(it -> isIn("m2", it.id(), NodeState.DOWN) || isOnOtherSide(it)));
     skep("m2", "volume home --empty --yes data " + choice);
     await("the other side has data", () -> running("m2") == 1 && generation(home) > 1);
+  }
+
+  private static boolean isOnOtherSide(Node node) {
+    return !node.name().equals("m1") && node.status().state() == NodeState.READY;
   }
 
   private void bootKeptSide() throws IOException {
