@@ -95,7 +95,7 @@ public interface NodeControl {
     /// Refused outside a swarm, and on a locked manager.
     CompletableFuture<MemberState> memberState();
 
-    /// The volumes on this node that have a marker. No manager is asked.
+    /// The volumes of which this node has marked data. No manager is asked.
     CompletableFuture<List<VolumeGeneration>> ownVolumes();
 
     /// Issues the ticket for a node that the swarm has left behind. Refused on a worker.

@@ -138,7 +138,13 @@ final class Recovery implements RecoveryControl {
 
   @Override
   public CompletableFuture<List<VolumeGeneration>> ownVolumes() {
-    return thread.run(new Rejoining(directory, member, clock)::volumes).thenCompose(own -> own);
+    return thread
+        .run(member::parts)
+        .thenApply(
+            parts ->
+                parts.orElseThrow(
+                    () -> new ControlException(Kind.NOT_IN_SWARM, "this node runs no agent")))
+        .thenCompose(parts -> parts.agent().generations());
   }
 
   @Override

@@ -4,16 +4,11 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.security.SecureRandom;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.MemberState;
 import skep.cluster.api.NodeControl.NodeInfo.LocalState;
 import skep.cluster.api.RejoinTicket;
 import skep.cluster.api.SwarmTexts;
-import skep.cluster.api.VolumeGeneration;
 import skep.cluster.ca.NodeCertificate;
 import skep.cluster.ca.NodeIdentity;
 import skep.cluster.ca.NodeKey;
@@ -29,7 +24,6 @@ import skep.ingress.pem.CaException;
 import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
-import skep.model.NodeVolumes.VolumeCopy;
 
 /// Brings back a node that its swarm has left behind: a manager from before a recovery, a node that
 /// does not know where the restored swarm is, or one whose certificate has expired. The node keeps
@@ -48,22 +42,6 @@ record Rejoining(StateDirectory directory, Membership member, InstantSource cloc
         SavedNode.load(directory.path()).isManager(),
         member.isOutdated(),
         identity.hasExpired(clock));
-  }
-
-  CompletableFuture<List<VolumeGeneration>> volumes() {
-    var parts =
-        member
-            .parts()
-            .orElseThrow(() -> new ControlException(Kind.NOT_IN_SWARM, "this node runs no agent"));
-    return parts.agent().volumes().list().thenApply(Rejoining::generations);
-  }
-
-  private static List<VolumeGeneration> generations(Map<String, VolumeCopy> copies) {
-    var marked = new ArrayList<VolumeGeneration>();
-    copies.forEach(
-        (name, copy) ->
-            copy.marker().ifPresent(it -> marked.add(new VolumeGeneration(name, it.generation()))));
-    return marked;
   }
 
   /// A manager's part. It refuses a node that works, whose identity would then exist twice.

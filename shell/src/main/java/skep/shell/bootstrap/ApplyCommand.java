@@ -85,6 +85,11 @@ final class ApplyCommand {
       throw blocked();
     }
     var plan = plan();
+    try {
+      keptVolumes().check();
+    } catch (HostException e) {
+      throw Bootstrap.failed(e);
+    }
     var former = FormerNodes.of(bootstrap, replaced);
     former.warnOfData(context);
     if (isDry) {
@@ -136,6 +141,10 @@ final class ApplyCommand {
       return ended();
     }
     return carryOut(plan, start);
+  }
+
+  private KeptVolumes keptVolumes() {
+    return new KeptVolumes(bootstrap.sights(), bootstrap::connection);
   }
 
   /// Without what the hosts that are away make dangerous.
@@ -268,7 +277,7 @@ final class ApplyCommand {
               directory.resolve("journal.jsonl"),
               directory.getFileName().toString(),
               InstantSource.system());
-      KeptVolumes.confirm(bootstrap.sights(), bootstrap::connection);
+      keptVolumes().confirm();
       var result = execute(plan, journal, lines);
       if (!result.failures().isEmpty()) {
         return failed(result, lines, directory);

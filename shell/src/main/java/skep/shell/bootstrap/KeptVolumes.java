@@ -42,41 +42,47 @@ final class KeptVolumes {
   /// @param behind the number of generations by which that copy is ahead
   private record Outranked(String volume, CopyInfo home, long behind) {}
 
-  private KeptVolumes(List<HostReport> hosts, Function<HostReport, RemoteHost> connection) {
+  KeptVolumes(List<HostReport> hosts, Function<HostReport, RemoteHost> connection) {
     this.hosts = hosts;
     this.connection = connection;
   }
 
-  /// Does nothing unless a host is marked as not kept.
+  /// Changes nothing, and asks nothing unless a host is marked as not kept.
   ///
   /// @throws HostException if a side does not tell which data it has
   /// @throws UserError if data that would be displaced is on a node that is down
-  static void confirm(List<HostReport> hosts, Function<HostReport, RemoteHost> connection)
-      throws HostException {
-    var kept =
-        hosts.stream()
-            .filter(host -> host.member().filter(SwarmMembership::isManager).isPresent())
-            .max(Comparator.comparing(host -> standing(host).hasQuorum()));
-    if (kept.isPresent()) {
-      new KeptVolumes(hosts, connection).confirm(kept.get());
-    }
+  void check() throws HostException {
+    var _ = compared();
   }
 
-  private void confirm(HostReport kept) throws HostException {
-    var others = otherCopies(standing(kept).epoch());
-    if (others.isEmpty()) {
-      return;
-    }
-    var manager = connection.apply(kept);
-    WaitLimits.USUAL.await("the side that you keep is ready", () -> obstacle(manager, others));
-    var outranked = outranked(manager, others);
-    requireUp(outranked);
-    for (var data : outranked) {
+  /// Checks again, and raises the generations.
+  void confirm() throws HostException {
+    for (var data : compared()) {
+      var manager = connection.apply(keptManager().orElseThrow());
       // Each choice raises the generation by at least one.
       for (long i = 0; i <= data.behind(); i++) {
         admin.chooseHome(manager, data.volume(), data.home().nodeId());
       }
     }
+  }
+
+  private List<Outranked> compared() throws HostException {
+    var kept = keptManager();
+    var others = kept.isEmpty() ? List.<OtherCopy>of() : otherCopies(standing(kept.get()).epoch());
+    if (others.isEmpty()) {
+      return List.of();
+    }
+    var manager = connection.apply(kept.orElseThrow());
+    WaitLimits.USUAL.await("the side that you keep is ready", () -> obstacle(manager, others));
+    var outranked = outranked(manager, others);
+    requireUp(outranked);
+    return outranked;
+  }
+
+  private Optional<HostReport> keptManager() {
+    return hosts.stream()
+        .filter(host -> host.member().filter(SwarmMembership::isManager).isPresent())
+        .max(Comparator.comparing(host -> standing(host).hasQuorum()));
   }
 
   /// A manager knows the copies of its whole side, even without a leader. If no manager of another

@@ -40,7 +40,7 @@ final class SideChoice {
             .formatted(
                 sides.stream().map(side -> names(side.stream())).collect(joining(" against "))),
         sides.stream().map(side -> advice(side, sides, hosts)).collect(joining("; "))
-            + ". The other side keeps its volumes, and with --keep its log");
+            + ". No volume is deleted, and --keep moves the other side's log aside");
   }
 
   /// @param hasNode whether the kept side has the node with this id

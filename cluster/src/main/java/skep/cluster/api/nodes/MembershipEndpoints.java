@@ -1,9 +1,11 @@
 package skep.cluster.api.nodes;
 
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import skep.base.Failures;
 import skep.client.DaemonInfo;
@@ -212,11 +214,15 @@ public record MembershipEndpoints(NodeControl node, String version) {
     return node.recoveryControl()
         .ownVolumes()
         .thenApply(own -> ApiResponse.json(200, own))
-        .exceptionallyCompose(
-            failure ->
-                Failures.unwrap(failure) instanceof EngineException e
-                    ? CompletableFuture.completedFuture(ApiResponse.error(503, Failures.message(e)))
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionally(MembershipEndpoints::unreadableVolumes);
+  }
+
+  private static ApiResponse unreadableVolumes(Throwable failure) {
+    var cause = Failures.unwrap(failure);
+    if (cause instanceof EngineException || cause instanceof UncheckedIOException) {
+      return ApiResponse.error(503, Failures.message(cause));
+    }
+    throw new CompletionException(cause);
   }
 
   private CompletableFuture<ApiResponse> rejoinTicket(Call call) {

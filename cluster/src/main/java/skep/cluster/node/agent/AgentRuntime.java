@@ -21,12 +21,12 @@ import skep.cluster.agent.Agent;
 import skep.cluster.agent.Agent.AgentConfig;
 import skep.cluster.agent.AgentListener;
 import skep.cluster.agent.Ingress;
+import skep.cluster.api.VolumeGeneration;
 import skep.cluster.api.http.ReverseCallClient;
 import skep.cluster.api.server.SwarmApi;
 import skep.cluster.ca.SwarmTls;
 import skep.cluster.data.files.NodeFiles;
 import skep.cluster.engine.Engine;
-import skep.cluster.engine.EngineVolumes;
 import skep.cluster.loop.ThreadLoop;
 import skep.cluster.node.address.Addresses;
 import skep.cluster.node.address.HostPort;
@@ -220,8 +220,13 @@ public final class AgentRuntime implements AutoCloseable {
     return means.overlay();
   }
 
-  public EngineVolumes volumes() {
-    return means.engine().volumes();
+  /// The highest generation of each volume, in the engine or in a copy such as a standby copy.
+  public CompletableFuture<List<VolumeGeneration>> generations() {
+    return means
+        .engine()
+        .volumes()
+        .list()
+        .thenCombine(services.copies().rounds(), VolumeGeneration::of);
   }
 
   /// Why there is no session, for the operator; empty: nothing is known to be wrong.
