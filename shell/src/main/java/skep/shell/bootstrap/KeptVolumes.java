@@ -85,8 +85,9 @@ final class KeptVolumes {
         .max(Comparator.comparing(host -> standing(host).hasQuorum()));
   }
 
-  /// A manager knows the copies of its whole side, even without a leader. If no manager of another
-  /// recovery runs, each of its hosts is asked for its own copies.
+  /// A manager knows the copies of its whole side as they were last reported, even without a
+  /// leader. The hosts of another recovery are also asked for their own copies, because their
+  /// managers may be off, or may have missed the last report.
   ///
   /// @param epoch number of the kept side's epoch
   private List<OtherCopy> otherCopies(long epoch) throws HostException {
@@ -104,20 +105,24 @@ final class KeptVolumes {
       }
     }
     for (var host : others) {
-      if (standing(host).epoch() == epoch && !knownSides.contains(standing(host).epochId())) {
-        copies.addAll(ownCopies(host));
+      if (standing(host).epoch() == epoch) {
+        copies.addAll(ownCopies(host, knownSides.contains(standing(host).epochId())));
       }
     }
     return copies;
   }
 
-  private List<OtherCopy> ownCopies(HostReport host) throws HostException {
+  /// @param isSideKnown whether a manager has answered for this host, which may run 0.8.0
+  private List<OtherCopy> ownCopies(HostReport host, boolean isSideKnown) throws HostException {
     var nodeId = host.member().orElseThrow().node();
     try {
       return admin.ownVolumes(connection.apply(host)).stream()
           .map(it -> new OtherCopy(it.name(), nodeId, it.generation()))
           .toList();
     } catch (HostException e) {
+      if (isSideKnown) {
+        return List.of();
+      }
       throw new HostException(
           e.reason(),
           "cannot compare the volumes of %s with those that you keep: %s"

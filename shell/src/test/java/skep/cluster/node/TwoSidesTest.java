@@ -36,6 +36,7 @@ import skep.model.ModelJson;
 import skep.model.Network;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.Volume.Marker;
 import skep.shell.Run;
 import skep.shell.bootstrap.LocalHosts;
 import skep.view.ProblemKind;
@@ -259,6 +260,23 @@ final class TwoSidesTest extends NodesTest {
   }
 
   @Test
+  void the_kept_side_keeps_its_data_although_the_other_log_lacks_the_newest_marker()
+      throws Exception {
+    form("m2");
+    runDatabaseOn("m1");
+    recoverBothSides();
+    chooseHomeOnOtherSide("m2");
+    bootKeptSide();
+    var volumes = engine("m2").volumes();
+    var id = volumes.list().join().get("data").marker().orElseThrow().id();
+    volumes.mark("data", new Marker(id, 5)).join();
+
+    new LocalHosts(List.of("m1", "m2"), this::socket).apply("m1");
+
+    assertThatOnlyKeptDataServes("m1", "m2");
+  }
+
+  @Test
   void an_old_copy_that_the_other_side_has_used_again_is_not_pruned() throws Exception {
     form("m2");
     runDatabaseOn("m2");
@@ -367,7 +385,9 @@ final class TwoSidesTest extends NodesTest {
   }
 
   private void assertThatOnlyKeptDataServes(String kept, String other) {
-    await("the other data is named", () -> skep("m1", "volume ls").contains(other + " (leftover)"));
+    await(
+        () -> "a leftover in " + skep("m1", "volume inspect data"),
+        () -> skep("m1", "volume ls").contains(other + " (leftover)"));
     await(
         "only the kept data serves",
         () -> engine(kept).runningCount() == 1 && engine(other).runningCount() == 0);
