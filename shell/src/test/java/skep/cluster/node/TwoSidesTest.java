@@ -1,5 +1,6 @@
 package skep.cluster.node;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -268,7 +269,7 @@ final class TwoSidesTest extends NodesTest {
     chooseHomeOnOtherSide("m2");
     bootKeptSide();
     var volumes = engine("m2").volumes();
-    var id = volumes.list().join().get("data").marker().orElseThrow().id();
+    var id = requireNonNull(volumes.list().join().get("data")).marker().orElseThrow().id();
     volumes.mark("data", new Marker(id, 5)).join();
 
     new LocalHosts(List.of("m1", "m2"), this::socket).apply("m1");
