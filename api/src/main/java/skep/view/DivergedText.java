@@ -57,7 +57,7 @@ public final class DivergedText {
   /// The commands that save the diverged data and delete it, in one line.
   public static String fix(VolumeInfo volume) {
     var commands = new ArrayList<String>();
-    copies(volume).forEach(copy -> commands.add(backup(volume, copy)));
+    copies(volume).forEach(copy -> commands.add(backup(volume, copy.id())));
     commands.add(prune(volume));
     return String.join(" && ", commands);
   }
@@ -66,7 +66,8 @@ public final class DivergedText {
   public static List<String> remedies(VolumeInfo volume) {
     var lines = new ArrayList<String>();
     for (var copy : copies(volume)) {
-      lines.add("save the diverged data of %s: %s".formatted(copy.node(), backup(volume, copy)));
+      lines.add(
+          "save the diverged data of %s: %s".formatted(copy.node(), backup(volume, copy.id())));
       if (volume.cluster().isEmpty()) {
         lines.add("go back to it, without the writes since it was given up: " + copy.use());
       }
@@ -103,8 +104,9 @@ public final class DivergedText {
         : "keep the copy aside, and " + stay;
   }
 
-  private static String backup(VolumeInfo volume, Diverged copy) {
-    return "skep volume backup --copy %1$s %2$s %2$s-%1$s.tar".formatted(copy.id(), volume.name());
+  /// @param copy the name of its node, or its id
+  static String backup(VolumeInfo volume, String copy) {
+    return "skep volume backup --copy %1$s %2$s %2$s-%1$s.tar".formatted(copy, volume.name());
   }
 
   private static String prune(VolumeInfo volume) {

@@ -252,6 +252,11 @@ public final class VolumeText {
       return List.of(DivergedText.choice(volume.name(), volume.newerCopy().get()));
     }
     if (volume.problem().isEmpty()) {
+      for (var copy : volume.copies(CopyRole.LEFTOVER)) {
+        if (copy.nodeState().equals(CopyInfo.READY)) {
+          lines.add("save the leftover copy: " + DivergedText.backup(volume, copy.node()));
+        }
+      }
       if (leftovers(volume).isPresent()) {
         lines.add(
             "choose the right copy, which sets the others aside: " + command + "NODE" + service);

@@ -259,8 +259,9 @@ final class VolumeRequests {
     boolean isUnknown = !VolumeFacts.canReport(node);
     if (!mayBeEmpty && !isUnknown && facts.copy(node.id(), name).isEmpty()) {
       var copies = new CopyFacts(facts);
+      var homes = facts.homes(name);
       var withData =
-          facts.homes(name).stream().anyMatch(home -> copies.isLost(home.nodeId()))
+          homes.isEmpty() || homes.stream().anyMatch(home -> copies.isLost(home.nodeId()))
               ? "look for a copy or backup with `skep volume inspect --pretty %s`".formatted(name)
               : "move it with `skep volume mv %s %s`".formatted(name, node.name());
       throw new ControlException(

@@ -4,6 +4,7 @@ import static skep.shell.command.Command.Option.flag;
 import static skep.shell.command.Command.Option.many;
 import static skep.shell.command.Command.Option.value;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -292,23 +293,22 @@ public final class VolumeCommands {
     if (mayBeEmpty || (hasEmptyCopy && !isInUse)) {
       // A refusal comes before the question.
       context.api().post(homePath(name).with("dryRun", "1"), choice);
-      context.warn(
-          "Volume %s starts EMPTY on %s. Other copies are set aside, not deleted:"
-              .formatted(name, node.name()));
-      volume
-          .copies()
-          .forEach(each -> context.warn("    " + VolumeText.copy(each, context.pacer().now())));
+      var now = context.pacer().now();
+      var others = new ArrayList<String>();
+      volume.copies().forEach(each -> others.add(VolumeText.copy(each, now)));
       volume
           .standby()
           .filter(standby -> mayBeEmpty && standby.asOf().isPresent())
           .ifPresent(
               standby ->
-                  context.warn(
-                      "    %s: standby copy, %s old"
+                  others.add(
+                      "%s: standby copy, %s old"
                           .formatted(
-                              standby.node(),
-                              StandbyText.age(
-                                  standby.asOf().orElseThrow(), context.pacer().now()))));
+                              standby.node(), StandbyText.age(standby.asOf().orElseThrow(), now))));
+      context.warn(
+          "Volume %s starts EMPTY on %s.".formatted(name, node.name())
+              + (others.isEmpty() ? "" : " Other copies are set aside, not deleted:"));
+      others.forEach(each -> context.warn("    " + each));
       Confirmation.severe(context, arguments, "volume", name);
     }
     context.api().post(homePath(name), choice);

@@ -407,6 +407,8 @@ final class ObeyedAdviceTest {
     shop.await(ProblemKind.VOLUME_COPY);
 
     var inspection = shop.printed("doctor", "volume inspect");
+    assertThat(ok(inspection).out())
+        .containsSubsequence("volume backup --copy node2", "volume home");
     shop.choose(ProblemKind.VOLUME_COPY, inspection, "volume home", "NODE", "node1");
     assertThat(rows()).hasContent("first");
     assertThat(swarm.engine(2).volumes().list().join()).hasSize(1);

@@ -104,6 +104,18 @@ final class VolumeCommandsTest {
   }
 
   @Test
+  void a_volume_without_data_is_not_said_to_have_any() {
+    skep("volume create unused").exits(0);
+
+    assertThat(skep("volume home unused node3").exits(4).err())
+        .contains("skep volume home unused node3 --empty")
+        .doesNotContain("volume mv");
+    assertThat(skep("volume home unused node3 --empty", "unused").exits(0).err())
+        .contains("starts EMPTY")
+        .doesNotContain("Other copies");
+  }
+
+  @Test
   void starting_empty_and_deleting_need_a_confirmation() {
     database("moved", "node5");
     skep("volume home moved node3").exits(4);
