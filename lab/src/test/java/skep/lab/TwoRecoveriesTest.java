@@ -87,6 +87,7 @@ final class TwoRecoveriesTest {
     var partly = operator.type(KEEP);
 
     assertThat(partly.exit()).as("%s", partly).isEqualTo(8);
+    assertThat(partly.stderr()).contains("the side of %s is given up".formatted(node(3)));
     awaitNode(1, 3, "Ready");
     awaitGeneration(1, 4, "-gt 2");
     assertThat(hosts.sh(1, "skep volume ls")).doesNotContain("WAITING");
@@ -104,6 +105,9 @@ final class TwoRecoveriesTest {
 
     hosts.await(1, "skep volume ls | grep '%s (leftover)'".formatted(node(2)));
     hosts.await(2, "! " + CONTAINER);
+    var advice = "skep volume inspect --pretty data | grep -o 'skep volume backup --copy.*'";
+    hosts.sh(1, "cd /root && " + hosts.sh(1, advice));
+    assertThat(hosts.sh(1, "tar -xOf /root/data-*.tar --wildcards '*side'")).isEqualTo("other");
     hosts.sh(1, "skep volume prune --yes");
     assertThat(hosts.sh(2, "cat " + FILE)).isEqualTo("other");
     assertThat(hosts.sh(4, "cat " + FILE)).isEqualTo("kept");

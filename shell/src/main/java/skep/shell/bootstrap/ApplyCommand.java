@@ -90,6 +90,7 @@ final class ApplyCommand {
     } catch (HostException e) {
       throw Bootstrap.failed(e);
     }
+    SideChoice.warning(bootstrap.sights()).ifPresent(context::warn);
     var former = FormerNodes.of(bootstrap, replaced);
     former.warnOfData(context);
     if (isDry) {

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.function.Function;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts.MemberStanding;
-import skep.bootstrap.host.HostFacts.MemberStanding.Lapse;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.plan.Deletions;
@@ -91,7 +90,7 @@ final class KeptVolumes {
   ///
   /// @param epoch number of the kept side's epoch
   private List<OtherCopy> otherCopies(long epoch) throws HostException {
-    var others = hosts.stream().filter(KeptVolumes::isNotKept).toList();
+    var others = SideChoice.notKept(hosts).toList();
     var copies = new ArrayList<OtherCopy>();
     var knownSides = new HashSet<String>();
     for (var host : others) {
@@ -196,10 +195,6 @@ final class KeptVolumes {
           "start %1$s, or use the other side's data with `skep node rm --force %1$s` on the side that you keep%2$s; then run this command again"
               .formatted(nodes, Deletions.NODE));
     }
-  }
-
-  private static boolean isNotKept(HostReport host) {
-    return standing(host).lapse().equals(Optional.of(Lapse.NOT_KEPT));
   }
 
   private static MemberStanding standing(HostReport host) {

@@ -90,12 +90,18 @@ final class PreflightText {
     return facts
         .skep()
         .membership()
-        .map(
-            membership ->
-                membership.isMember()
-                    ? (membership.isManager() ? "manager" : "worker")
-                    : "no swarm")
+        .map(membership -> membership.isMember() ? role(membership) : "no swarm")
         .orElse(facts.skep().isRunning() ? "runs" : "-");
+  }
+
+  /// A manager that has to rejoin no longer counts as one, although it may still lead its side.
+  private static String role(SwarmMembership member) {
+    if (member.isManager()) {
+      return "manager";
+    }
+    return member.standing().hasLog() && member.standing().lapse().isPresent()
+        ? "old manager"
+        : "worker";
   }
 
   /// `all ok`, or `web-2 ok web-3 X` for each host that it has to reach.

@@ -47,22 +47,31 @@ final class SideChoice {
   /// @throws UserError if a host of another side has no node to return to, and so would go on
   static void requireNodes(List<HostReport> marked, Predicate<String> hasNode) {
     var unknown =
-        names(
-            marked.stream()
-                .filter(
-                    host ->
-                        host.member()
-                            .filter(
-                                it ->
-                                    it.standing().lapse().equals(Optional.of(Lapse.NOT_KEPT))
-                                        && !hasNode.test(it.node()))
-                            .isPresent()));
+        names(notKept(marked).filter(host -> !hasNode.test(host.member().orElseThrow().node())));
     if (!unknown.isEmpty()) {
       throw new UserError(
           Exit.CONFLICT,
           "the side that you keep has no node for %s; nothing was changed".formatted(unknown),
           "there, save the state with `skep swarm backup FILE` and run `skep swarm leave --force`, which deletes that state and the tasks, and keeps the volumes; then this command again, and `skep bootstrap add USER@HOST`");
     }
+  }
+
+  /// What the operator gives up with the choice; empty if the swarm is not split.
+  static Optional<String> warning(List<HostReport> marked) {
+    return Optional.of(names(notKept(marked)))
+        .filter(names -> !names.isEmpty())
+        .map(
+            "warning: the side of %s is given up: its changes are not merged, the services that only it has are stopped, and its standby copies are no longer listed. No volume is deleted"
+                ::formatted);
+  }
+
+  static Stream<HostReport> notKept(List<HostReport> marked) {
+    return marked.stream()
+        .filter(
+            host ->
+                host.member()
+                    .flatMap(it -> it.standing().lapse())
+                    .equals(Optional.of(Lapse.NOT_KEPT)));
   }
 
   private static String advice(

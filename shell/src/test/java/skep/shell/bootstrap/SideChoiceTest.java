@@ -64,6 +64,23 @@ final class SideChoiceTest {
         .hasMessageContaining("no node for h2");
   }
 
+  @ParameterizedTest
+  @CsvSource({"M2a M2b w2b, h1", "M2a m1 w1, ''"})
+  void preflight_calls_no_manager_a_worker(String words, String keep) throws HostException {
+    var rows = PreflightText.table(marked(words, keep), List.of(), 0).lines().toList();
+
+    assertThat(rows.get(1)).contains("manager").doesNotContain("old");
+    assertThat(rows.get(2)).contains("old manager");
+    assertThat(rows.get(3)).contains("worker");
+  }
+
+  @Test
+  void only_a_choice_between_sides_warns_of_what_is_given_up() throws HostException {
+    assertThat(SideChoice.warning(marked("M2a M2b w2b w2a", "h1")).orElseThrow())
+        .contains("the side of h2, h3 is given up");
+    assertThat(SideChoice.warning(marked("M2a m1 w1", ""))).isEmpty();
+  }
+
   private static List<HostReport> marked(String words, String keep) throws HostException {
     var hosts = new ArrayList<HostReport>();
     for (var word : words.split(" ", -1)) {
