@@ -18,10 +18,13 @@ final class Client {
   private static final int TIMEOUT_MILLIS = (int) Await.LIMIT.toMillis();
 
   /// Test JVMs take pairs of ports in turn. A build of two modules at once numbers them up to 4.
+  private static final int STRIDE = 2 * 4;
+
+  /// The offset is a multiple of the stride, or two JVMs could be given the same pairs.
   private static final AtomicInteger NEXT_PORT =
       new AtomicInteger(
           20_000
-              + (int) (ProcessHandle.current().pid() % 80) * 100
+              + (int) (ProcessHandle.current().pid() % 80) * 12 * STRIDE
               + 2 * Integer.getInteger("skep.fork", 0));
 
   private Client() {}
@@ -58,7 +61,7 @@ final class Client {
   /// A free port below the ephemeral ones, which begin at 32768. The next port is the caller's too.
   static int freePort() throws IOException {
     while (true) {
-      int port = NEXT_PORT.getAndAdd(8);
+      int port = NEXT_PORT.getAndAdd(STRIDE);
       try (var _ = new ServerSocket(port)) {
         return port;
       } catch (BindException _) {
