@@ -136,7 +136,7 @@ public record Feature(String name, int level) {
   public static final Feature BOOT_IDS = new Feature("a node's boot id and health checks", 47);
   public static final Feature CLUSTERS = new Feature("the label " + ClusterInfo.LABEL, 47);
 
-  // The changes of the next release all have level 48.
+  // These were released together in 0.9.0.
   public static final Feature BROKEN_LINKS = new Feature("a node that another manager reaches", 48);
   public static final Feature KEPT_WRITES = new Feature("writes that a recovery left behind", 48);
   public static final Feature VOLUME_ROUNDS = new Feature("the rounds of a volume's copies", 48);
@@ -145,8 +145,10 @@ public record Feature(String name, int level) {
   public static final Feature RESPONSE_OPTIONS =
       new Feature("a route with compress, hsts, header or access-log", 48);
 
+  // The changes of the next release all have level 49.
+
   /// The feature level of this version. The first format change after a release raises it by one.
-  public static final int LEVEL = 48;
+  public static final int LEVEL = 49;
 
   /// What an object with both features needs: the one with the higher level, or this one on a tie.
   public Feature and(Feature other) {
