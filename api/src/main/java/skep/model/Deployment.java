@@ -168,6 +168,20 @@ public record Deployment(
     }
   }
 
+  /// How a service was doing when a release began.
+  public enum PriorState {
+    /// It had no running task, as when the release creates it.
+    ABSENT,
+    RUNNING,
+    /// A task had crashed within the last minute, or none had run since a crash.
+    CRASHING;
+
+    @Json.Value
+    public String wire() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
   /// The progress of one version of a service.
   ///
   /// @param specVersion of the service with that version; it follows restarts
@@ -181,6 +195,8 @@ public record Deployment(
   /// @param canary present if the version has had one
   /// @param comparison present if the version has served beside the one before it
   /// @param deadline when the start timeout ends for a task that is not ready yet
+  /// @param prior present if the leader judges the version's crashes, as it does for skep's own
+  ///   commands. Earlier versions drop it without harm, so it does not raise the log's level
   @Json
   @RecordBuilder
   public record ServiceRollout(
@@ -197,7 +213,8 @@ public record Deployment(
       @Json.Property("Hint") String hint,
       @Json.Property("Canary") Optional<CanaryProgress> canary,
       @Json.Property("Comparison") Optional<Comparison> comparison,
-      @Json.Property("Deadline") Optional<Instant> deadline)
+      @Json.Property("Deadline") Optional<Instant> deadline,
+      @Json.Property("Prior") Optional<PriorState> prior)
       implements ServiceRolloutBuilder.With {
 
     @Json.Creator
@@ -213,6 +230,41 @@ public record Deployment(
       canary = Fields.option(canary);
       comparison = Fields.option(comparison);
       deadline = Fields.option(deadline);
+      prior = Fields.option(prior);
+    }
+
+    /// Without a prior state.
+    public ServiceRollout(
+        String id,
+        String name,
+        Version specVersion,
+        Version since,
+        boolean isOptional,
+        boolean wantsTasks,
+        boolean isUpdate,
+        RolloutPhase phase,
+        Optional<Instant> stableSince,
+        String reason,
+        String hint,
+        Optional<CanaryProgress> canary,
+        Optional<Comparison> comparison,
+        Optional<Instant> deadline) {
+      this(
+          id,
+          name,
+          specVersion,
+          since,
+          isOptional,
+          wantsTasks,
+          isUpdate,
+          phase,
+          stableSince,
+          reason,
+          hint,
+          canary,
+          comparison,
+          deadline,
+          Optional.empty());
     }
 
     /// Without a comparison and a deadline.

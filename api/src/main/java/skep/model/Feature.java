@@ -148,7 +148,8 @@ public record Feature(String name, int level) {
   // The changes of the next release all have level 49.
   public static final Feature MISSING_FILES = new Feature("a file of another version", 49);
   public static final Feature KILLED_TASKS = new Feature("a task that had to be killed", 49);
-  public static final Feature URL_STATUSES = new Feature("the status that a URL must keep", 49);
+  public static final Feature URL_STATUSES = new Feature("the check of a URL's path or status", 49);
+  public static final Feature CRASHES = new Feature("judging a release by its crashes", 49);
 
   /// The feature level of this version. The first format change after a release raises it by one.
   public static final int LEVEL = 49;

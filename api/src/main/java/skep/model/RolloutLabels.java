@@ -3,6 +3,7 @@ package skep.model;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -27,7 +28,8 @@ public record RolloutLabels(
   /// `false`: the old and the new tasks of an update are not compared.
   public static final String COMPARE = "skep.compose.compare";
 
-  /// `false`: the verdict of a deployment does not depend on the service's URLs.
+  /// `false`: the verdict of a deployment does not depend on the service's URLs. A path: the leader
+  /// asks for that path, which must respond with a status below 400.
   public static final String CHECK_URL = "skep.compose.check-url";
 
   /// The settings that exist and name no parallelism, separated by commas. The spec cannot tell
@@ -42,6 +44,9 @@ public record RolloutLabels(
 
   private static final String STARTED = "started";
   private static final Pattern PORT = Pattern.compile("\\d{1,5}/(?:tcp|udp)");
+
+  /// The characters of a request target, so that the label cannot add a header.
+  private static final Pattern PATH = Pattern.compile("/[\\w.~%!$&'()*+,;=:@/?-]{0,255}");
 
   public RolloutLabels {
     exposed = List.copyOf(exposed);
@@ -68,15 +73,30 @@ public record RolloutLabels(
     return !"false".equals(labels.get(CHECK_URL));
   }
 
+  /// The path that [#CHECK_URL] names, if it names one.
+  public static Optional<String> checkedPath(Map<String, String> labels) {
+    return Optional.ofNullable(labels.get(CHECK_URL)).filter(PATH.asMatchPredicate());
+  }
+
   /// What is wrong with the labels; empty if nothing is.
   public static Optional<String> fault(Map<String, String> labels) {
     if (!List.of("listening", STARTED).contains(labels.getOrDefault(READY, STARTED))) {
       return Optional.of("label %s must be listening or started".formatted(READY));
     }
-    for (var name : List.of(COMPARE, CHECK_URL)) {
-      if (!List.of("true", "false").contains(labels.getOrDefault(name, "true"))) {
-        return Optional.of("label %s must be true or false".formatted(name));
-      }
+    if (!isBoolean(labels, COMPARE)) {
+      return Optional.of("label %s must be true or false".formatted(COMPARE));
+    }
+    if (!isBoolean(labels, CHECK_URL) && checkedPath(labels).isEmpty()) {
+      return Optional.of(
+          "label %s must be true, false or a path such as /healthz, URL-encoded and of at most 256 characters"
+              .formatted(CHECK_URL));
+    }
+    if (checkedPath(labels).isPresent()
+        && RouteLabels.read(new TreeMap<>(labels), new TreeMap<>()).routes().stream()
+            .anyMatch(RouteSpec::isTaskHttp2)) {
+      return Optional.of(
+          "label %s cannot name a path for a route with to=h2c, whose check only opens a connection; use a health check"
+              .formatted(CHECK_URL));
     }
     if (!ports(labels).allMatch(PORT.asMatchPredicate())) {
       return Optional.of("label %s must list ports like 8000/tcp,53/udp".formatted(EXPOSE));
@@ -85,6 +105,10 @@ public record RolloutLabels(
         .filter(label -> !labels.getOrDefault(label, AUTO).equals(AUTO))
         .findFirst()
         .map("label %s must be auto; set the order under deploy.update_config"::formatted);
+  }
+
+  private static boolean isBoolean(Map<String, String> labels, String name) {
+    return List.of("true", "false").contains(labels.getOrDefault(name, "true"));
   }
 
   private static Stream<String> ports(Map<String, String> labels) {

@@ -444,6 +444,10 @@ public record Service(
         .and(PortConfig.feature(spec.endpointSpec().ports()))
         .and(freedPorts().isEmpty() ? Feature.NONE : Feature.FREED_PORTS)
         .and(RouteLabels.feature(spec.labels()))
+        .and(
+            RolloutLabels.checkedPath(spec.labels()).isEmpty()
+                ? Feature.NONE
+                : Feature.URL_STATUSES)
         .and(spec.taskTemplate().feature());
   }
 

@@ -60,6 +60,8 @@ public record UrlCheck(
   ///   release had broken it
   /// @param failure of the leader's requests to the tasks that serve, until one gets a good
   ///   response; for people
+  /// @param response the URL's own under the last release that succeeded, if that is known. Earlier
+  ///   versions drop it without harm, so it does not raise the log's level
   @Json
   @RecordBuilder
   public record UrlBaseline(
@@ -70,12 +72,36 @@ public record UrlCheck(
       @Json.Property("FailsVisitors") boolean failsVisitors,
       @Json.Property("Worked") boolean hasWorked,
       @Json.Property("WasDown") boolean wasDown,
-      @Json.Property("Failure") Optional<String> failure)
+      @Json.Property("Failure") Optional<String> failure,
+      @Json.Property("Response") Optional<UrlResponse> response)
       implements UrlBaselineBuilder.With {
     @Json.Creator
     public UrlBaseline {
       url = Fields.text(url);
       failure = Fields.option(failure);
+      response = Fields.option(response);
+    }
+
+    /// Without a response.
+    public UrlBaseline(
+        String url,
+        long requests,
+        long failed,
+        boolean failsProbes,
+        boolean failsVisitors,
+        boolean hasWorked,
+        boolean wasDown,
+        Optional<String> failure) {
+      this(
+          url,
+          requests,
+          failed,
+          failsProbes,
+          failsVisitors,
+          hasWorked,
+          wasDown,
+          failure,
+          Optional.empty());
     }
 
     /// For a URL that was not seen to be down.
@@ -100,6 +126,15 @@ public record UrlCheck(
     /// Whether the leader has seen the URL down, before the release or since.
     public boolean hasOutage() {
       return wasDown || failure.isPresent();
+    }
+  }
+
+  /// The status with which a task has responded to the leader's request for `path`.
+  @Json
+  public record UrlResponse(
+      @Json.Property("Path") String path, @Json.Property("Status") int status) {
+    public UrlResponse {
+      path = Fields.text(path);
     }
   }
 

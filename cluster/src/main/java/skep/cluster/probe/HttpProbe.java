@@ -3,12 +3,14 @@ package skep.cluster.probe;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -26,6 +28,10 @@ import skep.core.urls.ProbeRequest.ProbeProtocol;
 public final class HttpProbe {
   private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.\\d (\\d{3})");
   private static final int STATUS_LINE_BYTES = "HTTP/1.1 200".length();
+  private static final Pattern LOCATION = Pattern.compile("(?i)\nLocation:(.*)");
+  private static final Pattern COOKIE = Pattern.compile("(?i)\nSet-Cookie:");
+  private static final List<Integer> REDIRECTS = List.of(301, 302, 303, 307, 308);
+  private static final int HEAD_BYTES_MAX = 64 * 1024;
   private static final int BAD_REQUEST = 400;
   private static final int OK = 200;
 
@@ -82,7 +88,7 @@ public final class HttpProbe {
       var channel = isTls ? withTls(socket, request.host()) : socket;
       channel.getOutputStream().write(text(request).getBytes(UTF_8));
       channel.getOutputStream().flush();
-      return read(channel.getInputStream(), request.protocol(), isTls);
+      return read(new BufferedInputStream(channel.getInputStream()), request, isTls);
     } catch (IOException _) {
       return isLate.get() ? new ProbeReply.Silent() : new ProbeReply.Closed();
     }
@@ -97,13 +103,13 @@ public final class HttpProbe {
         + "User-Agent: skep-up\r\nAccept: */*\r\nConnection: close\r\n\r\n";
   }
 
-  private static ProbeReply read(InputStream in, ProbeProtocol protocol, boolean isTls)
+  private static ProbeReply read(InputStream in, ProbeRequest request, boolean isTls)
       throws IOException {
     int first = in.read();
     if (first < 0) {
       return new ProbeReply.Closed();
     }
-    if (protocol == ProbeProtocol.HTTP2) {
+    if (request.protocol() == ProbeProtocol.HTTP2) {
       var rest = in.readNBytes(FRAME_HEAD_BYTES - 1);
       return rest.length > 2 && rest[2] == SETTINGS
           ? new ProbeReply.Status(OK, false)
@@ -114,9 +120,32 @@ public final class HttpProbe {
     }
     var line =
         STATUS_LINE.matcher("H" + new String(in.readNBytes(STATUS_LINE_BYTES - 1), ISO_8859_1));
-    return line.matches()
-        ? new ProbeReply.Status(Integer.parseInt(line.group(1)), isTls)
-        : new ProbeReply.NotHttp();
+    if (!line.matches()) {
+      return new ProbeReply.NotHttp();
+    }
+    var status = new ProbeReply.Status(Integer.parseInt(line.group(1)), isTls);
+    return REDIRECTS.contains(status.code()) && isLoop(in, request, isTls)
+        ? status.rejected()
+        : status;
+  }
+
+  /// Whether the headers of a redirect lead to the same URL. With a new cookie, the next request
+  /// may get another response.
+  private static boolean isLoop(InputStream in, ProbeRequest request, boolean isTls)
+      throws IOException {
+    var head = new StringBuilder();
+    while (head.indexOf("\n\n", head.length() - 2) < 0) {
+      int next = in.read();
+      if (next < 0 || head.length() == HEAD_BYTES_MAX) {
+        return false;
+      } else if (next != '\r') {
+        head.append((char) next);
+      }
+    }
+    var location = LOCATION.matcher(head);
+    return location.find()
+        && request.isRepeatedBy(location.group(1).strip(), isTls)
+        && !COOKIE.matcher(head).find();
   }
 
   private static Socket withTls(Socket socket, String host) throws IOException {
@@ -129,7 +158,7 @@ public final class HttpProbe {
     }
   }
 
-  /// The connection leads to a known task, and only a status is read from it.
+  /// The connection leads to a known task, and only the head of a response is read from it.
   private static final class AnyCertificate implements X509TrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) {}

@@ -47,7 +47,10 @@ final class HttpProbeTest {
             }
           });
       return HttpProbe.ask(
-          dialer(server), new ProbeRequest("shop.test:81", "/app", "https", protocol), TIMEOUT);
+          dialer(server),
+          new ProbeRequest(
+              "shop.test:81", "", "/app", "https", protocol, ProbeRequest.PathKind.URL),
+          TIMEOUT);
     }
   }
 
@@ -64,10 +67,35 @@ final class HttpProbeTest {
       delimiter = '|',
       textBlock =
           """
-          HTTP/1.1 200 OK          | PLAIN          | Status[code=200, isTls=false]
-          HTTP/1.0 503 Unavailable | PROBABLY_PLAIN | Status[code=503, isTls=false]
-          HTTP/1.1 400 Bad Request | PROBABLY_PLAIN | Status[code=400, isTls=false]
-          HTTP/1.1 302 Found       | PROBABLY_TLS   | Status[code=302, isTls=false]
+          301 | Location: https://shop.test:81/app                    | false
+          308 | Server: a;location:/app                               | false
+          302 | Location: https://shop.test:81/app;Set-Cookie: seen=1 | true
+          302 | set-cookie: seen=1;Location: /app                     | true
+          301 | Location: http://shop.test:81/app                     | true
+          301 | Content-Location: /app                                | true
+          302 | Server: a;;Location: /app                             | true
+          201 | Location: /app                                        | true
+          """)
+  void a_redirect_to_the_same_url_without_a_cookie_is_not_good(
+      int status, String headers, boolean isGood) throws IOException {
+    var response = "HTTP/1.1 %d Moved;%s;;".formatted(status, headers).replace(";", "\r\n");
+
+    var reply = ask(plain(), response, ProbeProtocol.PLAIN);
+
+    assertThat(reply.isGood()).isEqualTo(isGood);
+    assertThat(reply.text().equals("it redirects to itself")).isEqualTo(!isGood);
+    assertThat(reply.hint(80).contains("X-Forwarded-Proto")).isEqualTo(!isGood);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          HTTP/1.1 200 OK          | PLAIN          | Status[code=200, isTls=false, isGood=true, subject=it]
+          HTTP/1.0 503 Unavailable | PROBABLY_PLAIN | Status[code=503, isTls=false, isGood=false, subject=it]
+          HTTP/1.1 400 Bad Request | PROBABLY_PLAIN | Status[code=400, isTls=false, isGood=true, subject=it]
+          HTTP/1.1 302 Found       | PROBABLY_TLS   | Status[code=302, isTls=false, isGood=true, subject=it]
           HTTP/1.1 400 Bad Request | PROBABLY_TLS   | Closed[]
           220 mail.test ESMTP      | PROBABLY_PLAIN | NotHttp[]
           HELLO from a queue       | PROBABLY_PLAIN | NotHttp[]
@@ -91,7 +119,8 @@ final class HttpProbeTest {
 
   @Test
   void silence_ends_and_a_refusal_is_not_a_reply() throws IOException {
-    var request = new ProbeRequest("a", "/", "", ProbeProtocol.PROBABLY_PLAIN);
+    var request =
+        new ProbeRequest("a", "", "/", "", ProbeProtocol.PROBABLY_PLAIN, ProbeRequest.PathKind.URL);
     try (var server = plain()) {
       assertThat(HttpProbe.ask(dialer(server), request, Duration.ofMillis(50)))
           .isEqualTo(new ProbeReply.Silent());

@@ -13,6 +13,7 @@ import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.Dirty;
 import skep.core.orchestrator.Plan;
 import skep.core.orchestrator.Plan.PlanBuilder;
+import skep.core.orchestrator.ReleaseCrashes;
 import skep.core.revisions.RevisionTrust;
 import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
@@ -72,7 +73,8 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
   }
 
   private Deployment judged(Deployment deployment, PlanBuilder plan) {
-    var services = deployment.services().stream().map(each -> judged(each, plan)).toList();
+    var services =
+        deployment.services().stream().map(each -> judged(deployment, each, plan)).toList();
     var next = deployment.withServices(services);
     if (next.revision() == 0) {
       next = next.withRevision(Deployments.revision(after, next.stack()));
@@ -128,19 +130,29 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
     return deployment.withVerdict(verdict).withEndedAt(Optional.of(now)).withReason(reason);
   }
 
-  private ServiceRollout judged(ServiceRollout rollout, PlanBuilder plan) {
+  private ServiceRollout judged(Deployment deployment, ServiceRollout rollout, PlanBuilder plan) {
     var service = after.service(rollout.id());
     // A trial that fails is copied before the rollout follows the rollback, and that of a restart
     // afterwards.
     var copied = Trials.withResults(rollout, before, after);
     var moved = Rollouts.followed(copied, before.service(rollout.id()), service);
     var followed = Trials.withResults(moved, before, after);
-    if (followed.phase().isOver() || !dirty.services().contains(rollout.id())) {
+    var crashes = ReleaseCrashes.of(after, deployment, followed);
+    if (!dirty.services().contains(rollout.id())) {
+      return followed;
+    } else if (followed.phase() == RolloutPhase.SUCCEEDED
+        && crashes.filter(ReleaseCrashes::isCrashing).isPresent()) {
+      // The release has no verdict yet, so a crash after the service's observation still counts.
+      followed = followed.withPhase(RolloutPhase.STARTING);
+    } else if (followed.phase().isOver()) {
       return followed;
     }
     var tasks = after.tasksOfService(rollout.id()).values();
     var judge = new RolloutJudge(service.orElseThrow(), tasks, after::node, now);
     var next = judge.judge(followed, RolloutGoal.VERSION);
+    if (crashes.isPresent() && !next.phase().isFailure()) {
+      next = judgedByCrashes(next, followed, crashes.get(), plan);
+    }
     if (next.phase().isFailure()) {
       next = next.withReason(masked(next.reason(), service.get()));
     }
@@ -155,6 +167,23 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
     }
     judge.wakeAt(next).ifPresent(time -> plan.wakeAt(rollout.id(), time));
     return next;
+  }
+
+  /// @param next what the tasks that run make of `known`
+  private ServiceRollout judgedByCrashes(
+      ServiceRollout next, ServiceRollout known, ReleaseCrashes crashes, PlanBuilder plan) {
+    var failure = crashes.failure();
+    if (failure.isPresent()) {
+      var first = next.phase() == RolloutPhase.ROLLING_BACK ? next.reason() + "; then " : "";
+      return RolloutJudge.failed(
+          next, first + failure.get(), "see `skep service logs %s`".formatted(next.name()));
+    }
+    var until = crashes.observedUntil();
+    if (next.phase() != RolloutPhase.SUCCEEDED || !until.isAfter(now)) {
+      return next;
+    }
+    plan.wakeAt(next.id(), until);
+    return next.withPhase(RolloutPhase.VERIFYING).withStableSince(known.stableSince());
   }
 
   /// An Engine's error may quote a command or a variable, and viewers may read the verdict. The

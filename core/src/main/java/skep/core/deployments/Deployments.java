@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import skep.base.Hashes;
 import skep.core.canary.Trials;
+import skep.core.orchestrator.ReleaseCrashes;
 import skep.core.revisions.RevisionKeeper;
 import skep.core.revisions.RevisionTrust;
 import skep.core.revisions.Revisions;
@@ -23,6 +24,7 @@ import skep.model.ComposeOrder.Dependency;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentCause;
 import skep.model.Deployment.DeploymentVerdict;
+import skep.model.Deployment.PriorState;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
 import skep.model.Feature;
@@ -144,7 +146,8 @@ public final class Deployments {
                 service ->
                     Rollouts.begun(service, new Version(before.revision()))
                         .withIsOptional(
-                            service.rollout().isOneShotOfRollback() || isOptional(service, given)))
+                            service.rollout().isOneShotOfRollback() || isOptional(service, given))
+                        .withPrior(priorState(before, service, request, now)))
             .toList();
     if (changed.isEmpty() && awaited.isEmpty()) {
       return Optional.empty();
@@ -171,6 +174,18 @@ public final class Deployments {
             urlCheck(state, request.stack(), covered, request.visitors()));
     draft.put(deployment);
     return Optional.of(deployment.id());
+  }
+
+  /// Empty for Docker's commands, which keep Docker's waits and exit codes.
+  private static Optional<PriorState> priorState(
+      ClusterState before, Service service, DeploymentRequest request, Instant now) {
+    boolean isOwnCommand =
+        request.visitors().takesBack() || request.cause() == DeploymentCause.ROLLBACK;
+    return isOwnCommand
+            && service.rules().triesNewVersions()
+            && before.managersWithout(Feature.CRASHES).isEmpty()
+        ? Optional.of(ReleaseCrashes.priorState(before.tasksOfService(service.id()).values(), now))
+        : Optional.empty();
   }
 
   private static boolean isJudgedAgain(ClusterState state, Service service, Instant now) {

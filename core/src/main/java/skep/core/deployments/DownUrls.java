@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
+import skep.core.urls.ProbeReply;
 import skep.core.urls.UrlTargets;
 import skep.core.urls.UrlTargets.UrlTarget;
 import skep.core.urls.UrlWatch;
@@ -19,7 +20,12 @@ public final class DownUrls {
   private DownUrls() {}
 
   /// @param target empty if the stack no longer has the URL, or it is not checked
-  public record DownUrl(String deploymentId, String url, Optional<UrlTarget> target) {}
+  public record DownUrl(String deploymentId, UrlBaseline baseline, Optional<UrlTarget> target) {
+    /// Whether the reply to the target's request shows that the URL works again.
+    public boolean worksWith(ProbeReply reply) {
+      return target.orElseThrow().request().judged(reply, Optional.of(baseline)).isGood();
+    }
+  }
 
   /// What the leader's last requests got, if they have failed.
   public static Optional<String> failure(ClusterState state, String stack, String url) {
@@ -38,7 +44,7 @@ public final class DownUrls {
           var names = Revisions.servicesOf(state, stack).stream().map(Service::name).toList();
           var target =
               UrlTargets.of(state, names).stream().filter(it -> it.name().equals(known.url()));
-          down.add(new DownUrl(deployment.id(), known.url(), target.findFirst()));
+          down.add(new DownUrl(deployment.id(), known, target.findFirst()));
         }
       }
     }
@@ -53,7 +59,9 @@ public final class DownUrls {
             deployment -> {
               var next =
                   baselines(deployment).stream()
-                      .map(it -> it.url().equals(down.url()) ? UrlWatch.recovered(it) : it)
+                      .map(
+                          it ->
+                              it.url().equals(down.baseline().url()) ? UrlWatch.recovered(it) : it)
                       .toList();
               return deployment.withUrlCheck(
                   deployment.urlCheck().map(it -> it.withBaselines(next)));

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.core.canary.Canaries;
 import skep.core.canary.Trials;
+import skep.core.orchestrator.ReleaseCrashes;
 import skep.core.store.ClusterState;
 import skep.core.urls.ReleaseEvidence.ReleaseKind;
 import skep.core.urls.UsualErrors;
@@ -24,6 +25,7 @@ import skep.model.Trial;
 import skep.model.UrlCheck;
 import skep.model.UrlCheck.UrlBaseline;
 import skep.model.UrlCheck.UrlOutcome;
+import skep.model.UrlCheck.UrlResponse;
 
 /// Versions that are judged together: those of a deployment whose check is open, or else the open
 /// canaries and comparisons of a stack, which can outlast their deployment.
@@ -89,6 +91,14 @@ public record OpenRelease(String stack, Optional<Deployment> deployment, List<Se
     return deployment.flatMap(Deployment::urlCheck);
   }
 
+  Optional<ReleaseCrashes> crashes(ClusterState state, Service service) {
+    return deployment.stream()
+        .flatMap(it -> it.services().stream())
+        .filter(rollout -> rollout.id().equals(service.id()))
+        .findFirst()
+        .flatMap(rollout -> ReleaseCrashes.of(state, deployment.orElseThrow(), rollout));
+  }
+
   ReleaseKind kind() {
     if (deployment.filter(it -> it.cause() == DeploymentCause.ROLLBACK).isPresent()) {
       return ReleaseKind.ROLLBACK;
@@ -132,7 +142,20 @@ public record OpenRelease(String stack, Optional<Deployment> deployment, List<Se
                                 || it.endedAt().orElse(now).plus(AFTERMATH).isAfter(now)))
         .findFirst()
         .map(stored -> kind() == ReleaseKind.ROLLBACK ? stored : withoutEndedOutage(stored, usual))
-        .orElse(measured.withFailure(known).withWasDown(known.isPresent()));
+        .orElse(measured.withFailure(known).withWasDown(known.isPresent()))
+        .withResponse(lastGoodResponse(state, url));
+  }
+
+  /// The URL's response under the last release that succeeded. Each later release carries it on,
+  /// because a stack keeps only some deployments.
+  private Optional<UrlResponse> lastGoodResponse(ClusterState state, String url) {
+    for (var earlier : Deployments.of(state, stack).reversed()) {
+      var response = DownUrls.baseline(earlier, url).flatMap(UrlBaseline::response);
+      if (response.isPresent() || earlier.verdict() == DeploymentVerdict.SUCCEEDED) {
+        return response;
+      }
+    }
+    return Optional.empty();
   }
 
   /// A stored baseline may be from an outage. A rollback keeps it, because the release that it

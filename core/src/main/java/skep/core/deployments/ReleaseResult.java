@@ -142,10 +142,18 @@ record ReleaseResult(
 
   private UrlCheck withBaselines(UrlCheck check, List<UrlBaseline> baselines) {
     boolean storesOutages = state.managersWithout(Feature.DOWN_URLS).isEmpty();
+    boolean storesResponses = state.managersWithout(Feature.URL_STATUSES).isEmpty();
     var kept =
         baselines.stream()
             .map(it -> storesOutages ? it : it.withWasDown(false).withFailure(Optional.empty()))
-            .filter(it -> it.requests() > 0 || it.isFailing() || it.hasWorked() || it.hasOutage())
+            .map(it -> storesResponses ? it : it.withResponse(Optional.empty()))
+            .filter(
+                it ->
+                    it.requests() > 0
+                        || it.isFailing()
+                        || it.hasWorked()
+                        || it.hasOutage()
+                        || it.response().isPresent())
             .toList();
     return baselines.isEmpty() || !Trials.canStoreEvidence(state)
         ? check

@@ -16,9 +16,11 @@ import java.util.stream.Stream;
 import skep.core.canary.Canaries;
 import skep.core.canary.SideCounts;
 import skep.core.canary.Trials;
+import skep.core.orchestrator.ReleaseCrashes;
 import skep.core.revisions.Revisions;
 import skep.core.routing.IngressRouter;
 import skep.core.store.ClusterState;
+import skep.core.urls.ReleaseDecision;
 import skep.core.urls.ReleaseEvidence;
 import skep.core.urls.ReleaseEvidence.ReleaseKind;
 import skep.core.urls.ReleaseEvidence.ServiceEvidence;
@@ -51,6 +53,7 @@ import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.UrlCheck;
+import skep.model.UrlCheck.UrlBaseline;
 
 /// Gathers the evidence of one [OpenRelease] for [ReleaseJudge]. Only baselines and decisions are
 /// stored, so a new leader begins again.
@@ -118,7 +121,11 @@ public final class ReleaseWatch {
                       ? oldTasks
                       : ready)
                   .add(task.id()));
-      if (readyTasks.addAll(ready) && !isRolledOut) {
+      // While a service crashes, its crashes decide, and its URL gets new time after each.
+      var crashes = release.crashes(state, service);
+      hasGap |= crashes.filter(ReleaseCrashes::isCrashing).isPresent();
+      if (readyTasks.addAll(ready)
+          && (!isRolledOut || crashes.filter(it -> it.observedUntil().isAfter(now)).isPresent())) {
         readyAt.putIfAbsent(version(service), now);
         startedAt = now;
       }
@@ -186,11 +193,16 @@ public final class ReleaseWatch {
             Collections.max(lastStart.toList()),
             isRolledOut,
             now);
-    var baselines =
-        targets.values().stream()
-            .map(it -> requireNonNull(pacers.get(it.name())).watch().measured(it, around.stage()))
-            .toList();
-    var result = new ReleaseResult(state, release, evidence, ReleaseJudge.decide(evidence));
+    var decision = ReleaseJudge.decide(evidence);
+    var baselines = new ArrayList<UrlBaseline>();
+    for (var target : targets.values()) {
+      var watch = requireNonNull(pacers.get(target.name())).watch();
+      baselines.add(
+          decision instanceof ReleaseDecision.Succeeded
+              ? watch.succeeded(target)
+              : watch.measured(target, around.stage()));
+    }
+    var result = new ReleaseResult(state, release, evidence, decision);
     return new Step(probes, result.changes(counted, admitted, baselines));
   }
 
@@ -226,7 +238,10 @@ public final class ReleaseWatch {
             ? canary.get().endsAt()
             : Optional.ofNullable(readyAt.get(version(service)))
                 .map(at -> at.plus(monitor).minus(LEAD));
-    if (observedAt.isEmpty() && (isRolledOut || awaitsOldTasks(state, release, service, now))) {
+    if (observedAt.isEmpty()
+        && (isRolledOut
+            || awaitsOldTasks(state, release, service, now)
+            || finishesWork(state, release, service, now))) {
       observedAt = Optional.of(Instant.EPOCH);
     }
     var report = Optional.ofNullable(sides.get(version(service))).map(SideCounts::report);
@@ -262,6 +277,23 @@ public final class ReleaseWatch {
             .reduce(Boolean::logicalAnd)
             .orElse(false)
         && Trials.oldTasks(state, service).size() > 0;
+  }
+
+  /// Whether the service's old task takes long to stop, as a worker does that finishes a job, and
+  /// no service whose old tasks would wait for that depends on it.
+  private static boolean finishesWork(
+      ClusterState state, OpenRelease release, Service service, Instant now) {
+    var needed = new TreeSet<String>();
+    release.services().stream()
+        .filter(it -> Trials.of(state, it).comparison().isPresent())
+        .forEach(it -> addDependencies(state, it, needed));
+    return !needed.contains(service.name())
+        && state.tasksOfService(service.id()).values().stream()
+            .filter(
+                task ->
+                    task.desiredState() == TaskState.SHUTDOWN && task.state() == TaskState.RUNNING)
+            .anyMatch(task -> task.updatedAt().plus(PREPARED_MAX).isBefore(now))
+        && Trials.of(state, service).comparison().isEmpty();
   }
 
   private static void addDependencies(ClusterState state, Service service, Set<String> names) {
@@ -323,7 +355,8 @@ public final class ReleaseWatch {
             .flatMap(List::stream)
             .toList();
     var baseline = release.baseline(state, target.name(), ofUrl(atStart, target), now);
-    return new UrlPacer(new UrlWatch(baseline, admitted), taskPacer);
+    boolean isRollback = release.kind() == ReleaseKind.ROLLBACK;
+    return new UrlPacer(new UrlWatch(baseline, admitted, isRollback), taskPacer);
   }
 
   private static RouteOutcomes ofUrl(Map<Match, RouteOutcomes> counters, UrlTarget target) {

@@ -108,13 +108,17 @@ public final class RolloutJudge {
     return ComposeOrder.of(service.spec()).isOneShot() && service.schedule().isEmpty();
   }
 
-  /// How long all tasks of the service have to run.
-  public static Duration monitor(Service service) {
+  /// How long all tasks of the service have to run. skep's own commands observe a new service as
+  /// long as an updated one.
+  public static Duration monitor(Service service, ServiceRollout rollout) {
     return service
         .spec()
         .updateConfig()
         .map(UpdateConfig::monitorOrDefault)
-        .orElse(DEFAULT_MONITOR);
+        .orElse(
+            rollout.prior().isPresent() && rollout.wantsTasks()
+                ? UpdateConfig.DEFAULT_MONITOR
+                : DEFAULT_MONITOR);
   }
 
   /// The next state of a rollout. One that is over stays as it is.
@@ -163,7 +167,7 @@ public final class RolloutJudge {
             .stableSince()
             .map(
                 since -> {
-                  var lasted = since.plus(monitor(service));
+                  var lasted = since.plus(monitor(service, rollout));
                   return lasted.isAfter(now) ? lasted : handedOver(since);
                 })
             .filter(now::isBefore);
@@ -358,7 +362,7 @@ public final class RolloutJudge {
         service.rules().handsOver()
             && state.isUpdating()
             && (isCompared || now.isBefore(handedOver(since)));
-    return now.isBefore(since.plus(monitor(service))) || isHandingOver
+    return now.isBefore(since.plus(monitor(service, rollout))) || isHandingOver
         ? at(rollout, RolloutPhase.VERIFYING).withStableSince(Optional.of(since))
         : at(rollout, RolloutPhase.SUCCEEDED);
   }
@@ -437,7 +441,7 @@ public final class RolloutJudge {
     return rollout.withPhase(phase).withStableSince(Optional.empty()).withReason("");
   }
 
-  private static ServiceRollout failed(ServiceRollout rollout, String reason, String hint) {
+  static ServiceRollout failed(ServiceRollout rollout, String reason, String hint) {
     return ended(rollout, RolloutPhase.FAILED, reason, hint);
   }
 

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import skep.core.images.RegistryLogins;
 import skep.core.orchestrator.AwaitedPorts;
 import skep.core.orchestrator.ContainerLabels;
@@ -14,6 +15,7 @@ import skep.core.orchestrator.EarlyChecks;
 import skep.core.orchestrator.Handover;
 import skep.core.orchestrator.HealthOrder;
 import skep.core.orchestrator.OrdersCodec;
+import skep.core.orchestrator.ReleaseCrashes;
 import skep.core.orchestrator.RestartOrder;
 import skep.core.orchestrator.StopOrder;
 import skep.core.orchestrator.TaskOrders;
@@ -36,6 +38,9 @@ public final class NodeTasks {
 
   /// The handovers that need a probe, by service id; filled on demand.
   private final SortedMap<String, List<Handover>> probed = new TreeMap<>();
+
+  /// By stack, and then by the id of a task to probe: the id of the crash that is the reason.
+  private final SortedMap<String, SortedMap<String, String>> afterCrashes = new TreeMap<>();
 
   public NodeTasks(ClusterState state) {
     this.state = state;
@@ -72,10 +77,11 @@ public final class NodeTasks {
   }
 
   private Optional<String> probeFor(Service service, Task task) {
-    if (task.state() != TaskState.RUNNING
-        || (task.specVersion().equals(service.specVersion())
-            && !Handover.mayMove(state, service, task))) {
+    if (task.state() != TaskState.RUNNING) {
       return Optional.empty();
+    } else if (task.specVersion().equals(service.specVersion())
+        && !Handover.mayMove(state, service, task)) {
+      return Optional.ofNullable(afterCrashes(service.stack()).get(task.id()));
     }
     return probed(service).stream()
         .filter(handover -> handover.old().id().equals(task.id()))
@@ -98,8 +104,17 @@ public final class NodeTasks {
     }
     return ids.stream()
         .flatMap(id -> state.service(id).stream())
-        .flatMap(service -> probed(service).stream().map(Handover::old))
+        .flatMap(
+            service ->
+                Stream.concat(
+                    probed(service).stream().map(Handover::old),
+                    afterCrashes(service.stack()).keySet().stream()
+                        .flatMap(id -> state.task(id).stream())))
         .toList();
+  }
+
+  private SortedMap<String, String> afterCrashes(String stack) {
+    return afterCrashes.computeIfAbsent(stack, _ -> ReleaseCrashes.toProbe(state, stack));
   }
 
   private List<Handover> probed(Service service) {

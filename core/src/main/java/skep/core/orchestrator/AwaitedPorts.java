@@ -21,6 +21,8 @@ public record AwaitedPorts(List<String> ports) {
 
   private static final String ANY = "any";
 
+  static final AwaitedPorts ANY_PORT = new AwaitedPorts(List.of(ANY));
+
   /// Linux gives ports from here on to sockets that ask for none.
   private static final int FIRST_EPHEMERAL = 32_768;
 

@@ -21,7 +21,7 @@ import skep.model.TaskCause.CauseKind;
 /// start; a task that never started has none.
 final class Restarts {
   static final Duration MAX_DELAY = Duration.ofMinutes(5);
-  private static final Duration LONG_UPTIME = Duration.ofMinutes(1);
+  static final Duration LONG_UPTIME = Duration.ofMinutes(1);
   private static final int LONG_UPTIME_DELAYS = 10;
 
   /// Number of nodes that one slot can try within a minute, at the default delay.

@@ -16,7 +16,8 @@ import skep.model.Task;
 /// @param containerName the name that the container should have, see [ContainerNames]
 /// @param files for the [ContainerLabels] of a stack in place
 /// @param maskedTargets the [#maskedPorts], as `25/tcp`
-/// @param probeFor id of the successor for which the running task is to be probed
+/// @param probeFor id of the successor, or of the crashed task, for which the running task is to be
+///   probed
 /// @param awaitedPorts what makes the starting task ready
 /// @param earlyCheckPorts present if the starting task gets [EarlyChecks], once it listens there
 /// @param restart present if the node may restart the task's container while it has no leader

@@ -14,6 +14,7 @@ import skep.model.CanaryProgress.CanaryOutcome;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
+import skep.model.Deployment.PriorState;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec.UpdateConfig;
@@ -64,6 +65,11 @@ final class UpdateProgress {
     if (ofCluster.isPresent() || state.isHeld()) {
       return ofCluster.orElse(service);
     }
+    var crashed = crashesToTakeBack(service);
+    if (crashed.isPresent() && !state.isUpdating()) {
+      return failed(
+          service, service.updateStatus().orElseThrow(), ": " + crashed.get(), slots, true);
+    }
     long outdated = slots.stream().filter(slot -> isOutdated(service, slot)).count();
     var canary = rollout.canary();
     if (!state.isUpdating()) {
@@ -104,11 +110,33 @@ final class UpdateProgress {
     if (!failed.isEmpty()
         && !ComposeOrder.of(service.spec()).isOneShot()
         && (canary.isPresent() || isTooMany(failed.size(), active, service.updateRules()))) {
-      return failed(service, active, failed.getFirst(), slots, asksForRollback(service));
+      boolean rollsBack = asksForRollback(service) && !wasNoBetter(service);
+      return failed(service, active, failed.getFirst(), slots, rollsBack);
     }
     boolean isDone = outdated == 0 && canary.isEmpty() && areSettled(service, active, slots);
     return service.withUpdateStatus(
         Optional.of(isDone ? active.completed(inputs.now()) : withOrder(service, active, slots)));
+  }
+
+  /// Why the open release takes the service back after its update has completed.
+  private Optional<String> crashesToTakeBack(Service service) {
+    if (!asksForRollback(service)
+        || service.updateStatus().isEmpty()
+        || service.rollout().isRollback()) {
+      return Optional.empty();
+    }
+    return ReleaseCrashes.of(inputs.state(), service)
+        .filter(it -> it.release().isRunning() && it.canTakeBack())
+        .flatMap(it -> it.failure().stream())
+        .findFirst();
+  }
+
+  /// Whether a rollback would start a version that was crashing before the release.
+  private boolean wasNoBetter(Service service) {
+    return !hasRunningOldTask(service)
+        && ReleaseCrashes.of(inputs.state(), service)
+            .limit(1)
+            .anyMatch(it -> it.rollout().prior().equals(Optional.of(PriorState.CRASHING)));
   }
 
   /// The service with its update ended, if its [ClusterRelease] has failed on any member.
@@ -297,6 +325,7 @@ final class UpdateProgress {
       boolean isBad =
           (hasFailed(task)
                   && !isRetried(task)
+                  && !isAwaitingOthers(state, service, slot, task)
                   && !Relocation.isTurnedAway(state, service, slot, task))
               || (task.state() == TaskState.COMPLETE && ServiceCluster.isMember(service))
               || (task.unhealthy().isPresent()
@@ -315,6 +344,14 @@ final class UpdateProgress {
   private static boolean isRetried(Task task) {
     return Restarts.isInterrupted(task)
         && task.spec().restartPolicy().condition() == RestartCondition.ANY;
+  }
+
+  /// Whether the task has crashed while its release was starting another service, and is tried
+  /// again.
+  private static boolean isAwaitingOthers(
+      ClusterState state, Service service, Slot slot, Task task) {
+    return ReleaseCrashes.of(state, service).anyMatch(it -> it.excuses(task))
+        && Restarts.allows(service, task, slot.tasks(), task.updatedAt());
   }
 
   static boolean hasFailed(Task task) {

@@ -17,7 +17,7 @@ public final class HoldTime {
   private HoldTime() {}
 
   /// An invalid value, which only an earlier version of skep accepts, counts as the default.
-  static Duration of(Map<String, String> serviceLabels) {
+  public static Duration of(Map<String, String> serviceLabels) {
     return Optional.ofNullable(serviceLabels.get(LABEL)).flatMap(HoldTime::parse).orElse(DEFAULT);
   }
 

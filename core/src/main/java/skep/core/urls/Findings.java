@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.core.urls.ProbeRequest.PathKind;
 import skep.core.urls.ReleaseDecision.WaitCause;
 import skep.core.urls.ReleaseDecision.WaitUntil;
 import skep.core.urls.ReleaseDecision.Worse;
@@ -49,21 +50,29 @@ final class Findings {
 
   /// The new version has given no good response at the URL.
   void neverResponded(UrlEvidence url, String reason, boolean takesBack) {
-    var target = url.target();
-    var listen =
-        url.lastBad().filter(ProbeReply.NoConnection.class::isInstance).isPresent()
-            ? "it must listen on port %d of all addresses (0.0.0.0); ".formatted(target.port())
-            : "";
-    var hint =
-        listen + "--timeout waits longer; " + switchHint(RolloutLabels.CHECK_URL, target.service());
-    add(new Worse(target.service(), reason, hint, Optional.of(url.failingProbes()), takesBack));
+    var hint = probeHint(url, "--timeout waits longer; ");
+    add(
+        new Worse(
+            url.target().service(), reason, hint, Optional.of(url.failingProbes()), takesBack));
   }
 
   /// The URL has failed the leader's requests.
   void failsProbes(UrlEvidence url, String reason) {
-    var service = url.target().service();
-    var hint = switchHint(RolloutLabels.CHECK_URL, service);
-    add(new Worse(service, reason, hint, Optional.of(url.failingProbes()), true));
+    var hint = probeHint(url, "");
+    add(new Worse(url.target().service(), reason, hint, Optional.of(url.failingProbes()), true));
+  }
+
+  /// @param ifStarting the advice for a failure that may be part of a start
+  private static String probeHint(UrlEvidence url, String ifStarting) {
+    var target = url.target();
+    var request = target.request();
+    return url.lastBad().map(reply -> reply.hint(target.port())).orElse("")
+        + (url.lastBad().filter(ProbeReply::isLasting).isPresent() ? "" : ifStarting)
+        + (request.kind() == PathKind.LABELLED
+            ? "the label %s on %s demands a status below 400 for %s"
+                .formatted(RolloutLabels.CHECK_URL, target.service(), request.path())
+            : switchHint(RolloutLabels.CHECK_URL, target.service())
+                + ", or with a path checks that instead");
   }
 
   /// The URL has failed its visitors.

@@ -8,8 +8,8 @@ record FirstResponseRule(ReleaseEvidence release, UrlEvidence url, Findings find
   /// So many good responses in a row show that the old tasks work, and are no lucky ones.
   private static final int OLD_GOOD_RESPONSES = 3;
 
-  /// A version that responds with 500 while the old tasks work is unlikely to be starting, so its
-  /// timeout is divided by this.
+  /// A version whose failure [ProbeReply#isLasting] while the old tasks work is unlikely to be
+  /// starting, so its timeout is divided by this.
   static final int ERROR_TIMEOUT_DIVISOR = 6;
 
   void apply() {
@@ -45,7 +45,7 @@ record FirstResponseRule(ReleaseEvidence release, UrlEvidence url, Findings find
   }
 
   private Duration timeout(ProbeReply reply) {
-    return oldTasksWork() && reply.isServerError()
+    return oldTasksWork() && reply.isLasting()
         ? release.timeout().dividedBy(ERROR_TIMEOUT_DIVISOR)
         : release.timeout();
   }

@@ -2,7 +2,24 @@ package skep.core.urls;
 
 /// What came back for a [ProbeRequest].
 public sealed interface ProbeReply {
-  record Status(int code, boolean isTls) implements ProbeReply {}
+  /// An HTTP response.
+  ///
+  /// @param isGood false from status 500 on, for a redirect to the same URL, and for a status that
+  ///   [ProbeRequest#judged] rejects
+  /// @param subject names what was asked for in [#text]
+  record Status(int code, boolean isTls, boolean isGood, String subject) implements ProbeReply {
+    public Status(int code, boolean isTls) {
+      this(code, isTls, code < 500, "it");
+    }
+
+    public Status rejected() {
+      return new Status(code, isTls, false, subject);
+    }
+
+    private boolean isRedirectLoop() {
+      return !isGood && code < 400;
+    }
+  }
 
   /// Bytes of another protocol.
   record NotHttp() implements ProbeReply {}
@@ -18,18 +35,38 @@ public sealed interface ProbeReply {
   record NoConnection(String why) implements ProbeReply {}
 
   default boolean isGood() {
-    return this instanceof Status status && status.code() < 500;
+    return false;
   }
 
-  /// Whether it is status 500, which a starting application rarely gives.
-  default boolean isServerError() {
-    return this instanceof Status status && status.code() == 500;
+  /// Whether it is a failure that a starting application rarely gives. Servers respond with 404 and
+  /// with 502 or more while their application is not loaded yet.
+  default boolean isLasting() {
+    return this instanceof Status status
+        && !isGood()
+        && status.code() <= 500
+        && status.code() != 404;
+  }
+
+  /// The usual remedy for this failure, with a separator for the next hint; empty if it has none.
+  ///
+  /// @param port inside the containers
+  default String hint(int port) {
+    return switch (this) {
+      case NoConnection _ ->
+          "it must listen on port %d of all addresses (0.0.0.0); ".formatted(port);
+      case Status status when status.isRedirectLoop() ->
+          "the application must trust the header X-Forwarded-Proto, by which it learns of HTTPS; ";
+      case Status status when status.code() == 400 ->
+          "the application may not accept this host name; ";
+      default -> "";
+    };
   }
 
   /// For people.
   default String text() {
     return switch (this) {
-      case Status status -> "it answers with status " + status.code();
+      case Status status when status.isRedirectLoop() -> status.subject() + " redirects to itself";
+      case Status status -> status.subject() + " answers with status " + status.code();
       case NotHttp _ -> "its response is not HTTP";
       case Closed _ -> "it closes the connection without a response";
       case Silent _ -> "it accepts a connection and does not respond";

@@ -1,13 +1,29 @@
 package skep.core.urls;
 
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import skep.model.PortConfig;
+import skep.model.RolloutLabels;
 import skep.model.RouteSpec;
+import skep.model.UrlCheck.UrlBaseline;
 
 /// A `GET` that checks whether an application works.
 ///
 /// @param host the value of `Host`
+/// @param stripped the beginning of the public path that the proxy does not pass on
 /// @param scheme that clients use, for `X-Forwarded-Proto`; empty: there is no proxy
-public record ProbeRequest(String host, String path, String scheme, ProbeProtocol protocol) {
+public record ProbeRequest(
+    String host,
+    String stripped,
+    String path,
+    String scheme,
+    ProbeProtocol protocol,
+    PathKind kind) {
 
   /// What the port is expected to speak.
   public enum ProbeProtocol {
@@ -20,25 +36,99 @@ public record ProbeRequest(String host, String path, String scheme, ProbeProtoco
     PROBABLY_TLS
   }
 
-  /// The request as the proxy would pass it on.
-  public static ProbeRequest of(RouteSpec route) {
-    var path = route.match().pathPrefix();
-    var rest =
-        route.strip().stream()
-            .filter(path::startsWith)
-            .findFirst()
-            .map(prefix -> path.substring(prefix.length()))
-            .orElse(path);
-    return new ProbeRequest(
-        route.match().host().replace("*", "www"),
-        rest.startsWith("/") ? rest : "/" + rest,
-        route.wantsTls() ? "https" : "http",
-        route.isTaskHttp2() ? ProbeProtocol.HTTP2 : ProbeProtocol.PLAIN);
+  /// What is asked for, which decides the statuses from 400 to 499 that are excused.
+  public enum PathKind {
+    /// The URL itself. A login and a rate limit may be new in any release.
+    URL(401, 429),
+    /// The same behind forward auth, whose headers the request lacks.
+    URL_BEHIND_AUTH(401, 403, 429),
+    /// The path in [RolloutLabels#CHECK_URL].
+    LABELLED;
+
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
+    private final List<Integer> excused;
+
+    PathKind(Integer... excused) {
+      this.excused = List.of(excused);
+    }
   }
 
-  public static ProbeRequest of(PortConfig port, String host) {
+  /// The request as the proxy would pass it on.
+  ///
+  /// @param labels of the route's service
+  public static ProbeRequest of(RouteSpec route, Map<String, String> labels) {
+    var path = route.match().pathPrefix();
+    var stripped = route.strip().stream().filter(path::startsWith).findFirst().orElse("");
+    var rest = path.substring(stripped.length());
+    return new ProbeRequest(
+            route.match().host().replace("*", "www"),
+            stripped.replaceFirst("/$", ""),
+            rest.startsWith("/") ? rest : "/" + rest,
+            route.wantsTls() ? "https" : "http",
+            route.isTaskHttp2() ? ProbeProtocol.HTTP2 : ProbeProtocol.PLAIN,
+            route.guards().forwardAuths().isEmpty() ? PathKind.URL : PathKind.URL_BEHIND_AUTH)
+        .labelled(labels);
+  }
+
+  public static ProbeRequest of(PortConfig port, String host, Map<String, String> labels) {
     var protocol =
         WebPorts.isHttps(port) ? ProbeProtocol.PROBABLY_TLS : ProbeProtocol.PROBABLY_PLAIN;
-    return new ProbeRequest(host, "/", "", protocol);
+    return new ProbeRequest(host, "", "/", "", protocol, PathKind.URL).labelled(labels);
+  }
+
+  private ProbeRequest labelled(Map<String, String> labels) {
+    return RolloutLabels.checkedPath(labels)
+        .map(own -> new ProbeRequest(host, stripped, own, scheme, protocol, PathKind.LABELLED))
+        .orElse(this);
+  }
+
+  /// Whether a redirect to `location` would make a browser repeat this request.
+  ///
+  /// @param isTls whether the request was sent with TLS
+  public boolean isRepeatedBy(String location, boolean isTls) {
+    try {
+      var ownScheme = scheme.isEmpty() ? (isTls ? "https" : "http") : scheme;
+      var own = new URI(ownScheme + "://" + host + stripped + path);
+      return normalized(own).equals(normalized(own.resolve(new URI(location))));
+    } catch (URISyntaxException _) {
+      return false;
+    }
+  }
+
+  private static List<Object> normalized(URI url) {
+    int usualPort = "https".equalsIgnoreCase(url.getScheme()) ? 443 : 80;
+    return List.of(
+        (url.getScheme() + "://" + url.getHost()).toLowerCase(Locale.ROOT),
+        url.getPort() < 0 ? usualPort : url.getPort(),
+        Objects.toString(url.getRawPath(), "").replaceFirst("^/", ""),
+        Objects.toString(url.getRawQuery(), ""));
+  }
+
+  /// Whether the last release that succeeded responded to this request with a status below 400.
+  boolean hadNoError(UrlBaseline baseline) {
+    return baseline
+        .response()
+        .filter(it -> it.path().equals(path) && it.status() < 400)
+        .isPresent();
+  }
+
+  /// The reply of a task of the current version, which is not good if it has a status from 400 on
+  /// that the label or the baseline forbids.
+  public ProbeReply judged(ProbeReply reply, Optional<UrlBaseline> baseline) {
+    return judged(
+        reply, kind == PathKind.LABELLED || baseline.filter(this::hadNoError).isPresent());
+  }
+
+  /// @param isStrict whether the status has to be below 400
+  ProbeReply judged(ProbeReply reply, boolean isStrict) {
+    if (!(reply instanceof ProbeReply.Status status)) {
+      return reply;
+    }
+    boolean isRejected = isStrict && status.code() >= 400 && !kind.excused.contains(status.code());
+    return new ProbeReply.Status(
+        status.code(),
+        status.isTls(),
+        status.isGood() && !isRejected,
+        kind == PathKind.LABELLED ? path : status.subject());
   }
 }

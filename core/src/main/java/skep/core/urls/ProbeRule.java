@@ -63,7 +63,7 @@ record ProbeRule(ReleaseEvidence release, UrlEvidence url, Findings findings) {
     boolean isMixed = release.canReturn() && !release.changes(url);
     return url.baseline().failsProbes()
         || url.probes().failed() > 0
-        || url.lastBad().filter(reply -> isMixed || reply.isServerError()).isPresent();
+        || url.lastBad().filter(reply -> isMixed || reply.isLasting()).isPresent();
   }
 
   /// The old tasks excuse nothing if they are a failed release. Those that may depend on another

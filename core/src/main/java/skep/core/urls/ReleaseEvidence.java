@@ -50,14 +50,14 @@ public record ReleaseEvidence(
         .findFirst();
   }
 
-  /// Whether the URL's failures may be those of a start. Status 500 and a closed connection never
-  /// are. No status is if it comes from a task that has responded well, and depends on nothing that
-  /// the release has changed.
+  /// Whether the URL's failures may be those of a start. A lasting failure and a closed connection
+  /// never are. No status is if it comes from a task that has responded well, and depends on
+  /// nothing that the release has changed.
   boolean mayBeStarting(UrlEvidence url) {
     return !url.probes().trouble(0).isEmpty()
         && now.isBefore(Collections.min(List.of(url.since(), startedAt)).plus(timeout))
         && url.lastBad()
-            .filter(reply -> !reply.isServerError() && !(reply instanceof ProbeReply.Closed))
+            .filter(reply -> !reply.isLasting() && !(reply instanceof ProbeReply.Closed))
             .filter(reply -> !(url.isAlone() && reply instanceof ProbeReply.Status))
             .isPresent();
   }

@@ -146,8 +146,12 @@ public final class UrlPacer {
             task,
             target.request(),
             watch.hasGoodResponse() ? LONG_TIMEOUT : target.requestTimeout(),
-            (reply, at) -> {
+            (given, at) -> {
               open.remove(now);
+              var reply =
+                  key.equals(OLD)
+                      ? watch.judgedOld(target.request(), given)
+                      : watch.judgedNew(target.request(), given);
               if (reply.isGood() && Duration.between(now, at).compareTo(slowest) > 0) {
                 slowest = Duration.between(now, at);
               }
@@ -166,7 +170,7 @@ public final class UrlPacer {
   private void replied(String taskId, ProbeReply reply, Instant at) {
     watch.addNew(reply, at);
     boolean isRefusal =
-        reply instanceof ProbeReply.Status(int code, _) && (code == 429 || code == 503);
+        reply instanceof ProbeReply.Status status && (status.code() == 429 || status.code() == 503);
     if (isRefusal && !watch.isStarting()) {
       pacer.limit(taskId);
     }

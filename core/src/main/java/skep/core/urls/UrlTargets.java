@@ -16,6 +16,7 @@ import skep.ingress.table.IngressTable.HttpRoute;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.DiscoveryRole;
+import skep.model.Node;
 import skep.model.PortConfig;
 import skep.model.RolloutLabels;
 import skep.model.RouteLabels;
@@ -136,14 +137,14 @@ public final class UrlTargets {
 
   private static UrlTarget target(ClusterState state, HttpRoute route) {
     var spec = route.spec();
-    var backends =
-        IngressRouter.candidates(state, state.service(route.serviceId()).orElseThrow(), spec);
+    var service = state.service(route.serviceId()).orElseThrow();
+    var backends = IngressRouter.candidates(state, service, spec);
     return new UrlTarget(
         route.serviceName(),
         name(spec),
         Optional.of(spec.match()),
         spec.targetPort(),
-        ProbeRequest.of(spec),
+        ProbeRequest.of(spec, service.labels()),
         Expectation.ROUTE,
         true,
         false,
@@ -194,7 +195,15 @@ public final class UrlTargets {
     var service = best.service();
     var port = best.port();
     var backends = IngressRouter.candidates(state, service, port);
-    var address = backends.stream().findFirst().map(Backend::address).orElse("localhost");
+    // An application may accept only some host names, so the name must not follow the tasks.
+    var address =
+        state.nodes().values().stream()
+            .filter(_ -> !service.rules().keepsContainer())
+            .min(Comparator.comparing(Node::createdAt))
+            .map(Node::address)
+            .filter(it -> !it.isEmpty())
+            .or(() -> backends.stream().findFirst().map(Backend::address))
+            .orElse("localhost");
     var host = address.contains(":") ? "[" + address + "]" : address;
     var expected = WebPorts.expectation(port);
     boolean hasSites =
@@ -207,7 +216,7 @@ public final class UrlTargets {
         portName(port.publishedPort()),
         Optional.empty(),
         port.targetPort(),
-        ProbeRequest.of(port, host + ":" + port.publishedPort()),
+        ProbeRequest.of(port, host + ":" + port.publishedPort(), service.labels()),
         expected,
         expected != Expectation.UNKNOWN
             && service.ports().stream().filter(each -> WebPorts.rank(each) > 0).count() == 1,

@@ -16,6 +16,7 @@ import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.RouteOutcomes;
 import skep.model.CanaryCounts;
 import skep.model.UrlCheck.UrlBaseline;
+import skep.model.UrlCheck.UrlResponse;
 
 /// Gathers the evidence of one URL during one release: what the replies to the requests of its
 /// [UrlPacer] have shown, and the route's counters.
@@ -25,7 +26,11 @@ public final class UrlWatch {
 
   private static final ProbeReply NO_TASK = new ProbeReply.NoConnection("no task runs");
 
+  private final boolean isRollback;
   private UrlBaseline baseline;
+
+  /// The latest good response of the new version.
+  private Optional<UrlResponse> response = Optional.empty();
 
   /// Ids of the tasks that have responded well, and for the others when they were first asked.
   private final TreeSet<String> answered = new TreeSet<>();
@@ -53,12 +58,16 @@ public final class UrlWatch {
   private boolean hasLateFailure;
   private boolean hasVisitors;
 
+  /// Whether the new version has replaced all old tasks of the URL's service.
+  private boolean servesAlone;
+
   interface ReplyHandler {
     void accept(String taskId, ProbeReply reply, Instant at);
   }
 
   /// @param admitted ids of the tasks that already get visitors
-  public UrlWatch(UrlBaseline baseline, Collection<String> admitted) {
+  public UrlWatch(UrlBaseline baseline, Collection<String> admitted, boolean isRollback) {
+    this.isRollback = isRollback;
     this.baseline = baseline;
     answered.addAll(admitted);
   }
@@ -75,7 +84,10 @@ public final class UrlWatch {
   /// The baseline with what the leader's requests have shown so far.
   public UrlBaseline measured(UrlTarget target, ReleaseStage stage) {
     var ofOld = wasDown() || !oldServesWell() ? lastOldBad : Optional.<ProbeReply>empty();
-    var failure = stage == ReleaseStage.ROLLED_OUT ? lastBad.or(() -> ofOld) : ofOld;
+    boolean isOfNew =
+        stage == ReleaseStage.ROLLED_OUT
+            || (servesAlone && lastBad.filter(ProbeReply::isLasting).isPresent());
+    var failure = isOfNew ? lastBad.or(() -> ofOld) : ofOld;
     var text = failure.filter(reply -> !asSeen(target).isNoUrl(reply)).map(ProbeReply::text);
     boolean isUnasked = before.isEmpty() && old.isEmpty() && lastBad.isEmpty();
     // The first text stays, so that replies which differ cause no writes.
@@ -87,6 +99,35 @@ public final class UrlWatch {
     return baseline.isFailing()
         ? baseline
         : baseline.withWasDown(wasDown() && lastOldBad.filter(target::isNoUrl).isEmpty());
+  }
+
+  /// The baseline for the releases after this one, if it succeeds.
+  public UrlBaseline succeeded(UrlTarget target) {
+    return measured(target, ReleaseStage.ROLLED_OUT).withResponse(response.or(baseline::response));
+  }
+
+  /// Judges the status of an old task. These tasks are the last good release, unless a failed one
+  /// has stayed, so their status can stand in for one that is not stored.
+  ProbeReply judgedOld(ProbeRequest request, ProbeReply reply) {
+    var seen = baseline.withResponse(goodResponse(request, reply));
+    if (!baseline.isFailing() && !request.hadNoError(baseline) && request.hadNoError(seen)) {
+      baseline = seen;
+    }
+    return request.judged(reply, !isRollback && request.hadNoError(baseline));
+  }
+
+  /// Judges the status of a task of the new version. A rollback may return to any status.
+  ProbeReply judgedNew(ProbeRequest request, ProbeReply reply) {
+    var judged = request.judged(reply, isRollback ? Optional.empty() : Optional.of(baseline));
+    response = goodResponse(request, judged).or(() -> response);
+    return judged;
+  }
+
+  /// The status of a rate limit says nothing about the URL.
+  private static Optional<UrlResponse> goodResponse(ProbeRequest request, ProbeReply reply) {
+    return reply instanceof ProbeReply.Status status && status.isGood() && status.code() != 429
+        ? Optional.of(new UrlResponse(request.path(), status.code()))
+        : Optional.empty();
   }
 
   private UrlTarget asSeen(UrlTarget target) {
@@ -144,6 +185,7 @@ public final class UrlWatch {
     servedBefore = servedBefore.filter(around.oldTasks()::containsAll);
     var tasks = around.newTasksOf(target).stream().map(Backend::taskId).toList();
     silent.keySet().retainAll(tasks);
+    servesAlone = around.changes(target) && around.oldTasksOf(target).isEmpty();
     followInterference(target, around, now);
     if (tasks.isEmpty()) {
       lastBad = Optional.of(NO_TASK);
@@ -193,7 +235,7 @@ public final class UrlWatch {
       answered.add(taskId);
       silent.remove(taskId);
     } else {
-      if (reply.isServerError() || lastOldBad.equals(Optional.of(reply))) {
+      if (reply.isLasting() || lastOldBad.equals(Optional.of(reply))) {
         started.add(taskId);
       }
       lastBad = Optional.of(reply);

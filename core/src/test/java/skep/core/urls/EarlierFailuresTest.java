@@ -31,7 +31,8 @@ class EarlierFailuresTest {
           FRESH.url(),
           Optional.empty(),
           80,
-          new ProbeRequest("shop.test", "/", "http", ProbeProtocol.PLAIN),
+          new ProbeRequest(
+              "shop.test", "", "/", "http", ProbeProtocol.PLAIN, ProbeRequest.PathKind.URL),
           Expectation.ROUTE,
           true,
           false,
@@ -41,7 +42,7 @@ class EarlierFailuresTest {
   @CsvSource({"true, worker-1, true", "false, worker-1, false", "true, admin-1, false"})
   void a_late_failure_counts_only_if_a_task_that_stays_has_hung(
       boolean hangs, String stopped, boolean wasDown) {
-    var watch = new UrlWatch(FRESH, List.of());
+    var watch = new UrlWatch(FRESH, List.of(), false);
     var pacer = new UrlPacer(watch, new TaskPacer());
     var asked = START.plusSeconds(60);
     var probe =
@@ -60,7 +61,7 @@ class EarlierFailuresTest {
   void a_good_response_ends_an_outage_but_not_the_fault_of_a_release(
       boolean wasDown, boolean staysFailing) {
     var stored = FRESH.withFailsProbes(true).withWasDown(wasDown).withFailure(Optional.of("500"));
-    var watch = new UrlWatch(stored, List.of());
+    var watch = new UrlWatch(stored, List.of(), false);
     var asked = START.plusSeconds(60);
 
     new UrlPacer(watch, new TaskPacer())

@@ -74,7 +74,8 @@ class ReleaseJudgeTest {
             "http://shop.test",
             Optional.empty(),
             80,
-            new ProbeRequest("shop.test", "/", "http", ProbeProtocol.PLAIN),
+            new ProbeRequest(
+                "shop.test", "", "/", "http", ProbeProtocol.PLAIN, ProbeRequest.PathKind.URL),
             type.equals("port") ? Expectation.STANDARD : Expectation.ROUTE,
             true,
             false,

@@ -13,8 +13,8 @@ import skep.core.urls.ProbeReply;
 import skep.core.urls.WebPorts.Expectation;
 import skep.text.GoDuration;
 
-/// Waits until an application answers a request with a status below 500. All waits of one instance
-/// share its time limit.
+/// Waits until an application gives a good response to a request. All waits of one instance share
+/// its time limit.
 final class AnswerWait {
   private static final Duration PAUSE = Duration.ofMillis(500);
 
@@ -95,15 +95,12 @@ final class AnswerWait {
   }
 
   private UserError failure(ProbeTarget target, ProbeReply reply) {
-    var listen =
-        reply instanceof ProbeReply.NoConnection
-            ? "it must listen on port %d of all addresses (0.0.0.0); ".formatted(target.port())
-            : "";
     return new UserError(
         Exit.FAILED,
         "%s runs, but %s does not work after %s: %s"
             .formatted(target.service(), target.url(), GoDuration.format(limit), reply.text()),
-        listen + "see `skep service logs %s`; --timeout waits longer".formatted(target.service()));
+        reply.hint(target.port())
+            + "see `skep service logs %s`; --timeout waits longer".formatted(target.service()));
   }
 
   private void pause() {

@@ -45,6 +45,8 @@ final class CheckedAddresses {
   /// More ports than are shown.
   private static final int ASKED_MAX = 32;
 
+  private static final int BAD_REQUEST = 400;
+
   /// @param host the address of a node that has the port
   record Published(Service service, PortConfig port, String host) {
     ProjectAddress guess() {
@@ -159,10 +161,15 @@ final class CheckedAddresses {
                   address.address(),
                   route.targetPort(),
                   Expectation.ROUTE,
-                  timeout -> HttpProbe.ask(dialer, request, timeout)),
+                  timeout -> ask(dialer, request, timeout)),
               List.of());
       if (!reply.isGood() && route.state().equals(RouteInfo.FAILING)) {
         warn.accept("warning: %s does not work: %s".formatted(address.address(), reply.text()));
+      } else if (reply instanceof ProbeReply.Status status && status.code() == BAD_REQUEST) {
+        // A new host name has no earlier response with which the leader could compare this one.
+        warn.accept(
+            "warning: %s: %s; %ssee `skep logs`"
+                .formatted(address.address(), reply.text(), reply.hint(route.targetPort())));
       }
     }
     addresses.add(address);
@@ -177,7 +184,7 @@ final class CheckedAddresses {
     var host = route.host();
     var path = route.route().substring(host.length());
     var plain = RouteSpec.of(new Match(host, path.isEmpty() ? "/" : path), route.targetPort());
-    return ProbeRequest.of(spec.orElse(plain).withTls(route.tls()));
+    return ProbeRequest.of(spec.orElse(plain).withTls(route.tls()), service.labels());
   }
 
   private void addAwaited(Published published, List<Published> all) {
@@ -242,9 +249,17 @@ final class CheckedAddresses {
         sites.ask(
             published.service(),
             published.guess().address().replaceFirst("^https?://", "").replaceFirst("[ /].*", ""),
-            host -> HttpProbe.ask(dialer, ProbeRequest.of(published.port(), host), timeout));
+            host ->
+                ask(
+                    dialer,
+                    ProbeRequest.of(published.port(), host, published.service().labels()),
+                    timeout));
     answeredSites.put(published, answer.site());
     return answer.reply();
+  }
+
+  private static ProbeReply ask(HttpProbe.Dialer dialer, ProbeRequest request, Duration timeout) {
+    return request.judged(HttpProbe.ask(dialer, request, timeout), Optional.empty());
   }
 
   private static ProbeReply connect(HttpProbe.Dialer dialer) {

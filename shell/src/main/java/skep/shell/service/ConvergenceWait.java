@@ -222,7 +222,7 @@ public final class ConvergenceWait {
       return wasStable ? "verify: Detected task failure" : "";
     }
     wasStable = true;
-    var end = rollout.stableSince().get().plus(RolloutJudge.monitor(health.service()));
+    var end = rollout.stableSince().get().plus(RolloutJudge.monitor(health.service(), rollout));
     long seconds = Math.ceilDiv(Duration.between(context.pacer().now(), end).toMillis(), 1000);
     return seconds > 0
         ? "verify: Waiting " + seconds + " seconds to verify that tasks are stable..."

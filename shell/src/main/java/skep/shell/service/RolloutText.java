@@ -11,6 +11,7 @@ import skep.core.deployments.RolloutJudge;
 import skep.model.CanaryProgress;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
+import skep.model.Task;
 import skep.project.rollout.RolloutWatch;
 import skep.project.rollout.RolloutWatch.RolloutRow;
 import skep.shell.command.CommandContext;
@@ -158,11 +159,16 @@ public final class RolloutText {
     if (failed.isEmpty() || row.rollout().phase() == RolloutPhase.REPLACED) {
       return;
     }
-    var lines = ServiceWhy.lastLines(context, failed.get().task().id(), LOG_LINES);
+    var lines = lastLines(context, failed.get().task());
     if (!lines.isEmpty()) {
       context.warn(failed.get().name() + " printed last:");
       lines.forEach(line -> context.warn("  | " + line));
     }
+  }
+
+  /// The end of a task's log, which is long enough for most stack traces.
+  public static List<String> lastLines(CommandContext context, Task task) {
+    return ServiceWhy.lastLines(context, task.id(), LOG_LINES);
   }
 
   private void tellOutcome(String service, CanaryProgress canary) {

@@ -18,7 +18,6 @@ import skep.client.StackDocument.StackChanges;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.core.deployments.RolloutJudge.RolloutGoal;
-import skep.core.deployments.Rollouts;
 import skep.model.ComposeOrder;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
@@ -69,6 +68,8 @@ public final class StackWait {
   private final RolloutText text;
   private final StartDeadline starts;
   private final GracePeriods graces;
+  private final CrashReport crashes;
+  private final OutageReport outages;
   private final SortedMap<String, ShownRow> rows = new TreeMap<>();
   private final Map<String, String> printed = new HashMap<>();
 
@@ -93,6 +94,8 @@ public final class StackWait {
     this.isQuiet = arguments.isOn("--quiet");
     this.starts = new StartDeadline(context.pacer().now(), ConvergenceWait.timeout(arguments));
     this.graces = new GracePeriods(context.pacer(), ConvergenceWait.timeout(arguments));
+    this.crashes = new CrashReport(context);
+    this.outages = new OutageReport(context);
     this.screen = new ProgressScreen(context.console(), isQuiet);
     this.text = new RolloutText(context, new ProgressScreen(context.console(), true));
   }
@@ -140,7 +143,9 @@ public final class StackWait {
                 () ->
                     visitors.isAhead()
                         || (awaitsStarts
-                            && (starts.isAhead(context.pacer().now()) || graces.areRunning())))
+                            && (starts.isAhead(context.pacer().now())
+                                || graces.areRunning()
+                                || crashes.isAhead())))
             .until(
                 context,
                 "Operation continuing in background.\nUse %s to check progress."
@@ -295,12 +300,16 @@ public final class StackWait {
       return false;
     }
     new ReleaseReport(context).judged(watch.verdict(), watch.deployment());
+    if (goal.needsVisitors()) {
+      watch.rows().forEach(crashes::observe);
+      watch.deployment().ifPresent(deployment -> outages.observe(deployment, watch.rows()));
+    }
     for (var row : watch.rows()) {
       var known = rows.get(row.rollout().name());
       boolean hasTurned =
           known != null
               && known.row().rollout().phase() == RolloutPhase.SUCCEEDED
-              && Rollouts.hasFailed(row.rollout());
+              && row.rollout().phase() != RolloutPhase.SUCCEEDED;
       if (known == null || !known.isDone() || hasTurned) {
         rows.put(row.rollout().name(), shown(row));
       }
@@ -332,7 +341,9 @@ public final class StackWait {
       return new ShownRow(row, state, rollout.phase().isOver() || hasStarted(row), false);
     }
     starts.forget(rollout.id());
-    text.explainFailure(row);
+    if (!crashes.hasShown(rollout)) {
+      text.explainFailure(row);
+    }
     if (rollout.phase() == RolloutPhase.REPLACED) {
       return new ShownRow(row, "replaced: " + rollout.reason(), true, true);
     } else if (hasStarted(row)) {

@@ -68,7 +68,7 @@ final class AppRun {
   }
 
   /// @param requests those of visitors while the command ran
-  record Ended(int exit, String output, Counts requests) {
+  record Ended(int exit, String output, Counts requests, Duration time) {
     boolean hasSucceeded() {
       return exit == 0;
     }
@@ -211,7 +211,9 @@ final class AppRun {
 
   /// What was broken before is reported, and is not held against a good version.
   private void checkAdvice(Ended up) {
-    var output = up.output();
+    // While a release has a working site down, `up` has to say how to go back, and blames nobody.
+    boolean hasGap = !cell.startsFirst() && up.requests().failed > 0 && !cell.leavesOwnUrlDown();
+    var output = hasGap ? up.output().replaceAll("(?m)^  to go back .*", "") : up.output();
     require(
         !cell.mustStay()
             || !Pattern.compile("rollback|rolled back|marked as bad").matcher(output).find(),
@@ -290,6 +292,24 @@ final class AppRun {
     return up(UP);
   }
 
+  /// Deploys this Compose file.
+  Ended up(String file, String flags) {
+    write(file);
+    return up((UP + " " + flags).strip());
+  }
+
+  /// Returns a list that gets the service's running versions after that time.
+  List<Integer> versionsAfter(String service, Duration time) {
+    var versions = new ArrayList<Integer>();
+    world.schedule(time, () -> versions.addAll(tasks.versions(service)));
+    return versions;
+  }
+
+  void awaitTask(String service) {
+    world.runUntil(() -> tasks.listens(service), DEADLINE);
+    world.runFor(Duration.ofSeconds(1));
+  }
+
   Ended skep(String line) {
     return command(Kind.NODE, line);
   }
@@ -311,10 +331,13 @@ final class AppRun {
   }
 
   private void write(int version) {
-    var file =
+    write(
         cell.shape()
             .composeFile(
-                version, cell.replicas(), cell.row().has(Trait.BLIND_HEALTH_CHECK), cell.broken());
+                version, cell.replicas(), cell.row().has(Trait.BLIND_HEALTH_CHECK), cell.broken()));
+  }
+
+  private void write(String file) {
     try {
       Files.writeString(directory.resolve("compose.yaml"), file);
       // Keeps git from reading a repository that contains the directory.
@@ -368,7 +391,8 @@ final class AppRun {
                 requests.failed,
                 requests.sent,
                 tasks.versions(AppShape.WEB)));
-    return new Ended(exits.getFirst(), output.toString(UTF_8), requests);
+    return new Ended(
+        exits.getFirst(), output.toString(UTF_8), requests, Duration.between(start, world.now()));
   }
 
   /// The connection over which `up` asks for the URL itself. The task has responded in virtual time

@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.sim.Application.Life;
 import skep.cluster.sim.Application.Reply;
@@ -38,6 +39,7 @@ final class AppTasks implements SimProxy.Tasks {
   private Optional<Instant> firstReleaseAt = Optional.empty();
   private boolean hasOldVersionReturned;
   private int probes;
+  private final Map<String, Supplier<Life>> livesByImage = new TreeMap<>();
 
   AppTasks(SimScheduler world, SimCluster cluster, Application row, Broken broken) {
     this.broken = broken;
@@ -63,6 +65,27 @@ final class AppTasks implements SimProxy.Tasks {
   /// Whether a task of the old `web` has started after one of the new.
   boolean hasOldVersionReturned() {
     return hasOldVersionReturned;
+  }
+
+  /// Each task of this image asks `life` when it starts.
+  void script(String image, Supplier<Life> life) {
+    livesByImage.put(image, life);
+  }
+
+  boolean listens(String service) {
+    return byTask.values().stream()
+        .anyMatch(it -> it.service.equals(service) && it.isRunning && it.isListening);
+  }
+
+  /// The running tasks of the service have work that they finish before they exit.
+  void keepBusy(String service, Duration time) {
+    byTask.values().stream()
+        .filter(it -> it.service.equals(service))
+        .forEach(it -> it.busyUntil = world.now().plus(time));
+  }
+
+  private Life life(Program program, Life usual) {
+    return livesByImage.getOrDefault(program.service + ":" + program.version, () -> usual).get();
   }
 
   /// How many requests skep itself has sent.
@@ -309,7 +332,7 @@ final class AppTasks implements SimProxy.Tasks {
         case AppShape.MIGRATE -> world.schedule(Duration.ofSeconds(1), () -> engine.end(id, 0));
         case AppShape.WORKER -> {}
         case AppShape.WEB -> startWeb(id, program);
-        default -> live(id, Life.USUAL);
+        default -> live(id, life(program, Life.USUAL));
       }
     }
 
@@ -324,7 +347,7 @@ final class AppTasks implements SimProxy.Tasks {
         engine.setHealth(id, Health.STARTING);
         world.schedule(Duration.ofSeconds(1), () -> engine.setHealth(id, Health.HEALTHY));
       }
-      live(id, isNew ? row.life() : Life.USUAL);
+      live(id, life(program, isNew ? row.life() : Life.USUAL));
     }
 
     private void live(String id, Life life) {

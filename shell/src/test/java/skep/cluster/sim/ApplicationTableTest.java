@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,10 +62,9 @@ class ApplicationTableTest {
   /// A change that lowers the first three numbers makes the table demand less.
   @Test
   void the_table_demands_these_verdicts() {
-    var counts =
-        AppCell.all().stream().collect(groupingBy(AppCell::expected, TreeMap::new, counting()));
-
-    assertThat(counts.entrySet().stream().map(it -> it.getKey() + " " + it.getValue()))
+    assertThat(counts(Applications.OF_FRAMEWORKS::contains))
+        .containsExactly("FAILS 132", "FAILED_BEFORE_TOO 10");
+    assertThat(counts(row -> !Applications.OF_FRAMEWORKS.contains(row)))
         .containsExactly(
             "SUCCEEDS 1090",
             "FAILS 991",
@@ -77,6 +78,15 @@ class ApplicationTableTest {
             "TOO_FEW_FAILURES 228",
             "ALL_VISITORS_FAIL 19",
             "FAULT_BEGINS_WITH_IT 8");
+  }
+
+  private static Stream<String> counts(Predicate<Application> rows) {
+    return AppCell.all().stream()
+        .filter(cell -> rows.test(cell.row()))
+        .collect(groupingBy(AppCell::expected, TreeMap::new, counting()))
+        .entrySet()
+        .stream()
+        .map(it -> it.getKey() + " " + it.getValue());
   }
 
   @Test

@@ -163,9 +163,24 @@ final class Applications {
               .with(SHARED_FAULT, RELOADS)
               .pausing(75));
 
+  /// Real frameworks fail like this. The proxy counts no visitor's 403 as a failure, so only the
+  /// leader's request shows that flaw.
+  static final List<Application> OF_FRAMEWORKS =
+      List.of(
+          bad("always-403", "Rails with a host that config.hosts lacks", status(403), 1, 0, 0)
+              .behaving(when(Call::isToNewVersion, status(403))),
+          new Application(
+              "crashes-unanswered",
+              "gunicorn, which opens its port and exits when its workers miss a module",
+              Optional.of(new Flaw(List.of(1.0, 1.0, 1.0), Duration.ZERO, true)),
+              Set.of(),
+              crashesAt(7),
+              USUAL_PAUSE,
+              when(Call::isToNewVersion, HANGS)));
+
   /// The place of a row decides what is [Broken] in its cells, so new rows go to the end.
   static final List<Application> ALL =
-      Stream.of(GOOD, BAD, AFTER_FAILURES).flatMap(List::stream).toList();
+      Stream.of(GOOD, BAD, AFTER_FAILURES, OF_FRAMEWORKS).flatMap(List::stream).toList();
 
   private Applications() {}
 

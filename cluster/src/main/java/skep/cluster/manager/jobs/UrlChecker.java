@@ -159,7 +159,7 @@ public final class UrlChecker implements Store.Listener {
                 target.get().request(),
                 target.get().requestTimeout(),
                 (reply, _) -> {
-                  if (reply.isGood()) {
+                  if (down.worksWith(reply)) {
                     recover(down);
                   }
                 }));

@@ -1,0 +1,90 @@
+package skep.shell.stack;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import skep.core.deployments.RolloutJudge;
+import skep.core.orchestrator.ReleaseCrashes;
+import skep.model.Deployment.ServiceRollout;
+import skep.model.Task;
+import skep.project.rollout.RolloutWatch.RolloutRow;
+import skep.shell.command.CommandContext;
+import skep.shell.service.RolloutText;
+
+/// Prints the exit code and the last lines of a new task when it crashes. The lines come from the
+/// task's node, because they may have secrets, which a stored reason must not have. Used for one
+/// wait.
+final class CrashReport {
+  /// A second output may be the real error of an application that first waited for its database.
+  private static final int OUTPUTS_MAX = 2;
+
+  /// By the default restart delays, the leader has decided this long after a first crash.
+  private static final Duration VERDICT_TIME = Duration.ofMinutes(3);
+
+  private final CommandContext context;
+  private final Set<String> seenTasks = new HashSet<>();
+
+  /// By the id of a service: what its tasks have printed, without the digits of times and ids.
+  private final Map<String, List<String>> outputs = new HashMap<>();
+
+  private Optional<Instant> firstCrashAt = Optional.empty();
+
+  CrashReport(CommandContext context) {
+    this.context = context;
+  }
+
+  void observe(RolloutRow row) {
+    row.judge().stream()
+        .filter(judge -> !judge.health().service().spec().runsToEnd())
+        .flatMap(judge -> judge.tasks().stream().filter(it -> isNewCrash(row.rollout(), judge, it)))
+        .sorted(Comparator.comparing(Task::updatedAt))
+        .filter(crash -> seenTasks.add(crash.id()))
+        .forEachOrdered(this::print);
+  }
+
+  /// The version of a crashed task is no longer the service's after an automatic rollback.
+  private static boolean isNewCrash(ServiceRollout rollout, RolloutJudge judge, Task task) {
+    long since = rollout.since().index();
+    return ReleaseCrashes.isCrash(task)
+        && task.version().index() > since
+        && (task.specVersion().index() > since
+            || judge.health().tasks().stream().anyMatch(it -> it.task().id().equals(task.id())));
+  }
+
+  private void print(Task crash) {
+    firstCrashAt = firstCrashAt.or(() -> Optional.of(context.pacer().now()));
+    var printed = outputs.computeIfAbsent(crash.serviceId(), _ -> new ArrayList<>());
+    if (printed.size() == OUTPUTS_MAX) {
+      return;
+    }
+    var lines = RolloutText.lastLines(context, crash);
+    var end = ReleaseCrashes.describe(crash);
+    var output = end + String.join("\n", lines).replaceAll("\\d", "");
+    if (!printed.contains(output)) {
+      printed.add(output);
+      context.warn(
+          "%s %s%s".formatted(crash.name(), end, lines.isEmpty() ? "" : ", and printed last:"));
+      lines.forEach(line -> context.warn("  | " + line));
+    }
+  }
+
+  /// Whether a crash of the service has been printed.
+  boolean hasShown(ServiceRollout rollout) {
+    return outputs.containsKey(rollout.id());
+  }
+
+  /// Whether the leader is still counting crashes, so that the default timeout does not end the
+  /// wait.
+  boolean isAhead() {
+    return firstCrashAt
+        .filter(it -> context.pacer().now().isBefore(it.plus(VERDICT_TIME)))
+        .isPresent();
+  }
+}

@@ -1,0 +1,145 @@
+package skep.shell.stack;
+
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import skep.client.ApiException;
+import skep.core.deployments.RolloutJudge;
+import skep.core.orchestrator.ReleaseCrashes;
+import skep.core.routing.HoldTime;
+import skep.model.Deployment;
+import skep.model.Deployment.DeploymentCause;
+import skep.model.Deployment.PriorState;
+import skep.model.Deployment.RolloutPhase;
+import skep.model.Deployment.ServiceRollout;
+import skep.model.RouteLabels;
+import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.model.UrlCheck;
+import skep.model.UrlCheck.UrlBaseline;
+import skep.project.rollout.RolloutWatch.RolloutRow;
+import skep.shell.command.CommandContext;
+import skep.view.SafeText;
+import skep.view.TaskHealth;
+
+/// Says once for each URL that it is down during a release, with the cause and the way back. Used
+/// for one wait.
+final class OutageReport {
+  /// Requests wait for the new task of a stop-first update, so a shorter gap is no outage.
+  private static final Duration BRIEF_GAP = Duration.ofSeconds(10);
+
+  private final CommandContext context;
+
+  /// By the id of a service: since when none of its tasks has served.
+  private final Map<String, Instant> gaps = new HashMap<>();
+
+  private final Set<String> reportedServices = new HashSet<>();
+  private final Set<String> reportedUrls = new HashSet<>();
+
+  OutageReport(CommandContext context) {
+    this.context = context;
+  }
+
+  void observe(Deployment deployment, List<RolloutRow> rows) {
+    rows.forEach(row -> row.judge().ifPresent(judge -> observe(deployment, row.rollout(), judge)));
+    boolean wasCrashing =
+        deployment.services().stream()
+            .anyMatch(it -> it.prior().equals(Optional.of(PriorState.CRASHING)));
+    for (var url : baselines(deployment)) {
+      // Only a URL that has worked until this release has a response, and no earlier failure.
+      if (deployment.isRunning() && url.response().isPresent() && !wasFailing(url)) {
+        url.failure().ifPresent(cause -> report(deployment, url.url(), cause, !wasCrashing));
+      }
+    }
+  }
+
+  private void observe(Deployment deployment, ServiceRollout rollout, RolloutJudge judge) {
+    var health = judge.health();
+    var labels = health.service().labels();
+    var prior = rollout.prior().orElse(rollout.isUpdate() ? PriorState.RUNNING : PriorState.ABSENT);
+    if (prior == PriorState.ABSENT
+        || !RouteLabels.areIn(labels)
+        || health.desired() == 0
+        || rollout.phase() == RolloutPhase.REPLACED
+        || judge.tasks().stream().anyMatch(OutageReport::serves)) {
+      gaps.remove(rollout.id());
+      return;
+    }
+    var now = context.pacer().now();
+    var brief = Collections.min(List.of(BRIEF_GAP, HoldTime.of(labels)));
+    boolean isLong = !now.isBefore(gaps.computeIfAbsent(rollout.id(), _ -> now).plus(brief));
+    boolean isTakenBack = rollout.phase() == RolloutPhase.ROLLING_BACK;
+    var crash =
+        judge.tasks().stream()
+            .filter(
+                it -> ReleaseCrashes.isCrash(it) && it.version().index() > rollout.since().index())
+            .max(Comparator.comparing(Task::updatedAt));
+    if (!(isLong || isTakenBack || crash.isPresent()) || !reportedServices.add(rollout.id())) {
+      return;
+    }
+    var cause =
+        crash
+            .map(it -> it.name() + " " + ReleaseCrashes.describe(it))
+            .or(
+                () ->
+                    health.tasks().stream()
+                        .map(TaskHealth::error)
+                        .filter(it -> !it.isEmpty())
+                        .findFirst())
+            .orElse("the next one is not ready yet");
+    var text = "no task of %s serves: %s".formatted(rollout.name(), cause);
+    for (var url : urls(rollout)) {
+      boolean wasFailing =
+          baselines(deployment).stream().anyMatch(it -> it.url().equals(url) && wasFailing(it));
+      report(deployment, url, text, prior == PriorState.RUNNING && !isTakenBack && !wasFailing);
+    }
+  }
+
+  private static boolean serves(Task task) {
+    return task.isLive()
+        && task.containerState() == TaskState.RUNNING
+        && task.unhealthy().isEmpty();
+  }
+
+  private static List<UrlBaseline> baselines(Deployment deployment) {
+    return deployment.urlCheck().map(UrlCheck::baselines).orElse(List.of());
+  }
+
+  private static boolean wasFailing(UrlBaseline url) {
+    return url.wasDown() || url.isFailing();
+  }
+
+  /// The visitors of a route in maintenance get its page. A failed read is tried again.
+  private List<String> urls(ServiceRollout rollout) {
+    try {
+      return context.api().swarm().routes().stream()
+          .filter(it -> it.serviceId().equals(rollout.id()) && it.targetPort() != 0)
+          .filter(it -> !it.isInMaintenance())
+          .map(it -> (it.tls().isEmpty() ? "http://" : "https://") + it.route())
+          .toList();
+    } catch (ApiException | UncheckedIOException _) {
+      reportedServices.remove(rollout.id());
+      return List.of();
+    }
+  }
+
+  /// @param hasWorked whether the URL worked until this release, so that going back helps
+  private void report(Deployment deployment, String url, String cause, boolean hasWorked) {
+    if (reportedUrls.add(url)) {
+      context.warn("warning: %s is down: %s".formatted(url, SafeText.line(cause)));
+      if (hasWorked && deployment.cause() != DeploymentCause.ROLLBACK) {
+        context.warn(
+            "  to go back to the last good release, run `skep rollback -p %s`"
+                .formatted(deployment.stack()));
+      }
+    }
+  }
+}
