@@ -3,6 +3,7 @@ package skep.spec;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -273,10 +274,15 @@ public final class DataMounts {
     return (path + "/").startsWith(directory + "/");
   }
 
+  /// Whether a service's labels let two of its tasks write its data at once.
+  public static boolean allowsManyWriters(Map<String, String> labels) {
+    return "many".equalsIgnoreCase(labels.get(Volume.WRITERS_LABEL));
+  }
+
   /// Whether a task must stop before its replacement starts, whatever the update order, because
   /// both would write a volume that normally has one writer.
   public static boolean isSingleWriter(ServiceSpec spec) {
-    return !"many".equalsIgnoreCase(spec.labels().get(Volume.WRITERS_LABEL))
+    return !allowsManyWriters(spec.labels())
         && volumes(Service.created("service", Instant.EPOCH, spec, Version.NONE), 1).stream()
             .anyMatch(
                 use ->

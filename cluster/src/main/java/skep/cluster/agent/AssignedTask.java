@@ -32,7 +32,7 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskCause.CauseKind;
-import skep.model.Volume;
+import skep.spec.DataMounts;
 
 /// A task on this node: assigned by a manager, or known only by its container. Owned by the loop.
 final class AssignedTask {
@@ -202,8 +202,7 @@ final class AssignedTask {
   }
 
   boolean allowsManyWriters() {
-    return task.filter(known -> "many".equals(known.serviceLabels().get(Volume.WRITERS_LABEL)))
-        .isPresent();
+    return task.filter(known -> DataMounts.allowsManyWriters(known.serviceLabels())).isPresent();
   }
 
   /// Whether its container has stopped or is to stop.

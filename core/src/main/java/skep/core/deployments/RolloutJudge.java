@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import skep.core.canary.Trials;
 import skep.core.members.ServiceCluster;
 import skep.core.orchestrator.EarlierRuns;
+import skep.core.orchestrator.SharedVolumes;
 import skep.model.CanaryProgress.CanaryOutcome;
 import skep.model.Comparison;
 import skep.model.ComposeLabels;
@@ -199,7 +200,12 @@ public final class RolloutJudge {
     }
     if (state instanceof Paused(var status, _)) {
       var hint =
-          hasFailedVisitors(rollout) ? "it has data, so it was not taken back" : waysOn(health);
+          SharedVolumes.servingText(service, tasks, nodes)
+              .map(serving -> serving + "; " + waysOn(health))
+              .orElse(
+                  hasFailedVisitors(rollout)
+                      ? "it has data, so it was not taken back"
+                      : waysOn(health));
       // Only a cluster's update pauses for a task that still runs after its start timeout.
       var overdue =
           ServiceCluster.isMember(service) ? overdue(rollout) : Optional.<ServiceRollout>empty();

@@ -1,22 +1,29 @@
 package skep.core.orchestrator;
 
+import java.time.Instant;
+import java.util.Collection;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import skep.core.members.ServiceCluster;
 import skep.core.store.ClusterState;
 import skep.core.volumes.UpdateRoom;
 import skep.core.volumes.VolumeFacts;
+import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.PortConfig;
 import skep.model.RolloutLabels;
 import skep.model.RouteLabels;
 import skep.model.Service;
+import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.SharedNetwork;
 import skep.model.Task;
 import skep.model.TaskProbe;
 import skep.model.TaskSpec;
+import skep.model.Volume;
 import skep.spec.DataMounts;
+import skep.spec.StartTimeout;
 import skep.text.ByteSize;
 
 /// Whether a service of `skep up` starts a new task before it stops the old one, and why.
@@ -58,8 +65,8 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
     var obstacle =
         asked.isPresent()
             ? Optional.of("it has a writable volume").filter(_ -> facts.isSingleWriter(service))
-            : exclusive(service.taskSpec())
-                .or(() -> exclusive(oldSpec))
+            : exclusive(service, service.taskSpec())
+                .or(() -> exclusive(service, oldSpec))
                 .or(() -> Optional.of("it has a host port").filter(_ -> hasHostPort(service)));
     if (obstacle.isPresent()) {
       return stopFirst(obstacle.get());
@@ -77,9 +84,27 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
             .map(config -> !config.isStartFirst())
             .orElseGet(
                 () ->
-                    exclusive(service.taskSpec()).isPresent()
+                    exclusive(service, service.taskSpec()).isPresent()
                         || hasHostPort(service)
                         || !byClients(service).isStartFirst());
+  }
+
+  /// Whether the service stops first, and `skep.volume-writers=many` alone would make it start
+  /// first. It is false if the spec has that label with any value.
+  ///
+  /// @param all the specs of its project
+  public static boolean lacksOnlyWritersLabel(ServiceSpec spec, Collection<ServiceSpec> all) {
+    var labels = new TreeMap<>(spec.labels());
+    labels.putIfAbsent(Volume.WRITERS_LABEL, "many");
+    var service = Service.created("service", Instant.EPOCH, spec, Version.NONE);
+    return alwaysStopsFirst(service)
+        && !alwaysStopsFirst(service.withSpec(spec.withLabels(labels)))
+        && Handover.appliesTo(service)
+        && !ServiceCluster.isMember(service)
+        && SharedNetwork.owner(spec.taskTemplate().containerSpec()).isEmpty()
+        && all.stream()
+            .flatMap(other -> SharedNetwork.owner(other.taskTemplate().containerSpec()).stream())
+            .noneMatch(spec.name()::equals);
   }
 
   /// Why `successor`, which has a node, cannot start beside `old`; empty if it can.
@@ -128,12 +153,12 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
                     .filter(config -> config.isStartFirst() || !labels.isUpdateOrderOpen()));
   }
 
-  /// What a task has that two tasks may be unable to share.
-  private static Optional<String> exclusive(TaskSpec spec) {
+  /// What a task has that two tasks may be unable to share. Only a service with a route gains
+  /// enough from an overlap for `skep.volume-writers` to change its order.
+  private static Optional<String> exclusive(Service service, TaskSpec spec) {
     var container = spec.containerSpec();
-    if (!DataMounts.writableBinds(container).isEmpty()
-        || container.mounts().stream()
-            .anyMatch(mount -> DataMounts.isNamedVolume(mount) && !mount.readOnly())) {
+    if (StartTimeout.hasData(spec)
+        && !(DataMounts.allowsManyWriters(service.labels()) && hasRoute(service))) {
       return Optional.of("it has a writable volume");
     }
     if (isInHostNetwork(spec)) {
@@ -159,6 +184,10 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
 
   static boolean isInHostNetwork(TaskSpec spec) {
     return spec.networks().stream().anyMatch(network -> network.target().equals("host"));
+  }
+
+  private static boolean hasRoute(Service service) {
+    return !RouteLabels.read(service.labels(), new TreeMap<>()).routes().isEmpty();
   }
 
   private static boolean hasHostPort(Service service) {

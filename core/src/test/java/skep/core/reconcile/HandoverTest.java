@@ -148,12 +148,25 @@ final class HandoverTest {
           2 | 'SkepOptions':{'Devices':[{'PathOnHost':'/dev/dri'}]}      | ""                               | ""                                                                        | stop-first: it has a device
           2 | ""                                                         | 'Networks':[{'Target':'host'}]   | ""                                                                        | stop-first: it is in the host's network
           1 | ""                                                         | ""                               | 'EndpointSpec':{'Ports':[{'TargetPort':80,'PublishMode':'host'}]}         | stop-first: it has a host port
+          1 | 'Mounts':[{'Type':'volume','Source':'d','Target':'/d'}] | "" | 'Labels':{'skep.volume-writers':'many','skep.route.a.test':'80'} | start-first: it has a route
+          2 | 'Mounts':[{'Type':'volume','Source':'d','Target':'/d'}] | "" | 'Labels':{'skep.volume-writers':'MANY','skep.route.a.test':'80'} | start-first: it has a route
+          1 | 'Mounts':[{'Type':'bind','Source':'/srv/d','Target':'/d'}] | "" | 'Labels':{'skep.volume-writers':'many','skep.route.a.test':'80'} | start-first: it has a route
+          1 | 'Mounts':[{'Type':'volume','Source':'d','Target':'/d'}] | "" | 'Labels':{'skep.volume-writers':'many','skep.route.a.test':'80'},'EndpointSpec':{'Ports':[{'TargetPort':80}]} | start-first: it has a published port
+          1 | 'Mounts':[{'Type':'volume','Source':'d','Target':'/d'}] | "" | 'Labels':{'skep.volume-writers':'one','skep.route.a.test':'80'} | stop-first: it has a writable volume
+          2 | 'Mounts':[{'Type':'volume','Source':'d','Target':'/d'}] | "" | 'Labels':{'skep.volume-writers':'many'} | stop-first: it has a writable volume
+          1 | 'Mounts':[{'Type':'volume','Source':'d','Target':'/d'}] | "" | 'Labels':{'skep.volume-writers':'many','skep.route.a.test':'80'},'UpdateConfig':{'Order':'stop-first'} | stop-first: its file says so
+          1 | 'Mounts':[{'Type':'volume','Source':'d','Target':'/d'}],'SkepOptions':{'Devices':[{'PathOnHost':'/dev/dri'}]} | "" | 'Labels':{'skep.volume-writers':'many','skep.route.a.test':'80'} | stop-first: it has a device
+          1 | 'Mounts':[{'Type':'volume','Source':'d','Target':'/d'}] | 'Networks':[{'Target':'host'}] | 'Labels':{'skep.volume-writers':'many','skep.route.a.test':'80'} | stop-first: it is in the host's network
+          1 | 'Mounts':[{'Type':'volume','Source':'d','Target':'/d'}] | "" | 'Labels':{'skep.volume-writers':'many','skep.route.a.test':'80'},'EndpointSpec':{'Ports':[{'TargetPort':81,'PublishMode':'host'}]} | stop-first: it has a host port
           """)
   void the_order_follows_from_the_spec(
       int replicas, String container, String task, String rest, String order) {
     world.nodes("n1").service(spec("web", replicas, container, task, rest)).settle();
 
     assertThat(UpdateOrder.planned(world.state(), web(), task("t1")).text()).isEqualTo(order);
+    if (!rest.contains("start-first")) {
+      assertThat(UpdateOrder.alwaysStopsFirst(web())).isEqualTo(order.startsWith("stop-first"));
+    }
   }
 
   @Test

@@ -1,8 +1,13 @@
 package skep.project.up;
 
+import java.util.List;
 import skep.client.StackDocument.StackChange;
 import skep.compose.StackSpecs;
+import skep.core.orchestrator.UpdateOrder;
+import skep.model.Service;
+import skep.model.ServiceSpec;
 import skep.project.files.ProjectFiles;
+import skep.project.stack.SpecJson;
 
 /// The stack that a plan leads to.
 ///
@@ -12,6 +17,7 @@ import skep.project.files.ProjectFiles;
 /// @param files to send
 /// @param hasAllServices false if profiles or the choice of services leave some out
 /// @param hasComposeRules whether all managers know them; an earlier leader names no order
+/// @param built the names of the services that have `build:`
 public record PlannedStack(
     StackSpecs specs,
     StackSpecs prepared,
@@ -20,7 +26,24 @@ public record PlannedStack(
     ProjectFiles files,
     UpRestarts restarts,
     boolean hasAllServices,
-    boolean hasComposeRules) {
+    boolean hasComposeRules,
+    List<String> built) {
+
+  /// The built services that begin with this plan to stop first only because of their volumes.
+  public List<String> newlyStopFirstForVolumes() {
+    var before = changes.deployed().stream().map(Service::spec).toList();
+    var known =
+        before.stream()
+            .filter(spec -> UpdateOrder.lacksOnlyWritersLabel(spec, before))
+            .map(ServiceSpec::name)
+            .toList();
+    var after = SpecJson.read(specs).values();
+    return after.stream()
+        .filter(spec -> built.contains(spec.name()) && !known.contains(spec.name()))
+        .filter(spec -> UpdateOrder.lacksOnlyWritersLabel(spec, after))
+        .map(ServiceSpec::name)
+        .toList();
+  }
 
   /// Whether the change would name an order if it replaced a running task. Jobs have none, and
   /// restarts are added after the plan.

@@ -234,7 +234,8 @@ final class UpPlanner {
         files,
         UpRestarts.of(context, specs, deployed, this::isRecreated, changes.onlyAddsLabels()),
         app.omitted().isEmpty(),
-        older.knowComposeRules());
+        older.knowComposeRules(),
+        List.copyOf(app.builds().keySet()));
   }
 
   /// What may still fail comes before what a user can see.

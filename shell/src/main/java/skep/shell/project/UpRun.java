@@ -8,6 +8,7 @@ import skep.client.RouteInfo;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.Service;
+import skep.model.Volume;
 import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
 import skep.project.up.ProjectUp;
@@ -47,10 +48,10 @@ public record UpRun(CommandContext context, UpFlags flags) {
       Consumer<UpPlan> observer,
       Consumer<List<Service>> removal) {
     var shared = context.through(target.context());
-    var printer = new PlanPrinter(shared, options.isDry());
+    Consumer<UpPlan> print = new PlanPrinter(shared, options.isDry())::print;
     var result =
         new ProjectUp(target, options, removal)
-            .run(observer.andThen(this::noteProject), printer::print);
+            .run(observer.andThen(this::noteProject), print.andThen(this::noteWriters));
     if (result.isPresent()) {
       var specs = result.get().specs();
       FirewallWarnings.print(shared, specs.services().keySet());
@@ -63,6 +64,20 @@ public record UpRun(CommandContext context, UpFlags flags) {
   /// A renamed project may go on under its earlier name, which only the plan knows.
   private void noteProject(UpPlan plan) {
     plan.stack().ifPresent(it -> context.result().put("Project", Value.of(it.specs().stack())));
+  }
+
+  private void noteWriters(UpPlan plan) {
+    if (plan.stack().isEmpty() || flags.arguments().command().path().contains("compose")) {
+      return;
+    }
+    for (var name : plan.stack().get().newlyStopFirstForVolumes()) {
+      context.warn(
+          ("note: %s stops first in updates, because it has a writable volume. If two versions"
+                  + " can share its files, such as uploads, add %s=many to its deploy.labels, and"
+                  + " it starts first. The label covers all of the service's volumes, and is wrong for a"
+                  + " database file such as SQLite's")
+              .formatted(name, Volume.WRITERS_LABEL));
+    }
   }
 
   public Exit await(UpResult result, WaitGoal goal) {
