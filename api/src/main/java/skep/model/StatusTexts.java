@@ -40,6 +40,9 @@ public final class StatusTexts {
   public static final String FREE_PORT =
       "stop the program that has the port (`ss -lnp` names it), or correct the port or its address";
 
+  /// How the message of a task begins that was killed at its stop. The grace period follows.
+  public static final String KILLED = "killed: it did not stop within ";
+
   private static final String WITHOUT_PORT = " is started without its port on ";
   private static final String CANARY = "a canary gets ";
   private static final String AFTER_RELEASE = "after release ";
@@ -178,6 +181,8 @@ public final class StatusTexts {
       return TaskCause.of(CauseKind.CONTACT_LOST, groups(VOLUMES, err));
     } else if (status.message().equals("ended while its node was down")) {
       return TaskCause.of(CauseKind.ENDED_WITH_NODE);
+    } else if (status.message().startsWith(KILLED)) {
+      return TaskCause.of(CauseKind.KILLED, status.message().substring(KILLED.length()));
     } else if (err.isEmpty()) {
       return TaskCause.of(CauseKind.NONE);
     } else if (err.startsWith("not healthy yet: ") || err.startsWith("not ready yet: ")) {

@@ -32,6 +32,11 @@ public record TaskCause(
         .orElse(CauseKind.OTHER);
   }
 
+  /// What all managers have to know before this cause is stored.
+  public Feature feature() {
+    return kind() == CauseKind.KILLED ? Feature.KILLED_TASKS : Feature.TASK_CAUSES;
+  }
+
   boolean isKnown() {
     return kind().wire.equals(name);
   }
@@ -82,6 +87,9 @@ public record TaskCause(
     FOREIGN_CONTAINER,
     /// Waits for the image that another tool has given its service, and that the host has lost.
     REPLACED_IMAGE_MISSING,
+    /// Was told to stop, and was killed after the grace period in the subjects. This is no failure,
+    /// so its status has no error.
+    KILLED,
     /// Any other error.
     OTHER;
 

@@ -42,9 +42,11 @@ public final class OomText {
             .formatted(count == 1 ? "a process was" : count + " processes were", cause(task));
   }
 
-  /// The task's error, followed by the kills that did not end it.
+  /// The task's error, or that it was killed at its stop, followed by the kills that did not end
+  /// it.
   public static String withError(Task task) {
-    var error = task.status().err().strip();
+    var status = task.status();
+    var error = status.cause().kind() == CauseKind.KILLED ? status.message() : status.err().strip();
     var kills = survived(task);
     return error + (error.isEmpty() || kills.isEmpty() ? "" : "; ") + kills;
   }

@@ -34,6 +34,7 @@ import skep.model.NodeDescription.TlsInfo;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskCause.CauseKind;
 import skep.model.VolumeClaim;
 
 /// The agent of one node: runs the tasks that a manager assigns and reports their states. Without a
@@ -381,7 +382,9 @@ public final class Agent {
       return;
     }
     reportedNanos = loop.nanoTime();
-    reports.flush(session::send).ifPresent(this::repeatUnlessTaken);
+    reports
+        .flush(lastManager.map(LastManager::level).orElse(0), session::send)
+        .ifPresent(this::repeatUnlessTaken);
   }
 
   private void repeatUnlessTaken(long number) {
@@ -665,8 +668,9 @@ public final class Agent {
 
     /// Sends everything that is unsent.
     ///
+    /// @param level the manager's feature level
     /// @return the number of the last report sent; empty if there was nothing to send
-    Optional<Long> flush(Consumer<Report> sender) {
+    Optional<Long> flush(int level, Consumer<Report> sender) {
       boolean isAny = false;
       List<Observed> batch = new ArrayList<>();
       for (var entry : entries.entrySet()) {
@@ -674,7 +678,10 @@ public final class Agent {
           if (batch.isEmpty()) {
             number++;
           }
-          batch.add(new Observed(entry.getKey(), entry.getValue().status));
+          var status = entry.getValue().status;
+          boolean isUnknown =
+              status.cause().kind() == CauseKind.KILLED && level < Feature.KILLED_TASKS.level();
+          batch.add(new Observed(entry.getKey(), isUnknown ? status.withoutCause() : status));
           entry.setValue(new Entry(entry.getValue().status, number));
         }
         if (batch.size() == MAX_STATUSES) {

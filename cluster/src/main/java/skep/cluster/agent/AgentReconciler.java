@@ -16,6 +16,7 @@ import skep.model.Task.PortStatus;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskCause.CauseKind;
+import skep.text.GoDuration;
 import skep.view.OomText;
 import skep.view.TaskHealth;
 
@@ -131,10 +132,28 @@ public final class AgentReconciler {
 
   private static TaskStep shutDown(Task task, Observation seen, Instant now) {
     var container = seen.container().filter(found -> found.phase() == Phase.RUNNING);
-    if (container.isEmpty()) {
+    if (container.isPresent()) {
+      return stop(task, container.get());
+    } else if (!hasOutlastedGrace(task, seen)) {
       return to(TaskState.SHUTDOWN, "shutdown", seen, now);
     }
-    return stop(task, container.get());
+    var grace = GoDuration.format(task.stopGrace());
+    var killed = TaskReason.of(CauseKind.KILLED, "", grace);
+    return end(TaskState.SHUTDOWN, StatusTexts.KILLED + grace, killed, seen, now);
+  }
+
+  /// Whether the engine has killed the container at the end of its grace period, which it counts in
+  /// whole seconds. An earlier SIGKILL came from a user, from `stop_signal` or from the kernel.
+  private static boolean hasOutlastedGrace(Task task, Observation seen) {
+    long seconds = task.stopGrace().toSeconds();
+    var deadline = seen.stopSentAt().map(sent -> sent.plusSeconds(seconds));
+    return seconds > 0
+        && deadline.isPresent()
+        && !task.spec().containerSpec().stopSignal().matches("(?i)(SIG)?KILL|9")
+        && seen.container()
+            .filter(found -> found.exitCode() == OomRules.SIGKILL_EXIT)
+            .filter(found -> !found.changedAt().isBefore(deadline.get()))
+            .isPresent();
   }
 
   private static TaskStep failed(Observation seen, Observation.Failure failure, Instant now) {

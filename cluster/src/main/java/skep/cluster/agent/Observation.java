@@ -26,6 +26,7 @@ import skep.model.Task.TaskStatus;
 /// @param volumeProblem why the last check before its start failed, such as that of its volumes
 /// @param reportedAt when this agent last reported a status of the task
 /// @param oomKills counted from the engine's events, reported or not
+/// @param stopSentAt when this agent last asked the engine to stop a task that is to shut down
 @RecordBuilder
 public record Observation(
     TaskStatus status,
@@ -41,7 +42,8 @@ public record Observation(
     List<String> listening,
     TaskReason volumeProblem,
     Instant reportedAt,
-    Optional<OomKills> oomKills)
+    Optional<OomKills> oomKills,
+    Optional<Instant> stopSentAt)
     implements ObservationBuilder.With {
 
   /// The engine refused a call.
@@ -65,6 +67,7 @@ public record Observation(
         List.of(),
         TaskReason.NONE,
         Instant.EPOCH,
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -21,7 +21,7 @@ final class OomRules {
   /// A parent such as a shell or `npm` exits within this time after its child was killed.
   private static final Duration EXIT_WINDOW = Duration.ofSeconds(5);
 
-  private static final int SIGKILL_EXIT = 137;
+  static final int SIGKILL_EXIT = 137;
 
   private OomRules() {}
 

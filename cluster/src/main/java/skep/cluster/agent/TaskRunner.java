@@ -532,6 +532,9 @@ final class TaskRunner {
       task.markFresh();
     } else if (operation instanceof EngineOperation.Start) {
       starts++;
+    } else if (operation instanceof EngineOperation.Stop
+        && task.assigned().filter(AgentReconciler::wantsStop).isPresent()) {
+      task.see(task.seen().withStopSentAt(Optional.of(loop.now())));
     }
     task.see(task.seen().withRunning(Optional.of(operation)).withProgress(""));
     var _ =

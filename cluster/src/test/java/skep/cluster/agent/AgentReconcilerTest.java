@@ -95,6 +95,37 @@ class AgentReconcilerTest {
     assertThat(status.cause().kind()).isEqualTo(CauseKind.EXITED);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "137, 10000, 10000, '',      killed: it did not stop within 10s",
+    "137, 1000,  1500,  SIGQUIT, killed: it did not stop within 1.5s",
+    "137, 3000,  10000, '',      shutdown",
+    "137,      , 10000, '',      shutdown",
+    "137, 50,    0,     '',      shutdown",
+    "137, 1000,  1000,  SIGKILL, shutdown",
+    "143, 10000, 10000, '',      shutdown"
+  })
+  void only_a_kill_at_the_end_of_the_grace_period_is_reported(
+      int exitCode, @Nullable Long stopMillis, long graceMillis, String signal, String message) {
+    var spec = TASK.spec().withContainerSpec(TASK.spec().containerSpec().withStopSignal(signal));
+    var task =
+        TASK.withSpec(spec)
+            .withDesiredState(TaskState.SHUTDOWN)
+            .withStopTimeout(Optional.of(Duration.ofMillis(graceMillis)));
+    var seen =
+        Observation.of(TaskStatus.of(Tasks.NOW, TaskState.RUNNING, ""))
+            .withContainer(container(Phase.EXITED, Health.NONE, exitCode).withChangedAt(Tasks.NOW))
+            .withStopSentAt(Optional.ofNullable(stopMillis).map(Tasks.NOW::minusMillis));
+
+    var status =
+        AgentReconciler.next(task, TaskOrders.NONE, seen, Tasks.NOW).report().orElseThrow();
+
+    CauseChecks.checkProduced(status);
+    assertThat(status.state()).isEqualTo(TaskState.SHUTDOWN);
+    assertThat(status.message()).isEqualTo(message);
+    assertThat(status.err()).isEmpty();
+  }
+
   @Test
   void a_task_desired_running_goes_all_the_way() {
     assertThat(table(TaskState.RUNNING, true))

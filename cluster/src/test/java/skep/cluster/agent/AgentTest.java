@@ -34,6 +34,7 @@ import skep.core.store.StoredObjects;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.Epoch;
+import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.NodeDescription.EngineDescription;
 import skep.model.OomKills;
@@ -540,6 +541,22 @@ class AgentTest extends AgentFixture {
         .isEqualTo("task: non-zero exit (137): out of memory (limit 16MiB)");
     assertThat(OomKills.count(status("t1").oomKills())).isOne();
     CauseChecks.checkProduced(status("t1"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void an_earlier_manager_gets_a_kill_only_as_text(boolean isEarlier) {
+    managers.level = Feature.KILLED_TASKS.level() - (isEarlier ? 1 : 0);
+    managers.cut();
+    var task = Tasks.assigned("t1", "nginx:1").withStopTimeout(Optional.of(Duration.ofSeconds(1)));
+    managers.assign(task);
+    await(() -> isAt("t1", TaskState.RUNNING));
+
+    managers.assign(task.withDesiredState(TaskState.SHUTDOWN));
+    await(() -> isAt("t1", TaskState.SHUTDOWN));
+
+    assertThat(status("t1").message()).isEqualTo("killed: it did not stop within 1s");
+    assertThat(status("t1").storedCause().isEmpty()).isEqualTo(isEarlier);
   }
 
   @Test

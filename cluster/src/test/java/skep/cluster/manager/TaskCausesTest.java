@@ -12,6 +12,7 @@ import skep.core.store.TaskReason;
 import skep.model.Feature;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
+import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
@@ -60,6 +61,20 @@ class TaskCausesTest {
     data.run();
 
     assertThat(data.world.state().tasks()).isEqualTo(tasks);
+  }
+
+  @Test
+  void a_kill_is_stored_only_as_text_while_a_manager_does_not_know_its_cause() {
+    given(Feature.KILLED_TASKS.level() - 1);
+    var id = task("db").id();
+    var killed = TaskReason.of(CauseKind.KILLED, "", "10s");
+
+    report(
+        killed.in(TaskStatus.of(data.world.now(), TaskState.SHUTDOWN, StatusTexts.KILLED + "10s")));
+
+    var stored = data.world.state().task(id).orElseThrow().status();
+    assertThat(stored.storedCause()).isEmpty();
+    assertThat(stored.cause()).isEqualTo(killed.cause());
   }
 
   @Test

@@ -40,6 +40,9 @@ public final class FailureRecorder {
   /// A failure that follows the last one later than this gets a new entry.
   private static final Duration EPISODE_GAP = Duration.ofMinutes(15);
 
+  /// The action of tasks that outlasted their grace period. They are counted, but are no failures.
+  private static final String KILLED = "task killed";
+
   private static final int CAUSES_MAX = 3;
   private static final int NODES_MAX = 20;
 
@@ -92,6 +95,14 @@ public final class FailureRecorder {
     return task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED;
   }
 
+  private static boolean isKilled(Task task) {
+    return task.status().cause().kind() == CauseKind.KILLED;
+  }
+
+  private static String lateStop(Task task) {
+    return "it did not stop within " + String.join("", task.status().cause().subjects());
+  }
+
   private void task(Task task) {
     var old = before.task(task.id()).map(Task::asEnded);
     int kills = OomKills.count(task.oomKills()) - OomKills.count(old.flatMap(Task::oomKills));
@@ -114,6 +125,12 @@ public final class FailureRecorder {
                       List.of(task),
                       restarts,
                       FailureRecorder::lastExit));
+    }
+    if (isKilled(task) && old.filter(FailureRecorder::isKilled).isEmpty()) {
+      after
+          .service(task.serviceId())
+          .ifPresent(
+              service -> count(service, KILLED, List.of(task), 1, FailureRecorder::lateStop));
     }
     if (isFailed(task) && old.filter(FailureRecorder::isFailed).isEmpty()) {
       var group = task.status().cause().kind() == CauseKind.INTERRUPTED ? interrupted : failed;
@@ -240,9 +257,9 @@ public final class FailureRecorder {
   private void count(
       Service service, String action, List<Task> tasks, int count, Function<Task, String> cause) {
     var open = open(service, action);
+    var type = action.equals(KILLED) ? EntryType.INFO : EntryType.FAILURE;
     var entry =
-        open.orElseGet(
-            () -> HistoryEntry.of(now, EntryType.FAILURE, service, action, List.of()).withCount(0));
+        open.orElseGet(() -> HistoryEntry.of(now, type, service, action, List.of()).withCount(0));
     var causes =
         tasks.isEmpty()
             ? Stream.of("no node could run it")

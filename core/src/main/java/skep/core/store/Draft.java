@@ -67,11 +67,11 @@ public final class Draft {
     state = state.with(versioned);
   }
 
-  /// A task's cause is left out until all managers know that field. It does not raise the level.
+  /// A task's cause is left out until all managers know it. It does not raise the level.
   private ClusterObject storable(ClusterObject object) {
     return object instanceof Task task
             && task.status().storedCause().isPresent()
-            && !state.managersWithout(Feature.TASK_CAUSES).isEmpty()
+            && !state.managersWithout(task.status().storedCause().get().feature()).isEmpty()
         ? task.withStatus(task.status().withoutCause())
         : object;
   }

@@ -12,6 +12,7 @@ import skep.model.CanaryProgress;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
 import skep.model.Task;
+import skep.model.TaskCause.CauseKind;
 import skep.project.rollout.RolloutWatch;
 import skep.project.rollout.RolloutWatch.RolloutRow;
 import skep.shell.command.CommandContext;
@@ -32,6 +33,12 @@ public final class RolloutText {
 
   /// The reasons that were shown why a task stops first.
   private final Set<String> ordersShown = new HashSet<>();
+
+  /// The ids of the tasks that were told to stop before the rollout began.
+  private final Set<String> stoppedEarlier = new HashSet<>();
+
+  /// The ids of the services for which a killed task was reported.
+  private final Set<String> killsShown = new HashSet<>();
 
   /// When a lack of connection is reported; empty while there is a connection.
   private Optional<Instant> outageNoteAt = Optional.empty();
@@ -127,6 +134,29 @@ public final class RolloutText {
         .stopsFirstText()
         .filter(ordersShown::add)
         .ifPresent(message -> context.warn("warning: " + SafeText.line(message)));
+  }
+
+  /// Says once for each service of `skep up` that a task that this rollout stopped had to be
+  /// killed.
+  public void warnOfKills(RolloutRow row) {
+    var rollout = row.rollout();
+    if (row.health().filter(health -> health.service().rules().handsOver()).isEmpty()) {
+      return;
+    }
+    for (var task : row.judge().orElseThrow().tasks()) {
+      if (!task.isLive() && task.version().index() <= rollout.since().index()) {
+        stoppedEarlier.add(task.id());
+      }
+      var cause = task.status().cause();
+      if (cause.kind() == CauseKind.KILLED
+          && !stoppedEarlier.contains(task.id())
+          && killsShown.add(rollout.id())) {
+        context.warn(
+            ("warning: %s did not stop within %s and was killed; give it more time with"
+                    + " stop_grace_period, or make its first process handle SIGTERM")
+                .formatted(rollout.name(), SafeText.line(String.join("", cause.subjects()))));
+      }
+    }
   }
 
   /// A one-shot gets more lines, from [#showFailedRun].

@@ -305,6 +305,7 @@ public final class StackWait {
       watch.deployment().ifPresent(deployment -> outages.observe(deployment, watch.rows()));
     }
     for (var row : watch.rows()) {
+      text.warnOfKills(row);
       var known = rows.get(row.rollout().name());
       boolean hasTurned =
           known != null

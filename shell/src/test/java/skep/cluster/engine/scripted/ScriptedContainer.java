@@ -35,6 +35,7 @@ import skep.model.Task;
 /// | `unhealthy` | its health check has failed too often |
 /// | `exit CODE` | exits |
 /// | `linger` | a stop does not end it: it works on until `exit` |
+/// | `ignore-stop` | ignores its stop signal, and is killed after the grace period |
 /// | `idle`, or none | runs without listening |
 ///
 /// The health check `[CMD, listens]` passes while the container listens, and `[CMD, passes]`
@@ -54,6 +55,7 @@ public final class ScriptedContainer {
 
   private volatile Health health = Health.STARTING;
   private volatile boolean isProbed;
+  private volatile boolean ignoresStop;
   private volatile Optional<Duration> stopGrace = Optional.empty();
   private volatile CompletableFuture<Void> work = CompletableFuture.completedFuture(null);
 
@@ -142,6 +144,7 @@ public final class ScriptedContainer {
         work.complete(null);
       }
       case "linger" -> work = new CompletableFuture<>();
+      case "ignore-stop" -> ignoresStop = true;
       case "idle", "" -> {}
       default -> throw new IllegalArgumentException("unknown command: " + command);
     }
@@ -168,6 +171,10 @@ public final class ScriptedContainer {
   CompletableFuture<Void> stop(Duration grace) {
     stopGrace = Optional.of(grace);
     closePorts();
+    if (ignoresStop) {
+      work = new CompletableFuture<>();
+      timing.scheduler().accept(grace, () -> run("exit 137"));
+    }
     return work;
   }
 
