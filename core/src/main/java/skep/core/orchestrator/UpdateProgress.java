@@ -218,6 +218,11 @@ final class UpdateProgress {
     if (failure.isPresent()) {
       return Optional.of(" due to failure or early termination of task " + failure.get().id());
     }
+    var overdue = SharedVolumes.overdueSuccessor(inputs.state(), service, slot);
+    if (overdue.isPresent()) {
+      return Optional.of(
+          ": %s was not ready within its start timeout".formatted(overdue.get().name()));
+    }
     if (Handover.isLostBeforePlacement(inputs.state(), service, slot)) {
       var successor = slot.newest().orElseThrow();
       return Optional.of(

@@ -42,6 +42,7 @@ final class SharedVolumeTest {
   private String source = "image: registry.test/app";
   private String labels = LABEL;
   private String updateConfig = "";
+  private String constraints = "";
   private int replicas = 1;
 
   @BeforeEach
@@ -66,10 +67,10 @@ final class SharedVolumeTest {
             environment: {VERSION: "%d"}
             volumes: [uploads:/uploads]
             labels: [skep.route.shop.test=80/http]
-            deploy: {labels: [%s], replicas: %d, update_config: {%s}}
+            deploy: {labels: [%s], replicas: %d, update_config: {%s}, placement: {constraints: [%s]}}
         volumes: {uploads: {}}
         """
-            .formatted(source, command, version, labels, replicas, updateConfig));
+            .formatted(source, command, version, labels, replicas, updateConfig, constraints));
   }
 
   private Run up(int version, String command) throws IOException {
@@ -181,6 +182,64 @@ final class SharedVolumeTest {
     assertThat(settled()).isEqualTo(old);
     old.getFirst().run(CRASHES);
     assertThat(versions()).containsExactly("1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, up", "1, rollback", "2, up", "2, rollback"})
+  void the_version_that_has_served_on_outlasts_a_crash(int count, String wayOut)
+      throws IOException {
+    replicas = count;
+    up(1, GOOD).exits(0);
+    up(2, ANSWERS_500).exits(1);
+
+    settled().getFirst().run(CRASHES);
+
+    assertThat(versions()).hasSize(count).containsOnly("1");
+    leave(wayOut);
+  }
+
+  @Test
+  void an_old_task_that_ends_beside_its_successor_is_not_started_again() throws IOException {
+    up(1, GOOD).exits(0);
+    var old = settled();
+    write(2, "idle");
+    skep("up --no-wait").exits(0);
+    var successor = swarm.awaitContainer("shop_web", old);
+
+    old.getFirst().run(CRASHES);
+    swarm.pass(Duration.ofSeconds(2));
+    successor.run(CRASHES);
+
+    assertThat(versions()).containsExactly("2");
+    leave("rollback");
+  }
+
+  @Test
+  void the_version_that_has_served_on_outlasts_a_reboot() throws IOException {
+    swarm.close();
+    swarm = new VirtualSwarm("worker", "manager");
+    constraints = "node.role == worker";
+    up(1, GOOD).exits(0);
+    up(2, ANSWERS_500).exits(1);
+
+    swarm.shutDownHost(2);
+    swarm.startDaemon(2);
+
+    assertThat(versions()).containsExactly("1");
+    leave("rollback");
+  }
+
+  @Test
+  void the_old_task_serves_on_beside_a_version_that_never_gets_ready() throws IOException {
+    labels += ", skep.compose.start-timeout=20s";
+    up(1, GOOD).exits(0);
+    var old = settled();
+
+    assertThat(up(2, "idle").exits(1).err()).contains("old task of shop_web still serves");
+
+    assertThat(settled()).isEqualTo(old);
+    assertThat(old).noneMatch(ScriptedContainer::isToldToStop);
+    leave("up");
   }
 
   @Test
