@@ -1,5 +1,6 @@
 package skep.ingress;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -30,12 +31,17 @@ public final class ServedRoute {
   private final ServedPort requests;
 
   private final ServedTrial trial;
+  private final String nodeId;
+
+  /// The tasks of {@link #versions}, and those that have left it with a request in flight.
+  private final Rotation versionTasks = new Rotation(Duration.ZERO);
 
   private final AtomicLong[] responses = zeros(5);
   private final AtomicLong[] times = zeros(RouteCounters.LIMITS_MILLIS.size() + 1);
   private final AtomicLong totalMicros = new AtomicLong();
   private final AtomicLong abandoned = new AtomicLong();
   private final AtomicLong stopped = new AtomicLong();
+  private volatile @Nullable ServedVersions versions;
   private volatile String cookie;
   private volatile HttpRoute route;
   private volatile ErrorPages pages = ErrorPages.BUILT_IN;
@@ -50,14 +56,30 @@ public final class ServedRoute {
     this.cookie = route.spec().cookieOf(route.serviceName());
     this.requests = new ServedPort(asPort(route), settings);
     this.trial = new ServedTrial(settings.nodeId(), random);
+    this.nodeId = settings.nodeId();
     trial.update(route);
+    updateVersions(route);
   }
 
   public void update(HttpRoute newer) {
+    // A new task must be known as another version before it serves its first page.
+    updateVersions(newer);
     cookie = newer.spec().cookieOf(newer.serviceName());
     route = newer;
     requests.update(asPort(newer));
     trial.update(newer);
+  }
+
+  private void updateVersions(HttpRoute newer) {
+    var backends = newer.versions().stream().flatMap(version -> version.backends().stream());
+    versionTasks.replace(backends.map(backend -> new Target(backend, nodeId)).toList());
+    versions =
+        newer.versions().isEmpty() ? null : new ServedVersions(newer, versionTasks.everyone());
+  }
+
+  /// Null while only one version runs.
+  public @Nullable ServedVersions versions() {
+    return versions;
   }
 
   /// @param contents of the table's pages, by id
@@ -98,7 +120,8 @@ public final class ServedRoute {
             Optional.empty(),
             Optional.empty(),
             new TreeMap<>(),
-            Optional.empty()));
+            Optional.empty(),
+            List.of()));
   }
 
   /// Ids of tasks that are no longer in the table and have not answered all requests yet.
@@ -114,7 +137,8 @@ public final class ServedRoute {
   }
 
   private Stream<Target> targets() {
-    return Stream.concat(requests.rotation().everyone().stream(), trial.targets().stream());
+    return Stream.of(requests.rotation().everyone(), trial.targets(), versionTasks.everyone())
+        .flatMap(List::stream);
   }
 
   public ServedTrial trial() {

@@ -79,7 +79,8 @@ class CanaryRoutesTest extends DataPathFixture {
             canary,
             Optional.empty(),
             new TreeMap<>(),
-            compared);
+            compared,
+            List.of());
     var table =
         new IngressTable(
             ++tables, List.of(), new HttpPorts(port, port + 1), List.of(route), new TreeMap<>());

@@ -37,7 +37,8 @@ public final class SampleRoutes {
         Optional.empty(),
         Optional.empty(),
         new TreeMap<>(),
-        Optional.empty());
+        Optional.empty(),
+        List.of());
   }
 
   static HttpRoute withPages(
@@ -52,6 +53,7 @@ public final class SampleRoutes {
         route.canary(),
         maintenance,
         ids,
-        route.compared());
+        route.compared(),
+        route.versions());
   }
 }

@@ -12,6 +12,7 @@ import skep.ingress.table.IngressTable.AuthService;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.IngressTable.PortRoute;
+import skep.ingress.table.VersionTasks;
 import skep.model.PortConfig.IngressAddress;
 import skep.model.Task.PortStatus;
 
@@ -84,7 +85,10 @@ record OwnBackends(SortedMap<String, Optional<IngressAddress>> byTask) {
             .filter(it -> !backends.isEmpty() && !it.backends().isEmpty()),
         route.maintenance(),
         route.pages(),
-        backends.size() == route.backends().size() ? route.compared() : Optional.empty());
+        backends.size() == route.backends().size() ? route.compared() : Optional.empty(),
+        route.versions().stream()
+            .map(it -> new VersionTasks(applied(it.backends(), "tcp")))
+            .toList());
   }
 
   private List<Backend> applied(List<Backend> backends, String protocol) {

@@ -131,7 +131,8 @@ final class SimIngress implements Ingress {
                     new CanaryRoute(it.specVersion(), it.percent(), withAddresses(it.backends()))),
         route.maintenance(),
         route.pages(),
-        route.compared());
+        route.compared(),
+        List.of());
   }
 
   private static List<Backend> withAddresses(List<Backend> backends) {

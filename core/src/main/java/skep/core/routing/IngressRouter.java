@@ -21,6 +21,7 @@ import skep.ingress.table.IngressTable.HttpRoute;
 import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
+import skep.ingress.table.VersionTasks;
 import skep.model.ClientAddress;
 import skep.model.ClusterSpec.IngressConfig;
 import skep.model.IpRange;
@@ -229,7 +230,10 @@ public final class IngressRouter {
         canary,
         MaintainedRoutes.deciding(state, service, spec.match().host()).map(Maintenance::spec),
         PageConfigs.ids(state, service),
-        comparedRoute(state, service, backends));
+        comparedRoute(state, service, backends),
+        RunningVersions.of(state, service).stream()
+            .map(tasks -> new VersionTasks(asBackends(state, service, tasks, port, earlier)))
+            .toList());
   }
 
   /// Present while tasks of the old and of the new version are among `backends`.
@@ -296,7 +300,16 @@ public final class IngressRouter {
       List<Task> tasks,
       PortConfig port,
       Supplier<Optional<PortConfig>> earlier) {
-    return serving(state, tasks).stream()
+    return asBackends(state, service, serving(state, tasks), port, earlier);
+  }
+
+  private static List<Backend> asBackends(
+      ClusterState state,
+      Service service,
+      List<Task> tasks,
+      PortConfig port,
+      Supplier<Optional<PortConfig>> earlier) {
+    return tasks.stream()
         .flatMap(
             task ->
                 backend(
@@ -395,8 +408,12 @@ public final class IngressRouter {
   }
 
   private static boolean staysRunning(ClusterState state, Task task) {
+    return task.isLive() && isRunning(state, task);
+  }
+
+  /// Whether the container of `task` runs on a node that is not Down, whatever its desired state.
+  static boolean isRunning(ClusterState state, Task task) {
     return task.containerState() == TaskState.RUNNING
-        && task.isLive()
         && task.nodeId()
             .flatMap(state::node)
             .filter(node -> node.status().state() != NodeState.DOWN)

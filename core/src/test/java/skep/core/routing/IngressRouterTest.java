@@ -19,6 +19,7 @@ import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.IngressTable.RouteOptions;
 import skep.model.ClientAddress;
+import skep.model.ClusterObject.Version;
 import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.ManagerStatus;
@@ -284,6 +285,57 @@ class IngressRouterTest {
     label(Map.of("skep.route.a.test", "80"));
 
     assertThat(httpRoutes()).containsExactly("a.test [t1, t2]");
+  }
+
+  private List<List<String>> versions() {
+    return IngressRouter.httpRoutes(world.state()).getFirst().versions().stream()
+        .map(version -> version.backends().stream().map(Backend::taskId).toList())
+        .toList();
+  }
+
+  /// The task t3 of a new image runs in the slot of t1.
+  private void startNewVersion() {
+    label(Map.of("skep.route.a.test", "80"));
+    world.image("web", "web:2");
+    var service = world.state().service(task("t1").serviceId()).orElseThrow();
+    world.put(
+        task("t1")
+            .withId("t3")
+            .withSpec(service.taskSpec())
+            .withSpecVersion(service.specVersion()));
+  }
+
+  @Test
+  void tasks_of_one_template_are_one_version_whatever_their_spec_versions() {
+    label(Map.of("skep.route.a.test", "80"));
+    world.put(task("t2").withId("t4").withSpecVersion(new Version(999)));
+    assertThat(versions()).isEmpty();
+
+    startNewVersion();
+    assertThat(versions()).containsExactly(List.of("t1", "t2", "t4"), List.of("t3"));
+  }
+
+  @Test
+  void a_leaving_task_offers_files_only_as_the_last_of_its_version_and_beside_its_successor() {
+    startNewVersion();
+    world.put(task("t1").withDesiredState(TaskState.SHUTDOWN));
+    assertThat(versions()).containsExactly(List.of("t2"), List.of("t3"));
+
+    world.put(task("t2").withDesiredState(TaskState.SHUTDOWN));
+    assertThat(versions()).containsExactly(List.of("t1"), List.of("t3"));
+
+    world.put(task("t1").withDesiredState(TaskState.REMOVE));
+    assertThat(versions()).isEmpty();
+  }
+
+  @Test
+  void unhealthy_tasks_and_those_of_a_node_that_is_down_offer_no_files() {
+    startNewVersion();
+    world.nodeState("n2", NodeState.DOWN);
+    assertThat(versions()).containsExactly(List.of("t1"), List.of("t3"));
+
+    turnsUnhealthy("t3");
+    assertThat(versions()).isEmpty();
   }
 
   @Test

@@ -20,6 +20,7 @@ public final class ResponseHead {
   public static final int LINES_MAX = 1000;
 
   private static final byte[] EVENT_STREAM = HeaderName.ascii("text/event-stream");
+  private static final byte[] HTML = HeaderName.ascii("text/html");
 
   private static final String CACHE_CONTROL = "Cache-Control";
   private static final Pattern FOR_SHARED_CACHES =
@@ -128,6 +129,15 @@ public final class ResponseHead {
   /// Whether the body consists of server-sent events.
   public boolean isEventStream() {
     return isEventStream;
+  }
+
+  boolean isHtml() {
+    for (int i = 0; i < lines.count(); i++) {
+      if (lines.known(i) == HeaderName.CONTENT_TYPE && lines.hasValuePrefix(i, HTML)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// Writes the head for the client.

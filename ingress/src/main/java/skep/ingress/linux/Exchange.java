@@ -6,9 +6,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.ServedRoute;
 import skep.ingress.ServedTrial.TrialDraw;
+import skep.ingress.ServedVersions;
+import skep.ingress.Target;
 import skep.ingress.http.BadMessage;
 import skep.ingress.http.Compression;
 import skep.ingress.http.ErrorPages;
+import skep.ingress.http.FileRequest;
 import skep.ingress.http.GzipWriter.GzipBody;
 import skep.ingress.http.MessageBody;
 import skep.ingress.http.OwnResponse;
@@ -23,6 +26,9 @@ import skep.model.RouteSpec;
 /// A request that got no byte of a response is sent to another task if that is safe: a GET or HEAD,
 /// or one that no task has seen or processed. Nothing is buffered beyond what one read gives and a
 /// {@link KeptBody}, so a slow reader slows its sender.
+///
+/// While two versions run, a response that lacks the requested file is paused for a {@link
+/// SecondRequest}, whose response takes its place if it is better.
 final class Exchange {
   /// Read of a response at once, though its client may take less now.
   private static final int READ_MIN = 4 * 1024;
@@ -55,6 +61,17 @@ final class Exchange {
   private final boolean isVersion11;
   private final boolean isRepeatable;
   private final boolean isUpgrade;
+
+  /// Null unless the request may be sent to another version.
+  private final @Nullable ServedVersions versions;
+
+  private final FileRequest file;
+
+  /// The task whose response was paused; null if no other version was asked.
+  private @Nullable Target firstTask;
+
+  /// Present while that response is paused.
+  private @Nullable SecondRequest second;
 
   private @Nullable HttpTask task;
   private @Nullable KeptBody keptBody;
@@ -101,6 +118,8 @@ final class Exchange {
         route.trial().isActive()
             ? route.draw(route.trial().visitor(request, address, stickyTo))
             : null;
+    this.versions = isRepeatable ? route.versions() : null;
+    this.file = versions == null ? FileRequest.OTHER : FileRequest.of(request);
     this.outcome = new ExchangeOutcome(route, draw);
     this.connector =
         new TaskConnector(this, client, route.requests(), spec.isTaskHttp2(), stickyTo, draw);
@@ -140,6 +159,10 @@ final class Exchange {
 
   boolean isRepeatable() {
     return isRepeatable;
+  }
+
+  boolean isHeadRequest() {
+    return isHeadRequest;
   }
 
   /// Whether the client has got the head of the task's response.
@@ -202,6 +225,9 @@ final class Exchange {
     isClosed = true;
     head = HttpEnd.NOTHING;
     connector.stopWaiting();
+    if (second != null) {
+      second.cancel();
+    }
     leaveTask(false);
     route.requests().closed();
   }
@@ -210,7 +236,7 @@ final class Exchange {
   private void countAbandoned() {
     // A stream or an upload may rightly get no response for a long time.
     boolean isStream = isUpgrade || spec.isTaskHttp2() || !requestBody.isComplete();
-    if (task != null && !isResponding && !isStream) {
+    if (task != null && !isResponding && !isStream && firstTask == null) {
       outcome.abandoned(client.logged.nanos());
     }
   }
@@ -240,10 +266,7 @@ final class Exchange {
     if (draw != null) {
       draw.sentTo(to.target());
     }
-    to.serve(this);
-    if (to.stream instanceof Http2ByteStream stream && !client.stream.isSocket()) {
-      stream.wantTrailers();
-    }
+    attach(to);
     to.target().accepted();
     isAwaited = true;
     to.target().await(1);
@@ -262,9 +285,23 @@ final class Exchange {
     }
   }
 
+  /// Sends the request, as the guards have admitted it, for a {@link SecondRequest}. Returns false
+  /// if the connection is broken.
+  boolean sendAgain(HttpTask to) {
+    attach(to);
+    return to.send(head, 0, head.length);
+  }
+
+  private void attach(HttpTask to) {
+    to.serve(this);
+    if (to.stream instanceof Http2ByteStream stream && !client.stream.isSocket()) {
+      stream.wantTrailers();
+    }
+  }
+
   /// The task's connection can be read or written.
   void taskReady(HttpTask from) {
-    if (isBodyRefused || from.flush()) {
+    if (second != null || isBodyRefused || from.flush()) {
       client.resume();
     } else {
       notSent(from);
@@ -414,14 +451,19 @@ final class Exchange {
     if (!client.isDrained()) {
       return 0;
     }
+    if (second != null) {
+      return awaitSecond(second, by);
+    }
     int bytes = by.receive(readSize(client.stream.room()));
     if (bytes < 0 || (bytes == 0 && by.isEnded())) {
       taskBroke();
       return 0;
     }
-    if (bytes == 0) {
-      return 0;
-    }
+    return bytes == 0 ? 0 : parseResponseHead(by, bytes);
+  }
+
+  /// Parses the unused bytes of `by`, followed by the first `bytes` in the loop's buffer.
+  private int parseResponseHead(HttpTask by, int bytes) {
     loop.bytes().get(0, http.scratch, 0, bytes);
     // Usually all of a head comes at once, and is read where it is.
     byte[] from = http.scratch;
@@ -437,6 +479,9 @@ final class Exchange {
       int length = 1;
       while (!isResponding && !isClosed && length > 0 && begin < end) {
         length = http.response.read(from, begin, begin, end, isHeadRequest);
+        if (length > 0 && versions != null && pauseIfMissing(versions, by)) {
+          break;
+        }
         if (length > 0) {
           begin += length;
           begin += sendResponseHead(by, from, begin, end);
@@ -453,6 +498,40 @@ final class Exchange {
       by.keep(from, begin, end);
     }
     return gzip == null ? bytes : bytes * GZIP_COST;
+  }
+
+  /// Starts a second request if the head that was just read lacks the file, and returns whether it
+  /// did.
+  private boolean pauseIfMissing(ServedVersions running, HttpTask by) {
+    if (firstTask != null || !file.isMissingIn(http.response)) {
+      return false;
+    }
+    var other = running.otherThan(by.target());
+    if (other.isEmpty()) {
+      return false;
+    }
+    firstTask = by.target();
+    outcome.began(http.response.status(), client.logged.nanos(), true);
+    second = new SecondRequest(this, client, other.get(), file, spec.isTaskHttp2());
+    second.start(route.requests());
+    return true;
+  }
+
+  /// Continues with the better of the two responses once the second request has ended.
+  private int awaitSecond(SecondRequest asked, HttpTask first) {
+    int bytes = asked.step();
+    if (asked.isPending()) {
+      return bytes;
+    }
+    second = null;
+    var better = asked.result();
+    if (better != null) {
+      outcome.replaced();
+      leaveTask(false);
+      task = better;
+      isAwaited = true;
+    }
+    return 1 + parseResponseHead(better == null ? first : better, 0);
   }
 
   /// Sends the head that was just read, with what follows of the body.
@@ -476,7 +555,9 @@ final class Exchange {
     isTunnel = isSwitch;
     keptBody = null;
     head = HttpEnd.NOTHING;
-    isTaskKept = response.isKeptAlive();
+    var chosen = firstTask == null ? by.target() : firstTask;
+    boolean isSecond = !chosen.equals(by.target());
+    isTaskKept = response.isKeptAlive() && !isSecond;
     if (!by.stream.isSocket() && !client.stream.isSocket()) {
       response.keepLength();
     }
@@ -494,14 +575,17 @@ final class Exchange {
     }
     outcome.began(response.status(), client.logged.nanos(), isAwaited);
     var cookies = authCookies;
-    if (!cookie.isEmpty() && !connector.isStickyTo(by.target())) {
+    if (!cookie.isEmpty() && !connector.isStickyTo(chosen)) {
       cookies = new ArrayList<>(cookies);
-      cookies.add(spec.withCookie(cookie).cookieFor(by.target().taskId()));
+      cookies.add(spec.withCookie(cookie).cookieFor(chosen.taskId()));
     }
     var headers = spec.responseHeaders();
     if (draw != null) {
       cookies = Stream.concat(cookies.stream(), draw.cookie().stream()).toList();
-      headers = draw.isPrivate() ? response.privately(headers) : headers;
+    }
+    if ((draw != null && draw.isPrivate())
+        || (isSecond && versions != null && versions.isPrivate(by.target()))) {
+      headers = response.privately(headers);
     }
     if (compression != null) {
       headers = compression.headers(response, headers, this::startGzip);

@@ -11,6 +11,7 @@ final class ExchangeOutcome {
   private int status;
   private boolean isCounted;
   private boolean isAbandoned;
+  private boolean isReplaced;
 
   ExchangeOutcome(ServedRoute route, @Nullable TrialDraw draw) {
     this.route = route;
@@ -20,12 +21,24 @@ final class ExchangeOutcome {
   /// Records the start of a response. A server error counts at once, and so does a stream for which
   /// an update would not wait. Other responses count at their end, because they may still fail.
   void began(int status, long nanos, boolean isAwaited) {
+    // The head of a response is read again after another version was asked.
+    if (this.status == 0) {
+      route.began(nanos);
+    }
     this.status = status;
-    route.began(nanos);
     if (!isAwaited || status >= 500) {
       ended();
     } else if (draw != null) {
       draw.stopWaiting();
+    }
+  }
+
+  /// Records that the client gets another version's response. The first response counts for the
+  /// drawn version, and a failure of the second one counts for no version.
+  void replaced() {
+    isReplaced = true;
+    if (draw != null) {
+      draw.responded(status);
     }
   }
 
@@ -36,7 +49,7 @@ final class ExchangeOutcome {
   void failed(boolean isOfTask, boolean isStopped) {
     if (!isCounted) {
       isCounted = true;
-      route.unanswered(isStopped);
+      route.unanswered(isStopped || isReplaced);
       if (draw != null && isOfTask) {
         draw.failed();
       }

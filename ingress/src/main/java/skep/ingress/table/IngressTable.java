@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import skep.model.ClientAddress;
 import skep.model.Feature;
 import skep.model.Fields;
@@ -104,6 +105,8 @@ public record IngressTable(
   /// @param maintenance empty: all clients reach the tasks
   /// @param pages ids in {@link IngressTable#pages}, by {@link skep.model.RoutePage#key}
   /// @param compared present while an update without a canary has old and new `backends`
+  /// @param versions the tasks that may be asked for a missing file, including those that are not
+  ///   among `backends` yet or any more; empty unless at least two versions have such tasks
   @Json
   public record HttpRoute(
       @Json.Property("Spec") RouteSpec spec,
@@ -115,10 +118,13 @@ public record IngressTable(
       @Json.Property("Canary") Optional<CanaryRoute> canary,
       @Json.Property("Maintenance") Optional<MaintenanceSpec> maintenance,
       @Json.Property("Pages") SortedMap<String, String> pages,
-      @Json.Property("Compared") Optional<ComparedRoute> compared) {
+      @Json.Property("Compared") Optional<ComparedRoute> compared,
+      @Json.Property("Versions") List<VersionTasks> versions) {
 
     @Json.Creator
     public HttpRoute {
+      versions = Fields.list(versions).stream().filter(it -> !it.backends().isEmpty()).toList();
+      versions = versions.size() < 2 ? List.of() : versions;
       compared = Fields.option(compared);
       authServices = Fields.list(authServices);
       canary = Fields.option(canary);
@@ -156,7 +162,27 @@ public record IngressTable(
           canary,
           maintenance.filter(_ -> !isOld),
           isOld ? Fields.map(null) : pages,
-          compared.filter(_ -> level >= Feature.TRIALS.level()));
+          compared.filter(_ -> level >= Feature.TRIALS.level()),
+          level < Feature.MISSING_FILES.level() ? List.of() : versions);
+    }
+
+    /// The same route, whose [#versions] lack the tasks that `isExcluded` names by their ids.
+    public HttpRoute withoutInVersions(Predicate<String> isExcluded) {
+      var rest = versions.stream().map(version -> version.without(isExcluded)).toList();
+      return rest.equals(versions)
+          ? this
+          : new HttpRoute(
+              spec,
+              serviceId,
+              serviceName,
+              backends,
+              authServices,
+              holdMillis,
+              canary,
+              maintenance,
+              pages,
+              compared,
+              rest);
     }
 
     /// Whether nodes count the requests of two versions.

@@ -1,0 +1,21 @@
+package skep.ingress.table;
+
+import io.avaje.jsonb.Json;
+import java.util.List;
+import java.util.function.Predicate;
+import skep.ingress.table.IngressTable.Backend;
+import skep.model.Fields;
+
+/// The tasks of one version of a service, which the proxy may ask for a file that another version
+/// lacks.
+@Json
+public record VersionTasks(@Json.Property("Backends") List<Backend> backends) {
+  public VersionTasks {
+    backends = Fields.list(backends);
+  }
+
+  /// The same version without the tasks that `isExcluded` names by their ids.
+  VersionTasks without(Predicate<String> isExcluded) {
+    return new VersionTasks(backends.stream().filter(it -> !isExcluded.test(it.taskId())).toList());
+  }
+}
