@@ -15,23 +15,57 @@ import skep.model.Task.TaskState;
 /// connections and until all HTTP requests are answered. Until then, the task's node is told to
 /// keep it running.
 ///
+/// The last tasks of a version first *linger*: the table offers them for missing files until
+/// [#LINGER] after their last response. Then they leave the table altogether, and drain like other
+/// tasks.
+///
 /// Soft state: the log records that a task should stop, but not how far the nodes are. A new leader
 /// asks all nodes again and restarts the deadline. Runs on the dispatcher's loop.
 final class ConnectionDrain {
   /// Longest wait for the responses to HTTP requests.
   static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
 
+  /// A page may request its files for 5 s. The rest is a margin for the network.
+  static final Duration LINGER = Duration.ofMillis(5_500);
+
+  private final IngressFeed feed;
   private final TreeMap<String, Hold> holds = new TreeMap<>();
 
   /// @param versions of the first tables without the task
   /// @param sinceNanos when its stop was first seen
   /// @param removedNanos when no node sent it anything any more, or the deadline passed
+  /// @param idleNanos when, after that, its last request was answered
   private record Hold(
-      String nodeId,
+      Task task,
       Versions versions,
       long sinceNanos,
       Optional<Long> removedNanos,
-      boolean isReleased) {}
+      Optional<Long> idleNanos,
+      Phase phase) {
+
+    String nodeId() {
+      return task.nodeId().orElse("");
+    }
+
+    /// When the phase ends, unless a report arrives before.
+    long endNanos(Timeouts timeouts) {
+      if (removedNanos.isEmpty()) {
+        return sinceNanos + timeouts.deadline().toNanos();
+      }
+      if (idleNanos.isEmpty()) {
+        return removedNanos.get() + RESPONSE_TIMEOUT.toNanos();
+      }
+      return phase == Phase.LINGERING
+          ? idleNanos.get() + LINGER.toNanos()
+          : removedNanos.get() + timeouts.grace().toNanos();
+    }
+  }
+
+  private enum Phase {
+    LINGERING,
+    DRAINING,
+    RELEASED
+  }
 
   /// Versions of the two tables that lead to tasks.
   record Versions(long ingress, long overlay) {
@@ -43,8 +77,12 @@ final class ConnectionDrain {
   /// Limits for waiting.
   record Timeouts(Duration deadline, Duration grace) {}
 
-  /// A task that its node may now stop.
+  /// A task that has to be [#shown] to its node again, because it may stop or has lingered enough.
   record Released(String nodeId, String taskId) {}
+
+  ConnectionDrain(IngressFeed feed) {
+    this.feed = feed;
+  }
 
   void clear() {
     holds.clear();
@@ -61,11 +99,17 @@ final class ConnectionDrain {
     if (task.desiredState().compareTo(TaskState.RUNNING) <= 0 || !isReached) {
       return task;
     }
-    var hold =
-        holds.computeIfAbsent(
-            task.id(),
-            _ -> new Hold(task.nodeId().orElse(""), versions, nowNanos, Optional.empty(), false));
-    return hold.isReleased() ? task : task.withDesiredState(TaskState.RUNNING);
+    var hold = holds.computeIfAbsent(task.id(), _ -> begin(task, versions, nowNanos));
+    return hold.phase() == Phase.RELEASED ? task : task.withDesiredState(TaskState.RUNNING);
+  }
+
+  private Hold begin(Task task, Versions versions, long nowNanos) {
+    var phase = feed.offersFilesOf(task.id()) ? Phase.LINGERING : Phase.DRAINING;
+    if (phase == Phase.DRAINING) {
+      // It must not begin to linger when the last task of its version leaves.
+      feed.dismiss(task);
+    }
+    return new Hold(task, versions, nowNanos, Optional.empty(), Optional.empty(), phase);
   }
 
   /// A node's session begins. Its own connections to its tasks were not waited for while it was
@@ -85,43 +129,45 @@ final class ConnectionDrain {
   /// @param awaited ids of tasks that still answer HTTP requests
   List<Released> release(Versions served, Set<String> awaited, Timeouts timeouts, long nowNanos) {
     var released = new ArrayList<Released>();
-    holds.replaceAll(
-        (id, hold) -> {
-          if (hold.isReleased()) {
-            return hold;
-          }
-          boolean isRemoved =
-              served.reach(hold.versions())
-                  || nowNanos - hold.sinceNanos() >= timeouts.deadline().toNanos();
-          // A node that was Down and is back has not reported its version: start from the
-          // beginning.
-          Optional<Long> removed =
-              isRemoved ? hold.removedNanos().or(() -> Optional.of(nowNanos)) : Optional.empty();
-          var wait = awaited.contains(id) ? RESPONSE_TIMEOUT : timeouts.grace();
-          boolean isOver = removed.filter(at -> nowNanos - at >= wait.toNanos()).isPresent();
-          if (isOver) {
-            released.add(new Released(hold.nodeId(), id));
-          }
-          return new Hold(hold.nodeId(), hold.versions(), hold.sinceNanos(), removed, isOver);
-        });
+    for (var hold : List.copyOf(holds.values())) {
+      if (hold.phase() == Phase.RELEASED) {
+        continue;
+      }
+      var task = hold.task();
+      boolean isRemoved =
+          served.reach(hold.versions())
+              || nowNanos - hold.sinceNanos() >= timeouts.deadline().toNanos();
+      // A node that was Down and is back has not reported its version: start from the beginning.
+      Optional<Long> removed =
+          isRemoved ? hold.removedNanos().or(() -> Optional.of(nowNanos)) : Optional.empty();
+      boolean isIdle = isRemoved && !awaited.contains(task.id());
+      Optional<Long> idle =
+          isIdle ? hold.idleNanos().or(() -> Optional.of(nowNanos)) : Optional.empty();
+      var next = new Hold(task, hold.versions(), hold.sinceNanos(), removed, idle, hold.phase());
+      boolean isOver = isRemoved && nowNanos - next.endNanos(timeouts) >= 0;
+      if (hold.phase() == Phase.LINGERING
+          && ((isOver && isIdle) || !feed.offersFilesOf(task.id()))) {
+        // The task gets a new hold when it is shown, with the version of a table that lacks it.
+        holds.remove(task.id());
+      } else if (isOver) {
+        holds.put(
+            task.id(),
+            new Hold(task, hold.versions(), hold.sinceNanos(), removed, idle, Phase.RELEASED));
+      } else {
+        holds.put(task.id(), next);
+        continue;
+      }
+      feed.dismiss(task);
+      released.add(new Released(hold.nodeId(), task.id()));
+    }
     return released;
   }
 
   /// When to call [#release] again if no report arrives; empty if no task waits.
   Optional<Duration> nextCheck(Timeouts timeouts, long nowNanos) {
     return holds.values().stream()
-        .filter(hold -> !hold.isReleased())
-        .map(
-            hold ->
-                hold.removedNanos()
-                    .map(
-                        at -> {
-                          long grace = at + timeouts.grace().toNanos();
-                          // Afterwards it waits for responses, whose end is reported.
-                          return nowNanos - grace < 0 ? grace : at + RESPONSE_TIMEOUT.toNanos();
-                        })
-                    .orElse(hold.sinceNanos() + timeouts.deadline().toNanos()))
-        .min((one, other) -> Long.compare(one - nowNanos, other - nowNanos))
-        .map(at -> Duration.ofNanos(Math.max(0, at - nowNanos)));
+        .filter(hold -> hold.phase() != Phase.RELEASED)
+        .map(hold -> Duration.ofNanos(Math.max(0, hold.endNanos(timeouts) - nowNanos)))
+        .min(Duration::compareTo);
   }
 }

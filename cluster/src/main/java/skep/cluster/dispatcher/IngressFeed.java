@@ -27,14 +27,19 @@ import skep.model.StoredFile.Config;
 import skep.model.Task;
 import skep.model.Trial;
 
-/// The leader's ingress table, updated service by service. It is computed from the state and never
-/// stored; a new leader computes its own. Runs on the dispatcher's loop.
+/// The leader's ingress table, updated service by service. It is computed from the state, without
+/// the tasks that have finished lingering, and never stored; a new leader computes its own. Runs on
+/// the dispatcher's loop.
 final class IngressFeed {
   private final TreeMap<String, List<PortRoute>> byService = new TreeMap<>();
   private final TreeSet<String> touched = new TreeSet<>();
   private final TreeMap<PublishedPort, PortRoute> routes = new TreeMap<>();
   private TreeMap<Match, HttpRoute> httpRoutes = new TreeMap<>();
   private SortedMap<String, String> pages = new TreeMap<>();
+
+  /// Ids of the leaving tasks that are no longer asked for missing files.
+  private final TreeSet<String> dismissed = new TreeSet<>();
+
   private HttpPorts httpPorts = HttpPorts.DEFAULT;
   private long version;
 
@@ -64,6 +69,7 @@ final class IngressFeed {
     routes.clear();
     httpRoutes.clear();
     pages.clear();
+    dismissed.clear();
     touched.clear();
     touched.addAll(state.services().keySet());
     version++;
@@ -136,7 +142,9 @@ final class IngressFeed {
     }
     httpRoutes = new TreeMap<>();
     var wanted = IngressRouter.httpRoutes(state);
-    wanted.forEach(route -> httpRoutes.put(route.match(), route));
+    dismissed.removeIf(id -> state.task(id).filter(it -> !it.state().isTerminal()).isEmpty());
+    wanted.forEach(
+        route -> httpRoutes.put(route.match(), route.withoutInVersions(dismissed::contains)));
     var sent = pages.keySet();
     pages = PageConfigs.contents(state, wanted);
     var newPages = new TreeMap<>(pages);
@@ -148,6 +156,21 @@ final class IngressFeed {
             .toList(),
         before.keySet().stream().filter(match -> !httpRoutes.containsKey(match)).toList(),
         newPages);
+  }
+
+  /// Whether the table lets nodes ask this task for missing files.
+  boolean offersFilesOf(String taskId) {
+    return httpRoutes.values().stream()
+        .flatMap(route -> route.versions().stream())
+        .flatMap(tasks -> tasks.backends().stream())
+        .anyMatch(backend -> backend.taskId().equals(taskId));
+  }
+
+  /// Keeps a leaving task out of all later tables.
+  void dismiss(Task task) {
+    if (dismissed.add(task.id()) && offersFilesOf(task.id())) {
+      touched.add(task.serviceId());
+    }
   }
 
   /// The version after the last [#update].

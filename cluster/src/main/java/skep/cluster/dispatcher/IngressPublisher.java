@@ -33,8 +33,8 @@ import skep.model.RouteSpec.Match;
 
 /// Publishes the ingress table and the nodes' addresses, and keeps the nodes' reports of traffic.
 final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress> {
+  final IngressFeed feed = new IngressFeed();
   private final EventLoop loop;
-  private final IngressFeed feed = new IngressFeed();
   private final TreeMap<Match, RouteOutcomes> outcomes = new TreeMap<>();
   private List<String> addresses = List.of();
 

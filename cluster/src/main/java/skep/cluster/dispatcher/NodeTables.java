@@ -30,7 +30,7 @@ final class NodeTables {
   private final EventLoop loop;
   private final Store store;
   private final BiConsumer<String, String> onReleased;
-  private final ConnectionDrain gate = new ConnectionDrain();
+  private final ConnectionDrain gate;
   private Optional<EventLoop.Timer> timer = Optional.empty();
   private boolean isReleasePlanned;
 
@@ -40,6 +40,7 @@ final class NodeTables {
     this.store = store;
     this.onReleased = onReleased;
     this.ingress = new IngressPublisher(loop);
+    this.gate = new ConnectionDrain(ingress.feed);
     this.all = List.of(overlay, certificates, ingress);
   }
 

@@ -18,6 +18,7 @@ import skep.cluster.session.AgentMessage.Hello;
 import skep.cluster.session.AgentMessage.IngressRoutes;
 import skep.cluster.session.AgentMessage.IngressServed;
 import skep.cluster.session.AgentMessage.IngressTraffic;
+import skep.cluster.session.AgentMessage.OverlayServed;
 import skep.cluster.sim.SimLoop;
 import skep.cluster.sim.SimScheduler;
 import skep.core.store.Draft;
@@ -48,6 +49,7 @@ import skep.model.PortConfig.IngressAddress;
 import skep.model.RouteSpec.Match;
 import skep.model.Service;
 import skep.model.Service.Endpoint;
+import skep.model.Service.UpdateStatus;
 import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.StoredFile.Config;
 import skep.model.StoredFile.FileSpec;
@@ -464,6 +466,154 @@ class IngressPublisherTest {
     other.say(new IngressServed(version, List.of(), List.of()));
     settle();
     assertThat(isAssigned(one, "t1", TaskState.SHUTDOWN)).isTrue();
+  }
+
+  /// The service gets a route and a new image. Its update is paused, so the test sets the pace.
+  private void deployNewVersion() {
+    var labels = new TreeMap<>(Map.of("skep.route.a.test", "80/http"));
+    var template = web(2).spec().taskTemplate().withImage("web:2");
+    put(
+        web(2)
+            .withSpec(web(2).spec().withLabels(labels).withTaskTemplate(template))
+            .withSpecVersion(new Version(90))
+            .withUpdateStatus(
+                Optional.of(UpdateStatus.updating(StoredObjects.T, 2).paused("by the test"))));
+  }
+
+  /// The task `newN` of the new version runs in slot N, so the orchestrator stops `tN`.
+  private void replace(int slot) {
+    var service = store.state().service("s1").orElseThrow();
+    put(
+        task("new" + slot, "n" + slot, slot)
+            .withCreatedAt(StoredObjects.T.plusSeconds(1))
+            .withSpec(service.taskSpec())
+            .withSpecVersion(service.specVersion()));
+  }
+
+  /// A node of the current level, which serves the current ingress table and every overlay table.
+  private FakeLink current(String nodeId) {
+    var link = new FakeLink(nodeId, loop, dispatcher);
+    link.say(new Hello(described()));
+    link.say(new OverlayServed(Long.MAX_VALUE, new TreeMap<>()));
+    settle();
+    serves(link);
+    return link;
+  }
+
+  /// Confirms the last table, and returns the tasks that it offers for missing files.
+  private List<String> servesVersions(FakeLink link, String... awaited) {
+    var table = link.tables().getLast();
+    link.say(new IngressServed(table.version(), List.of(), List.of(awaited)));
+    settle();
+    return table.http().routes().getFirst().versions().stream()
+        .flatMap(version -> version.backends().stream())
+        .map(Backend::taskId)
+        .toList();
+  }
+
+  /// Replaces t2 and then t1, so that t1 is the last task of its version.
+  private void replaceBoth(FakeLink one, FakeLink other) {
+    deployNewVersion();
+    replace(2);
+    assertThat(servesVersions(one)).containsExactly("new2", "t1");
+    serves(other);
+    runWithHeartbeats(1, one, other);
+    assertThat(isAssigned(other, "t2", TaskState.SHUTDOWN)).isTrue();
+    replace(1);
+  }
+
+  @Test
+  void the_last_task_of_a_version_lingers_and_then_drains_its_requests_for_files() {
+    var one = current("n1");
+    var other = current("n2");
+    replaceBoth(one, other);
+    assertThat(servesVersions(one)).containsExactly("new1", "new2", "t1");
+    runWithHeartbeats(2, one, other);
+    serves(other);
+
+    runWithHeartbeats(5, one, other);
+    assertThat(one.tables()).isEmpty();
+    runWithHeartbeats(1, one, other);
+    assertThat(servesVersions(one)).isEmpty();
+    long version = serves(other, "t1");
+    runWithHeartbeats(10, one, other);
+    assertThat(isAssigned(one, "t1", TaskState.SHUTDOWN)).isFalse();
+
+    other.say(new IngressServed(version, List.of(), List.of()));
+    settle();
+    assertThat(isAssigned(one, "t1", TaskState.SHUTDOWN)).isTrue();
+  }
+
+  @Test
+  void a_task_lingers_from_the_end_of_its_last_page() {
+    var one = current("n1");
+    var other = current("n2");
+    replaceBoth(one, other);
+    serves(one);
+    long version = serves(other, "t1");
+    runWithHeartbeats(10, one, other);
+
+    other.say(new IngressServed(version, List.of(), List.of()));
+    runWithHeartbeats(5, one, other);
+    assertThat(one.tables()).isEmpty();
+    runWithHeartbeats(1, one, other);
+    assertThat(servesVersions(one)).isEmpty();
+  }
+
+  @Test
+  void an_endless_response_keeps_a_lingering_task_no_longer_than_others() {
+    var one = current("n1");
+    var other = current("n2");
+    replaceBoth(one, other);
+    serves(one, "t1");
+    serves(other);
+
+    runWithHeartbeats(31, one, other);
+
+    assertThat(isAssigned(one, "t1", TaskState.SHUTDOWN)).isTrue();
+    assertThat(servesVersions(one)).isEmpty();
+  }
+
+  @Test
+  void a_task_stops_lingering_when_its_successor_has_to_stop() {
+    var one = current("n1");
+    var other = current("n2");
+    replaceBoth(one, other);
+
+    stop("new1");
+    assertThat(servesVersions(one)).isEmpty();
+    serves(other);
+    runWithHeartbeats(1, one, other);
+
+    assertThat(isAssigned(one, "t1", TaskState.SHUTDOWN)).isTrue();
+  }
+
+  @Test
+  void a_task_that_was_told_to_stop_does_not_return_with_the_last_task_of_its_version() {
+    var one = current("n1");
+    var other = current("n2");
+    deployNewVersion();
+    replace(1);
+    serves(one);
+    serves(other);
+    runWithHeartbeats(1, one, other);
+    assertThat(isAssigned(one, "t1", TaskState.SHUTDOWN)).isTrue();
+
+    replace(2);
+
+    assertThat(servesVersions(one)).containsExactly("new1", "new2", "t2");
+  }
+
+  @Test
+  void an_older_node_gets_no_versions() {
+    var one = current("n1");
+    var old = serving("n2");
+
+    deployNewVersion();
+    replace(1);
+
+    assertThat(servesVersions(one)).containsExactly("new1", "t2");
+    assertThat(servesVersions(old)).isEmpty();
   }
 
   @Test

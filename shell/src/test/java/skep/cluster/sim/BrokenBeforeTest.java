@@ -220,6 +220,7 @@ class BrokenBeforeTest {
               .doesNotContain("rollback");
           assertThat(output(run.up(3), 0)).doesNotContain("marked as bad");
           output(run.skep("rollback -p shop"), 0);
+          run.pass(Duration.ofSeconds(8)); // The task of version 3 lingers for its files.
           assertThat(versions(run, AppShape.WEB)).containsExactly(2);
         });
   }

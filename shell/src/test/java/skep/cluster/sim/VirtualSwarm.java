@@ -137,7 +137,7 @@ public final class VirtualSwarm extends ScriptedSwarm {
         .orElseThrow(() -> new ApiException(503, "the swarm has no leader", "NO_LEADER", ""));
   }
 
-  private ClusterState state() {
+  public ClusterState state() {
     return nodes.stream()
         .flatMap(node -> node.manager().stream())
         .findFirst()
