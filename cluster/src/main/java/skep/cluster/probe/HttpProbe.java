@@ -7,10 +7,14 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -144,8 +148,30 @@ public final class HttpProbe {
     }
     var location = LOCATION.matcher(head);
     return location.find()
-        && request.isRepeatedBy(location.group(1).strip(), isTls)
+        && repeats(request, location.group(1).strip(), isTls)
         && !COOKIE.matcher(head).find();
+  }
+
+  /// Whether a redirect to `location` would make a browser repeat the request.
+  ///
+  /// @param isTls whether the request was sent with TLS
+  static boolean repeats(ProbeRequest request, String location, boolean isTls) {
+    try {
+      var scheme = request.scheme().isEmpty() ? (isTls ? "https" : "http") : request.scheme();
+      var own = new URI(scheme + "://" + request.host() + request.stripped() + request.path());
+      return normalized(own).equals(normalized(own.resolve(new URI(location))));
+    } catch (URISyntaxException _) {
+      return false;
+    }
+  }
+
+  private static List<Object> normalized(URI url) {
+    int usualPort = "https".equalsIgnoreCase(url.getScheme()) ? 443 : 80;
+    return List.of(
+        (url.getScheme() + "://" + url.getHost()).toLowerCase(Locale.ROOT),
+        url.getPort() < 0 ? usualPort : url.getPort(),
+        Objects.toString(url.getRawPath(), "").replaceFirst("^/", ""),
+        Objects.toString(url.getRawQuery(), ""));
   }
 
   private static Socket withTls(Socket socket, String host) throws IOException {

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -22,6 +24,7 @@ import skep.base.testing.Await;
 import skep.core.urls.ProbeReply;
 import skep.core.urls.ProbeRequest;
 import skep.core.urls.ProbeRequest.ProbeProtocol;
+import skep.model.RouteLabels;
 
 final class HttpProbeTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -60,6 +63,38 @@ final class HttpProbeTest {
 
   private static ServerSocket plain() throws IOException {
     return new ServerSocket(0, 0, LOOPBACK);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          shop.test     | 80         | https://shop.test/       | true
+          shop.test     | 80         | https://SHOP.test:443    | true
+          shop.test     | 80         | /                        | true
+          shop.test     | 80         | //shop.test/#top         | true
+          shop.test     | 80         | http://shop.test/        | false
+          shop.test     | 80,tls=off | https://shop.test/       | false
+          shop.test     | 80,tls=off | http://shop.test/        | true
+          shop.test     | 80         | https://shop.test/?l=en  | false
+          shop.test     | 80         | https://shop.test:8443/  | false
+          shop.test     | 80         | https://www.shop.test/   | false
+          shop.test     | 80         | /login                   | false
+          shop.test     | 80         | not a URL                | false
+          shop.test     | 80         | mailto:ann@shop.test     | false
+          shop.test/app | 80         | /app/                    | false
+          shop.test/app | 80         | https://shop.test/app    | true
+          shop.test/app | 80,strip   | /                        | false
+          shop.test/app | 80,strip   | https://shop.test/app/   | true
+          """)
+  void a_redirect_repeats_only_the_same_public_url(
+      String route, String options, String location, boolean repeats) {
+    var labels = new TreeMap<>(Map.of("skep.route." + route, options));
+    var spec = RouteLabels.read(labels, new TreeMap<>()).routes().getFirst();
+
+    assertThat(HttpProbe.repeats(ProbeRequest.of(spec, labels), location, false))
+        .isEqualTo(repeats);
   }
 
   @ParameterizedTest

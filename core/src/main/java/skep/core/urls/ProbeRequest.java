@@ -1,11 +1,7 @@
 package skep.core.urls;
 
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import skep.model.PortConfig;
 import skep.model.RolloutLabels;
@@ -80,28 +76,6 @@ public record ProbeRequest(
     return RolloutLabels.checkedPath(labels)
         .map(own -> new ProbeRequest(host, stripped, own, scheme, protocol, PathKind.LABELLED))
         .orElse(this);
-  }
-
-  /// Whether a redirect to `location` would make a browser repeat this request.
-  ///
-  /// @param isTls whether the request was sent with TLS
-  public boolean isRepeatedBy(String location, boolean isTls) {
-    try {
-      var ownScheme = scheme.isEmpty() ? (isTls ? "https" : "http") : scheme;
-      var own = new URI(ownScheme + "://" + host + stripped + path);
-      return normalized(own).equals(normalized(own.resolve(new URI(location))));
-    } catch (URISyntaxException _) {
-      return false;
-    }
-  }
-
-  private static List<Object> normalized(URI url) {
-    int usualPort = "https".equalsIgnoreCase(url.getScheme()) ? 443 : 80;
-    return List.of(
-        (url.getScheme() + "://" + url.getHost()).toLowerCase(Locale.ROOT),
-        url.getPort() < 0 ? usualPort : url.getPort(),
-        Objects.toString(url.getRawPath(), "").replaceFirst("^/", ""),
-        Objects.toString(url.getRawQuery(), ""));
   }
 
   /// Whether the last release that succeeded responded to this request with a status below 400.

@@ -59,34 +59,6 @@ class ProbeRequestTest {
       delimiter = '|',
       textBlock =
           """
-          shop.test     | 80         | https://shop.test/       | true
-          shop.test     | 80         | https://SHOP.test:443    | true
-          shop.test     | 80         | /                        | true
-          shop.test     | 80         | //shop.test/#top         | true
-          shop.test     | 80         | http://shop.test/        | false
-          shop.test     | 80,tls=off | https://shop.test/       | false
-          shop.test     | 80,tls=off | http://shop.test/        | true
-          shop.test     | 80         | https://shop.test/?l=en  | false
-          shop.test     | 80         | https://shop.test:8443/  | false
-          shop.test     | 80         | https://www.shop.test/   | false
-          shop.test     | 80         | /login                   | false
-          shop.test     | 80         | not a URL                | false
-          shop.test     | 80         | mailto:ann@shop.test     | false
-          shop.test/app | 80         | /app/                    | false
-          shop.test/app | 80         | https://shop.test/app    | true
-          shop.test/app | 80,strip   | /                        | false
-          shop.test/app | 80,strip   | https://shop.test/app/   | true
-          """)
-  void a_redirect_repeats_only_the_same_public_url(
-      String route, String options, String location, boolean repeats) {
-    assertThat(request(route, options, "true").isRepeatedBy(location, false)).isEqualTo(repeats);
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
           80        | /up?deep=1   | ''
           80        | healthz      | a path such as /healthz
           80        | /a b         | a path such as /healthz

@@ -14,8 +14,9 @@ import skep.ingress.http.MessageBody;
 ///
 /// An idle HTTP/1.1 connection is never used, because the task may just be closing it.
 final class SecondRequest implements Attempt.Dialing {
-  /// The longest time from the start of the attempt to the head of the response.
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  /// The longest time from the start of the attempt to the head of the response. A busy task may
+  /// need seconds, and a late 404 does less harm than a missing script.
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private static final int READ_BYTES = 4 * 1024;
 

@@ -1,14 +1,11 @@
 package skep.shell.stack;
 
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import skep.core.deployments.RolloutJudge;
 import skep.core.orchestrator.ReleaseCrashes;
@@ -25,16 +22,11 @@ final class CrashReport {
   /// A second output may be the real error of an application that first waited for its database.
   private static final int OUTPUTS_MAX = 2;
 
-  /// By the default restart delays, the leader has decided this long after a first crash.
-  private static final Duration VERDICT_TIME = Duration.ofMinutes(3);
-
   private final CommandContext context;
   private final Set<String> seenTasks = new HashSet<>();
 
   /// By the id of a service: what its tasks have printed, without the digits of times and ids.
   private final Map<String, List<String>> outputs = new HashMap<>();
-
-  private Optional<Instant> firstCrashAt = Optional.empty();
 
   CrashReport(CommandContext context) {
     this.context = context;
@@ -59,7 +51,6 @@ final class CrashReport {
   }
 
   private void print(Task crash) {
-    firstCrashAt = firstCrashAt.or(() -> Optional.of(context.pacer().now()));
     var printed = outputs.computeIfAbsent(crash.serviceId(), _ -> new ArrayList<>());
     if (printed.size() == OUTPUTS_MAX) {
       return;
@@ -78,13 +69,5 @@ final class CrashReport {
   /// Whether a crash of the service has been printed.
   boolean hasShown(ServiceRollout rollout) {
     return outputs.containsKey(rollout.id());
-  }
-
-  /// Whether the leader is still counting crashes, so that the default timeout does not end the
-  /// wait.
-  boolean isAhead() {
-    return firstCrashAt
-        .filter(it -> context.pacer().now().isBefore(it.plus(VERDICT_TIME)))
-        .isPresent();
   }
 }

@@ -143,9 +143,7 @@ public final class StackWait {
                 () ->
                     visitors.isAhead()
                         || (awaitsStarts
-                            && (starts.isAhead(context.pacer().now())
-                                || graces.areRunning()
-                                || crashes.isAhead())))
+                            && (starts.isAhead(context.pacer().now()) || graces.areRunning())))
             .until(
                 context,
                 "Operation continuing in background.\nUse %s to check progress."
