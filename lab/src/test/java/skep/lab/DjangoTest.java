@@ -1,0 +1,355 @@
+package skep.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.SoftAssertions.assertSoftly;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `examples/django` with the packaged program and its defaults, on two hosts like rented servers,
+/// with a certificate from pebble. Good releases break no page of its [PageVisitors], and bad ones
+/// fail and say why. The third host builds the images, on a base image with Debian's Django.
+@Tag("slow")
+@OrderedSteps
+@SuppressWarnings("NullAway.Init") // set before the first step
+final class DjangoTest {
+  private static final Duration LIMIT = Duration.ofMinutes(8);
+
+  /// A release that crashes must not use up the two minutes that a URL has for its first response.
+  private static final Duration CRASH_LIMIT = Duration.ofSeconds(90);
+
+  private static final String UPLOAD = "An upload that outlives every release.\n".repeat(10_000);
+  private static final String WRONG_HOSTS = "skep env set ALLOWED_HOSTS=www.example.com";
+  private static final String RIGHT_HOSTS = "skep env set ALLOWED_HOSTS=" + Browser.SITE;
+  private static final String VERSIONED_FILES = "notes/templates/index.html notes/static/notes.*";
+
+  /// A job that runs until the test lets it end. It reports through files in the media volume.
+  private static final String HELD_JOB =
+      """
+
+      import pathlib, time
+
+      @shared_task
+      def hold(name):
+          pathlib.Path(f"media/{name}.began").touch()
+          while not pathlib.Path(f"media/{name}.may-end").exists():
+              time.sleep(0.1)
+          pathlib.Path(f"media/{name}.ended").touch()
+      """;
+
+  @AutoClose
+  private final BareHosts hosts = BareHosts.many(3, "--rough", "--containerd-store", "h1,h2,h3");
+
+  private final Project project = new Project(hosts.lab(), "notes");
+
+  @AutoClose("disconnect")
+  private Operator operator;
+
+  private Browser browser;
+  private Path media;
+  private String laptopEngine;
+  private String checksum;
+  private int lastVersion = 1;
+
+  @BeforeAll
+  void prepare(@TempDir Path home) throws IOException {
+    operator = Operator.at(home);
+    BuildKit.installFor(home);
+    browser = Browser.of(hosts.lab(), List.of(hosts.host(1), hosts.host(2)));
+    laptopEngine = "unix://" + hosts.host(3).root().resolve("run/docker.sock");
+    run("cp", "-r", "../examples/django", home.toString());
+    operator.write("upload.txt", UPLOAD);
+    operator.write("job.py", HELD_JOB);
+    type("cat ~/job.py >>notes/tasks.py").ok();
+    type("for file in %s; do echo '/* VERSION_1 */' >>$file; done".formatted(VERSIONED_FILES)).ok();
+    checksum = type("sha256sum ~/upload.txt").ok().substring(0, 64);
+
+    var images = CompletableFuture.runAsync(this::provideStandIns);
+    type("skep bootstrap apply --yes --open-firewall --ssh-config %s ubuntu@%s"
+            .formatted(operator.sshConfig(), String.join(" ubuntu@", browser.addresses())))
+        .ok();
+    type("skep swarm update --acme-url https://acme.test:14000/dir").ok();
+    images.join();
+  }
+
+  /// The hosts take PostgreSQL and Redis from the lab's mirror. The base image gets the name that
+  /// the Dockerfile asks for only in the Engine that builds.
+  private void provideStandIns() {
+    var registry = hosts.lab().registry();
+    run("./example-images", laptopEngine, registry);
+    run("./application-images", "fetch", "django");
+    run("./application-images", "push", registry, "django");
+    type("docker pull -q %1$s && docker tag %1$s $(sed -n 's/^FROM //p' Dockerfile)"
+            .formatted(registry + "/apps/django"))
+        .ok();
+  }
+
+  @Test
+  @Order(1)
+  void the_example_is_deployed_as_its_file_says_and_takes_an_upload() {
+    type("eval \"$(sed -n 's/^#   //p' compose.yaml)\"").ok();
+    awaitVersion(1);
+    var mountpoint = "docker volume inspect -f '{{.Mountpoint}}' notes_media";
+    var home = project.hosts("web").getFirst();
+    media = Path.of(home.root() + home.exec("sh", "-c", mountpoint).ok());
+
+    var page = browser.open("/");
+    var token = Pattern.compile("csrfmiddlewaretoken\" value=\"(\\w+)").matcher(page.body());
+    assertThat(token.find()).isTrue();
+    var posted =
+        browser.open(
+            "/",
+            "-b" + page.cookies(),
+            "-ehttps://%s/".formatted(Browser.SITE),
+            "-Fcsrfmiddlewaretoken=" + token.group(1),
+            "-Ftext=first note",
+            "-Fattachment=@" + operator.home().resolve("upload.txt"));
+
+    assertThat(posted.status()).as(posted.body()).isEqualTo(302);
+    Project.eventually(this::assertHasItsData);
+    assertThat(media.resolve("upload.txt")).hasContent(UPLOAD);
+  }
+
+  @Test
+  @Order(2)
+  void no_page_load_breaks_over_three_updates_and_a_rollback() {
+    var visitors = new PageVisitors(browser);
+    boolean hasWebLeftFirst;
+    try (visitors) {
+      visitors.awaitMore(5);
+      update().ok();
+      hasWebLeftFirst = updateDuringJob();
+      update().ok();
+      awaitVersion(4);
+      type("skep rollback").ok();
+      awaitVersion(3);
+      awaitOneWebTask();
+      visitors.awaitMore(Math.max(10, 300 - visitors.loads()));
+    }
+
+    assertHasItsData();
+    assertSoftly(
+        softly -> {
+          softly.assertThat(visitors.broken()).as("of %d loads", visitors.loads()).isEmpty();
+          softly.assertThat(visitors.versions()).containsExactly(1, 2, 3, 4);
+          softly.assertThat(hasWebLeftFirst).as("the old web task left during the job").isTrue();
+          softly.assertThat(media.resolve("finishing.ended")).exists();
+        });
+  }
+
+  /// Returns whether the old web task was gone while the old worker still finished its job.
+  private boolean updateDuringJob() {
+    awaitOneWebTask();
+    var oldWeb = project.containers("web").getFirst();
+    var oldWorker = project.containers("worker").getFirst();
+    startJob("finishing");
+    var up = CompletableFuture.supplyAsync(this::update);
+    var logs = "docker logs %s 2>&1".formatted(oldWorker);
+    var home = project.hosts("worker").getFirst();
+    Await.within(
+        LIMIT,
+        "the worker is told to stop",
+        () -> up.isDone() || home.exec("sh", "-c", logs).stdout().contains("Warm shutdown"));
+
+    // The wait ends well within the worker's grace period, so that the job can always finish.
+    var end = Instant.now().plus(Skep.SOON);
+    Await.within(
+        LIMIT,
+        "the old web task is gone",
+        () -> !project.containers("web").contains(oldWeb) || Instant.now().isAfter(end));
+    boolean hasWebLeftFirst =
+        !project.containers("web").contains(oldWeb)
+            && project.containers("worker").contains(oldWorker);
+    project.in("worker", "touch media/finishing.may-end");
+
+    assertThat(up.join().ok()).doesNotContain("stop_grace_period");
+    return hasWebLeftFirst;
+  }
+
+  @Test
+  @Order(3)
+  void with_the_label_a_missing_module_fails_while_the_old_version_serves() {
+    failsUnnoticed(this::updateWithMissingModule, "ModuleNotFoundError");
+  }
+
+  @Test
+  @Order(4)
+  void with_the_label_wrong_allowed_hosts_fail_while_the_old_version_serves() {
+    failsUnnoticed(() -> type(WRONG_HOSTS), "status 400");
+  }
+
+  private void failsUnnoticed(Supplier<Result> release, String cause) {
+    awaitOneWebTask();
+    var oldWeb = project.containers("web");
+    var visitors = new PageVisitors(browser);
+    Result result;
+    List<String> web;
+    try (visitors) {
+      visitors.awaitMore(5);
+      result = release.get();
+      awaitOneWebTask();
+      web = project.containers("web");
+      visitors.awaitMore(10);
+      // Otherwise a later `env set` would start from the failed release.
+      type("skep rollback").ok();
+    }
+
+    assertSoftly(
+        softly -> {
+          softly.assertThat(result.exit()).isOne();
+          softly.assertThat(result.stdout()).contains(cause).doesNotContain("is down");
+          softly.assertThat(visitors.broken()).as("of %d loads", visitors.loads()).isEmpty();
+          softly.assertThat(visitors.versions()).containsExactly(3);
+          softly.assertThat(web).as("the running web containers").isEqualTo(oldWeb);
+        });
+  }
+
+  /// This release also shortens the worker's grace period, for the last step.
+  @Test
+  @Order(5)
+  void without_the_label_a_good_release_succeeds() {
+    type(RIGHT_HOSTS).ok();
+    type("sed -i '/skep.volume-writers/d; s/\\(stop_grace_period:\\).*/\\1 5s/' compose.yaml").ok();
+
+    update().ok();
+
+    awaitVersion(lastVersion);
+  }
+
+  @Test
+  @Order(6)
+  void without_the_label_a_missing_module_fails_soon_and_up_shows_the_way_back() {
+    int good = lastVersion;
+    var began = Instant.now();
+    var up = updateWithMissingModule();
+    var took = Duration.between(began, Instant.now());
+
+    type("skep rollback").ok();
+    awaitVersion(good);
+    assertSoftly(
+        softly -> {
+          softly.assertThat(up.exit()).isOne();
+          softly
+              .assertThat(up.stdout())
+              .contains("is down", "skep rollback", "exited with", "ModuleNotFoundError");
+          softly.assertThat(took).isLessThan(Await.onThisMachine(CRASH_LIMIT));
+        });
+  }
+
+  @Test
+  @Order(7)
+  void without_the_label_wrong_allowed_hosts_fail_and_the_output_shows_the_way_back() {
+    int good = PageVisitors.versionOf(browser.open("/")).orElseThrow();
+    var set = type(WRONG_HOSTS);
+    var status = type("skep status");
+
+    type("skep rollback").ok();
+    awaitVersion(good);
+    assertHasItsData();
+    assertSoftly(
+        softly -> {
+          softly.assertThat(set.exit()).isOne();
+          softly.assertThat(set.stdout()).contains("is down", "skep rollback", "status 400");
+          // A project that works exits with 10 here, because it has no backups.
+          softly.assertThat(status.exit()).as("the exit code of status").isOne();
+        });
+  }
+
+  @Test
+  @Order(8)
+  void up_warns_of_a_job_that_outlasts_the_grace_period() {
+    type(RIGHT_HOSTS).ok();
+    startJob("killed");
+
+    var output = type("skep up --no-build --no-deps --force-recreate worker").ok();
+
+    assertThat(media.resolve("killed.ended")).doesNotExist();
+    assertThat(output).containsIgnoringCase("warning").contains("stop_grace_period");
+  }
+
+  /// Edits the page, the style sheet and the script, and deploys them.
+  private Result update() {
+    BuildKit.keepImage(hosts.host(3), "notes-web");
+    lastVersion++;
+    return type(
+        "sed -i 's/VERSION_[0-9]*/VERSION_%d/' %s; skep up"
+            .formatted(lastVersion, VERSIONED_FILES));
+  }
+
+  /// Only gunicorn reads that file, so the migration succeeds.
+  private Result updateWithMissingModule() {
+    type("echo 'import forgotten_module' >>notes/wsgi.py").ok();
+    var result = update();
+    type("sed -i /forgotten_module/d notes/wsgi.py").ok();
+    return result;
+  }
+
+  private void startJob(String name) {
+    project.in("worker", "celery -A notes call notes.tasks.hold --args '[\"%s\"]'".formatted(name));
+    Await.within(Skep.SOON, "the job begins", () -> Files.exists(media.resolve(name + ".began")));
+  }
+
+  private void awaitOneWebTask() {
+    Project.eventually(() -> assertThat(project.containers("web")).hasSize(1));
+  }
+
+  private void awaitVersion(int version) {
+    for (var address : browser.addresses()) {
+      Project.eventually(
+          () -> {
+            var page = browser.through(address).open("/");
+            assertThat(PageVisitors.versionOf(page)).as(page.outcome()).contains(version);
+          });
+    }
+  }
+
+  /// The worker has computed the checksum from the upload.
+  private void assertHasItsData() {
+    assertThat(browser.open("/").body()).contains("first note", checksum);
+    assertThat(browser.open("/attachments/1").body()).isEqualTo(UPLOAD);
+  }
+
+  private static void run(String... command) {
+    Result.of(LIMIT, List.of(command)).ok();
+  }
+
+  /// Runs a line in the project's directory, and prints it. The result has both streams as its
+  /// output.
+  private Result type(String line) {
+    var began = Instant.now();
+    var result =
+        Result.of(
+            LIMIT,
+            List.of(
+                "env",
+                "HOME=" + operator.home(),
+                "DOCKER_HOST=" + laptopEngine,
+                "JAVA_HOME=" + System.getProperty("java.home"),
+                "SKEP_CACHE=" + Path.of("target/aot").toAbsolutePath(),
+                "sh",
+                "-ec",
+                "exec 2>&1; cd ~/django; skep() { \"$0\" \"$@\"; }; " + line,
+                Skep.program().toString()));
+    System.out.printf(
+        "%s $ %s%n%s[exit %d after %d s]%n",
+        began,
+        line,
+        result.stdout(),
+        result.exit(),
+        Duration.between(began, Instant.now()).toSeconds());
+    return result;
+  }
+}
