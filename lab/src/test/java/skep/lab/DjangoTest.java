@@ -193,6 +193,7 @@ final class DjangoTest {
 
   private void failsUnnoticed(Supplier<Result> release, String cause) {
     awaitOneWebTask();
+    int good = servedVersion();
     var oldWeb = project.containers("web");
     var visitors = new PageVisitors(browser);
     Result result;
@@ -212,7 +213,7 @@ final class DjangoTest {
           softly.assertThat(result.exit()).isOne();
           softly.assertThat(result.stdout()).contains(cause).doesNotContain("is down");
           softly.assertThat(visitors.broken()).as("of %d loads", visitors.loads()).isEmpty();
-          softly.assertThat(visitors.versions()).containsExactly(3);
+          softly.assertThat(visitors.versions()).containsExactly(good);
           softly.assertThat(web).as("the running web containers").isEqualTo(oldWeb);
         });
   }
@@ -232,9 +233,15 @@ final class DjangoTest {
   @Test
   @Order(6)
   void without_the_label_a_missing_module_fails_soon_and_up_shows_the_way_back() {
-    int good = lastVersion;
+    int good = servedVersion();
+    var oldWeb = project.containers("web").getFirst();
+    var running = CompletableFuture.supplyAsync(this::updateWithMissingModule);
+    Await.within(
+        LIMIT,
+        "the old web task has stopped",
+        () -> running.isDone() || !project.containers("web").contains(oldWeb));
     var began = Instant.now();
-    var up = updateWithMissingModule();
+    var up = running.join();
     var took = Duration.between(began, Instant.now());
 
     type("skep rollback").ok();
@@ -245,14 +252,17 @@ final class DjangoTest {
           softly
               .assertThat(up.stdout())
               .contains("is down", "skep rollback", "exited with", "ModuleNotFoundError");
-          softly.assertThat(took).isLessThan(Await.onThisMachine(CRASH_LIMIT));
+          softly
+              .assertThat(took)
+              .as("the wait with the site down")
+              .isLessThan(Await.onThisMachine(CRASH_LIMIT));
         });
   }
 
   @Test
   @Order(7)
   void without_the_label_wrong_allowed_hosts_fail_and_the_output_shows_the_way_back() {
-    int good = PageVisitors.versionOf(browser.open("/")).orElseThrow();
+    int good = servedVersion();
     var set = type(WRONG_HOSTS);
     var status = type("skep status");
 
@@ -274,7 +284,7 @@ final class DjangoTest {
     type(RIGHT_HOSTS).ok();
     startJob("killed");
 
-    var output = type("skep up --no-build --no-deps --force-recreate worker").ok();
+    var output = update().ok();
 
     assertThat(media.resolve("killed.ended")).doesNotExist();
     assertThat(output).containsIgnoringCase("warning").contains("stop_grace_period");
@@ -289,9 +299,11 @@ final class DjangoTest {
             .formatted(lastVersion, VERSIONED_FILES));
   }
 
-  /// Only gunicorn reads that file, so the migration succeeds.
+  /// Only gunicorn reads that file, so the migration succeeds. gunicorn listens at once, and the
+  /// pause stands for the imports of a large application: it crashes only after the 5 s of
+  /// `monitor`.
   private Result updateWithMissingModule() {
-    type("echo 'import forgotten_module' >>notes/wsgi.py").ok();
+    type("echo 'import time; time.sleep(6); import forgotten_module' >>notes/wsgi.py").ok();
     var result = update();
     type("sed -i /forgotten_module/d notes/wsgi.py").ok();
     return result;
@@ -304,6 +316,10 @@ final class DjangoTest {
 
   private void awaitOneWebTask() {
     Project.eventually(() -> assertThat(project.containers("web")).hasSize(1));
+  }
+
+  private int servedVersion() {
+    return PageVisitors.versionOf(browser.open("/")).orElseThrow();
   }
 
   private void awaitVersion(int version) {
