@@ -132,8 +132,8 @@ class WebReleaseTest {
                 : Reply.status(404),
         run -> {
           var file = AppShape.ROUTE.composeFile(2, 1, false, Broken.NOTHING);
-          var label = "labels: {skep.compose.check-url: %s, skep.compose.start";
-          var typo = file.replace("labels: {skep.compose.start", label.formatted("/helthz"));
+          var typo =
+              file.replace("{skep.compose.", "{skep.compose.check-url: /helthz, skep.compose.");
 
           assertThat(output(run.up(typo, ""), 1)).contains("/helthz answers with status 404");
           assertThat(web(run)).containsExactly(1);
