@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import skep.core.deployments.RolloutJudge;
 import skep.model.CanaryProgress;
@@ -25,7 +26,13 @@ import skep.view.TaskHealth;
 
 /// What the waits for one service and for a stack both print. Used for one wait.
 public final class RolloutText {
-  private static final int LOG_LINES = 20;
+  private static final int LOG_LINES = 30;
+  private static final int LOG_LINES_READ = 200;
+
+  /// Its groups are the first line and the last two.
+  private static final Pattern STACK_TRACE =
+      Pattern.compile("(?m)^(\\h.*\\n)(?:\\h.*\\n){2,}((?:\\h.*\\n){2})");
+
   private static final Duration BRIEF_OUTAGE = Duration.ofSeconds(5);
 
   private final CommandContext context;
@@ -196,9 +203,20 @@ public final class RolloutText {
     }
   }
 
-  /// The end of a task's log, which is long enough for most stack traces.
+  /// The end of a task's log.
   public static List<String> lastLines(CommandContext context, Task task) {
-    return ServiceWhy.lastLines(context, task.id(), LOG_LINES);
+    return shortened(ServiceWhy.lastLines(context, task.id(), LOG_LINES_READ));
+  }
+
+  /// A log that is too long first loses the middle of its indented blocks. These are stack traces,
+  /// and a supervisor such as gunicorn prints its own after the application's error.
+  static List<String> shortened(List<String> log) {
+    var text = String.join("\n", log);
+    var lines =
+        log.size() <= LOG_LINES
+            ? log
+            : STACK_TRACE.matcher(text).replaceAll("$1  ...\n$2").lines().toList();
+    return lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size());
   }
 
   private void tellOutcome(String service, CanaryProgress canary) {
