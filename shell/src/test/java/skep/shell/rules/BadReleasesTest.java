@@ -262,7 +262,7 @@ final class BadReleasesTest {
     var takenBack = "update_config: {failure_action: rollback, monitor: 5s}";
     var worker = "  worker: {<<: *base, command: exit 1}\nvolumes: {data";
     project.compose(SHOP.formatted("exit 1", takenBack).replace("volumes: {data", worker));
-    skep("up --timeout 30s").exits(5);
+    skep("up --timeout 30s").exits(1);
 
     assertThat(skep("rollback").exits(0).out()).contains("2, already runs");
   }
