@@ -122,7 +122,9 @@ public record ReleaseCrashes(
 
   /// Whether a replica has crashed during the release, and does not run again yet.
   public boolean isCrashing() {
-    return slots().anyMatch(slot -> !runs(slot) && crashes(slot).anyMatch(this::isInRelease));
+    return slots()
+        .filter(slot -> slot.newest().filter(it -> it.isLive() || isCrash(it)).isPresent())
+        .anyMatch(slot -> !runs(slot) && crashes(slot).anyMatch(this::isInRelease));
   }
 
   /// When each task that follows a crash has run twice as long as the task that crashed, or long

@@ -145,7 +145,8 @@ record AppCell(
   /// @param flaw without what fails with both versions
   private Expected ofBad(Flaw flaw) {
     if (flaw.endsTask()) {
-      return flaw.delay().compareTo(observation()) < 0 ? Expected.FAILS : Expected.CRASHES_LATER;
+      boolean isSeen = flaw.delay().compareTo(observation()) < 0 || probeShows(flaw);
+      return isSeen ? Expected.FAILS : Expected.CRASHES_LATER;
     } else if (probeShows(flaw)) {
       return Expected.FAILS;
     } else if (flaw.ofRequests() == 0) {
@@ -184,7 +185,7 @@ record AppCell(
     return shape != AppShape.PROXY && (isHomeDown() || broken == Broken.OTHER_URL);
   }
 
-  private boolean isHomeDown() {
+  boolean isHomeDown() {
     return broken == Broken.THIS_URL || row.has(Trait.NOTHING_WORKS);
   }
 

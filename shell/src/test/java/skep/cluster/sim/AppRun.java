@@ -212,8 +212,9 @@ final class AppRun {
   /// What was broken before is reported, and is not held against a good version.
   private void checkAdvice(Ended up) {
     // While a release has a working site down, `up` has to say how to go back, and blames nobody.
-    boolean hasGap = !cell.startsFirst() && up.requests().failed > 0 && !cell.leavesOwnUrlDown();
-    var output = hasGap ? up.output().replaceAll("(?m)^  to go back .*", "") : up.output();
+    var wayBack = "(?m)(^warning: http://shop.test is down: .*)\\n  to go back .*";
+    boolean mayHaveGap = !cell.startsFirst() && !cell.isHomeDown();
+    var output = mayHaveGap ? up.output().replaceAll(wayBack, "$1") : up.output();
     require(
         !cell.mustStay()
             || !Pattern.compile("rollback|rolled back|marked as bad").matcher(output).find(),

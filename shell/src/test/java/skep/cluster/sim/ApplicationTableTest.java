@@ -50,7 +50,11 @@ class ApplicationTableTest {
 
   /// Seeds with which a cell has shown a fault.
   @ParameterizedTest
-  @CsvSource({"one-page-500 proxy 4-much, 111424807", "just-after-outage proxy 4-much, 803021495"})
+  @CsvSource({
+    "one-page-500 proxy 4-much, 111424807",
+    "just-after-outage proxy 4-much, 803021495",
+    "slow-start volume 1-none after OTHER_URL, 1"
+  })
   void a_cell_is_right_with_this_seed(String cell, long seed) {
     var table = new AppTable(directory);
 
@@ -63,7 +67,7 @@ class ApplicationTableTest {
   @Test
   void the_table_demands_these_verdicts() {
     assertThat(counts(Applications.OF_FRAMEWORKS::contains))
-        .containsExactly("FAILS 132", "FAILED_BEFORE_TOO 10");
+        .containsExactly("FAILS 132", "CRASHES_LATER 7", "FAILED_BEFORE_TOO 10");
     assertThat(counts(row -> !Applications.OF_FRAMEWORKS.contains(row)))
         .containsExactly(
             "SUCCEEDS 1090",

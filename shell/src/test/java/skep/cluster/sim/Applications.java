@@ -172,7 +172,7 @@ final class Applications {
           new Application(
               "crashes-unanswered",
               "gunicorn, which opens its port and exits when its workers miss a module",
-              Optional.of(new Flaw(List.of(1.0, 1.0, 1.0), Duration.ZERO, true)),
+              Optional.of(new Flaw(List.of(1.0, 1.0, 1.0), Duration.ofSeconds(7), true)),
               Set.of(),
               crashesAt(7),
               USUAL_PAUSE,

@@ -504,6 +504,13 @@ final class UserInvariants implements SimContainers.Listener {
     boolean isGood =
         up.scope().stream()
             .allMatch(name -> project.quality(up.release.image(name)) == Quality.GOOD);
+    // A URL at which an earlier release has failed also fails a release that leaves it alone.
+    isGood &=
+        up.scope().contains(WEB)
+            || containers
+                .of(WEB)
+                .filter(Container::isServing)
+                .noneMatch(it -> project.quality(it.code.image()) == Quality.FAILS_REQUESTS);
     boolean wasHeard = up.outages == 0 || up.hasReachedLeader;
     boolean isAlarmFalse = releases.falseAlarms.contains(up.release.image(WEB));
     if (exit != 0

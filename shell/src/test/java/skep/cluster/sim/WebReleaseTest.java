@@ -185,6 +185,24 @@ class WebReleaseTest {
   }
 
   @Test
+  void a_release_does_not_succeed_while_one_of_its_replicas_waits_for_its_restart() {
+    play(
+        AppShape.VOLUME,
+        call ->
+            call.sinceNewVersion() >= 0 && call.sinceNewVersion() < 13
+                ? Reply.status(503)
+                : Reply.OK,
+        run -> {
+          output(run.up(file(1, "replicas: 2"), ""), 0);
+          var starts = new AtomicInteger();
+          run.tasks.script(
+              "web:2", () -> starts.incrementAndGet() == 2 ? Life.USUAL : crashesAt(12));
+
+          assertThat(output(run.up(file(2, "replicas: 2"), ""), 1)).contains("has crashed 3 times");
+        });
+  }
+
+  @Test
   void failure_action_takes_three_late_crashes_back_in_stop_first_order() {
     play(
         AppShape.VOLUME,
