@@ -165,7 +165,14 @@ record ReleaseBlame(
     var ports = row.service().spec().endpointSpec();
     boolean needsSamePorts =
         row.service().previousSpec().filter(it -> it.endpointSpec().equals(ports)).isPresent();
+    // A release that has succeeded has excused its crashes, such as those before its database ran.
+    boolean isExcused =
+        !release.stack().isEmpty()
+            && !release.unproven().contains(row.name())
+            && row.running() == row.desired()
+            && release.judgedAt().filter(failedAt::isBefore).isPresent();
     return release.services().contains(row.name())
+        && !isExcused
         && HalfWrittenNetworks.rejected(row).isEmpty()
         && !(needsSamePorts && (ServiceSteps.lacksPort(row) || ServiceSteps.isPausedByPort(row)))
         && (isBlocked || UpdateBlame.fitsUpdate(row))

@@ -1,10 +1,13 @@
 package skep.ingress;
 
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import skep.ingress.table.IngressTable.Backend;
 import skep.ingress.table.IngressTable.HttpRoute;
+import skep.ingress.table.VersionTasks;
 
 /// The [HttpRoute#versions] of one table, from which the proxy chooses the task to ask for a
 /// missing file. Any thread may call it.
@@ -18,14 +21,17 @@ public final class ServedVersions {
     this.targets = targets;
   }
 
-  /// Returns a random task that runs another version than `first` and is still in the table.
+  /// Returns a random task that runs another version than `first` and is still in the table. Of
+  /// several versions it prefers one that serves pages, and then the oldest, which did a moment
+  /// ago.
   public Optional<Target> otherThan(Target first) {
-    var same =
+    var version =
         route.versions().stream()
-            .filter(version -> contains(version.backends(), first))
-            .flatMap(version -> version.backends().stream())
-            .toList();
-    var others = targets.stream().filter(it -> !it.isLeaving() && !contains(same, it)).toList();
+            .map(VersionTasks::backends)
+            .filter(tasks -> !contains(tasks, first))
+            .min(Comparator.comparing(tasks -> Collections.disjoint(tasks, route.backends())))
+            .orElse(List.of());
+    var others = targets.stream().filter(it -> !it.isLeaving() && contains(version, it)).toList();
     return others.isEmpty()
         ? Optional.empty()
         : Optional.of(others.get(ThreadLocalRandom.current().nextInt(others.size())));

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -116,6 +117,36 @@ class MissingFilesTest extends ScriptedRouteFixture {
   private static void assertResponse(Socket client, int status, String body) throws IOException {
     assertThat(head(client).getFirst()).startsWith("http/1.1 " + status);
     assertThat(read(client, body.length())).isEqualTo(body);
+  }
+
+  /// The next release may begin while the tasks of the release before the last one linger.
+  @Test
+  void of_three_versions_one_that_serves_is_asked_and_else_the_oldest() throws IOException {
+    var lingering = backend("lingering", other);
+    var serving = backend("first", first);
+    var next = backend("next", server());
+    var versions =
+        Stream.of(lingering, serving, next).map(it -> new VersionTasks(List.of(it))).toList();
+    var targets = Stream.of(lingering, serving, next).map(it -> new Target(it, "")).toList();
+
+    for (var backends : List.of(List.of(serving), List.of(serving, next))) {
+      var route =
+          new HttpRoute(
+              RouteLabels.route("*", "80/http"),
+              "s1",
+              "web",
+              backends,
+              List.of(),
+              0,
+              Optional.empty(),
+              Optional.empty(),
+              new TreeMap<>(),
+              Optional.empty(),
+              versions);
+
+      assertThat(new ServedVersions(route, targets).otherThan(targets.get(1)))
+          .contains(backends.size() == 1 ? targets.getFirst() : targets.getLast());
+    }
   }
 
   private RouteCounters counters() {

@@ -515,7 +515,7 @@ class IngressPublisherTest {
   private void replaceBoth(FakeLink one, FakeLink other) {
     deployNewVersion();
     replace(2);
-    assertThat(servesVersions(one)).containsExactly("new2", "t1");
+    assertThat(servesVersions(one)).containsExactly("t1", "new2");
     serves(other);
     runWithHeartbeats(1, one, other);
     assertThat(isAssigned(other, "t2", TaskState.SHUTDOWN)).isTrue();
@@ -601,7 +601,7 @@ class IngressPublisherTest {
 
     replace(2);
 
-    assertThat(servesVersions(one)).containsExactly("new1", "new2", "t2");
+    assertThat(servesVersions(one)).containsExactly("t2", "new1", "new2");
   }
 
   @Test
@@ -612,7 +612,7 @@ class IngressPublisherTest {
     deployNewVersion();
     replace(1);
 
-    assertThat(servesVersions(one)).containsExactly("new1", "t2");
+    assertThat(servesVersions(one)).containsExactly("t2", "new1");
     assertThat(servesVersions(old)).isEmpty();
   }
 

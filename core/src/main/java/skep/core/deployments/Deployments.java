@@ -176,12 +176,16 @@ public final class Deployments {
     return Optional.of(deployment.id());
   }
 
-  /// Empty for Docker's commands, which keep Docker's waits and exit codes.
+  /// Empty for Docker's commands, which keep Docker's waits and exit codes. They must not overturn
+  /// the verdict on a version whose crashes an earlier release has judged, though.
   private static Optional<PriorState> priorState(
       ClusterState before, Service service, DeploymentRequest request, Instant now) {
     boolean isOwnCommand =
         request.visitors().takesBack() || request.cause() == DeploymentCause.ROLLBACK;
-    return isOwnCommand
+    boolean isRepeated =
+        ReleaseCrashes.of(before, service)
+            .anyMatch(it -> it.rollout().specVersion().equals(service.specVersion()));
+    return (isOwnCommand || isRepeated)
             && service.rules().triesNewVersions()
             && before.managersWithout(Feature.CRASHES).isEmpty()
         ? Optional.of(ReleaseCrashes.priorState(before.tasksOfService(service.id()).values(), now))

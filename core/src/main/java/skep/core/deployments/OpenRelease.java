@@ -13,6 +13,7 @@ import skep.core.canary.Trials;
 import skep.core.orchestrator.ReleaseCrashes;
 import skep.core.store.ClusterState;
 import skep.core.urls.ReleaseEvidence.ReleaseKind;
+import skep.core.urls.UrlTargets.UrlTarget;
 import skep.core.urls.UsualErrors;
 import skep.ingress.table.RouteOutcomes;
 import skep.model.Canary;
@@ -142,20 +143,16 @@ public record OpenRelease(String stack, Optional<Deployment> deployment, List<Se
                                 || it.endedAt().orElse(now).plus(AFTERMATH).isAfter(now)))
         .findFirst()
         .map(stored -> kind() == ReleaseKind.ROLLBACK ? stored : withoutEndedOutage(stored, usual))
-        .orElse(measured.withFailure(known).withWasDown(known.isPresent()))
-        .withResponse(lastGoodResponse(state, url));
+        .orElse(measured.withFailure(known).withWasDown(known.isPresent()));
   }
 
-  /// The URL's response under the last release that succeeded. Each later release carries it on,
-  /// because a stack keeps only some deployments.
-  private Optional<UrlResponse> lastGoodResponse(ClusterState state, String url) {
-    for (var earlier : Deployments.of(state, stack).reversed()) {
-      var response = DownUrls.baseline(earlier, url).flatMap(UrlBaseline::response);
-      if (response.isPresent() || earlier.verdict() == DeploymentVerdict.SUCCEEDED) {
-        return response;
-      }
-    }
-    return Optional.empty();
+  /// The URL's response under the last release that succeeded and checked it. Each later release
+  /// carries it on, because a stack keeps only some deployments.
+  Optional<UrlResponse> lastGoodResponse(ClusterState state, UrlTarget target) {
+    return Deployments.of(state, stack).reversed().stream()
+        .flatMap(it -> DownUrls.baseline(it, target.name()).flatMap(UrlBaseline::response).stream())
+        .findFirst()
+        .filter(response -> response.path().equals(target.request().path()));
   }
 
   /// A stored baseline may be from an outage. A rollback keeps it, because the release that it

@@ -354,7 +354,10 @@ public final class ReleaseWatch {
             .flatMap(it -> Trials.of(state, it).comparison().flatMap(Comparison::admitted).stream())
             .flatMap(List::stream)
             .toList();
-    var baseline = release.baseline(state, target.name(), ofUrl(atStart, target), now);
+    var baseline =
+        release
+            .baseline(state, target.name(), ofUrl(atStart, target), now)
+            .withResponse(release.lastGoodResponse(state, target));
     boolean isRollback = release.kind() == ReleaseKind.ROLLBACK;
     return new UrlPacer(new UrlWatch(baseline, admitted, isRollback), taskPacer);
   }

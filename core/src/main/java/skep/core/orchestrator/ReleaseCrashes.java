@@ -50,7 +50,7 @@ public record ReleaseCrashes(
   }
 
   /// For each release of the service's current version.
-  static Stream<ReleaseCrashes> of(ClusterState state, Service service) {
+  public static Stream<ReleaseCrashes> of(ClusterState state, Service service) {
     return RevisionTrust.deployments(state, service.stack()).stream()
         .flatMap(
             release ->
@@ -128,7 +128,7 @@ public record ReleaseCrashes(
   }
 
   /// When each task that follows a crash has run twice as long as the task that crashed, or long
-  /// enough to end a series of failures.
+  /// enough to end a series of failures. A crash after such a long run begins no series.
   public Instant observedUntil() {
     return slots()
         .filter(ReleaseCrashes::runs)
@@ -143,6 +143,7 @@ public record ReleaseCrashes(
         .filter(_ -> task.attempt() > 0)
         .findFirst()
         .map(it -> Duration.between(it.startAfter().orElse(it.createdAt()), it.updatedAt()))
+        .filter(life -> life.compareTo(Restarts.LONG_UPTIME) < 0)
         .map(life -> Collections.min(List.of(life.multipliedBy(2), Restarts.LONG_UPTIME)))
         .map(startedAt(task)::plus);
   }

@@ -1,6 +1,7 @@
 package skep.core.routing;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import skep.core.store.ClusterState;
 import skep.model.Service;
@@ -18,7 +19,7 @@ import skep.model.Task.TaskState;
 final class RunningVersions {
   private RunningVersions() {}
 
-  /// Returns one list of tasks for each version.
+  /// Returns one list of tasks for each version, the oldest version first.
   static List<List<Task>> of(ClusterState state, Service service) {
     var versions = new ArrayList<List<Task>>();
     for (var task : state.tasksOfService(service.id()).values()) {
@@ -35,6 +36,7 @@ final class RunningVersions {
     if (versions.size() < 2) {
       return List.of();
     }
+    versions.sort(Comparator.comparing(tasks -> tasks.getFirst().createdAt()));
     var servedSlots =
         versions.stream().flatMap(List::stream).filter(Task::isLive).map(Task::name).toList();
     return versions.stream().map(tasks -> liveOrLingering(tasks, servedSlots)).toList();

@@ -273,7 +273,51 @@ class WebReleaseTest {
           assertThat(output(run.up(file(2, ROLLS_BACK, "db: {image: 'db:1'}"), ""), 0))
               .contains("shop_web.1 exited with 1");
 
+          assertThat(run.skep("status shop").output()).doesNotContain("skep rollback");
           assertThat(web(run)).containsExactly(2);
+        });
+  }
+
+  @Test
+  void compose_up_does_not_turn_a_release_that_still_crashes_into_a_success() {
+    play(
+        AppShape.VOLUME,
+        _ -> Reply.OK,
+        run -> {
+          run.tasks.script("mailer:1", () -> crashesAt(3));
+          output(run.up(file(1, "", "mailer: {image: 'mailer:1'}"), ""), 1);
+
+          run.skep("compose up --detach --wait --pull never");
+
+          output(run.skep("stack wait shop"), 1);
+        });
+  }
+
+  @Test
+  void a_release_during_maintenance_does_not_make_its_status_the_good_one() {
+    play(
+        AppShape.ROUTE,
+        newGives(Reply.status(400)),
+        run -> {
+          output(run.skep("maintenance on"), 0);
+          assertThat(output(run.up(2), 0)).contains("was not checked");
+          output(run.skep("maintenance off"), 0);
+
+          assertThat(output(run.up(3), 1)).contains("status 400");
+        });
+  }
+
+  @Test
+  void a_mistyped_path_alone_fails_the_release_but_does_not_call_the_site_down() {
+    play(
+        AppShape.VOLUME,
+        call -> call.path().equals("/helthz") ? Reply.status(404) : Reply.OK,
+        run -> {
+          output(run.up(file(1, ""), ""), 0);
+
+          assertThat(output(run.up(file(1, "labels: {skep.compose.check-url: /helthz}"), ""), 1))
+              .contains("/helthz answers with status 404")
+              .doesNotContain(DOWN);
         });
   }
 
