@@ -527,7 +527,7 @@ class IngressPublisherTest {
     var one = current("n1");
     var other = current("n2");
     replaceBoth(one, other);
-    assertThat(servesVersions(one)).containsExactly("new1", "new2", "t1");
+    assertThat(servesVersions(one)).containsExactly("t1", "new1", "new2");
     runWithHeartbeats(2, one, other);
     serves(other);
 
