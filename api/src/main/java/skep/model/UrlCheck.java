@@ -55,7 +55,7 @@ public record UrlCheck(
   /// @param failsProbes whether a later release has failed the leader's requests, and stayed
   /// @param failsVisitors the same for the requests of visitors
   /// @param hasWorked whether it gave the leader a good response before the release. This is stored
-  ///   only for a URL that would otherwise not have to work, or that has failed since
+  ///   only for a URL that has a `response`, would otherwise not have to work, or has failed since
   /// @param wasDown whether it gave the leader only failures before the release, and no earlier
   ///   release had broken it
   /// @param failure of the leader's requests to the tasks that serve, until one gets a good

@@ -169,7 +169,8 @@ public final class UrlWatch {
       if (reply.isGood() && baseline.wasDown()) {
         baseline = recovered(baseline);
       }
-      if (reply.isGood() && !isRequired) {
+      if (reply.isGood()
+          && (!isRequired || (baseline.response().isPresent() && !baseline.isFailing()))) {
         baseline = baseline.asWorking();
       }
     };

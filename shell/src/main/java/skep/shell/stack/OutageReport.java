@@ -56,7 +56,9 @@ final class OutageReport {
     for (var url : baselines(deployment)) {
       // Only a URL that has worked until this release has a response, and no earlier failure.
       if (deployment.isRunning() && url.response().isPresent() && !wasFailing(url)) {
-        url.failure().ifPresent(cause -> report(deployment, url.url(), cause, !wasCrashing));
+        url.failure()
+            .ifPresent(
+                cause -> report(deployment, url.url(), cause, url.hasWorked() && !wasCrashing));
       }
     }
   }

@@ -53,7 +53,8 @@ class ApplicationTableTest {
   @CsvSource({
     "one-page-500 proxy 4-much, 111424807",
     "just-after-outage proxy 4-much, 803021495",
-    "slow-start volume 1-none after OTHER_URL, 1"
+    "slow-start volume 1-none after OTHER_URL, 1",
+    "fix-in-slow-outage proxy 1-much after OTHER_URL, 1"
   })
   void a_cell_is_right_with_this_seed(String cell, long seed) {
     var table = new AppTable(directory);
