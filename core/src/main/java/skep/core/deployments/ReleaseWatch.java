@@ -121,7 +121,7 @@ public final class ReleaseWatch {
                       ? oldTasks
                       : ready)
                   .add(task.id()));
-      // While a service crashes, its crashes decide, and its URL gets new time after each.
+      // The crashes of a service decide its release, so the URL's timeout begins again after each.
       var crashes = release.crashes(state, service);
       hasGap |= crashes.filter(ReleaseCrashes::isCrashing).isPresent();
       if (readyTasks.addAll(ready)

@@ -54,7 +54,7 @@ final class OutageReport {
         deployment.services().stream()
             .anyMatch(it -> it.prior().equals(Optional.of(PriorState.CRASHING)));
     for (var url : baselines(deployment)) {
-      // Only a URL that has worked until this release has a response, and no earlier failure.
+      // A new URL has no stored response, and is not down while its service starts.
       if (deployment.isRunning() && url.response().isPresent() && !wasFailing(url)) {
         url.failure()
             .ifPresent(
