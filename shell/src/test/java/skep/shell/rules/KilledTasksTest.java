@@ -31,9 +31,10 @@ final class KilledTasksTest {
         """
         services:
           worker: {<<: *base, command: %s, environment: {VERSION: "%d"}, deploy: {%s}}
-        """;
+        """
+            .formatted(command, version, deploy);
     var project = ComposeDirectory.create(directory, "shop");
-    return swarm.skep(project.compose(file.formatted(command, version, deploy)).line("up"));
+    return swarm.skep(project.compose(file).line("up"));
   }
 
   @Test
