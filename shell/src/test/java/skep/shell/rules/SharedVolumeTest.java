@@ -177,7 +177,7 @@ final class SharedVolumeTest {
     up(1, GOOD).exits(0);
     var old = settled();
 
-    var failed = up(2, bad).exits(1);
+    up(2, bad).exits(1);
 
     assertThat(settled()).isEqualTo(old);
     old.getFirst().run(CRASHES);
