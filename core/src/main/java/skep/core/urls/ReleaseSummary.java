@@ -1,5 +1,6 @@
 package skep.core.urls;
 
+import java.time.Instant;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.core.urls.WebPorts.Expectation;
@@ -59,10 +60,14 @@ final class ReleaseSummary {
     boolean isQuiet =
         compared.isEmpty()
             && routes.stream()
-                .noneMatch(
-                    url ->
-                        url.hasVisitors()
-                            || release.now().isBefore(url.since().plus(ReleaseJudge.REPORT_TIME)));
+                .noneMatch(url -> url.hasVisitors() || release.now().isBefore(reportedAt(url)));
     return isQuiet ? answered + "; no visitors came" : answered;
+  }
+
+  /// When the nodes have reported the URL's visitors. A new route takes longer, because the proxy
+  /// may have to start, and its first report only begins the count.
+  private static Instant reportedAt(ReleaseEvidence.UrlEvidence url) {
+    boolean isNew = url.before().isEmpty() && url.baseline().response().isEmpty();
+    return url.since().plus(ReleaseJudge.REPORT_TIME.multipliedBy(isNew ? 2 : 1));
   }
 }
