@@ -2,6 +2,8 @@ package skep.client;
 
 import io.avaje.jsonb.Json;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import skep.model.Fields;
 import skep.model.PortConfig;
 
@@ -69,6 +71,7 @@ public record IngressPort(
   /// @param text reason for the state; empty when serving
   /// @param strangers hosts outside the swarm that tried this port's host port in the last hour and
   ///   were blocked
+  /// @param firewall only for a database's port on all addresses, and a node that has a session
   @Json
   public record OnNode(
       @Json.Property("NodeID") String nodeId,
@@ -82,10 +85,62 @@ public record IngressPort(
       @Json.Property("Refused") long refused,
       @Json.Property("BytesIn") long bytesIn,
       @Json.Property("BytesOut") long bytesOut,
-      @Json.Property("Strangers") List<Stranger> strangers) {
+      @Json.Property("Strangers") List<Stranger> strangers,
+      @Json.Property("Firewall") Optional<FirewallCover> firewall) {
 
+    @Json.Creator
     public OnNode {
       strangers = Fields.list(strangers);
+      firewall = Fields.option(firewall);
+    }
+
+    /// The state of a port that is not a database's.
+    public OnNode(
+        String nodeId,
+        String node,
+        String address,
+        String state,
+        String text,
+        double connectionsPerSecond,
+        long accepted,
+        long active,
+        long refused,
+        long bytesIn,
+        long bytesOut,
+        List<Stranger> strangers) {
+      this(
+          nodeId,
+          node,
+          address,
+          state,
+          text,
+          connectionsPerSecond,
+          accepted,
+          active,
+          refused,
+          bytesIn,
+          bytesOut,
+          strangers,
+          Optional.empty());
+    }
+  }
+
+  /// What ufw or firewalld on a node does with a database's port, from the least protection to the
+  /// most.
+  public enum FirewallCover {
+    /// No firewall is active, or it lets everybody in.
+    OPEN,
+    /// The node has not reported yet, or cannot read its firewall.
+    UNKNOWN,
+    /// No rule allows the port.
+    CLOSED,
+    /// A rule of the host's owner denies the port, or allows it only for some clients.
+    RESTRICTED;
+
+    /// The name in JSON.
+    @Json.Value
+    public String wire() {
+      return name().toLowerCase(Locale.ROOT);
     }
   }
 

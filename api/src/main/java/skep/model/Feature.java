@@ -150,6 +150,7 @@ public record Feature(String name, int level) {
   public static final Feature KILLED_TASKS = new Feature("a task that had to be killed", 49);
   public static final Feature URL_STATUSES = new Feature("the check of a URL's path or status", 49);
   public static final Feature CRASHES = new Feature("judging a release by its crashes", 49);
+  public static final Feature DATABASE_PORTS = new Feature("a database's closed port", 49);
 
   /// The feature level of this version. The first format change after a release raises it by one.
   public static final int LEVEL = 49;

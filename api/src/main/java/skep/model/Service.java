@@ -35,6 +35,8 @@ import skep.model.TaskSpec.RestartPolicy;
 ///   written: they mean a service of this stack, or nothing (skep's field)
 /// @param replacedImages by a deployed image, the id of the image that another tool has put in its
 ///   place on the host (skep's field)
+/// @param openedDatabasePorts the exposed container ports of databases that an earlier version has
+///   deployed, and that skep therefore opens in firewalls; absent: all of them (skep's field)
 @Json
 @RecordBuilder
 public record Service(
@@ -54,7 +56,8 @@ public record Service(
     @Json.Property("SkepHold") Optional<DeployHold> hold,
     @Json.Property("SkepAddressesSince") Optional<Version> addressesSince,
     @Json.Property("SkepConfinedAuthServers") List<String> confinedAuthServers,
-    @Json.Property("SkepReplacedImages") SortedMap<String, String> replacedImages)
+    @Json.Property("SkepReplacedImages") SortedMap<String, String> replacedImages,
+    @Json.Property("SkepOpenedDatabasePorts") Optional<List<String>> openedDatabasePorts)
     implements ClusterObject, ServiceBuilder.With {
   public static final ObjectKind<Service> KIND =
       new ObjectKind<>("Service", "SERVICE", Service.class, Access.FULL)
@@ -85,6 +88,47 @@ public record Service(
     addressesSince = Fields.option(addressesSince);
     confinedAuthServers = Fields.list(confinedAuthServers);
     replacedImages = Fields.map(replacedImages);
+    openedDatabasePorts = Fields.option(openedDatabasePorts).map(List::copyOf);
+  }
+
+  /// A service whose ports are all opened in firewalls.
+  public Service(
+      String id,
+      Version version,
+      Instant createdAt,
+      Instant updatedAt,
+      ServiceSpec spec,
+      Optional<ServiceSpec> previousSpec,
+      Version specVersion,
+      Optional<ServiceStatus> serviceStatus,
+      Optional<Endpoint> endpoint,
+      Optional<UpdateStatus> updateStatus,
+      boolean isReleased,
+      Optional<JobStatus> jobStatus,
+      Optional<ScheduleStatus> scheduleStatus,
+      Optional<DeployHold> hold,
+      Optional<Version> addressesSince,
+      List<String> confinedAuthServers,
+      SortedMap<String, String> replacedImages) {
+    this(
+        id,
+        version,
+        createdAt,
+        updatedAt,
+        spec,
+        previousSpec,
+        specVersion,
+        serviceStatus,
+        endpoint,
+        updateStatus,
+        isReleased,
+        jobStatus,
+        scheduleStatus,
+        hold,
+        addressesSince,
+        confinedAuthServers,
+        replacedImages,
+        Optional.empty());
   }
 
   /// A service that runs the images that were deployed.
@@ -280,6 +324,12 @@ public record Service(
         : template;
   }
 
+  /// Whether `port` is a database's, for which skep adds no rule to the nodes' firewalls.
+  public boolean leavesClosed(PortConfig port) {
+    return DatabasePorts.isExposed(spec, port)
+        && openedDatabasePorts.filter(opened -> !opened.contains(port.target())).isPresent();
+  }
+
   /// The id of the image that new containers of `template` get in place of the deployed one.
   public Optional<String> replacedImage(TaskSpec template) {
     return Optional.ofNullable(replacedImages.get(template.containerSpec().image()));
@@ -442,6 +492,7 @@ public record Service(
                 : Feature.MEMBER_ADDRESSES)
         .and(ComposeLabels.isCreated(labels()) ? Feature.CREATED_SERVICES : Feature.NONE)
         .and(PortConfig.feature(spec.endpointSpec().ports()))
+        .and(openedDatabasePorts.isEmpty() ? Feature.NONE : Feature.DATABASE_PORTS)
         .and(freedPorts().isEmpty() ? Feature.NONE : Feature.FREED_PORTS)
         .and(RouteLabels.feature(spec.labels()))
         .and(

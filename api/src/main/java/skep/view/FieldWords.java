@@ -159,6 +159,7 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       cluster  cluster
       error-threshold  error threshold
       hold-time  hold time
+      public-ports  public ports
       schedule  schedule  CRON
       schedule.timezone  time zone of the schedule
       schedule.time-limit  time limit

@@ -33,7 +33,9 @@ public record ProjectStatus(String name, List<StatusEntry> lines) {
     DATA,
     ALERTS,
     /// What is wrong with the hosts and managers, or what the swarm cannot survive.
-    SWARM;
+    SWARM,
+    /// Published ports that should be private.
+    PORTS;
 
     public String word() {
       return name().toLowerCase(Locale.ROOT);

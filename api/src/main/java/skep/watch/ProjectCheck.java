@@ -82,6 +82,7 @@ public final class ProjectCheck {
     check.data();
     check.alerts();
     check.swarm();
+    project.services().forEach(row -> check.ports(row.service()));
     return check.sheet.status();
   }
 
@@ -335,6 +336,16 @@ public final class ProjectCheck {
           nodes.values().stream().anyMatch(it -> it.description().outdatedManager().isPresent());
       var next = hasFormerManagers ? Problem.repairOfHosts() : "skep node promote NODE";
       sheet.add(StatusTopic.SWARM, "", NOTE, text, next);
+    }
+  }
+
+  /// The next `up` would undo a change by command, so a project's ports are corrected in its file.
+  private void ports(Service service) {
+    for (var exposed : ExposedPort.of(service.spec(), swarm.ports())) {
+      var next =
+          service.rules().usesProjectFiles() ? "skep up -p " + project.name() : exposed.command();
+      var text = "%s. In the project's file, %s".formatted(exposed.text(), exposed.advice());
+      sheet.add(StatusTopic.PORTS, service.name(), GAP, text, next);
     }
   }
 

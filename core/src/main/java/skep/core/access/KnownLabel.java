@@ -28,6 +28,7 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
           new KnownLabel("skep.cluster", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.error-threshold", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.hold-time", HARMLESS, SetBy.USERS),
+          new KnownLabel("skep.public-ports", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.schedule", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.schedule.timezone", HARMLESS, SetBy.USERS),
           new KnownLabel("skep.page.", HARMLESS, SetBy.USERS),

@@ -6,7 +6,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.ingress.table.IngressFacts.PortFault;
 import skep.ingress.table.IngressTable;
+import skep.ingress.table.IngressTable.PortRoute;
 import skep.ingress.table.IngressTable.PublishedPort;
+import skep.ingress.table.IngressTable.RouteOptions;
 import skep.model.PortConfig;
 
 /// What a node knows about its host's firewall.
@@ -14,7 +16,7 @@ import skep.model.PortConfig;
 /// @param isRead false until the first attempt to read it has ended
 /// @param rules empty: none is active, or it has not been read
 /// @param isManaged whether the operator lets skep change it
-/// @param handled the ports that were published when it was last read and changed
+/// @param handled the ports that were [#toOpen] when it was last read and changed
 /// @param error of the last attempt to read or change it; empty: none
 public record FirewallState(
     boolean isRead,
@@ -48,6 +50,12 @@ public record FirewallState(
     return List.copyOf(ports);
   }
 
+  /// The ports that skep opens if it may: those that are [#listening], except databases' ports.
+  public static List<PublishedPort> toOpen(IngressTable table, List<PortFault> faults) {
+    var routes = table.routes().stream().filter(route -> !route.options().isLeftClosed());
+    return listening(table.withRoutes(routes.toList()), faults);
+  }
+
   /// Whether every client may reach the port. Only then may the kernel forward it to tasks, since
   /// forwarded packets do not pass the firewall's rules for incoming ones.
   public boolean isOpenToAll(PublishedPort port) {
@@ -63,27 +71,31 @@ public record FirewallState(
     }
     var faults = new TreeMap<PublishedPort, PortFault>();
     ofDataPath.forEach(fault -> faults.putIfAbsent(fault.port(), fault));
+    var routes = table.byPort();
     for (var port : listening(table, ofDataPath)) {
-      fault(port)
-          .ifPresent(
-              own ->
-                  faults.merge(
-                      port, own, (other, _) -> other.isServed() && !own.isServed() ? own : other));
+      var options = Optional.ofNullable(routes.get(port)).map(PortRoute::options);
+      fault(port, options.orElse(RouteOptions.NONE))
+          .ifPresent(own -> faults.merge(port, own, FirewallState::graver));
     }
     return List.copyOf(faults.values());
   }
 
-  private Optional<PortFault> fault(PublishedPort port) {
+  private static PortFault graver(PortFault ofDataPath, PortFault own) {
+    return ofDataPath.isServed() && !own.kind().equals(PortFault.DEGRADED) ? own : ofDataPath;
+  }
+
+  private Optional<PortFault> fault(PublishedPort port, RouteOptions options) {
     if (rules.isEmpty()) {
       return Optional.of(
           isRead
               ? new PortFault(port, PortFault.DEGRADED, "the firewall may block it: " + error)
               : new PortFault(port, PortFault.PENDING, "reading the firewall's rules"));
     }
-    var fault = rules.get().fault(port);
-    if (fault.isPresent() && !handled.contains(port)) {
-      // The operator may have opened it a moment ago.
-      var text = isManaged ? "opening %s in %s" : "checking %s in %s";
+    var fault = options.isDatabase() ? rules.get().databaseFault(port) : rules.get().fault(port);
+    // skep may be about to delete its rule, or the operator may have added one a moment ago.
+    boolean isLeftClosed = options.isLeftClosed();
+    if (isLeftClosed ? handled.contains(port) : fault.isPresent() && !handled.contains(port)) {
+      var text = isManaged && !isLeftClosed ? "opening %s in %s" : "checking %s in %s";
       return Optional.of(
           new PortFault(port, PortFault.PENDING, text.formatted(port, rules.get().name())));
     }

@@ -60,6 +60,25 @@ public sealed interface Ruleset permits Ufw, Firewalld {
         : Optional.of(new PortFault(port, kind, name() + " " + text));
   }
 
+  /// The same for a database's port. Blocking it is no failure, and nobody is advised to open it.
+  default Optional<PortFault> databaseFault(PublishedPort port) {
+    return switch (access(port).kind()) {
+      case OPEN, FILTERED -> Optional.empty();
+      case RESTRICTED ->
+          fault(port).map(it -> new PortFault(port, PortFault.DATABASE_RESTRICTED, it.text()));
+      case DENIED ->
+          Optional.of(
+              new PortFault(
+                  port, PortFault.DATABASE_RESTRICTED, name() + " has a rule that denies " + port));
+      case CLOSED ->
+          Optional.of(
+              new PortFault(
+                  port,
+                  PortFault.DATABASE_CLOSED,
+                  "%s blocks %s, which is a database's port".formatted(name(), port)));
+    };
+  }
+
   private static String clients(List<String> all) {
     return all.size() <= 3
         ? String.join(", ", all)

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import skep.core.canary.Trials;
+import skep.core.firewall.OpenedDatabases;
 import skep.core.images.HostPins;
 import skep.core.images.ReplacedImages;
 import skep.core.members.Member;
@@ -81,7 +82,8 @@ final class ServiceRequests {
     handler.allManagersKnow(service.feature());
     fits(service);
     checkData(service);
-    draft.put(SourceAddresses.created(draft.state(), service));
+    draft.put(
+        OpenedDatabases.created(draft.state(), SourceAddresses.created(draft.state(), service)));
     new ImageRules(draft, now).deployed(given);
     announceVolumes(id);
     return id;
@@ -170,7 +172,8 @@ final class ServiceRequests {
             .withHold(service.rollout().hold().map(hold -> hold.withAwaited(Optional.empty())))
             .withUpdatedAt(now);
     var next = isTemplateChanged ? changed.withSpecVersion(draft.nextVersion()) : changed;
-    draft.put(SourceAddresses.changed(draft.state(), service, next));
+    draft.put(
+        OpenedDatabases.changed(before, service, SourceAddresses.changed(before, service, next)));
     new TrialRequests(draft, now).changed(before, service, next, isRollback);
     new ImageRules(draft, now).deployed(given);
   }

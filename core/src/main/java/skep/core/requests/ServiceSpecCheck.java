@@ -20,6 +20,7 @@ import skep.model.ContainerHooks;
 import skep.model.ContainerOption;
 import skep.model.ContainerSpec;
 import skep.model.ContainerSpec.HealthConfig;
+import skep.model.DatabasePorts;
 import skep.model.DiscoveryRole;
 import skep.model.ErrorThreshold;
 import skep.model.GenericResource;
@@ -96,6 +97,7 @@ final class ServiceSpecCheck {
     }
     SocketAccess.problem(spec.labels())
         .or(() -> ClientAddress.problem(spec))
+        .or(() -> DatabasePorts.problem(spec))
         .or(() -> DiscoveryRole.problem(spec.labels()))
         .or(() -> SoftMemoryLimit.problem(spec.labels()))
         .or(() -> ErrorThreshold.problem(spec.labels()))

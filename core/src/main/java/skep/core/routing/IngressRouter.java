@@ -24,6 +24,7 @@ import skep.ingress.table.IngressTable.RouteOptions;
 import skep.ingress.table.VersionTasks;
 import skep.model.ClientAddress;
 import skep.model.ClusterSpec.IngressConfig;
+import skep.model.DatabasePorts;
 import skep.model.IpRange;
 import skep.model.Maintenance;
 import skep.model.Middleware;
@@ -367,18 +368,20 @@ public final class IngressRouter {
         service.id(),
         service.spec().name(),
         port.targetPort(),
-        options(port),
+        options(service, port),
         backends,
         port.protocol().equals("tcp") ? PlannedGaps.holdMillis(state, service, backends) : 0);
   }
 
-  private static RouteOptions options(PortConfig port) {
+  private static RouteOptions options(Service service, PortConfig port) {
     var asked = port.ingress().orElse(IngressOptions.NONE);
     return new RouteOptions(
         asked.proxyProtocol().isPresent(),
         asked.clientAddress().isPresent(),
         asked.accelerate().isPresent(),
-        port.hostIps());
+        port.hostIps(),
+        DatabasePorts.isExposed(service.spec(), port),
+        service.leavesClosed(port));
   }
 
   /// Whether new connections may go to `task`: it runs, is healthy and is to stay, on a node that

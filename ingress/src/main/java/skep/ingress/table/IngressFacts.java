@@ -241,9 +241,15 @@ public record IngressFacts(
     /// Kind of a port for which the host's firewall is still being read or changed.
     public static final String PENDING = "PENDING";
 
+    /// Kind of a database's port for which the host's firewall has no rule, and so blocks it.
+    public static final String DATABASE_CLOSED = "DATABASE_CLOSED";
+
+    /// Kind of a database's port that the host's owner has restricted or denied by a rule.
+    public static final String DATABASE_RESTRICTED = "DATABASE_RESTRICTED";
+
     /// Whether the node serves the port despite the fault.
     public boolean isServed() {
-      return kind.equals(DEGRADED);
+      return List.of(DEGRADED, DATABASE_CLOSED, DATABASE_RESTRICTED).contains(kind);
     }
   }
 

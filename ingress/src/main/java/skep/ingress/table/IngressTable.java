@@ -293,18 +293,31 @@ public record IngressTable(
   /// @param isClientAddressKept whether tasks see the client's address, if the node supports it
   /// @param isAccelerated whether the kernel (nftables) may forward connections without the proxy
   /// @param hostIps the only addresses on which a node opens the port, as in {@link PortConfig}
+  /// @param isDatabase whether it is a database's port that nobody has declared public
+  /// @param isLeftClosed whether nodes add no firewall rule for it; older nodes ignore this
   @Json
   public record RouteOptions(
       @Json.Property("ProxyProtocol") boolean isProxyProtocol,
       @Json.Property("KeepClientAddress") boolean isClientAddressKept,
       @Json.Property("Accelerate") boolean isAccelerated,
-      @Json.Property("HostIPs") List<String> hostIps) {
+      @Json.Property("HostIPs") List<String> hostIps,
+      @Json.Property("Database") boolean isDatabase,
+      @Json.Property("LeftClosed") boolean isLeftClosed) {
 
     public static final RouteOptions NONE = new RouteOptions(false, false, false, List.of());
 
     @Json.Creator
     public RouteOptions {
       hostIps = Fields.list(hostIps);
+    }
+
+    /// The options of a port that is not a database's.
+    public RouteOptions(
+        boolean isProxyProtocol,
+        boolean isClientAddressKept,
+        boolean isAccelerated,
+        List<String> hostIps) {
+      this(isProxyProtocol, isClientAddressKept, isAccelerated, hostIps, false, false);
     }
 
     /// What a node must know to open the port on no other addresses.

@@ -30,7 +30,11 @@ import skep.project.restore.ProjectRestore.RestoreInputs;
 import skep.project.restore.ProjectRestore.RestoreOptions;
 import skep.project.stack.AddressFamilies;
 import skep.project.stack.FileFaults;
+import skep.project.stack.DatabaseWarnings;
+import skep.project.stack.SpecJson;
 import skep.project.stack.StackBasis;
+import skep.project.stack.DatabaseWarnings;
+import skep.project.stack.SpecJson;
 import skep.project.stack.StackBasis.OutdatedPlan;
 import skep.project.stack.StackWrite;
 import skep.project.stack.Stacks;
@@ -92,6 +96,9 @@ final class UpPlanner {
                 context, facts.here(), options.isDry(), options.site(), target.given().name())
             .decide(app, deployed);
     site.requireWhole(leftOut());
+    var specs = SpecJson.read(app.specs()).values();
+    DatabaseWarnings.before(
+        context, specs.stream().filter(spec -> !adjusted.withholds(spec.name())).toList());
     this.origin =
         guard
             .originOf(app, target.given(), options.overrides().oneOff().isPresent(), source)

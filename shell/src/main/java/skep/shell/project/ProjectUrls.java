@@ -18,6 +18,7 @@ import skep.common.UserError;
 import skep.compose.StackSpecs;
 import skep.core.deployments.StackState;
 import skep.core.urls.WebPorts;
+import skep.model.DatabasePorts;
 import skep.model.Deployment;
 import skep.model.Node;
 import skep.model.PortConfig;
@@ -170,7 +171,10 @@ final class ProjectUrls {
         hosts.isEmpty()
             ? ownAddress(nodes)
             : services.stream()
-                .flatMap(service -> service.ports().stream())
+                .flatMap(
+                    service ->
+                        service.ports().stream()
+                            .filter(port -> !DatabasePorts.isExposed(service.spec(), port)))
                 .filter(port -> !port.isHostMode())
                 .filter(port -> PortConfig.coversFamily(port.hostIps(), hosts.getFirst()))
                 .filter(port -> WebPorts.rank(port) > 0)

@@ -9,6 +9,7 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.Service;
 import skep.model.Volume;
+import skep.project.stack.DatabaseWarnings;
 import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
 import skep.project.up.ProjectUp;
@@ -55,6 +56,8 @@ public record UpRun(CommandContext context, UpFlags flags) {
     if (result.isPresent()) {
       var specs = result.get().specs();
       FirewallWarnings.print(shared, specs.services().keySet());
+      var earlier = result.get().plan().changes().deployed().stream().map(Service::spec).toList();
+      DatabaseWarnings.after(shared, SpecJson.read(specs).values(), earlier);
       ClientAddressWarnings.print(
           shared, specs.services().keySet(), Stacks.servicesOf(specs.stack()));
     }

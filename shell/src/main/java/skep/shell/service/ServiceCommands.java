@@ -20,6 +20,8 @@ import skep.model.Task;
 import skep.project.image.ImageResolver;
 import skep.project.rollout.AwaitedService;
 import skep.project.stack.AddressFamilies;
+import skep.project.stack.DatabaseWarnings;
+import skep.project.stack.SpecJson;
 import skep.project.volume.VolumeClient;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
@@ -191,7 +193,9 @@ public final class ServiceCommands {
     spec = withCheckedPorts(context, arguments.texts("--publish"), spec);
     var id = ServiceWrite.create(context, spec);
     context.line(id);
-    return await(context, arguments, AwaitedService.changed(id, name));
+    var exit = await(context, arguments, AwaitedService.changed(id, name));
+    DatabaseWarnings.after(context, List.of(SpecJson.read(spec)), List.of());
+    return exit;
   }
 
   /// Warns of a flag that stands behind the image: it goes to the container, as with Docker.
@@ -221,10 +225,13 @@ public final class ServiceCommands {
     spec = withCheckedPorts(context, arguments.texts("--publish-add"), spec);
     var awaited = write.update(spec);
     context.line(name);
-    return await(context, arguments, awaited.withName(name));
+    var exit = await(context, arguments, awaited.withName(name));
+    DatabaseWarnings.after(context, List.of(SpecJson.read(spec)), List.of(write.service().spec()));
+    return exit;
   }
 
-  /// Warns of each port that will be open on more addresses than its flag names.
+  /// Warns of each port that will be open on more addresses than its flag names, and of databases'
+  /// ports.
   ///
   /// @param published the values of the flag, which `spec` has already
   private static Value withCheckedPorts(
@@ -235,6 +242,9 @@ public final class ServiceCommands {
             .flatMap(text -> PortSpec.parse(text).stream())
             .toList();
     PortSpec.widened(ports).forEach(warning -> context.warn("warning: " + warning));
+    if (!ports.isEmpty()) {
+      DatabaseWarnings.before(context, List.of(SpecJson.read(spec)));
+    }
     return AddressFamilies.fitted(context, spec);
   }
 

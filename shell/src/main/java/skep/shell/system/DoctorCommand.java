@@ -50,6 +50,7 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.User;
 import skep.model.User.UserRole;
+import skep.project.stack.DatabaseWarnings;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.CommandContext;
@@ -346,10 +347,13 @@ final class DoctorCommand {
     objects.addAll(tasks);
     var services =
         SwarmHealth.of(SwarmObjects.of(1, objects), "", context.pacer().now()).services();
-    return Stream.concat(
+    return Stream.of(
             rows(reader.read(services, nodes, checkedStatus)),
+            DatabaseWarnings.read(context, stored.stream().map(Service::spec).toList()).stream()
+                .map(port -> Finding.note(DoctorCheck.INGRESS, port.text(), port.advice())),
             ClientAddressWarnings.ofGateways(stored, tasks, nodes).stream()
                 .map(warning -> Finding.note(DoctorCheck.CLIENTS, warning.text(), warning.fix())))
+        .flatMap(found -> found)
         .toList();
   }
 
@@ -458,6 +462,7 @@ final class DoctorCommand {
     var published =
         list(IngressPort.class, ingressPath()).stream()
             .filter(port -> !port.onLoopbackOnly())
+            .filter(port -> port.nodes().stream().allMatch(node -> node.firewall().isEmpty()))
             .map(port -> port.publishedPort() + "/" + port.protocol());
     var found = new ArrayList<>(probes.all(published.toList()));
     if (!probes.workingPorts().isEmpty()) {

@@ -12,6 +12,7 @@ import skep.client.DaemonInfo;
 import skep.client.DaemonInfo.SwarmInfo;
 import skep.client.EngineSocketTask;
 import skep.client.IngressPort;
+import skep.client.IngressPort.FirewallCover;
 import skep.client.SwarmStatus;
 import skep.client.UserRequests.LoginCheck;
 import skep.model.Node;
@@ -248,7 +249,8 @@ public final class SwarmFindings {
     return findings;
   }
 
-  /// Ports that failed and nodes that are down are in the list of problems.
+  /// Ports that failed and nodes that are down are in the list of problems. What firewalls do with
+  /// a database's port is a finding of its own.
   public static List<Finding> ingress(List<IngressPort> ports) {
     var findings = new ArrayList<Finding>();
     boolean isServed = true;
@@ -257,7 +259,8 @@ public final class SwarmFindings {
       for (var node : port.nodes()) {
         if (node.state().equals("failed") || node.state().equals("silent")) {
           isServed = false;
-        } else if (!node.state().equals("serving") || !node.text().isEmpty()) {
+        } else if (node.firewall().filter(cover -> cover != FirewallCover.UNKNOWN).isEmpty()
+            && (!node.state().equals("serving") || !node.text().isEmpty())) {
           var found = name + " is " + node.state() + " on " + node.node();
           var why = node.text().isEmpty() ? found : found + ": " + node.text();
           var fix = "skep ingress inspect --pretty " + name;

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import skep.client.IngressPort;
+import skep.client.IngressPort.FirewallCover;
 import skep.core.routing.IngressRouter;
 import skep.core.store.ClusterState;
 import skep.ingress.table.IngressFacts;
@@ -103,7 +104,24 @@ public record IngressView(ClusterState state, IngressFacts facts) {
         counters.map(PortCounters::refused).orElse(0L),
         counters.map(PortCounters::bytesIn).orElse(0L),
         counters.map(PortCounters::bytesOut).orElse(0L),
-        reported.stream().flatMap(report -> blockedSources(report, node, route)).toList());
+        reported.stream().flatMap(report -> blockedSources(report, node, route)).toList(),
+        reported.isPresent() && route.options().isDatabase()
+            ? Optional.of(fault.map(IngressView::cover).orElse(cover(reported.get(), port)))
+            : Optional.empty());
+  }
+
+  private static FirewallCover cover(PortFault fault) {
+    return switch (fault.kind()) {
+      case PortFault.DATABASE_RESTRICTED -> FirewallCover.RESTRICTED;
+      case PortFault.DATABASE_CLOSED, PortFault.BLOCKED -> FirewallCover.CLOSED;
+      default -> FirewallCover.UNKNOWN;
+    };
+  }
+
+  /// A node that reports no fault serves the port to everybody, unless it does not have it yet.
+  private FirewallCover cover(NodeFacts node, PublishedPort port) {
+    boolean hasPort = node.version() >= facts.version() || counters(node, port).isPresent();
+    return hasPort ? FirewallCover.OPEN : FirewallCover.UNKNOWN;
   }
 
   private static Stream<IngressPort.Stranger> blockedSources(

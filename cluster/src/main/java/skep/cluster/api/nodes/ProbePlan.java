@@ -135,14 +135,15 @@ final class ProbePlan {
                     Probe.NAME, node.name(), service.name(), leg(network, node), DNS_PORT, 0));
   }
 
-  /// Skips those with a reported fault, and those of another address family. Behind NAT, a node may
-  /// not reach its own address.
+  /// Skips those with a reported fault, those of databases, which nobody should be advised to open,
+  /// and those of another address family. Behind NAT, a node may not reach its own address.
   private Stream<Probe> ports(Node node, Node next) {
     var faults =
         Optional.ofNullable(facts.nodes().get(next.id())).map(NodeFacts::faults).orElse(List.of());
     var address = next.equals(node) ? "127.0.0.1" : next.address();
     var ofFamily =
         ingress.routes().stream()
+            .filter(route -> !route.options().isDatabase())
             .filter(route -> PortConfig.coversFamily(route.options().hostIps(), address))
             .toList();
     return FirewallState.listening(ingress.withRoutes(ofFamily), List.of()).stream()

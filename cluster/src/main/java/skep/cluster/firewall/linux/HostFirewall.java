@@ -64,7 +64,7 @@ public final class HostFirewall implements AutoCloseable {
     wakeUps.release();
   }
 
-  /// Sets the ports on which the ingress listens.
+  /// Sets the ports of the ingress that are to be open.
   public void publish(List<PublishedPort> ports) {
     if (!published.equals(Optional.of(ports))) {
       published = Optional.of(List.copyOf(ports));

@@ -364,7 +364,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   private List<PortFault> apply(IngressTable table) {
     servedFirewall = firewall();
     var faults = listen(table);
-    firewall.ifPresent(host -> host.publish(FirewallState.listening(table, faults)));
+    firewall.ifPresent(host -> host.publish(FirewallState.toOpen(table, faults)));
     return servedFirewall.faults(table, faults);
   }
 

@@ -98,6 +98,27 @@ class HostFirewallTest {
   }
 
   @Test
+  void a_databases_port_is_closed_again_and_nobody_is_advised_to_open_it() {
+    var options = new RouteOptions(false, false, false, List.of(), true, true);
+    var table =
+        TABLE.withRoutes(List.of(new PortRoute(WEB, "s1", "db", 5432, options, List.of(), 0)));
+    inform();
+
+    firewall.publish(FirewallState.toOpen(table, List.of()));
+    assertThat(firewall.state().faults(table, List.of()))
+        .extracting(PortFault::kind)
+        .containsExactly(PortFault.PENDING);
+    firewall.reconcile();
+
+    assertThat(host.rules).doesNotContain("tcp 8080 any");
+    var lesser = new PortFault(WEB, PortFault.DEGRADED, "it is not accelerated");
+    assertThat(firewall.state().faults(table, List.of(lesser)))
+        .containsExactly(
+            new PortFault(
+                WEB, PortFault.DATABASE_CLOSED, "ufw blocks 8080/tcp, which is a database's port"));
+  }
+
+  @Test
   void a_port_that_another_program_holds_is_not_opened() {
     assertThat(FirewallState.listening(TABLE, List.of())).containsExactly(WEB);
     assertThat(FirewallState.listening(TABLE, List.of(new PortFault(WEB, "ADDRESS_IN_USE", ""))))

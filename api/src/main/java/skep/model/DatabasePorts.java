@@ -1,0 +1,96 @@
+package skep.model;
+
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Finds the ports of databases, caches and brokers that a service publishes on all addresses.
+/// Development files have such ports, often without a password. The container's port decides,
+/// whatever number it is published under. Mail, DNS, SSH and games are meant to be public.
+public final class DatabasePorts {
+  /// The label of a service, or of its containers, that lists the container ports which are public
+  /// on purpose.
+  public static final String LABEL = "skep.public-ports";
+
+  /// Ports that web applications also use, such as 8123 and 9000, are left out.
+  private static final List<String> PROGRAMS =
+      """
+      1433/tcp SQL Server
+      1521/tcp Oracle
+      1883/tcp MQTT
+      2181/tcp ZooKeeper
+      2379/tcp etcd
+      3306/tcp MySQL
+      4222/tcp NATS
+      5432/tcp PostgreSQL
+      5672/tcp RabbitMQ
+      5984/tcp CouchDB
+      6333/tcp Qdrant
+      6379/tcp Redis
+      6432/tcp PgBouncer
+      7687/tcp Neo4j
+      7700/tcp Meilisearch
+      8086/tcp InfluxDB
+      8108/tcp Typesense
+      9042/tcp Cassandra
+      9092/tcp Kafka
+      9200/tcp Elasticsearch
+      9300/tcp Elasticsearch
+      11211/tcp Memcached
+      11211/udp Memcached
+      11300/tcp Beanstalkd
+      15672/tcp RabbitMQ
+      26257/tcp CockroachDB
+      26379/tcp Redis Sentinel
+      27017/tcp MongoDB
+      33060/tcp MySQL
+      61616/tcp ActiveMQ
+      """
+          .lines()
+          .toList();
+
+  private DatabasePorts() {}
+
+  /// The program that usually listens on the container's port.
+  public static Optional<String> program(PortConfig port) {
+    var start = port.target() + " ";
+    return PROGRAMS.stream()
+        .filter(row -> row.startsWith(start))
+        .map(row -> row.substring(start.length()))
+        .findFirst();
+  }
+
+  /// Whether `port` of this service is a database's, is on all addresses of a family, and is not
+  /// declared public.
+  public static boolean isExposed(ServiceSpec spec, PortConfig port) {
+    return program(port).isPresent()
+        && (port.hostIps().isEmpty() || port.hasWildcard())
+        && !declared(spec).contains(String.valueOf(port.targetPort()));
+  }
+
+  /// The ports of the spec that are [#isExposed].
+  public static List<PortConfig> exposed(ServiceSpec spec) {
+    return spec.endpointSpec().ports().stream().filter(port -> isExposed(spec, port)).toList();
+  }
+
+  /// The entries of the label.
+  public static List<String> declared(ServiceSpec spec) {
+    return Stream.of(spec.labels(), spec.taskTemplate().containerSpec().labels())
+        .flatMap(labels -> Stream.of(labels.getOrDefault(LABEL, "").split(",", -1)))
+        .map(String::strip)
+        .filter(entry -> !entry.isEmpty())
+        .toList();
+  }
+
+  /// What is wrong with the label.
+  public static Optional<String> problem(ServiceSpec spec) {
+    return declared(spec).stream()
+        .filter(entry -> !entry.matches("[1-9]\\d{0,4}"))
+        .findFirst()
+        .map(
+            entry ->
+                "label %s has '%s': it must list ports of the container, such as 5432,6379"
+                    .formatted(LABEL, Limits.shortened(entry)));
+  }
+}

@@ -1,0 +1,125 @@
+package skep.watch;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import skep.client.IngressPort;
+import skep.client.IngressPort.FirewallCover;
+import skep.model.DatabasePorts;
+import skep.model.PortConfig;
+import skep.model.ServiceSpec;
+
+/// A database's port on all addresses, in the words that `up`, `status` and `doctor` share.
+///
+/// @param nodes the reports of the nodes that have a session; none before the port is deployed
+public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.OnNode> nodes) {
+  private static final int NODES_NAMED = 3;
+
+  /// The exposed ports of a service, without those that the owner's rules restrict on every node.
+  ///
+  /// @param published the swarm's ports
+  public static List<ExposedPort> of(ServiceSpec spec, List<IngressPort> published) {
+    return DatabasePorts.exposed(spec).stream()
+        .map(port -> new ExposedPort(spec, port, reports(spec, port, published)))
+        .filter(it -> !it.isRestricted())
+        .toList();
+  }
+
+  private static List<IngressPort.OnNode> reports(
+      ServiceSpec spec, PortConfig port, List<IngressPort> published) {
+    return published.stream()
+        .filter(it -> it.service().equals(spec.name()) && !port.isHostMode())
+        .filter(it -> port.target().equals(it.targetPort() + "/" + it.protocol()))
+        .filter(it -> port.publishedPort() == 0 || port.publishedPort() == it.publishedPort())
+        .flatMap(it -> it.nodes().stream())
+        .filter(node -> node.firewall().isPresent())
+        .toList();
+  }
+
+  private boolean isRestricted() {
+    return !nodes.isEmpty()
+        && nodes.stream().allMatch(it -> it.firewall().orElseThrow() == FirewallCover.RESTRICTED);
+  }
+
+  /// `shop_db publishes PostgreSQL's port 5432 on all addresses`, and what firewalls do about it.
+  public String text() {
+    boolean isRenumbered = port.publishedPort() != 0 && port.publishedPort() != port.targetPort();
+    return "%s publishes %s's port %d%s on all addresses%s"
+        .formatted(
+            spec.name(),
+            DatabasePorts.program(port).orElseThrow(),
+            port.targetPort(),
+            isRenumbered ? " as " + port.publishedPort() : "",
+            firewalls("it").map(text -> "; " + text).orElse(""));
+  }
+
+  /// What the nodes' firewalls do with the port, which the text calls `name`. Empty if no node has
+  /// reported on it.
+  public Optional<String> firewalls(String name) {
+    if (port.isHostMode()) {
+      return Optional.of("with mode: host, %s bypasses ufw and firewalld".formatted(name));
+    }
+    var byCover =
+        nodes.stream()
+            .collect(
+                groupingBy(
+                    node -> node.firewall().orElseThrow(),
+                    TreeMap::new,
+                    mapping(IngressPort.OnNode::node, toList())));
+    return Optional.of(
+            byCover.entrySet().stream()
+                .map(each -> words(each.getKey(), name) + " on " + listed(each.getValue()))
+                .collect(joining(", and ")))
+        .filter(text -> !text.isEmpty());
+  }
+
+  private static String words(FirewallCover cover, String name) {
+    return switch (cover) {
+      case OPEN -> "neither ufw nor firewalld protects " + name;
+      case UNKNOWN -> "skep does not know whether a firewall protects " + name;
+      case CLOSED -> "the firewall blocks " + name;
+      case RESTRICTED -> "your own rule restricts " + name;
+    };
+  }
+
+  private static String listed(List<String> names) {
+    var sorted = names.stream().distinct().sorted().toList();
+    return sorted.size() <= NODES_NAMED
+        ? String.join(", ", sorted)
+        : "%s and %d other nodes".formatted(sorted.getFirst(), sorted.size() - 1);
+  }
+
+  /// How the port is made private, and how it is declared public.
+  public String advice() {
+    var declared = new ArrayList<>(DatabasePorts.declared(spec));
+    declared.add(String.valueOf(port.targetPort()));
+    boolean isTcp = port.protocol().equals("tcp");
+    var forward = "`skep forward %s %d`".formatted(spec.name(), port.targetPort());
+    return "publish it as \"%s\"%s; if it is public on purpose, add the label %s=%s"
+        .formatted(
+            loopback(),
+            isTcp ? " and connect with " + forward : "",
+            DatabasePorts.LABEL,
+            String.join(",", declared));
+  }
+
+  /// The command that moves the port to the loopback address.
+  public String command() {
+    return "skep service update --publish-rm %s --publish-add %s %s"
+        .formatted(port.target(), loopback(), spec.name());
+  }
+
+  /// The port on the loopback address, as a Compose file and `--publish` take it.
+  private String loopback() {
+    return "127.0.0.1:%d:%s"
+        .formatted(
+            port.publishedPort() == 0 ? port.targetPort() : port.publishedPort(),
+            port.target().replace("/tcp", ""));
+  }
+}

@@ -1,0 +1,61 @@
+package skep.project.stack;
+
+import java.util.Collection;
+import java.util.List;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.IngressPort;
+import skep.client.UnreachableException;
+import skep.common.PlanContext;
+import skep.model.DatabasePorts;
+import skep.model.ServiceSpec;
+import skep.view.SafeText;
+import skep.watch.ExposedPort;
+
+/// Warns of the databases' ports that a deployment publishes on all addresses.
+public final class DatabaseWarnings {
+  private DatabaseWarnings() {}
+
+  /// Warns before the deployment, and says what firewalls do with the ports that exist already.
+  public static void before(PlanContext context, Collection<ServiceSpec> specs) {
+    for (var port : read(context, specs)) {
+      context.warn(SafeText.line("warning: " + port.text()));
+      context.warn(SafeText.line("hint:  " + port.advice()));
+    }
+  }
+
+  /// Says what firewalls do with the ports that are new, once the nodes have reported on them.
+  ///
+  /// @param earlier the specs before the deployment
+  public static void after(
+      PlanContext context, Collection<ServiceSpec> specs, Collection<ServiceSpec> earlier) {
+    for (var each : read(context, specs)) {
+      var service = each.spec().name();
+      boolean isKnown =
+          earlier.stream()
+              .filter(old -> old.name().equals(service))
+              .anyMatch(old -> DatabasePorts.exposed(old).contains(each.port()));
+      if (!isKnown && !each.port().isHostMode()) {
+        each.firewalls("port %d of %s".formatted(each.port().targetPort(), service))
+            .ifPresent(text -> context.warn(SafeText.line("warning: " + text)));
+      }
+    }
+  }
+
+  /// Asks the swarm only if a service exposes such a port.
+  public static List<ExposedPort> read(PlanContext context, Collection<ServiceSpec> specs) {
+    if (specs.stream().allMatch(spec -> DatabasePorts.exposed(spec).isEmpty())) {
+      return List.of();
+    }
+    var published = published(context);
+    return specs.stream().flatMap(spec -> ExposedPort.of(spec, published).stream()).toList();
+  }
+
+  private static List<IngressPort> published(PlanContext context) {
+    try {
+      return context.list(IngressPort.class, ApiPath.of("skep", "ingress"));
+    } catch (ApiException | UnreachableException _) {
+      return List.of(); // The warning then says nothing about firewalls.
+    }
+  }
+}
