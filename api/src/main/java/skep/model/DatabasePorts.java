@@ -1,6 +1,5 @@
 package skep.model;
 
-
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

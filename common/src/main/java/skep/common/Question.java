@@ -41,6 +41,14 @@ public interface Question<T> {
     }
   }
 
+  /// Whether an override file may be deployed that the last release did not use.
+  record DeployOverride(String file) implements Question<Boolean> {
+    @Override
+    public Boolean ask(ProjectContext context) {
+      return context.ui().confirmsOverride(file);
+    }
+  }
+
   /// Whether a release that has not succeeded may be deployed.
   record DeployFailed(String stack, long revision) implements Question<Boolean> {
     @Override

@@ -41,6 +41,9 @@ public interface UserInterface {
   /// Whether a release that has not succeeded may be deployed.
   boolean confirmsFailedRelease();
 
+  /// Whether an override file may be deployed that the last release did not use.
+  boolean confirmsOverride(String file);
+
   /// Whether an unusual amount of files may be sent.
   boolean confirmsUpload();
 

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.client.ApiPath;
 import skep.common.NewerManagers;
-import skep.common.ProjectContext;
+import skep.common.PlanContext;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectInputs;
@@ -46,7 +46,7 @@ public record DeployedProject(
   }
 
   /// @throws skep.common.UserError if the swarm is too old
-  public static DeployedProject read(ProjectContext context, String stack) {
+  public static DeployedProject read(PlanContext context, String stack) {
     var variables =
         NewerManagers.requireRoute(
             "this swarm's version of skep cannot store a project's variables",

@@ -72,9 +72,9 @@ public final class ProjectFiles {
 
   /// The options of `skep up` that matter here.
   ///
-  /// @param allowsLarge whether much may be sent without a question
+  /// @param assumesYes whether the user has agreed in advance, such as to sending much
   /// @param sent paths whose untracked files are sent too
-  public record FileOptions(boolean isDry, boolean allowsLarge, List<String> sent) {}
+  public record FileOptions(boolean isDry, boolean assumesYes, List<String> sent) {}
 
   private ProjectFiles(
       NodeReader reader,
@@ -95,7 +95,7 @@ public final class ProjectFiles {
     this.guarded = GuardedPaths.of(data.app());
     this.local = new LocalFiles(directory, handling.isMove());
     this.services = ServiceMounts.of(given.services());
-    boolean allowsLarge = options.allowsLarge() || handling.isMove();
+    boolean allowsLarge = options.assumesYes() || handling.isMove();
     this.size = new SizeQuestion(context, local, allowsLarge, options.isDry(), consent);
     this.untracked = UntrackedFiles.of(local, options.sent());
     this.facts = gather(deployed);

@@ -137,9 +137,14 @@ public final class OriginGuard {
 
   /// @param isOneOff whether it only prepares a job, whose files and profiles are not the stack's
   /// @param imagesFrom the stack whose images, and so whose commit, it releases
+  /// @param notesFiles whether a change of the Compose files is still to be mentioned
   /// @return what the deployment is to store; empty if the swarm cannot
   public Optional<StackOrigin> originOf(
-      ComposeApp app, ProjectOptions given, boolean isOneOff, Optional<String> imagesFrom) {
+      ComposeApp app,
+      ProjectOptions given,
+      boolean isOneOff,
+      Optional<String> imagesFrom,
+      boolean notesFiles) {
     var directory = Path.of(app.directory());
     if (origins.isEmpty()) {
       context.warn(
@@ -151,7 +156,7 @@ public final class OriginGuard {
     var selection = selection(app, given, directory);
     stored()
         .map(old -> old.selection().files())
-        .filter(old -> doubts.isEmpty() && !old.equals(selection.files()))
+        .filter(old -> notesFiles && doubts.isEmpty() && !old.equals(selection.files()))
         .ifPresent(
             old ->
                 context.warn(

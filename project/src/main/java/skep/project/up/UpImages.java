@@ -97,7 +97,7 @@ final class UpImages {
   ImagePlan plan(ComposeApp app, List<Service> deployed, Predicate<String> reuses) {
     if (images.source().isPresent()) {
       taken.clear();
-      boolean asks = !options.isDry() && !options.files().allowsLarge();
+      boolean asks = !options.isDry() && !options.files().assumesYes();
       return new ImagePlan(
           ImagesFrom.pinned(pins, images.source().get(), app, deployed, asks, taken::add),
           Optional.empty());

@@ -22,6 +22,7 @@ import skep.text.Value;
 /// @param resets whether what was set by command is dropped
 /// @param interrupts whether a running one-shot of an earlier deployment is stopped
 /// @param sharesData whether this copy of a project may write the data of another
+/// @param namesOverride whether an override file that no option names is pointed out
 /// @param restore present if missing volumes, secrets and variables come from backups
 /// @param canary for all changed services, in place of what their files say
 /// @param timeout for the end of a removed service whose data is kept
@@ -36,6 +37,7 @@ public record UpOptions(
     boolean interrupts,
     boolean omitsBackups,
     boolean sharesData,
+    boolean namesOverride,
     DataDecision data,
     ImageOptions images,
     FileOptions files,

@@ -11,6 +11,7 @@ import skep.common.PlanContext;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
+import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
 import skep.model.Service;
 import skep.model.StackOrigin;
@@ -29,12 +30,10 @@ import skep.project.restore.ProjectRestore;
 import skep.project.restore.ProjectRestore.RestoreInputs;
 import skep.project.restore.ProjectRestore.RestoreOptions;
 import skep.project.stack.AddressFamilies;
-import skep.project.stack.FileFaults;
 import skep.project.stack.DatabaseWarnings;
+import skep.project.stack.FileFaults;
 import skep.project.stack.SpecJson;
 import skep.project.stack.StackBasis;
-import skep.project.stack.DatabaseWarnings;
-import skep.project.stack.SpecJson;
 import skep.project.stack.StackBasis.OutdatedPlan;
 import skep.project.stack.StackWrite;
 import skep.project.stack.Stacks;
@@ -99,9 +98,11 @@ final class UpPlanner {
     var specs = SpecJson.read(app.specs()).values();
     DatabaseWarnings.before(
         context, specs.stream().filter(spec -> !adjusted.withholds(spec.name())).toList());
+    boolean isOneOff = options.overrides().oneOff().isPresent();
+    boolean hasWarned = checkOverride(target.given());
     this.origin =
         guard
-            .originOf(app, target.given(), options.overrides().oneOff().isPresent(), source)
+            .originOf(app, target.given(), isOneOff, source, !hasWarned)
             .map(it -> it.withInPlace(site.after()));
     this.older = OlderNodes.of(context);
     older.requireCanaries(options.canary(), app.specs());
@@ -116,6 +117,15 @@ final class UpPlanner {
         site.after().isPresent() && images.canUseHost()
             ? Optional.empty()
             : Optional.of(images.plan(app, deployed, adjusted::reusesImage));
+  }
+
+  /// Returns whether it has warned of an override file. In place, the files are the server's own.
+  private boolean checkOverride(ProjectOptions given) {
+    return options.namesOverride()
+        && site.after().isEmpty()
+        && OverrideGuard.of(context, app, given)
+            .map(found -> found.check(options, deployed, guard.stored()))
+            .orElse(false);
   }
 
   /// The deployed services that this run neither deploys nor removes.

@@ -69,6 +69,11 @@ public record ConsoleInterface(Console console) implements UserInterface {
   }
 
   @Override
+  public boolean confirmsOverride(String file) {
+    return confirms("Deploy with %s?".formatted(file));
+  }
+
+  @Override
   public boolean confirmsUpload() {
     return confirms("Send them?");
   }

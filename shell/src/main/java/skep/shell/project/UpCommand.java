@@ -63,7 +63,7 @@ public final class UpCommand {
             flag(
                 "--yes",
                 "-y",
-                "Do not ask about over 100MiB of files, or a failed release's images"))
+                "Do not ask about the files to deploy, or about a failed release's images"))
         .group(
             "Options for previews and renames",
             Option.value(

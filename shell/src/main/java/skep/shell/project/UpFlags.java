@@ -86,6 +86,7 @@ public record UpFlags(
         arguments.isOn(StackDeploy.INTERRUPT.name()),
         arguments.isOn(NO_BACKUPS.name()),
         arguments.isOn("--share-data"),
+        !arguments.command().path().contains("compose"),
         data(),
         images(reuses),
         new FileOptions(isDry, arguments.isOn("--yes"), arguments.texts("--send")),
