@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
 import skep.model.ModelJson;
+import skep.model.PortConfig;
 import skep.project.stack.SpecJson;
 import skep.text.JsonText;
 import skep.text.Value;
@@ -65,8 +66,10 @@ final class SpecPatch {
       case ".Secrets", ".Configs" -> Optional.of(item -> item.at("File.Name").text());
       case ".Networks" -> Optional.of(item -> item.get("Target").text());
       case ".Ulimits" -> Optional.of(item -> item.get("Name").text());
-      case ".EndpointSpec.Ports",
-          ".Hosts",
+      // The API leaves out a port's empty name, so the texts of equal ports differ.
+      case ".EndpointSpec.Ports" ->
+          Optional.of(item -> ModelJson.read(PortConfig.class, item.text()).toString());
+      case ".Hosts",
           ".Placement.Constraints",
           ".Placement.Preferences",
           ".DNSConfig.Nameservers",
