@@ -14,45 +14,22 @@ public final class DatabasePorts {
 
   /// Ports that web applications also use, such as 8123 and 9000, are left out.
   private static final List<String> PROGRAMS =
-      """
-      1433/tcp SQL Server
-      1521/tcp Oracle
-      1883/tcp MQTT
-      2181/tcp ZooKeeper
-      2379/tcp etcd
-      3306/tcp MySQL
-      4222/tcp NATS
-      5432/tcp PostgreSQL
-      5672/tcp RabbitMQ
-      5984/tcp CouchDB
-      6333/tcp Qdrant
-      6379/tcp Redis
-      6432/tcp PgBouncer
-      7687/tcp Neo4j
-      7700/tcp Meilisearch
-      8086/tcp InfluxDB
-      8108/tcp Typesense
-      9042/tcp Cassandra
-      9092/tcp Kafka
-      9200/tcp Elasticsearch
-      9300/tcp Elasticsearch
-      11211/tcp Memcached
-      11211/udp Memcached
-      11300/tcp Beanstalkd
-      15672/tcp RabbitMQ
-      26257/tcp CockroachDB
-      26379/tcp Redis Sentinel
-      27017/tcp MongoDB
-      33060/tcp MySQL
-      61616/tcp ActiveMQ
-      """
-          .lines()
-          .toList();
+      List.of(
+          """
+          1433/tcp SQL Server, 1521/tcp Oracle, 1883/tcp MQTT, 2181/tcp ZooKeeper, 2379/tcp etcd
+          3306/tcp MySQL, 4222/tcp NATS, 5432/tcp PostgreSQL, 5672/tcp RabbitMQ, 5984/tcp CouchDB
+          6333/tcp Qdrant, 6379/tcp Redis, 6432/tcp PgBouncer, 7687/tcp Neo4j, 7700/tcp Meilisearch
+          8086/tcp InfluxDB, 8108/tcp Typesense, 9042/tcp Cassandra, 9092/tcp Kafka
+          9200/tcp Elasticsearch, 9300/tcp Elasticsearch, 11211/tcp Memcached, 11211/udp Memcached
+          11300/tcp Beanstalkd, 15672/tcp RabbitMQ, 26257/tcp CockroachDB, 26379/tcp Redis Sentinel
+          27017/tcp MongoDB, 33060/tcp MySQL, 61616/tcp ActiveMQ
+          """
+              .split(", |\n", 0));
 
   private DatabasePorts() {}
 
   /// The program that usually listens on the container's port.
-  public static Optional<String> program(PortConfig port) {
+  private static Optional<String> program(PortConfig port) {
     var start = port.target() + " ";
     return PROGRAMS.stream()
         .filter(row -> row.startsWith(start))
@@ -71,6 +48,25 @@ public final class DatabasePorts {
   /// The ports of the spec that are [#isExposed].
   public static List<PortConfig> exposed(ServiceSpec spec) {
     return spec.endpointSpec().ports().stream().filter(port -> isExposed(spec, port)).toList();
+  }
+
+  /// `shop_db publishes PostgreSQL's port 5432 on all addresses`, for one of the [#exposed] ports.
+  public static String text(ServiceSpec spec, PortConfig port) {
+    boolean isRenumbered = port.publishedPort() != 0 && port.publishedPort() != port.targetPort();
+    return "%s publishes %s's port %d%s on all addresses"
+        .formatted(
+            spec.name(),
+            program(port).orElseThrow(),
+            port.targetPort(),
+            isRenumbered ? " as " + port.publishedPort() : "");
+  }
+
+  /// A warning for each port that a return from `now` to `earlier` exposes.
+  public static List<String> rollbackWarnings(ServiceSpec now, ServiceSpec earlier) {
+    return exposed(earlier).stream()
+        .filter(port -> !exposed(now).contains(port))
+        .map(port -> "after the rollback, %s again".formatted(text(earlier, port)))
+        .toList();
   }
 
   /// The entries of the label.

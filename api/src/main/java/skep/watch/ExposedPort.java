@@ -49,14 +49,7 @@ public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.On
 
   /// `shop_db publishes PostgreSQL's port 5432 on all addresses`, and what firewalls do about it.
   public String text() {
-    boolean isRenumbered = port.publishedPort() != 0 && port.publishedPort() != port.targetPort();
-    return "%s publishes %s's port %d%s on all addresses%s"
-        .formatted(
-            spec.name(),
-            DatabasePorts.program(port).orElseThrow(),
-            port.targetPort(),
-            isRenumbered ? " as " + port.publishedPort() : "",
-            firewalls("it").map(text -> "; " + text).orElse(""));
+    return DatabasePorts.text(spec, port) + firewalls("it").map(text -> "; " + text).orElse("");
   }
 
   /// What the nodes' firewalls do with the port, which the text calls `name`. Empty if no node has

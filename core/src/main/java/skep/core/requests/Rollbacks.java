@@ -12,6 +12,7 @@ import skep.core.revisions.RevisionHistory;
 import skep.core.revisions.Revisions;
 import skep.core.store.ClusterState;
 import skep.core.store.Draft;
+import skep.model.DatabasePorts;
 import skep.model.Service;
 import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;
@@ -68,6 +69,7 @@ public final class Rollbacks {
       } else if (!Revisions.difference(before, service.spec(), target.get()).isEmpty()
           || service.replacedImage(target.get().taskTemplate()).isPresent()) {
         ReplacedImages.warning(service, target.get()).ifPresent(warnings::add);
+        warnings.addAll(DatabasePorts.rollbackWarnings(service.spec(), target.get()));
         if (!request.isStack()) {
           BadReleases.warning(before, service, target.get()).ifPresent(warnings::add);
         }

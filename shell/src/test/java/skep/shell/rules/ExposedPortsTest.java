@@ -122,6 +122,31 @@ final class ExposedPortsTest {
         .contains("skep does not know whether a firewall protects it on node1, node2");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"rollback -p shop", "service rollback shop_db", "env set -p shop AT=0.0.0.0"})
+  void other_commands_that_expose_the_port_warn_too(String line) throws IOException {
+    run("up", "ports: ['15432:5432']").exits(0);
+    run("up", "ports: ['${AT:-127.0.0.1}:15432:5432']").exits(0);
+
+    assertThat(swarm.skep(line).exits(0).err()).containsOnlyOnce(EXPOSED);
+
+    assertThat(swarm.ingressTable().routes().getFirst().options().isLeftClosed()).isTrue();
+  }
+
+  @Test
+  void env_set_replaces_a_port_and_keeps_one_that_a_command_has_added() throws IOException {
+    run("up", "ports: ['${PORT:-5432}:5432']").exits(0);
+    swarm.skep("service update --publish-add 2525:25 shop_db").exits(0);
+
+    swarm.skep("env set -p shop PORT=127.0.0.1:15432").exits(0);
+
+    assertThat(swarm.ingressTable().routes())
+        .extracting(route -> route.published().port())
+        .containsExactly(2525, 15432);
+    assertThat(gaps()).isEmpty();
+  }
+
   @Test
   void a_port_in_host_mode_bypasses_the_firewall() throws IOException {
     var up = run("up", "ports: [{target: 6379, published: 6379, mode: host}]").exits(0);

@@ -29,6 +29,7 @@ import skep.core.volumes.VolumeFacts;
 import skep.core.volumes.VolumeWarnings;
 import skep.model.ClusterObject;
 import skep.model.ContainerSpec.PullOptions;
+import skep.model.DatabasePorts;
 import skep.model.Service;
 import skep.model.Service.JobStatus;
 import skep.model.Service.ServiceStatus;
@@ -98,6 +99,7 @@ public final class ServiceEndpoints {
           warnings);
     }
     BadReleases.warning(writes.manager().state(), service, spec).ifPresent(warnings::add);
+    warnings.addAll(DatabasePorts.rollbackWarnings(service.spec(), spec));
     return RollbackBlame.read(writes.manager(), call.id(), false)
         .thenApply(
             blamedAt -> new ControlRequest.UpdateService(call.id(), version, spec, true, blamedAt))
