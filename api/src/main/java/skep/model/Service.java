@@ -308,8 +308,9 @@ public record Service(
         : specVersion;
   }
 
-  /// The spec of new tasks. A task of a job that has completed is never started again. A scheduled
-  /// job retries only with a limit of attempts: endless retries would block its later runs.
+  /// The spec of new tasks. A task of a job or one-shot that has completed is never started again,
+  /// but a one-shot in place keeps its policy, as under Docker Compose. A scheduled job retries
+  /// only with a limit of attempts: endless retries would block its later runs.
   public TaskSpec taskSpec() {
     var template = spec.taskTemplate();
     var policy = template.restartPolicy();
@@ -317,7 +318,8 @@ public record Service(
       return template.withRestartPolicy(
           new RestartPolicy(RestartCondition.NONE, policy.delay(), 0, policy.window()));
     }
-    return spec.mode().isJob() && policy.condition() == RestartCondition.ANY
+    return policy.condition() == RestartCondition.ANY
+            && (spec.rules().keepsContainer() ? spec.mode().isJob() : spec.runsToEnd())
         ? template.withRestartPolicy(
             new RestartPolicy(
                 RestartCondition.ON_FAILURE, policy.delay(), policy.maxAttempts(), policy.window()))

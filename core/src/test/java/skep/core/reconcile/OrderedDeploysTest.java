@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.core.SampleGroup;
+import skep.core.orchestrator.RestartOrder;
 import skep.core.overlay.table.OverlayRouter;
 import skep.core.requests.ControlHandler;
 import skep.core.requests.ControlRequest;
@@ -27,6 +28,7 @@ import skep.core.store.Draft;
 import skep.core.store.StoredObjects;
 import skep.core.store.TaskReason;
 import skep.model.ClusterObject;
+import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.ComposeOrder;
 import skep.model.DeployHold;
@@ -211,6 +213,57 @@ final class OrderedDeploysTest {
     assertThat(service("web").hold().orElseThrow().hasFailed()).isFalse();
     end("migrate", TaskState.COMPLETE);
     assertThat(images("web")).containsExactly("web:2");
+  }
+
+  /// A one-shot with `restart: always`.
+  private static ServiceSpec inheriting(int version) {
+    var spec = label(migrate(version), ComposeOrder.ONE_SHOT, ComposeOrder.RETRY);
+    var policy = new RestartPolicy(RestartCondition.ANY, Optional.empty(), 0, Optional.empty());
+    return spec.withTaskTemplate(spec.taskTemplate().withRestartPolicy(policy));
+  }
+
+  @Test
+  void a_one_shot_that_always_restarts_is_retried_only_until_it_succeeds() {
+    for (int version = 1; version <= 2; version++) {
+      up(web(version), inheriting(version));
+      end("migrate", TaskState.FAILED);
+      assertThat(images("migrate")).containsExactly("migrate:" + version);
+      assertThat(RestartOrder.of(world.state(), service("migrate"), tasks("migrate").getLast()))
+          .as("a node without a leader may not restart it")
+          .isEmpty();
+
+      end("migrate", TaskState.COMPLETE);
+      assertThat(images("migrate")).isEmpty();
+      assertThat(images("web")).containsExactly("web:" + version);
+    }
+  }
+
+  @Test
+  void a_one_shot_that_an_earlier_leader_kept_restarting_ends_after_one_more_run() {
+    up(web(1), inheriting(1));
+    var first = tasks("migrate").getFirst();
+    var draft = new Draft(world.state());
+    draft.remove(Task.KIND, first.id());
+    draft.put(first.withId("old").withVersion(Version.NONE).withSpec(inheriting(1).taskTemplate()));
+    world.commit(draft);
+    end("migrate", TaskState.COMPLETE);
+    var serving = tasks("web");
+
+    end("migrate", TaskState.COMPLETE);
+    assertThat(images("migrate")).isEmpty();
+    assertThat(tasks("web")).isEqualTo(serving).hasSize(1);
+  }
+
+  @Test
+  void only_a_movable_one_shot_gets_another_policy_than_its_template() {
+    var inPlace = label(inheriting(1), ComposeLabels.IN_PLACE, "/srv/shop");
+    var ofSwarm = label(inheriting(1), ComposeLabels.MARK, "false");
+    var server = web(1).withTaskTemplate(inheriting(1).taskTemplate());
+
+    for (var spec : List.of(inPlace, ofSwarm, server)) {
+      assertThat(Service.created("s", world.now(), spec, Version.NONE).taskSpec())
+          .isEqualTo(spec.taskTemplate());
+    }
   }
 
   @Test
