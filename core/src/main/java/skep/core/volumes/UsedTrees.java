@@ -16,11 +16,11 @@ import skep.model.TaskSpec;
 public final class UsedTrees {
   private UsedTrees() {}
 
-  /// Those that a spec, a kept revision or a task that has not ended names. A seed can be as large
-  /// as a database, so it counts only until its volume is filled.
+  /// The [#required] trees, and the seeds of current specs and of tasks that have not ended. A seed
+  /// can be as large as a database, so it counts only until a task shows that its volume is filled.
   public static SortedSet<String> of(ClusterState state) {
     var filled = new TreeSet<String>();
-    var used = new TreeSet<String>();
+    var used = required(state);
     var services = state.services().values();
     for (var service : services) {
       tasks(state, service)
@@ -29,20 +29,28 @@ public final class UsedTrees {
           .forEach(mount -> filled.add(seed(mount)));
     }
     for (var service : services) {
+      Stream.concat(Stream.of(service.spec().taskTemplate()), liveSpecs(state, service))
+          .flatMap(UsedTrees::contents)
+          .filter(mount -> !filled.contains(seed(mount)))
+          .forEach(mount -> used.add(content(mount).seed()));
+    }
+    return used;
+  }
+
+  /// The trees whose loss is a problem: those that a spec, a kept revision or a task that has not
+  /// ended names. Seeds are left out, because the task history forgets that a volume was filled. A
+  /// task that lacks its seed reports that itself.
+  public static SortedSet<String> required(ClusterState state) {
+    var required = new TreeSet<String>();
+    for (var service : state.services().values()) {
       // Each node of a global service fills a copy of its own, whenever it joins.
       boolean keepsSeeds = !service.spec().mode().isReplicated();
       Stream.concat(
               Revisions.specs(state, service).map(ServiceSpec::taskTemplate),
-              tasks(state, service).filter(task -> !task.state().isTerminal()).map(Task::spec))
-          .forEach(
-              spec -> {
-                used.addAll(namedBy(spec, false));
-                contents(spec)
-                    .filter(mount -> keepsSeeds || !filled.contains(seed(mount)))
-                    .forEach(mount -> used.add(content(mount).seed()));
-              });
+              liveSpecs(state, service))
+          .forEach(spec -> required.addAll(namedBy(spec, keepsSeeds)));
     }
-    return used;
+    return required;
   }
 
   /// Whether a task on the node may need the tree.
@@ -68,6 +76,10 @@ public final class UsedTrees {
 
   private static Stream<Task> tasks(ClusterState state, Service service) {
     return state.tasksOfService(service.id()).values().stream();
+  }
+
+  private static Stream<TaskSpec> liveSpecs(ClusterState state, Service service) {
+    return tasks(state, service).filter(task -> !task.state().isTerminal()).map(Task::spec);
   }
 
   private static Stream<Mount> contents(TaskSpec spec) {

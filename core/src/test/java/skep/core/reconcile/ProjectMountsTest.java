@@ -87,6 +87,32 @@ final class ProjectMountsTest {
   }
 
   @Test
+  void an_earlier_revision_keeps_no_seed_when_the_history_has_forgotten_its_tasks() {
+    world.service(mounting(World.spec("web", ServiceMode.replicated(0)), writable())).run();
+    world.update("web", spec -> mounting(spec, shipped(3)));
+
+    assertThat(UsedTrees.of(world.state())).containsExactly(tree(1), tree(3));
+  }
+
+  @Test
+  void a_seed_that_may_have_filled_its_volume_is_kept_but_not_required() {
+    world.service(mounting(World.spec("web", ServiceMode.replicated(0)), writable())).run();
+    assertSeedIsOnlyKept("the service is stopped");
+
+    world.update("web", spec -> spec.withMode(ServiceMode.replicated(1)));
+    world.run();
+    assertSeedIsOnlyKept("it is started or rolled back, and has no container yet");
+
+    world.update("web", spec -> mounting(spec, shipped(1)));
+    assertSeedIsOnlyKept("only a live task names the seed");
+  }
+
+  private void assertSeedIsOnlyKept(String when) {
+    assertThat(UsedTrees.of(world.state())).as(when).containsExactly(tree(1), tree(2));
+    assertThat(UsedTrees.required(world.state())).as(when).containsExactly(tree(1));
+  }
+
+  @Test
   void a_guarded_directory_gets_no_node_that_would_create_it() {
     var labels = new TreeMap<>(new ProjectMount("/srv", "", Optional.empty()).labels().fields());
     labels.put(ProjectMount.REQUIRED_LABEL, Value.of("/srv"));
@@ -111,5 +137,11 @@ final class ProjectMountsTest {
     createContainers();
 
     assertThat(UsedTrees.of(world.state())).containsExactly(tree(1), tree(2));
+
+    world.update("web", spec -> mounting(spec, shipped(1)));
+    world.run();
+    assertThat(UsedTrees.required(world.state()))
+        .as("a rollback needs the seed too")
+        .containsExactly(tree(1), tree(2));
   }
 }

@@ -120,7 +120,7 @@ final class TreeKeeper {
 
   /// On a manager, fetches the trees in use that it lacks.
   ///
-  /// @throws IOException after all were tried, if any is still missing
+  /// @throws IOException after all were tried, if one that is required is still missing
   void catchUp() throws IOException {
     var failures = new ArrayList<IOException>();
     for (var id : state.get().<Set<String>>map(UsedTrees::of).orElse(Set.of())) {
@@ -129,7 +129,9 @@ final class TreeKeeper {
           obtain(id);
         }
       } catch (IOException e) {
-        failures.add(e);
+        if (state.get().filter(known -> UsedTrees.required(known).contains(id)).isPresent()) {
+          failures.add(e);
+        }
       }
     }
     if (!failures.isEmpty()) {

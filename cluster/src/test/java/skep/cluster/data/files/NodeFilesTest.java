@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static skep.base.testing.Await.await;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +36,7 @@ import skep.cluster.transfer.Transfers;
 import skep.core.store.ClusterState;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ProjectMount;
+import skep.text.Value;
 import skep.tree.FileTree;
 import skep.tree.FileTree.EntryKind;
 import skep.tree.FileTree.TreeEntry;
@@ -78,6 +81,33 @@ final class NodeFilesTest {
 
       state.set(Optional.of(unused));
       await("it is over", () -> problems(files).isEmpty());
+    }
+  }
+
+  @Test
+  void a_seed_that_was_removed_after_its_volume_was_filled_is_no_problem() throws IOException {
+    var tree = new FileTree(new TreeMap<>(Map.of("", TreeEntry.NEW_DIRECTORY)));
+    var content = new ProjectMount.Content(1, tree.id(), "tree-" + "0".repeat(40));
+    var labels = new ProjectMount("./src", "", Optional.of(content)).labels();
+    var none = Value.nothing();
+    var options = Value.noFields().with("Labels", labels);
+    var mount = new Mount("volume", "shop__dir--src", "/app", false, options, none, none, none);
+    var web = SampleSwarm.service("s1", "web", 0);
+    var template = web.spec().taskTemplate();
+    var mounting = template.withContainerSpec(template.containerSpec().withMounts(List.of(mount)));
+    var manager = new FakeManager(SampleSwarm.ledBy("n1"));
+    manager.write(draft -> draft.put(web.withSpec(web.spec().withTaskTemplate(mounting))));
+    var store = new TreeStore(directory, SealKey.random(), InstantSource.system());
+
+    try (var transfers = unreachable()) {
+      var keeper = new TreeKeeper(store, transfers, "n1", () -> Optional.of(manager.state()));
+      assertThatThrownBy(keeper::catchUp).hasMessageContaining("no reachable manager");
+
+      store.store(tree, new TreeMap<>(), InputStream.nullInputStream());
+      keeper.catchUp();
+      assertThatThrownBy(() -> keeper.obtain(content.seed()))
+          .as("a task that needs the seed does not start without it")
+          .hasMessageContaining("`skep up` sends them again");
     }
   }
 
@@ -160,18 +190,20 @@ final class NodeFilesTest {
     return files.jobs().stream().flatMap(job -> job.problem().stream()).toList();
   }
 
+  private static Transfers unreachable() {
+    return new Transfers(
+        "n1",
+        _ -> {
+          throw new ApiException(503, "no leader", "", "");
+        },
+        _ -> {
+          throw new IOException("not reachable");
+        });
+  }
+
   private NodeFiles started(Supplier<Optional<ClusterState>> state) {
-    var transfers =
-        new Transfers(
-            "n1",
-            _ -> {
-              throw new ApiException(503, "no leader", "", "");
-            },
-            _ -> {
-              throw new IOException("not reachable");
-            });
     var settings = new NodeFiles.Settings(directory, SealKey.random(), "n1", () -> true, state);
-    var files = new NodeFiles(settings, Optional.empty(), transfers);
+    var files = new NodeFiles(settings, Optional.empty(), unreachable());
     files.start(Duration.ofMillis(10));
     return files;
   }
