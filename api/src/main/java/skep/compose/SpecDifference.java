@@ -127,7 +127,7 @@ public final class SpecDifference {
     details.add(
         isHidden || isPort
             ? name + (before.isPresent() ? after.isPresent() ? " changed" : " removed" : " added")
-            : "%s: %s -> %s".formatted(name, shown(before), shown(after)));
+            : "%s: %s -> %s".formatted(name, shown(name, before), shown(name, after)));
   }
 
   private static boolean hasText(Value value) {
@@ -142,11 +142,13 @@ public final class SpecDifference {
     };
   }
 
-  private static String shown(Value value) {
+  private static String shown(String name, Value value) {
     if (isAbsent(value)) {
       return "none";
     }
     var text = value.text().isEmpty() ? "\"\"" : value.text();
-    return text.length() > SHOWN_MAX ? text.substring(0, SHOWN_MAX) + "..." : text;
+    // These sections are short, and a cut would hide the order, which comes last.
+    boolean isWhole = name.matches("(Update|Rollback)Config");
+    return text.length() > SHOWN_MAX && !isWhole ? text.substring(0, SHOWN_MAX) + "..." : text;
   }
 }

@@ -180,7 +180,8 @@ public final class DifferenceText {
     var texts = new ArrayList<String>();
     var notes = new ArrayList<String>();
     var backup = new ArrayList<FieldChange>();
-    for (var change : changes.stream().flatMap(DifferenceText::members).toList()) {
+    for (var change :
+        new EditedSettings(changes).edits().flatMap(DifferenceText::members).toList()) {
       var words = FieldWords.of(change.path());
       if (BackupDifference.option(change).isPresent()) {
         backup.add(change);

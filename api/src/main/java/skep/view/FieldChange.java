@@ -105,7 +105,8 @@ record FieldChange(String path, ChangeVerb verb, String before, String after) {
   private void collect(String at, Value value, List<FieldChange> fields) {
     if (value instanceof Value.Fields(var members)) {
       members.forEach((name, member) -> collect(at + "." + name, member, fields));
-    } else if (value.isTrue() || value instanceof Value.Text) {
+    } else if (value.isTrue() || value instanceof Value.Text || at.endsWith(".Parallelism")) {
+      // A parallelism of 0 means all tasks at once.
       var text = value.text().isEmpty() ? "\"\"" : value.text();
       fields.add(
           verb == ChangeVerb.ADDED

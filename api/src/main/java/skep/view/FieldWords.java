@@ -80,8 +80,8 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       Mode.Replicated  replicas
       Mode.Replicated.Replicas  replicas
       Mode.ReplicatedJob  job
-      UpdateConfig  update
-      RollbackConfig  rollback
+      UpdateConfig  update_config
+      RollbackConfig  rollback_config
       EndpointSpec  endpoint
       SkepDependsOn  depends on
       SkepDependsOn.  depends on  ITEM
@@ -172,7 +172,7 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       address  source addresses
       allow-route-overlap  overlap with routes
       network-of  network of service
-      stopped.replicas  replicas before the stop
+      stopped.replicas  record of its stop  NOTE
       inventory-name  name in the inventory
       claimed-by  claimed by
       compose  use of Compose's rules  OPAQUE
@@ -180,10 +180,10 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       compose.start-timeout  start timeout
       compose.unhealthy  when unhealthy
       compose.discovery  discovery
-      compose.after  starts after
-      compose.optional  optional dependencies
-      compose.restart-with  restarts with
-      compose.one-shot  one-shot
+      compose.after  dependency by links, volumes_from or network_mode  ITEM
+      compose.optional  depends_on with required: false  ITEM
+      compose.restart-with  restart with dependencies  ITEM
+      compose.one-shot  dependents with service_completed_successfully  OPAQUE
       compose.canary  canary
       compose.check-url  check of the URL
       compose.compare  comparison with the old tasks
@@ -191,7 +191,7 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       compose.update-order  automatic update order  OPAQUE
       compose.rollback-order  automatic rollback order  OPAQUE
       compose.asks-vip  endpoint mode vip  OPAQUE
-      compose.mem-reservation  soft memory limit  MEMORY
+      compose.mem-reservation  mem_reservation  MEMORY
       compose.devices-not-on  nodes without its devices
       compose.container-name  container name
       compose.auto-remove  removal after its end
@@ -200,7 +200,7 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       compose.reserved  reserved addresses
       compose.no-backup  excluded from backups
       compose.in-place  runs in place from
-      compose.pulled  pulled image
+      compose.pulled  pulled image  NOTE
       compose.kept-as  name in the project
       compose.kept-by  record of a rename  NOTE
       compose.project  record of its project  NOTE

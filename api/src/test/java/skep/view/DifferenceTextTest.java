@@ -48,6 +48,11 @@ class DifferenceTextTest {
           Ulimits: none -> [{"Name":"nofile","Soft":9,"Hard":10},{"Name":"core","So... | ulimits nofile 9 10, core ...
           SkepOptions.ShmSize: none -> 67108864      | shm size 64MiB
           SkepDependsOn.shop_db: none -> service_healthy | depends on shop_db added: service_healthy
+          UpdateConfig: none -> {"Parallelism":1,"FailureAction":"pause","MaxFailureRatio":0... | update_config added
+          UpdateConfig added & Labels.skep.compose.update-order added | update_config added
+          UpdateConfig.Order changed & Labels.skep.compose.update-order removed | update_config order changed
+          Labels.skep.compose.one-shot changed       | restart policy changed
+          Labels.skep.stopped.replicas: 1 -> none    | record of its stop removed
           ForceUpdate: 1 -> 2                        | forced restart
           EndpointSpec.Ports.8080->80/tcp added & Ports.0->53/udp removed | port 8080:80 added & port 53/udp removed
           EndpointSpec.Ports.81->80/tcp.PublishMode: ingress -> host | port 81:80: publish mode ingress -> host
