@@ -430,7 +430,6 @@ final class ComposeKeys {
               list(VOLUME.longForm(LongForms::lenientVolume))
                   .identity(node -> node.text("target"))),
           key("volumes_from", TEXTS),
-          key("develop", ANY).ignored("skep watches no files; run `skep up` after a change"),
           key(
               "env_file",
               ENV_FILES.identity(

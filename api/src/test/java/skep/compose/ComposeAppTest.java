@@ -562,7 +562,7 @@ class ComposeAppTest {
     assertThatThrownBy(up(project.formatted("172.22.1.25"), "a").addresses()::ignored)
         .hasMessageContaining("services.a.dns: 172.22.1.25 is the fixed address of unbound");
     var app = up(project.formatted("172.22.1.25, 192.0.2.1"));
-    assertThat(app.specs().warnings().toString()).contains("b.develop: has no effect");
+    assertThat(app.specs().warnings().toString()).doesNotContain("develop");
     assertThat(app.addresses().ignored().toString())
         .contains(
             "services.a.dns: 172", "services.a.environment: 172", "ipv4_address: has no effect")
