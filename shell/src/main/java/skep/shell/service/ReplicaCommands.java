@@ -36,7 +36,7 @@ final class ReplicaCommands {
       wanted.putAll(scaleOf(specifier));
     }
     var names = List.copyOf(wanted.keySet());
-    var ofProjects = new ArrayList<Service>();
+    var scaled = new ArrayList<Service>();
     var changed =
         change(
             context,
@@ -49,16 +49,24 @@ final class ReplicaCommands {
               }
               write.update(RunSteps.scaled(write.spec(), replicas));
               context.line(name + " scaled to " + replicas);
-              if (write.service().spec().rules().usesProjectFiles()) {
-                ofProjects.add(write.service());
-              }
+              scaled.add(write.service());
               return AwaitedService.anyVersion(write.service().id(), write.service().name());
             });
-    if (ofProjects.isEmpty() || !context.isForPerson()) {
+    if (scaled.isEmpty() || !context.isForPerson()) {
       return changed.await(context, arguments);
     }
-    ofProjects.forEach(service -> ScaleNote.print(context, service));
-    return inTable(context, arguments, names, "scaled", live -> changed.await(live, arguments));
+    scaled.stream()
+        .filter(service -> service.spec().rules().usesProjectFiles())
+        .forEach(service -> ScaleNote.print(context, service));
+    // `service scale` is Docker's command, and keeps Docker's text.
+    if (arguments.command().path().contains("service") || arguments.isOn("--detach")) {
+      return changed.await(context, arguments);
+    }
+    var exit = inTable(context, arguments, names, "scaled", live -> changed.await(live, arguments));
+    if (exit == Exit.OK) {
+      scaled.forEach(service -> ScaleNote.printNodes(context, service));
+    }
+    return exit;
   }
 
   static Exit runRestart(CommandContext context, Arguments arguments) {

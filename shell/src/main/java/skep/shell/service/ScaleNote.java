@@ -3,15 +3,21 @@ package skep.shell.service;
 import java.util.Optional;
 import java.util.Set;
 import skep.client.ApiException;
+import skep.client.ApiPath;
 import skep.client.UnreachableException;
 import skep.common.UserError;
+import skep.model.Node;
 import skep.model.Service;
+import skep.model.VolumeInfo;
+import skep.model.VolumeInfo.VolumeType;
 import skep.project.env.DeployedProject;
+import skep.project.volume.VolumeClient;
 import skep.shell.command.CommandContext;
 import skep.spec.CommandChanges;
+import skep.view.ServiceHealth;
 
-/// Tells a person who has scaled a project's service that the next `up` will undo the change. It
-/// judges by the files that were deployed last, so it works in any directory.
+/// Tells a person who has scaled a service where it runs, and that the next `up` will undo the
+/// change. It judges by the files that were deployed last, so it works in any directory.
 final class ScaleNote {
   private ScaleNote() {}
 
@@ -32,6 +38,40 @@ final class ScaleNote {
                 context.warn(
                     "note: the next `skep up` scales %s back to %d, unless you edit the file"
                         .formatted(service.name(), setting.value().number())));
+  }
+
+  /// `shop_web runs 3 tasks on n1; its volume shop_media keeps them all there`
+  static void printNodes(CommandContext context, Service service) {
+    var tasks = context.api().swarm().tasksOfService(service.id());
+    var nodes = context.list(Node.class, ApiPath.of("nodes"));
+    var health = ServiceHealth.of(service, tasks, nodes, context.now());
+    long count = health.tasks().stream().filter(it -> it.task().isLive() && it.isRunning()).count();
+    if (count == 0) {
+      return;
+    }
+    var text =
+        "%s runs %d %s on %s"
+            .formatted(
+                service.name(),
+                count,
+                count == 1 ? "task" : "tasks",
+                String.join(", ", health.nodes()));
+    var tie =
+        count > 1 && health.nodes().size() == 1
+            ? commonVolume(context, service)
+            : Optional.<String>empty();
+    context.line(text + tie.map("; its volume %s keeps them all there"::formatted).orElse(""));
+  }
+
+  /// A volume with a home that all replicas mount. The name of one slot's volume is a template.
+  private static Optional<String> commonVolume(CommandContext context, Service service) {
+    var mounts = service.taskSpec().containerSpec().mounts();
+    return new VolumeClient(context)
+        .ofService(service.id()).stream()
+            .filter(volume -> volume.type() == VolumeType.LOCAL)
+            .map(VolumeInfo::name)
+            .filter(name -> mounts.stream().anyMatch(mount -> mount.source().equals(name)))
+            .findFirst();
   }
 
   /// Empty if the swarm does not have the files, or does not show them.

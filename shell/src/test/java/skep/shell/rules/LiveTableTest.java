@@ -175,7 +175,32 @@ final class LiveTableTest {
     assertThat(down.received()).doesNotContain("starting");
     assertThat(bench.swarm.skep("scale shop_web=3").complains("").out()).contains("verify:");
     skep("service create --name plain registry.test/app", 0);
-    assertThat(skep("scale plain=2", 0).text()).contains("verify:").doesNotContain("note:");
+    assertThat(skep("scale plain=2", 0).text())
+        .containsPattern("plain runs 2 tasks on node\\d")
+        .doesNotContain("verify:", "note:");
+    assertThat(skep("service scale plain=3 shop_web=2", 0).text())
+        .contains("verify:")
+        .doesNotContain("runs 3 tasks");
+  }
+
+  @Test
+  void scale_says_when_a_volume_keeps_all_tasks_on_one_node() throws IOException {
+    bench
+        .here()
+        .compose(
+            """
+            services:
+              web: {image: registry.test/app, volumes: ['media:/media']}
+            volumes: {media: {}}
+            """);
+    skep("up", 0);
+
+    assertThat(skep("scale web=3", 0).text())
+        .containsPattern(
+            "shop_web runs 3 tasks on node\\d; its volume shop_media keeps them all there\n");
+    assertThat(skep("scale web=1", 0).text()).containsPattern("runs 1 task on node\\d\n");
+    assertThat(skep("scale -d web=2", 0).text()).doesNotContain(" runs ");
+    assertThat(skep("scale web=0", 0).text()).doesNotContain(" runs ");
   }
 
   @Test
