@@ -99,7 +99,7 @@ public final class StackBasis {
                             stack,
                             other.cause() == DeploymentCause.ROLLBACK ? "rolled back" : "deployed",
                             describe(other)),
-                    "see `skep stack revisions %s`; to replace it with your version, run this command again"
+                    "see `skep releases -p %s`; to replace it with your version, run this command again"
                         .formatted(stack));
               });
     }

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import skep.client.ApiPath;
@@ -186,11 +187,11 @@ public record RevisionCommands(String noun) {
             ? heading(context, name, number, revisions)
             : "Returning %s to revision %d:".formatted(name, number);
     var path = path(name, "rollback").with("to", Long.toString(number));
-    var preview = NewerManagers.require("revisions", () -> context.get(StackChanges.class, path));
-    for (var warning : preview.warnings()) {
-      context.warn("warning: " + (isRelease ? StatusTexts.forPerson(warning) : warning));
-    }
     var word = versionWord(context);
+    var preview = NewerManagers.require(word + "s", () -> context.get(StackChanges.class, path));
+    Consumer<String> warn =
+        text -> context.warn("warning: " + (isRelease ? StatusTexts.forPerson(text) : text));
+    preview.warnings().forEach(warn);
     if (preview.changes().isEmpty()) {
       context.line("nothing to change for %s %d of %s".formatted(word, number, name));
       return unchanged(context, arguments, revisions);
@@ -212,9 +213,7 @@ public record RevisionCommands(String noun) {
     var timeout = arguments.duration("--timeout").orElse(VisitorTerms.DEFAULT_URL_TIMEOUT);
     path.with("urlTimeout", GoDuration.format(timeout));
     var changes = StepExecutor.deploy(context, new StackWrite(path, Value.nothing()));
-    changes.warnings().stream()
-        .filter(it -> !preview.warnings().contains(it))
-        .forEach(it -> context.warn("warning: " + it));
+    changes.warnings().stream().filter(it -> !preview.warnings().contains(it)).forEach(warn);
     return changes;
   }
 

@@ -267,7 +267,7 @@ public final class StackCommands {
                                     .map(n -> "%s %d of ".formatted(context.releaseWord(), n))
                                     .orElse(""),
                                 stack),
-                        "see `skep stack revisions %s`".formatted(stack)));
+                        "see `skep releases -p %s`".formatted(stack)));
     if (state.revision() == 0 && deployment.verdict() == DeploymentVerdict.SUCCEEDED) {
       throw new UserError(
           Exit.NOT_FOUND,
@@ -305,7 +305,7 @@ public final class StackCommands {
       throw new UserError(
           Exit.FAILED,
           outcome + ": " + deployment.reason(),
-          "see `skep stack revisions %s`".formatted(stack));
+          "see `skep releases -p %s`".formatted(stack));
     }
     if (!arguments.isOn("--quiet")) {
       context.line(outcome);

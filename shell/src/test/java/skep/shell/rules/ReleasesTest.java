@@ -109,6 +109,8 @@ final class ReleasesTest {
           .containsIgnoringCase("release")
           .doesNotContainIgnoringCase("revision");
     }
+    assertThat(swarm.skep("stack wait --revision 9 typed").exits(3).err())
+        .contains("see `skep releases -p typed`");
   }
 
   @Test
