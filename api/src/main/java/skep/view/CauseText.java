@@ -57,7 +57,8 @@ public final class CauseText {
       return "exited %s (code %s)%s".formatted(times, exit.group(1), error.substring(exit.end()));
     }
     var times = failures > 1 ? ", %d times".formatted(failures) : "";
-    return (error.isEmpty() ? "fails" : exit.replaceFirst("exits with $1")) + times;
+    var unknown = "a task has ended with an unknown error";
+    return (error.isEmpty() ? unknown : exit.replaceFirst("exits with $1")) + times;
   }
 
   /// Empty unless the service was last seen running on one of `nodes` that [Node#isCutOff].
