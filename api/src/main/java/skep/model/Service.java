@@ -409,7 +409,7 @@ public record Service(
     if (spec.mode().isJob()) {
       return true;
     }
-    var template = spec.taskTemplate();
+    var template = taskSpec();
     if (!comparable(asRun(task), template).isEquivalent(comparable(template, template))
         || !containerPorts(task.endpoint()).equals(containerPorts(taskEndpoint()))) {
       return true;

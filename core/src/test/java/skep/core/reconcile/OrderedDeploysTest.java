@@ -255,6 +255,19 @@ final class OrderedDeploysTest {
   }
 
   @Test
+  void a_one_shot_that_has_succeeded_stays_current_when_only_its_placement_changes() {
+    up(web(1), inheriting(1));
+    end("migrate", TaskState.COMPLETE);
+    var template = inheriting(1).taskTemplate();
+    var placed =
+        template.withPlacement(template.placement().withConstraints(List.of("node.id!=n9")));
+    update("migrate", spec -> spec.withTaskTemplate(placed));
+    later();
+
+    assertThat(images("migrate")).isEmpty();
+  }
+
+  @Test
   void only_a_movable_one_shot_gets_another_policy_than_its_template() {
     var inPlace = label(inheriting(1), ComposeLabels.IN_PLACE, "/srv/shop");
     var ofSwarm = label(inheriting(1), ComposeLabels.MARK, "false");
