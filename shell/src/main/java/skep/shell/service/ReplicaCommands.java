@@ -55,11 +55,11 @@ final class ReplicaCommands {
     if (scaled.isEmpty() || !context.isForPerson()) {
       return changed.await(context, arguments);
     }
-    scaled.stream()
-        .filter(service -> service.spec().rules().usesProjectFiles())
-        .forEach(service -> ScaleNote.print(context, service));
-    // `service scale` is Docker's command, and keeps Docker's text.
-    if (arguments.command().path().contains("service") || arguments.isOn("--detach")) {
+    var ofProjects = scaled.stream().filter(it -> it.rules().usesProjectFiles()).toList();
+    ofProjects.forEach(service -> ScaleNote.print(context, service));
+    // For a service outside a project, Docker's command keeps Docker's text.
+    boolean isDockers = arguments.command().path().contains("service") && ofProjects.isEmpty();
+    if (isDockers || arguments.isOn("--detach")) {
       return changed.await(context, arguments);
     }
     var exit = inTable(context, arguments, names, "scaled", live -> changed.await(live, arguments));

@@ -178,9 +178,10 @@ final class LiveTableTest {
     assertThat(skep("scale plain=2", 0).text())
         .containsPattern("plain runs 2 tasks on node\\d")
         .doesNotContain("verify:", "note:");
-    assertThat(skep("service scale plain=3 shop_web=2", 0).text())
+    assertThat(skep("service scale plain=3", 0).text())
         .contains("verify:")
         .doesNotContain("runs 3 tasks");
+    assertThat(skep("service scale shop_web=2", 0).text()).doesNotContain("verify:");
   }
 
   @Test
