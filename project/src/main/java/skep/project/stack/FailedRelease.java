@@ -32,10 +32,11 @@ public final class FailedRelease {
             ? "turned out bad, and was rolled back"
             : "has not succeeded (%s)".formatted(why);
     context.warn(
-        context.isForPerson()
-            ? "warning: release %d of %s %s"
-                .formatted(release.number(), stack, StatusTexts.forPerson(fault))
-            : "warning: revision %s of %s %s".formatted(release.name(), stack, fault));
+        "warning: release %s of %s %s"
+            .formatted(
+                context.isForPerson() ? release.number() : release.name(),
+                stack,
+                StatusTexts.forPerson(fault)));
     if (asks
         && context.canAsk()
         && !context.answer(new Question.DeployFailed(stack, release.number()))) {

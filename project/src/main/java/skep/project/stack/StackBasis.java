@@ -137,8 +137,7 @@ public final class StackBasis {
   }
 
   private String describe(Deployment deployment) {
-    var word = snapshot.isForPerson() ? "release " : "revision ";
-    var parts = new ArrayList<>(List.of(word + deployment.revision()));
+    var parts = new ArrayList<>(List.of("release " + deployment.revision()));
     var source = deployment.source();
     if (!source.commit().isEmpty()) {
       parts.add(

@@ -181,13 +181,13 @@ public record RevisionCommands(String noun) {
       return unchanged(context, arguments, revisions);
     }
     long number = arguments.count(TO.name()).orElseGet(() -> lastGood(context, name, revisions));
-    boolean isRelease = noun.equals("stack") && context.isForPerson();
+    boolean isRelease = noun.equals("stack");
+    var word = arguments.command().path().contains(noun) ? versionWord(context) : "release";
     var heading =
-        isRelease
+        isRelease && context.isForPerson()
             ? heading(context, name, number, revisions)
-            : "Returning %s to revision %d:".formatted(name, number);
+            : "Returning %s to %s %d:".formatted(name, word, number);
     var path = path(name, "rollback").with("to", Long.toString(number));
-    var word = versionWord(context);
     var preview = NewerManagers.require(word + "s", () -> context.get(StackChanges.class, path));
     Consumer<String> warn =
         text -> context.warn("warning: " + (isRelease ? StatusTexts.forPerson(text) : text));

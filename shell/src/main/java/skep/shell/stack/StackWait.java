@@ -268,14 +268,9 @@ public final class StackWait {
             .deployment()
             .map(
                 ended ->
-                    "%s %d of %s was %s: %s"
-                        .formatted(
-                            context.releaseWord(),
-                            ended.revision(),
-                            stack,
-                            ended.outcome(),
-                            ended.reason()))
-            .map(text -> context.isForPerson() ? StatusTexts.forPerson(text) : text)
+                    "release %d of %s was %s: %s"
+                        .formatted(ended.revision(), stack, ended.outcome(), ended.reason()))
+            .map(StatusTexts::forPerson)
             .orElse("this change of %s was replaced before it had succeeded".formatted(stack)),
         "`skep changes %s` shows by whom".formatted(stack));
   }

@@ -105,12 +105,12 @@ final class BadReleasesTest {
     skep(rollback).exits(0);
     assertThat(version()).isEqualTo("v2");
     assertThat(skep("releases").out()).containsPattern("\n3 .*succeeded in .*, turned out bad");
-    assertThat(skep("rollback --dry-run").out()).contains("to revision 1:");
+    assertThat(skep("rollback --dry-run").out()).contains("to release 1:");
 
     crash();
     assertThat(advice()).doesNotContain("skep rollback", "service rollback");
     assertThat(skep("rollback --to 3").exits(0).err())
-        .contains("warning: revision 3 of shop turned out bad");
+        .contains("warning: release 3 of shop turned out bad");
     assertThat(version()).isEqualTo("v3");
   }
 
@@ -120,7 +120,7 @@ final class BadReleasesTest {
     crash();
     deploy(3);
 
-    assertThat(skep("rollback --dry-run").out()).contains("to revision 1:");
+    assertThat(skep("rollback --dry-run").out()).contains("to release 1:");
   }
 
   @Test
@@ -135,12 +135,12 @@ final class BadReleasesTest {
     assertThat(skep("releases").out())
         .containsPattern("\n2 .*turned out bad")
         .containsOnlyOnce("turned out bad");
-    assertThat(skep("rollback --dry-run").out()).contains("to revision 1:");
+    assertThat(skep("rollback --dry-run").out()).contains("to release 1:");
 
     // The other service was the cure, so release 3 is a good one.
     swarm.pass(Duration.ofMinutes(2));
     deploy(4);
-    assertThat(skep("rollback --dry-run").out()).contains("to revision 3:");
+    assertThat(skep("rollback --dry-run").out()).contains("to release 3:");
   }
 
   @Test
@@ -187,7 +187,7 @@ final class BadReleasesTest {
     crash();
     skep("rollback").exits(0);
 
-    assertThat(skep("rollback --dry-run").out()).contains("to revision 1:");
+    assertThat(skep("rollback --dry-run").out()).contains("to release 1:");
   }
 
   @Test

@@ -125,7 +125,7 @@ final class OverlappingUpTest {
     assertThat(refused.err())
         .contains(
             name
-                + " was deployed while this command ran (revision 1, commit "
+                + " was deployed while this command ran (release 1, commit "
                 + git(clones.newer().path(), "rev-parse --short=7 HEAD")
                 + " of Ada, by ",
             "nothing was changed",
@@ -258,7 +258,7 @@ final class OverlappingUpTest {
     var newer = "stack deploy -d stack -c " + clones.newer().path().resolve("compose.yaml");
     spy.before(WRITE, () -> skep(newer).exits(0));
 
-    assertThat(spy.run(environment(), older).exits(4).err()).contains("(revision 1, by ");
+    assertThat(spy.run(environment(), older).exits(4).err()).contains("(release 1, by ");
     assertThat(variables("stack")).contains("VERSION=v2");
 
     spy.before(WRITE, () -> skep("service scale -d stack_web=2").exits(0));

@@ -122,11 +122,11 @@ final class ReleasesTest {
 
     var first = skep("rollback").exits(0);
 
-    assertThat(first.out()).contains("to revision 1");
+    assertThat(first.out()).contains("to release 1");
     assertThat(first.err()).contains("warning", "skips_migrate has run");
     assertServes("v1");
 
-    assertThat(skep("rollback").exits(0).out()).contains("to revision 3");
+    assertThat(skep("rollback").exits(0).out()).contains("to release 3");
     assertServes("v3");
   }
 
@@ -137,7 +137,7 @@ final class ReleasesTest {
     swarm.skep(project(2, "200,500", -1, "").line("compose up -d")).exits(0);
     swarm.skep("stack wait asks").exits(1);
     up(3, "200").exits(0);
-    var warning = "revision 2 of asks has not succeeded";
+    var warning = "release 2 of asks has not succeeded";
 
     assertThat(skep("rollback --to 2", "n").exits(9).err()).contains(warning);
     assertServes("v3");
@@ -236,7 +236,7 @@ final class ReleasesTest {
     assertThat(verdicts()).isEqualTo("failed");
     name = "live";
     assertThat(swarm.skep(project(1, "200", -1, "").line("up --images-from plain --dry-run")).err())
-        .contains("revision 1 of plain has not succeeded");
+        .contains("release 1 of plain has not succeeded");
   }
 
   @ParameterizedTest
@@ -311,7 +311,7 @@ final class ReleasesTest {
     }
 
     assertThat(skep("status").out()).contains("kept_web runs 1");
-    assertThat(skep("rollback").exits(0).out()).contains("to revision 1");
+    assertThat(skep("rollback").exits(0).out()).contains("to release 1");
     assertServes("v1");
   }
 

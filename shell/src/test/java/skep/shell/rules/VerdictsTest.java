@@ -42,7 +42,7 @@ final class VerdictsTest {
       swarm.awaitContainer("shop_web", known);
       swarm.skep("stack rollback shop").exits(0);
       assertThat(up.join().exits(1).err())
-          .contains("error: revision 2 of shop was replaced by revision 3 after ");
+          .contains("error: release 2 of shop was replaced by release 3 after ");
       assertThat(swarm.skep("stack wait --revision 2 shop").exits(1).err())
           .contains("replaced by revision 3", "shop_web: it was rolled back");
 
