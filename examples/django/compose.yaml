@@ -1,13 +1,15 @@
 # A Django site with uploads, PostgreSQL and Celery. Point your DNS name at the nodes, and type:
 #
-#   skep env set SITE=app.example.com SECRET_KEY=$(openssl rand -hex 32) DB_PASSWORD=$(openssl rand -hex 16)
+#   skep env set SITE=app.example.com SECRET_KEY="$(openssl rand -hex 32)" DB_PASSWORD="$(openssl rand -hex 16)"
 #   skep up
 #
 # The site has no login, so everybody who reaches it can upload files.
+# docs/start/web-application.md leads from the files in development/ to this one.
 name: notes
 
 x-app: &app
   build: .
+  restart: unless-stopped
   environment: &settings
     SECRET_KEY: ${SECRET_KEY:?}
     DB_PASSWORD: ${DB_PASSWORD:?}
@@ -42,6 +44,7 @@ services:
   migrate:
     <<: *app
     command: python manage.py migrate
+    restart: "no" # Otherwise a failed migration is tried again and again.
     depends_on:
       db: {condition: service_healthy}
 

@@ -6,11 +6,12 @@ BASE_DIR = Path(__file__).resolve().parent.parent
 # The variables are unset while the image is built. Django refuses to sign with an empty key.
 SECRET_KEY = os.environ.get("SECRET_KEY", "")
 ALLOWED_HOSTS = os.environ.get("ALLOWED_HOSTS", "").split(",")
+DEBUG = os.environ.get("DEBUG") == "1"
 
 # skep's proxy ends TLS, and sets this header. Without the setting, every page redirects to itself.
 SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")
-SECURE_SSL_REDIRECT = True
-CSRF_COOKIE_SECURE = True
+SECURE_SSL_REDIRECT = not DEBUG
+CSRF_COOKIE_SECURE = not DEBUG
 
 INSTALLED_APPS = ["django.contrib.staticfiles", "notes"]
 MIDDLEWARE = [
