@@ -2,12 +2,15 @@ package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
+import static skep.lab.WebApplicationPageTest.LAPTOP_SECTION;
+import static skep.lab.WebApplicationPageTest.PAGE;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -20,8 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `examples/django` with the packaged program and its defaults, on two hosts like rented servers,
-/// with a certificate from pebble. Good releases break no page of its [PageVisitors], and bad ones
-/// fail and say why. The third host builds the images, on a base image with Debian's Django.
+/// with a certificate from pebble. The first step follows all code blocks of its page in the
+/// manual. Then good releases break no page of its [PageVisitors], and bad ones fail and say why.
+/// The third host is the laptop's Engine, which has a base image with Debian's Django.
 @Tag("slow")
 @OrderedSteps
 @SuppressWarnings("NullAway.Init") // set before the first step
@@ -55,6 +59,8 @@ final class DjangoTest {
 
   private final Project project = new Project(hosts.lab(), "notes");
 
+  private final List<String> followed = new ArrayList<>();
+
   @AutoClose("disconnect")
   private Operator operator;
 
@@ -68,6 +74,7 @@ final class DjangoTest {
   void prepare(@TempDir Path home) throws IOException {
     operator = Operator.at(home);
     BuildKit.installFor(home);
+    DockerCompose.installFor(home);
     browser = Browser.of(hosts.lab(), List.of(hosts.host(1), hosts.host(2)));
     laptopEngine = "unix://" + hosts.host(3).root().resolve("run/docker.sock");
     run("cp", "-r", "../examples/django", home.toString());
@@ -99,9 +106,82 @@ final class DjangoTest {
 
   @Test
   @Order(1)
-  void the_example_is_deployed_as_its_file_says_and_takes_an_upload() {
-    type("eval \"$(sed -n 's/^#   //p' compose.yaml)\"").ok();
+  void the_page_leads_from_development_to_production() throws IOException {
+    showSourceToLaptop();
+    var dryRun = follow("The development files");
+    assertLaptopServesItsSource();
+    follow("The override file");
+    follow("The databases' ports");
+    follow("The route");
+    follow("Migrations");
+    follow("Uploads");
+    follow("Workers and their jobs");
+    var up = follow("Deploying");
     awaitVersion(1);
+    var status = type("skep status").stdout();
+    follow(LAPTOP_SECTION, "compose.dev.yaml");
+    assertLaptopServesItsSource();
+    type("docker compose down -t 0").ok();
+
+    assertThat(ManualBlock.headings(PAGE))
+        .filteredOn(heading -> !ManualBlock.under(PAGE, heading).isEmpty())
+        .containsExactlyElementsOf(followed);
+    assertThat(dryRun.lines().filter(line -> line.startsWith("warning:")))
+        .anyMatch(line -> line.contains("compose.override.yaml"))
+        .anyMatch(line -> line.contains("5432"))
+        .anyMatch(line -> line.contains("6379"));
+    assertThat(up).contains("https://" + Browser.SITE).doesNotContain("warning:");
+    assertThat(status).contains(Browser.SITE).doesNotContain("5432", "6379", "FAILING");
+    assertThat(project.in("web", "env")).doesNotContain("DEBUG", "=development");
+  }
+
+  private String follow(String heading) throws IOException {
+    return follow(heading, "compose.yaml");
+  }
+
+  /// Types the section's commands, applies its diffs to `fileName`, and returns what was printed.
+  private String follow(String heading, String fileName) throws IOException {
+    followed.add(heading);
+    var directory = operator.home().resolve("django");
+    var file = directory.resolve(fileName);
+    var output = new StringBuilder();
+    for (var block : ManualBlock.under(PAGE, heading)) {
+      switch (block.language()) {
+        case "sh" -> block.text().lines().map(this::typeFromPage).forEach(output::append);
+        case "diff" -> Files.writeString(file, block.appliedTo(Files.readString(file)));
+        default ->
+            assertThat(directory.resolve("notes/settings.py")).content().contains(block.text());
+      }
+    }
+    return output.toString();
+  }
+
+  /// Compose refuses conda-forge's buildx, which reports no version, so it gets the legacy builder.
+  private String typeFromPage(String line) {
+    return type(line.replaceFirst("^docker compose ", "DOCKER_BUILDKIT=0 $0")).ok() + "\n";
+  }
+
+  /// The laptop's Engine looks for `.` in its own host, so it gets a copy, with one more file.
+  private void showSourceToLaptop() {
+    var copy = "%s$PWD".formatted(hosts.host(3).root());
+    type("mkdir -p %1$s; cp -R . %1$s; echo mounted >%1$s/notes/static/new.txt".formatted(copy))
+        .ok();
+  }
+
+  /// The page needs the migrated database. Only `runserver` with `DEBUG` finds a static file that
+  /// is not in the image.
+  private void assertLaptopServesItsSource() {
+    var curl =
+        "curl -fsS --noproxy '*' http://localhost:8000/ http://localhost:8000/static/new.txt";
+    Project.eventually(
+        () ->
+            assertThat(hosts.host(3).exec("sh", "-c", curl).stdout())
+                .contains("<h1>Notes</h1>", "mounted"));
+  }
+
+  @Test
+  @Order(2)
+  void the_site_takes_an_upload() {
     var mountpoint = "docker volume inspect -f '{{.Mountpoint}}' notes_media";
     var home = project.hosts("web").getFirst();
     media = Path.of(home.root() + home.exec("sh", "-c", mountpoint).ok());
@@ -124,7 +204,7 @@ final class DjangoTest {
   }
 
   @Test
-  @Order(2)
+  @Order(3)
   void no_page_load_breaks_over_three_updates_and_a_rollback() {
     var visitors = new PageVisitors(browser);
     boolean hasWebLeftFirst;
@@ -180,15 +260,27 @@ final class DjangoTest {
   }
 
   @Test
-  @Order(3)
+  @Order(4)
   void with_the_label_a_missing_module_fails_while_the_old_version_serves() {
     failsUnnoticed(this::updateWithMissingModule, "ModuleNotFoundError");
   }
 
   @Test
-  @Order(4)
+  @Order(5)
   void with_the_label_wrong_allowed_hosts_fail_while_the_old_version_serves() {
     failsUnnoticed(() -> type(WRONG_HOSTS), "status 400");
+  }
+
+  @Test
+  @Order(6)
+  void a_migration_fails_while_the_old_version_serves() {
+    type(RIGHT_HOSTS).ok();
+    type("echo 'raise ValueError(\"bad migration\")' >notes/migrations/0002_bad.py").ok();
+    try {
+      failsUnnoticed(this::update, "bad migration");
+    } finally {
+      type("rm notes/migrations/0002_bad.py").ok();
+    }
   }
 
   private void failsUnnoticed(Supplier<Result> release, String cause) {
@@ -220,9 +312,8 @@ final class DjangoTest {
 
   /// This release also shortens the worker's grace period, for the last step.
   @Test
-  @Order(5)
+  @Order(7)
   void without_the_label_a_good_release_succeeds() {
-    type(RIGHT_HOSTS).ok();
     type("sed -i '/skep.volume-writers/d; s/\\(stop_grace_period:\\).*/\\1 5s/' compose.yaml").ok();
 
     update().ok();
@@ -231,7 +322,7 @@ final class DjangoTest {
   }
 
   @Test
-  @Order(6)
+  @Order(8)
   void without_the_label_a_missing_module_fails_soon_and_up_shows_the_way_back() {
     int good = servedVersion();
     var oldWeb = project.containers("web").getFirst();
@@ -260,7 +351,7 @@ final class DjangoTest {
   }
 
   @Test
-  @Order(7)
+  @Order(9)
   void without_the_label_wrong_allowed_hosts_fail_and_the_output_shows_the_way_back() {
     int good = servedVersion();
     var set = type(WRONG_HOSTS);
@@ -279,7 +370,7 @@ final class DjangoTest {
   }
 
   @Test
-  @Order(8)
+  @Order(10)
   void up_warns_of_a_job_that_outlasts_the_grace_period() {
     type(RIGHT_HOSTS).ok();
     startJob("killed");

@@ -16,6 +16,12 @@ final class DockerCompose {
     host.install(program(), "/usr/local/lib/docker/cli-plugins/docker-compose");
   }
 
+  /// Makes it the `docker compose` of the operator who has this home.
+  static void installFor(Path home) throws IOException {
+    var plugins = Files.createDirectories(home.resolve(".docker/cli-plugins"));
+    Files.createSymbolicLink(plugins.resolve("docker-compose"), program());
+  }
+
   /// This machine's program. Skips the test if there is none.
   static Path program() throws IOException {
     var program =

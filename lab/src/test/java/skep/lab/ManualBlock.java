@@ -34,15 +34,19 @@ record ManualBlock(String language, String text) {
     return HEADING.matcher(read(page)).results().map(heading -> heading.group(1)).toList();
   }
 
-  /// `file` after the change that this `diff` block shows.
+  /// `file` after the changes that this `diff` block shows. A line `@@` separates two changes.
   String appliedTo(String file) {
-    var before = linesWithout('+');
-    assertThat(file).containsOnlyOnce(before);
-    return file.replace(before, linesWithout('-'));
+    var changed = "\n" + file;
+    for (var hunk : text.split("(?m)^@@\n", -1)) {
+      var before = "\n" + linesWithout('+', hunk);
+      assertThat(changed).containsOnlyOnce(before);
+      changed = changed.replace(before, "\n" + linesWithout('-', hunk));
+    }
+    return changed.substring(1);
   }
 
-  private String linesWithout(char mark) {
-    return text.lines()
+  private static String linesWithout(char mark, String hunk) {
+    return hunk.lines()
         .filter(line -> line.charAt(0) != mark)
         .map(line -> line.substring(1) + "\n")
         .collect(joining());
