@@ -13,7 +13,6 @@ import skep.compose.ComposeConfig;
 import skep.compose.ProjectOptions;
 import skep.model.ComposeLabels;
 import skep.model.Service;
-import skep.model.StackOrigin;
 import skep.project.env.DeployedProject;
 import skep.text.ShellWords;
 import skep.view.SafeText;
@@ -37,26 +36,32 @@ record OverrideGuard(PlanContext context, ComposeApp app) {
     return isFound ? Optional.of(new OverrideGuard(context, app)) : Optional.empty();
   }
 
-  /// @param origin of the last `up`
   /// @return whether it has warned that the file is new
   /// @throws UserError with exit code 9 if the user is asked, and declines
-  boolean check(UpOptions options, List<Service> deployed, Optional<StackOrigin> origin) {
+  boolean check(UpOptions options, List<Service> deployed) {
     var file = name(app.files().getLast());
-    if (isReleased(deployed, origin)) {
+    var replaced =
+        deployed.stream()
+            .filter(it -> it.labels().containsKey(ComposeLabels.SOURCE))
+            .map(Service::name)
+            .filter(name -> app.specs().services().containsKey(name))
+            .toList();
+    if (!replaced.isEmpty() && releasedWith(file).containsAll(replaced)) {
       context.warn("note: this release includes %s, as the last one did".formatted(file));
       return false;
     }
     var main =
         WorkingDirectory.of(context.environment()).relativize(Path.of(app.files().getFirst()));
-    var hint = "to leave it out, add -f " + SafeText.line(ShellWords.quoted(main.toString()));
     context.warn(
         "warning: this release includes %s, which %s"
             .formatted(
                 file,
-                origin.isPresent()
-                    ? "the last release did not use"
-                    : "often has settings for development"));
-    context.warn("hint:  " + hint);
+                replaced.isEmpty()
+                    ? "often has settings for development"
+                    : "the last release did not use"));
+    context.warn(
+        "hint:  to leave it out, add -f %s, or rename the file"
+            .formatted(SafeText.line(ShellWords.quoted(main.toString()))));
     boolean asks = !options.isDry() && !options.files().assumesYes() && context.canAsk();
     if (asks && !context.answer(new Question.DeployOverride(file))) {
       throw new UserError(Exit.NEEDS_CONFIRMATION, "not confirmed; nothing was changed", "");
@@ -64,26 +69,13 @@ record OverrideGuard(PlanContext context, ComposeApp app) {
     return true;
   }
 
-  /// The sources of the running services decide, because a rollback leaves the origin as it was.
-  private boolean isReleased(List<Service> deployed, Optional<StackOrigin> origin) {
-    var replaced =
-        deployed.stream()
-            .filter(it -> it.labels().containsKey(ComposeLabels.SOURCE))
-            .map(Service::name)
-            .filter(app.specs().services()::containsKey)
-            .toList();
-    if (replaced.isEmpty()) {
-      return origin.filter(it -> hasOverride(it.selection().files())).isPresent();
-    }
+  /// The services whose release has `file`. Their sources decide, because a rollback leaves the
+  /// stack's origin as it was.
+  private List<String> releasedWith(String file) {
     return DeployedProject.read(context, app.name()).parts().stream()
-        .filter(part -> hasOverride(part.app().files()))
+        .filter(part -> part.app().files().stream().anyMatch(path -> name(path).equals(file)))
         .flatMap(part -> part.services().stream())
-        .toList()
-        .containsAll(replaced);
-  }
-
-  private boolean hasOverride(List<String> files) {
-    return files.stream().map(OverrideGuard::name).anyMatch(name(app.files().getLast())::equals);
+        .toList();
   }
 
   private static String name(String path) {

@@ -124,7 +124,7 @@ final class UpPlanner {
     return options.namesOverride()
         && site.after().isEmpty()
         && OverrideGuard.of(context, app, given)
-            .map(found -> found.check(options, deployed, guard.stored()))
+            .map(found -> found.check(options, deployed))
             .orElse(false);
   }
 

@@ -18,7 +18,8 @@ import skep.shell.Run;
 /// `up` deploys no override file that it has found by itself without saying so first.
 final class OverrideFilesTest {
   private static final String OVERRIDE = "compose.override.yaml";
-  private static final String HINT = "hint:  to leave it out, add -f compose.yaml\n";
+  private static final String HINT =
+      "hint:  to leave it out, add -f compose.yaml, or rename the file\n";
   private static final String FIRST =
       "warning: this release includes compose.override.yaml, which often has settings for development\n"
           + HINT;
@@ -94,7 +95,7 @@ final class OverrideFilesTest {
   }
 
   @Test
-  void the_file_stays_known_through_down_and_env_set() throws IOException {
+  void the_file_stays_known_through_env_set_and_is_new_after_down() throws IOException {
     project.compose(
         "services: {web: {<<: *base, environment: {A: '${A:-}'}, volumes: ['d:/d']}}\nvolumes: {d: {}}");
     skep("up").exits(0);
@@ -102,7 +103,7 @@ final class OverrideFilesTest {
     skep("up --dry-run").exits(0).complains(USED);
     skep("down").exits(0);
 
-    skep("up --dry-run").exits(0).complains(USED);
+    skep("up --dry-run").exits(0).complains(FIRST);
   }
 
   @Test
