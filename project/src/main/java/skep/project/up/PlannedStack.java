@@ -3,11 +3,7 @@ package skep.project.up;
 import java.util.List;
 import skep.client.StackDocument.StackChange;
 import skep.compose.StackSpecs;
-import skep.core.orchestrator.UpdateOrder;
-import skep.model.Service;
-import skep.model.ServiceSpec;
 import skep.project.files.ProjectFiles;
-import skep.project.stack.SpecJson;
 
 /// The stack that a plan leads to.
 ///
@@ -28,22 +24,6 @@ public record PlannedStack(
     boolean hasAllServices,
     boolean hasComposeRules,
     List<String> built) {
-
-  /// The built services that begin with this plan to stop first only because of their volumes.
-  public List<String> newlyStopFirstForVolumes() {
-    var before = changes.deployed().stream().map(Service::spec).toList();
-    var known =
-        before.stream()
-            .filter(spec -> UpdateOrder.lacksOnlyWritersLabel(spec, before))
-            .map(ServiceSpec::name)
-            .toList();
-    var after = SpecJson.read(specs).values();
-    return after.stream()
-        .filter(spec -> built.contains(spec.name()) && !known.contains(spec.name()))
-        .filter(spec -> UpdateOrder.lacksOnlyWritersLabel(spec, after))
-        .map(ServiceSpec::name)
-        .toList();
-  }
 
   /// Whether the change would name an order if it replaced a running task. Jobs have none, and
   /// restarts are added after the plan.

@@ -8,10 +8,10 @@ import skep.client.RouteInfo;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.Service;
-import skep.model.Volume;
 import skep.project.stack.DatabaseWarnings;
 import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
+import skep.project.up.FileNotes;
 import skep.project.up.ProjectUp;
 import skep.project.up.UpOptions;
 import skep.project.up.UpPlan;
@@ -52,7 +52,7 @@ public record UpRun(CommandContext context, UpFlags flags) {
     Consumer<UpPlan> print = new PlanPrinter(shared, options.isDry())::print;
     var result =
         new ProjectUp(target, options, removal)
-            .run(observer.andThen(this::noteProject), print.andThen(this::noteWriters));
+            .run(observer.andThen(this::noteProject), print.andThen(this::noteEdits));
     if (result.isPresent()) {
       var specs = result.get().specs();
       FirewallWarnings.print(shared, specs.services().keySet());
@@ -69,17 +69,9 @@ public record UpRun(CommandContext context, UpFlags flags) {
     plan.stack().ifPresent(it -> context.result().put("Project", Value.of(it.specs().stack())));
   }
 
-  private void noteWriters(UpPlan plan) {
-    if (plan.stack().isEmpty() || flags.arguments().command().path().contains("compose")) {
-      return;
-    }
-    for (var name : plan.stack().get().newlyStopFirstForVolumes()) {
-      context.warn(
-          ("note: %s stops first in updates, because it has a writable volume. If two versions"
-                  + " can share its files, such as uploads, add %s=many to its deploy.labels, and"
-                  + " it starts first. The label covers all of the service's volumes, and is wrong for a"
-                  + " database file such as SQLite's")
-              .formatted(name, Volume.WRITERS_LABEL));
+  private void noteEdits(UpPlan plan) {
+    if (!flags.arguments().command().path().contains("compose")) {
+      plan.stack().map(FileNotes::of).orElse(List.of()).forEach(it -> context.warn("note: " + it));
     }
   }
 

@@ -11,6 +11,8 @@ import skep.core.deployments.RolloutJudge;
 import skep.core.orchestrator.ReleaseCrashes;
 import skep.model.Deployment.ServiceRollout;
 import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.model.TaskSpec.RestartCondition;
 import skep.project.rollout.RolloutWatch.RolloutRow;
 import skep.shell.command.CommandContext;
 import skep.shell.service.RolloutText;
@@ -44,10 +46,16 @@ final class CrashReport {
   /// The version of a crashed task is no longer the service's after an automatic rollback.
   private static boolean isNewCrash(ServiceRollout rollout, RolloutJudge judge, Task task) {
     long since = rollout.since().index();
-    return ReleaseCrashes.isCrash(task)
+    return (ReleaseCrashes.isCrash(task) || isRestartedAfterSuccess(task))
         && task.version().index() > since
         && (task.specVersion().index() > since
             || judge.health().tasks().stream().anyMatch(it -> it.task().id().equals(task.id())));
+  }
+
+  /// A migration that no service waits for ends like this, if it has the policy of the servers.
+  private static boolean isRestartedAfterSuccess(Task task) {
+    return task.state() == TaskState.COMPLETE
+        && task.spec().restartPolicy().condition() == RestartCondition.ANY;
   }
 
   private void print(Task crash) {
@@ -63,6 +71,10 @@ final class CrashReport {
       context.warn(
           "%s %s%s".formatted(crash.name(), end, lines.isEmpty() ? "" : ", and printed last:"));
       lines.forEach(line -> context.warn("  | " + line));
+      if (isRestartedAfterSuccess(crash)) {
+        context.warn(
+            "hint:  its restart policy starts it again. If it is to run once, give it restart: \"no\", and let its dependents wait with condition: service_completed_successfully");
+      }
     }
   }
 
