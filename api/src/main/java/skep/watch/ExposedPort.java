@@ -42,6 +42,12 @@ public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.On
         .toList();
   }
 
+  /// Whether some node may serve the port to everybody.
+  public boolean mayBeOpen() {
+    return nodes.stream()
+        .anyMatch(it -> it.firewall().orElseThrow().compareTo(FirewallCover.CLOSED) < 0);
+  }
+
   private boolean isRestricted() {
     return !nodes.isEmpty()
         && nodes.stream().allMatch(it -> it.firewall().orElseThrow() == FirewallCover.RESTRICTED);
@@ -94,7 +100,7 @@ public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.On
     declared.add(String.valueOf(port.targetPort()));
     boolean isTcp = port.protocol().equals("tcp");
     var forward = "`skep forward %s %d`".formatted(spec.name(), port.targetPort());
-    return "publish it as \"%s\"%s; if it is public on purpose, add the label %s=%s"
+    return "publish it as \"%s\"%s; if it is public on purpose, add %s=%s to deploy.labels"
         .formatted(
             loopback(),
             isTcp ? " and connect with " + forward : "",
@@ -102,10 +108,15 @@ public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.On
             String.join(",", declared));
   }
 
-  /// The command that moves the port to the loopback address.
+  /// The command that moves the port to the loopback address at once, from any directory.
   public String command() {
     return "skep service update --publish-rm %s --publish-add %s %s"
-        .formatted(port.target(), loopback(), spec.name());
+        .formatted(
+            port.isHostMode()
+                ? "mode=host,target=%d,protocol=%s".formatted(port.targetPort(), port.protocol())
+                : port.target(),
+            loopback(),
+            spec.name());
   }
 
   /// The port on the loopback address, as a Compose file and `--publish` take it.

@@ -339,13 +339,10 @@ public final class ProjectCheck {
     }
   }
 
-  /// The next `up` would undo a change by command, so a project's ports are corrected in its file.
   private void ports(Service service) {
-    for (var exposed : ExposedPort.of(service.spec(), swarm.ports())) {
-      var next =
-          service.rules().usesProjectFiles() ? "skep up -p " + project.name() : exposed.command();
-      var text = "%s. In the project's file, %s".formatted(exposed.text(), exposed.advice());
-      sheet.add(StatusTopic.PORTS, service.name(), GAP, text, next);
+    for (var port : ExposedPort.of(service.spec(), swarm.ports())) {
+      var text = "%s. In the project's file, %s".formatted(port.text(), port.advice());
+      sheet.add(StatusTopic.PORTS, service.name(), GAP, text, port.command());
     }
   }
 

@@ -472,7 +472,7 @@ abstract class DataPathContract extends DataPathFixture {
     var arrived = new ConcurrentLinkedQueue<byte[]>();
     var task =
         started(new TcpTask("a", client -> arrived.add(client.getInputStream().readAllBytes())));
-    var options = new RouteOptions(true, false, false, List.of());
+    var options = new RouteOptions(true, false, false, List.of(), false, false);
     apply(route(PublishedPort.tcp(port), options, List.of(task.backend())));
 
     int source;
@@ -553,7 +553,7 @@ abstract class DataPathContract extends DataPathFixture {
   void a_port_is_open_on_its_addresses_only_also_when_they_change() throws IOException {
     var task = started(TcpTask.echoing("a"));
     serve(task);
-    var options = new RouteOptions(false, false, false, List.of("127.0.0.1", "::1"));
+    var options = new RouteOptions(false, false, false, List.of("127.0.0.1", "::1"), false, false);
     var route = route(PublishedPort.tcp(port), options, List.of(task.backend()));
 
     await("the port has moved", () -> apply(route).problems().isEmpty());
@@ -597,7 +597,7 @@ abstract class DataPathContract extends DataPathFixture {
   }
 
   private PortRoute onAddress(String ip, TcpTask task) {
-    var options = new RouteOptions(false, false, false, List.of(ip));
+    var options = new RouteOptions(false, false, false, List.of(ip), false, false);
     return route(PublishedPort.tcp(port), options, List.of(task.backend()));
   }
 }

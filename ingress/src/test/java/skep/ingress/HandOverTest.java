@@ -97,7 +97,7 @@ final class HandOverTest extends DataPathFixture {
     serve(task);
     var inherited = inherit();
     path.close();
-    var options = new RouteOptions(false, false, false, List.of("::"));
+    var options = new RouteOptions(false, false, false, List.of("::"), false, false);
     var route = route(PublishedPort.tcp(port), options, List.of(task.backend()));
     var next =
         started(

@@ -113,7 +113,11 @@ abstract class UdpContract extends DataPathFixture {
   void what_is_for_tcp_only_is_refused() {
     var published = new PublishedPort(port, "udp");
     var applied =
-        apply(route(published, new RouteOptions(true, false, false, List.of()), List.of()));
+        apply(
+            route(
+                published,
+                new RouteOptions(true, false, false, List.of(), false, false),
+                List.of()));
 
     assertThat(applied.problems())
         .extracting(PortProblem::kind)
@@ -194,7 +198,7 @@ abstract class UdpContract extends DataPathFixture {
 
   @Test
   void a_port_on_the_loopback_leaves_other_addresses_free() throws IOException {
-    var options = new RouteOptions(false, false, false, List.of("127.0.0.1", "::1"));
+    var options = new RouteOptions(false, false, false, List.of("127.0.0.1", "::1"), false, false);
     var task = started(new UdpTask("a"));
     var backend = TcpTask.backend(task.name, task.socket.getLocalPort());
     apply(route(new PublishedPort(port, "udp"), options, List.of(backend)));
@@ -210,7 +214,7 @@ abstract class UdpContract extends DataPathFixture {
   @CsvSource({"0.0.0.0, 127.0.0.1, ::1", "::, ::1, 127.0.0.1"})
   void a_port_of_one_family_leaves_the_other_free(String ip, String open, String free)
       throws IOException {
-    var options = new RouteOptions(false, false, false, List.of(ip));
+    var options = new RouteOptions(false, false, false, List.of(ip), false, false);
     var task = started(new UdpTask("a"));
     var backend = TcpTask.backend(task.name, task.socket.getLocalPort());
     var problems =

@@ -266,7 +266,8 @@ class IngressRouterTest {
     var route = IngressRouter.routes(world.state(), "web").getFirst();
 
     assertThat(route.published()).isEqualTo(PublishedPort.tcp(30_000));
-    assertThat(route.options()).isEqualTo(new RouteOptions(true, false, true, List.of()));
+    assertThat(route.options())
+        .isEqualTo(new RouteOptions(true, false, true, List.of(), false, false));
     assertThat(tasks()).as("no task is replaced for that").containsExactly("t1", "t2");
   }
 

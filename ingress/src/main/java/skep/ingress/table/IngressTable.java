@@ -304,20 +304,12 @@ public record IngressTable(
       @Json.Property("Database") boolean isDatabase,
       @Json.Property("LeftClosed") boolean isLeftClosed) {
 
-    public static final RouteOptions NONE = new RouteOptions(false, false, false, List.of());
+    public static final RouteOptions NONE =
+        new RouteOptions(false, false, false, List.of(), false, false);
 
     @Json.Creator
     public RouteOptions {
       hostIps = Fields.list(hostIps);
-    }
-
-    /// The options of a port that is not a database's.
-    public RouteOptions(
-        boolean isProxyProtocol,
-        boolean isClientAddressKept,
-        boolean isAccelerated,
-        List<String> hostIps) {
-      this(isProxyProtocol, isClientAddressKept, isAccelerated, hostIps, false, false);
     }
 
     /// What a node must know to open the port on no other addresses.

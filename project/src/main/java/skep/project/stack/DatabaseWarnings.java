@@ -36,8 +36,9 @@ public final class DatabaseWarnings {
               .filter(old -> old.name().equals(service))
               .anyMatch(old -> DatabasePorts.exposed(old).contains(each.port()));
       if (!isKnown && !each.port().isHostMode()) {
+        var level = each.mayBeOpen() ? "warning: " : "note: ";
         each.firewalls("port %d of %s".formatted(each.port().targetPort(), service))
-            .ifPresent(text -> context.warn(SafeText.line("warning: " + text)));
+            .ifPresent(text -> context.warn(SafeText.line(level + text)));
       }
     }
   }

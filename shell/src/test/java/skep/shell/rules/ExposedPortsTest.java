@@ -23,7 +23,7 @@ final class ExposedPortsTest {
       "shop_db publishes PostgreSQL's port 5432 as 15432 on all addresses";
   private static final String ADVICE =
       "publish it as \"127.0.0.1:15432:5432\" and connect with `skep forward shop_db 5432`; if it"
-          + " is public on purpose, add the label skep.public-ports=5432";
+          + " is public on purpose, add skep.public-ports=5432 to deploy.labels";
   private static final String OPEN = "neither ufw nor firewalld protects it on node1, node2";
 
   @AutoClose private VirtualSwarm swarm;
@@ -65,7 +65,8 @@ final class ExposedPortsTest {
 
     assertThat(gaps())
         .isEqualTo(
-            "ports gap %s; %s. In the project's file, %s $ skep up -p shop", EXPOSED, OPEN, ADVICE);
+            "ports gap %s; %s. In the project's file, %s $ skep service update --publish-rm 5432/tcp --publish-add 127.0.0.1:15432:5432 shop_db",
+            EXPOSED, OPEN, ADVICE);
     assertThat(swarm.skep("doctor").out()).contains(EXPOSED + "; " + OPEN, ADVICE);
   }
 
@@ -90,13 +91,46 @@ final class ExposedPortsTest {
     assertThat(swarm.ingressTable().routes().getFirst().options().isLeftClosed()).isFalse();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'15432:5432'",
+        "'5432'",
+        "{target: 5432, published: 15432, mode: host}",
+        "'11211:11211/udp'"
+      })
+  void the_command_of_status_ends_the_gap_and_the_line_for_the_file_keeps_it_closed(String port)
+      throws IOException {
+    run("up", "ports: [%s]".formatted(port)).exits(0);
+    var gap = gaps();
+
+    swarm.skep(gap.replaceFirst(".* \\$ skep ", "")).exits(0);
+    assertThat(gaps()).isEmpty();
+    run("up", "ports: [%s]".formatted(gap.replaceFirst(".*publish it as (\\S+\").*", "$1")))
+        .exits(0)
+        .complains("");
+
+    assertThat(gaps()).isEmpty();
+    assertThat(swarm.ingressTable().routes()).hasSize(1);
+  }
+
+  @Test
+  void an_unchanged_file_exposes_the_port_again_and_says_so() throws IOException {
+    run("up", "ports: ['15432:5432']").exits(0);
+    swarm.skep(gaps().replaceFirst(".* \\$ skep ", "")).exits(0);
+
+    assertThat(run("up", "ports: ['15432:5432']").exits(0).err()).contains(EXPOSED);
+
+    assertThat(gaps()).contains(EXPOSED);
+  }
+
   @Test
   void a_port_that_the_firewall_blocks_is_a_gap_and_no_failure() throws IOException {
     firewallsReport(PortFault.DATABASE_CLOSED);
 
     var up = run("up", "ports: ['15432:5432']").exits(0);
 
-    assertThat(up.err()).contains("the firewall blocks port 5432 of shop_db on node1, node2");
+    assertThat(up.err()).contains("note: the firewall blocks port 5432 of shop_db on node1, node2");
     assertThat(gaps()).contains("ports gap", "the firewall blocks it on node1, node2");
     assertThat(swarm.skep("status shop").exits(10).out()).doesNotContain("FAILING");
     assertThat(swarm.skep("doctor").out())

@@ -128,7 +128,7 @@ class HostFirewallTest {
   @ParameterizedTest
   @CsvSource({"127.0.0.1, 0", "0.0.0.0, 1", "::, 1"})
   void only_a_port_for_other_hosts_is_opened(String ip, int opened) {
-    var options = new RouteOptions(false, false, false, List.of(ip));
+    var options = new RouteOptions(false, false, false, List.of(ip), false, false);
     var table =
         TABLE.withRoutes(List.of(new PortRoute(WEB, "s1", "web", 80, options, List.of(), 0)));
 

@@ -31,7 +31,8 @@ class RulesTest {
       GatewayMask.rules(
           List.of(new TaskSocket("10.0.1.5", "tcp", 25), new TaskSocket("fd00::5", "udp", 53)),
           new HostAddresses(List.of()));
-  private static final RouteOptions ACCELERATED = new RouteOptions(false, false, true, List.of());
+  private static final RouteOptions ACCELERATED =
+      new RouteOptions(false, false, true, List.of(), false, false);
   private static final PublishedPort WEB = PublishedPort.tcp(8000);
   private static final List<Port> PORTS =
       List.of(
@@ -125,7 +126,7 @@ class RulesTest {
   @ParameterizedTest
   @CsvSource({"127.0.0.1, 0", "::, 0", "0.0.0.0, 1"})
   void the_kernel_gets_a_rule_only_for_a_port_on_all_ipv4_addresses(String ip, int rules) {
-    var options = new RouteOptions(false, false, true, List.of(ip));
+    var options = new RouteOptions(false, false, true, List.of(ip), false, false);
 
     assertThat(Acceleration.of(table(route(options, remote("a"))), "here", Set.of(WEB)).ports())
         .hasSize(rules);
@@ -145,7 +146,8 @@ class RulesTest {
 
   @Test
   void what_the_kernel_cannot_do_is_reported_and_left_to_the_proxy() {
-    var header = table(route(new RouteOptions(true, false, true, List.of()), remote("a")));
+    var header =
+        table(route(new RouteOptions(true, false, true, List.of(), false, false), remote("a")));
     var ipv6 =
         table(
             route(
@@ -188,7 +190,8 @@ class RulesTest {
     assertThat(lacking.problems())
         .extracting(PortProblem::kind)
         .containsExactly(PortProblem.Kind.DEGRADED);
-    var strict = table(route(new RouteOptions(false, true, false, List.of()), KEEPING));
+    var strict =
+        table(route(new RouteOptions(false, true, false, List.of(), false, false), KEEPING));
     assertThat(ClientSources.lacking(strict, "here", "no nft").table().routes()).isEmpty();
   }
 
