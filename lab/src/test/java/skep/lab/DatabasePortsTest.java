@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,22 +22,20 @@ final class DatabasePortsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int EARLIER = 6379;
   private static final int NEW = 16379;
-  private static final String PROJECT =
-      """
-      name: %s
-      services:
-        redis: {image: '%s', ports: ['%d:6379'], deploy: {labels: [%s]}}
-      """;
 
   @AutoClose private BareHosts hosts;
 
   @AutoClose("disconnect")
   private Operator operator;
 
-  @Test
-  void a_databases_port_stays_closed_unless_it_is_public_or_was_open(@TempDir Path home) {
+  @BeforeEach
+  void start(@TempDir Path home) {
     hosts = BareHosts.many(2, "--rough");
     operator = Operator.at(home);
+  }
+
+  @Test
+  void a_databases_port_stays_closed_unless_it_is_public_or_was_open() {
     var all = hosts.lab().hosts();
     all.forEach(host -> sh(host, "ufw allow 22/tcp")); // Its limit allows too few bootstraps.
     var old = operator.with(new Release(48));
@@ -94,7 +93,13 @@ final class DatabasePortsTest {
   }
 
   private String up(String name, int port, String label) {
-    var text = PROJECT.formatted(name, hosts.lab().image("redis"), port, label);
+    var text =
+        """
+      name: %s
+      services:
+        redis: {image: '%s', ports: ['%d:6379'], deploy: {labels: [%s]}}
+      """
+            .formatted(name, hosts.lab().image("redis"), port, label);
     return "up -f " + operator.write(name + ".yaml", text);
   }
 
