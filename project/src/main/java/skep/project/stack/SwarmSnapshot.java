@@ -31,17 +31,11 @@ public final class SwarmSnapshot implements Api, Pacer {
 
   private final Api api;
   private final Pacer pacer;
-  private final boolean isForPerson;
   private final Map<String, String> responses = new ConcurrentHashMap<>();
 
   public SwarmSnapshot(ProjectContext caller) {
     this.api = caller.api();
     this.pacer = caller.pacer();
-    this.isForPerson = caller.isForPerson();
-  }
-
-  boolean isForPerson() {
-    return isForPerson;
   }
 
   /// Replaces the memory in one round trip.
