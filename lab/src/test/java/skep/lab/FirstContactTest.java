@@ -183,8 +183,8 @@ final class FirstContactTest {
         .doesNotContain("host away", "bootstrap rm");
 
     hosts.sh(2, "useradd -m -p '*' plain; cp -r /home/ops/.ssh /home/plain/");
-    assertThat(ann.type("bootstrap add --yes" + login(2).replace("ops@", "plain@")).stderr())
-        .contains("sudo refused plain");
+    var add = ann.type("bootstrap add --yes" + login(2).replace("ops@", "plain@"));
+    assertThat(add.stderr()).as(add.stdout()).contains("sudo refused plain");
     assertThat(ann.type("bootstrap add --yes" + login(2).replace("2.pem", ".cache/../2.pem")).ok())
         .contains("2 of 2 nodes ready");
     assertThat(ann.type("context show").ok()).contains(key(2)).doesNotContain("plain@");

@@ -1,5 +1,6 @@
 # Listens on TCP ports and says nothing to who connects, until its standard output is gone or 30 s
 # are over. A negative number is a UDP port, where packets are sent back. First says `port N ok|taken`, for port 0 also which one it got, and `ready`.
+# Only a write shows that the output is gone. It writes often, so that the next probe of the host finds the ports free.
 if command -v perl >/dev/null 2>&1 && perl -MIO::Socket::INET -e1 2>/dev/null; then
   exec perl -MIO::Socket::INET -MIO::Select -e '
     $| = 1; my @all; $SIG{PIPE} = "DEFAULT";
@@ -10,7 +11,7 @@ if command -v perl >/dev/null 2>&1 && perl -MIO::Socket::INET -e1 2>/dev/null; t
     }
     print "ready\n"; my $end = time + 30; my $set = IO::Select->new(@all);
     while (time < $end) {
-      for my $s ($set->can_read(0.5)) {
+      for my $s ($set->can_read(0.02)) {
         if ($s->socktype == SOCK_DGRAM) { my $from = recv $s, my $m, 64, 0; send $s, $m, 0, $from if $from; next }
         my $c = $s->accept; close $c if $c;
       }
@@ -32,7 +33,7 @@ for p in sys.argv[1:]:
 print("ready", flush=True)
 end = time.time() + 30
 while time.time() < end:
-    for s in select.select(all, [], [], 0.5)[0]:
+    for s in select.select(all, [], [], 0.02)[0]:
         if s.type == socket.SOCK_DGRAM: s.sendto(*s.recvfrom(64))
         else: s.accept()[0].close()
     print(flush=True)' $PORTS
