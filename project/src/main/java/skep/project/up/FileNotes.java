@@ -40,8 +40,10 @@ public final class FileNotes {
                     + " database file such as SQLite's")
                 .formatted(spec.name(), Volume.WRITERS_LABEL));
       }
+      var policy = spec.taskTemplate().restartPolicy();
       if (ComposeOrder.of(spec).isOneShot()
-          && spec.taskTemplate().restartPolicy().condition() == RestartCondition.ANY) {
+          && policy.condition() == RestartCondition.ANY
+          && policy.maxAttempts() <= 0) {
         notes.add(
             "if %s fails, its restart policy runs it again until `up` times out. With restart: \"no\", the release fails at once"
                 .formatted(spec.name()));
@@ -50,14 +52,14 @@ public final class FileNotes {
       var secured =
           routes.stream().filter(RouteSpec::wantsTls).map(it -> it.targetPort() + "/tcp").toList();
       for (var port :
-          spec.endpointSpec().ports().stream().filter(it -> !it.isLoopback()).toList()) {
+          spec.endpointSpec().ports().stream()
+              .filter(it -> !it.isLoopback() && !WebPorts.isHttps(it))
+              .toList()) {
         if (secured.contains(port.target())) {
           notes.add(
               "%s also publishes port %d, which bypasses its route and has no HTTPS; remove it from ports"
                   .formatted(spec.name(), port.targetPort()));
-        } else if (!hasRoutes
-            && WebPorts.rank(port) > WebPorts.UNUSUAL
-            && !WebPorts.isHttps(port)) {
+        } else if (!hasRoutes && WebPorts.rank(port) > WebPorts.UNUSUAL) {
           notes.add(
               "to serve %s under a DNS name with HTTPS, replace its port by skep.route.NAME=%d in deploy.labels"
                   .formatted(spec.name(), port.targetPort()));

@@ -75,6 +75,16 @@ final class FileNotesTest {
   }
 
   @Test
+  void no_note_is_false_for_a_server_with_tls_or_a_limited_number_of_retries() throws IOException {
+    var services =
+        "migrate: {build: ., command: exit 0, deploy: {restart_policy: {condition: any, max_attempts: 3}}},"
+            + " web: {build: ., ports: ['8443:8443'], deploy: {labels: ['skep.route.app.test=8443,tls=local']},"
+            + " depends_on: {migrate: {condition: service_completed_successfully}}}";
+
+    assertThat(notes(services)).isEmpty();
+  }
+
+  @Test
   void a_migration_with_the_servers_policy_is_noted_and_fails_at_once_without_it()
       throws IOException {
     var services =
