@@ -49,6 +49,14 @@ public interface Question<T> {
     }
   }
 
+  /// Whether a checkout may be deployed that lacks this commit of the running release.
+  record TakeBack(String commit) implements Question<Boolean> {
+    @Override
+    public Boolean ask(ProjectContext context) {
+      return context.ui().confirmsStaleCheckout();
+    }
+  }
+
   /// Whether a release that has not succeeded may be deployed.
   record DeployFailed(String stack, long revision) implements Question<Boolean> {
     @Override

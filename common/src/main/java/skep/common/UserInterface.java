@@ -44,6 +44,9 @@ public interface UserInterface {
   /// Whether an override file may be deployed that the last release did not use.
   boolean confirmsOverride(String file);
 
+  /// Whether a checkout may be deployed that lacks commits of the running release.
+  boolean confirmsStaleCheckout();
+
   /// Whether an unusual amount of files may be sent.
   boolean confirmsUpload();
 

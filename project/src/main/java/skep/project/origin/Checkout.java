@@ -113,9 +113,26 @@ record Checkout(
 
   /// A commit is its own ancestor. False if git does not know both, as in a shallow clone.
   boolean isAncestor(String commit, String of) {
-    return Stream.of(commit, of).allMatch(id -> id.matches("[0-9a-f]{40,64}"))
+    return isCommit(commit)
+        && isCommit(of)
         && (commit.equals(of)
             || git(directory, "merge-base", "--is-ancestor", commit, of).isPresent());
+  }
+
+  /// Whether `of` is known not to contain `commit`. A complete clone has all ancestors of its
+  /// commits, so that includes a commit which it has not fetched. A shallow one can only tell that
+  /// `commit` comes later.
+  boolean lacks(String commit, String of) {
+    return isCommit(commit)
+        && isCommit(of)
+        && !isAncestor(commit, of)
+        && (rootCommit.isEmpty()
+            ? isAncestor(of, commit)
+            : git(directory, "merge-base", "--is-ancestor", of, of).isPresent());
+  }
+
+  private static boolean isCommit(String id) {
+    return id.matches("[0-9a-f]{40,64}");
   }
 
   OriginMatch match(OriginLocation stored) {

@@ -89,6 +89,11 @@ public final class OriginGuard {
     return !other.isUncommitted() && here.isAncestor(other.commit(), source().commit());
   }
 
+  /// Whether git shows that the code that is deployed lacks the commit of `other`.
+  public boolean lacks(RevisionSource other) {
+    return match == OriginMatch.SAME && here.lacks(other.commit(), source().commit());
+  }
+
   private RevisionSource source() {
     if (source.isEmpty()) {
       source = Optional.of(here.source(environment, this::user));

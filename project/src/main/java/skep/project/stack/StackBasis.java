@@ -136,7 +136,17 @@ public final class StackBasis {
         : rival;
   }
 
-  private String describe(Deployment deployment) {
+  /// The last deployment that gave the services other code, and that the swarm has not taken back.
+  public Optional<Deployment> runningCode() {
+    return state.stream()
+        .flatMap(it -> it.deployments().reversed().stream())
+        .filter(each -> each.changesServices() && each.cause() != DeploymentCause.VARIABLES)
+        .filter(each -> each.verdict() != Deployment.DeploymentVerdict.ROLLED_BACK)
+        .findFirst();
+  }
+
+  /// `release 7, commit 1a2b3c4 of Ann, by ci`
+  public static String describe(Deployment deployment) {
     var parts = new ArrayList<>(List.of("release " + deployment.revision()));
     var source = deployment.source();
     if (!source.commit().isEmpty()) {

@@ -104,6 +104,9 @@ final class UpPlanner {
         guard
             .originOf(app, target.given(), isOneOff, source, !hasWarned)
             .map(it -> it.withInPlace(site.after()));
+    if (!isOneOff && !deployed.isEmpty()) {
+      StaleCheckout.check(context, options, basis, guard);
+    }
     this.older = OlderNodes.of(context);
     older.requireCanaries(options.canary(), app.specs());
     older.warning().ifPresent(context::warn);

@@ -74,6 +74,11 @@ public record ConsoleInterface(Console console) implements UserInterface {
   }
 
   @Override
+  public boolean confirmsStaleCheckout() {
+    return confirms("Deploy without those commits?");
+  }
+
+  @Override
   public boolean confirmsUpload() {
     return confirms("Send them?");
   }

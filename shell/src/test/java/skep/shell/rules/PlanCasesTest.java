@@ -113,6 +113,7 @@ final class PlanCasesTest {
       case "!cd" -> bench.enter(words[1]);
       case "!engine" -> bench.engine.put(words[1], words[2]);
       case "!env" -> bench.environment.put(words[1], words[2]);
+      case "!git" -> SampleGit.git(bench.here().path(), line.substring("!git ".length()));
       case "!image" -> bench.image(words[1]);
       case "!key" -> bench.useKey();
       case "!kill" -> bench.swarm.killHost(Integer.parseInt(words[1]));
