@@ -77,6 +77,7 @@ public final class ProjectCheck {
     new RouteCheck(project, swarm, records, now, check.sheet).addLines();
     check.release(screen);
     project.services().forEach(check::replacedImage);
+    records.gaps().forEach(check.sheet::add);
     check.health();
     check.clusters().forEach(ClusterCheck::addLines);
     check.data();

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import skep.client.RevisionInfo;
 import skep.client.StatsHistory;
+import skep.view.ProjectStatus.StatusEntry;
 import skep.view.ProjectStatus.StatusTopic;
 
 /// What [ProjectCheck] needs besides a [SwarmView].
@@ -12,7 +13,18 @@ import skep.view.ProjectStatus.StatusTopic;
 /// @param revisions of the project, oldest first
 /// @param numbers of a range that ends now; they may include other projects
 /// @param unread for each topic whose data could not be read, the reason
+/// @param gaps that the reader has found itself, because they need the project's secrets
 public record ProjectRecords(
     List<RevisionInfo> revisions,
     Optional<StatsHistory> numbers,
-    SortedMap<StatusTopic, String> unread) {}
+    SortedMap<StatusTopic, String> unread,
+    List<StatusEntry> gaps) {
+
+  /// Without gaps.
+  public ProjectRecords(
+      List<RevisionInfo> revisions,
+      Optional<StatsHistory> numbers,
+      SortedMap<StatusTopic, String> unread) {
+    this(revisions, numbers, unread, List.of());
+  }
+}

@@ -7,7 +7,10 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import skep.client.ApiException;
 import skep.client.ApiPath;
+import skep.client.ProjectChange.ServicesSource;
 import skep.common.NewerManagers;
 import skep.common.PlanContext;
 import skep.compose.ComposeApp;
@@ -43,6 +46,14 @@ public record DeployedProject(
           .filter(use -> services.contains(use.service()))
           .toList();
     }
+
+    /// Whether the service has got this stored value.
+    boolean has(VariableUse use, Optional<String> value) {
+      return value.equals(
+          app.variables().takesAll(use.service())
+              ? Optional.ofNullable(inputs.stored().get(use.variable()))
+              : app.variables().value(use.variable()));
+    }
   }
 
   /// @throws skep.common.UserError if the swarm is too old
@@ -68,22 +79,52 @@ public record DeployedProject(
       sources.put(name, parsed.labels().getOrDefault(ComposeLabels.SOURCE, ""));
     }
     var parts = new ArrayList<DeployedPart>();
-    for (var source :
-        context.list(ProjectSource.class, ApiPath.of("skep", "stacks", stack, "sources"))) {
+    for (var source : context.list(ProjectSource.class, sourcesOf(stack))) {
       SourceCodec.decode(source.data())
-          .flatMap(inputs -> part(stack, source.id(), inputs, sources))
+          .flatMap(inputs -> part(stack, inputs, name -> source.id().equals(sources.get(name))))
           .ifPresent(parts::add);
     }
     return new DeployedProject(variables, specs, versions, parts);
   }
 
-  /// @param sources the id of each deployed service's source
+  /// The variables whose earlier values the services of a kept release have. None if the managers
+  /// are too old to tell.
+  ///
+  /// @param release empty: the services as they are now
+  public static List<ReplacedVariable> replacedIn(
+      PlanContext context, String stack, Optional<Long> release) {
+    var path = sourcesOf(stack).with("of", release.map(Object::toString).orElse("now"));
+    try {
+      context.prefetch(SwarmVariables.path(stack), path);
+      var parts =
+          context.list(ServicesSource.class, path).stream()
+              .flatMap(
+                  source ->
+                      SourceCodec.decode(source.data())
+                          .flatMap(inputs -> part(stack, inputs, source.services()::contains))
+                          .stream())
+              .toList();
+      return ReplacedVariable.find(
+          context.get(ProjectVariables.class, SwarmVariables.path(stack)), parts);
+    } catch (ApiException e) {
+      if (e.status() != 404) {
+        throw e;
+      }
+      return List.of();
+    }
+  }
+
+  private static ApiPath sourcesOf(String stack) {
+    return ApiPath.of("skep", "stacks", stack, "sources");
+  }
+
+  /// @param hasSource tests the name of a service
   private static Optional<DeployedPart> part(
-      String stack, String id, ProjectInputs inputs, SortedMap<String, String> sources) {
+      String stack, ProjectInputs inputs, Predicate<String> hasSource) {
     try {
       var app = inputs.read(stack);
       var services = new TreeSet<>(app.specs().services().keySet());
-      services.removeIf(name -> !id.equals(sources.get(name)));
+      services.removeIf(hasSource.negate());
       return Optional.of(new DeployedPart(services, inputs, app));
     } catch (ComposeException _) {
       return Optional.empty(); // A newer skep has deployed it; `withoutSource` names its services.
@@ -92,6 +133,12 @@ public record DeployedProject(
 
   public String stack() {
     return variables.id();
+  }
+
+  /// Whether the variable is stored, or was when some of the services were deployed.
+  public boolean knows(String variable) {
+    return variables.values().containsKey(variable)
+        || parts.stream().anyMatch(part -> part.inputs().stored().containsKey(variable));
   }
 
   /// The services that only `skep up` can give variables.
@@ -111,11 +158,7 @@ public record DeployedProject(
         var own = uses.stream().filter(use -> use.service().equals(service)).toList();
         var name = service.substring(stack().length() + 1);
         if (own.stream().anyMatch(use -> use.effect() != VariableEffect.BUILD)) {
-          boolean hasValue =
-              part.app().variables().takesAll(service)
-                  ? value.equals(part.inputs().stored().get(variable))
-                  : part.app().variables().value(variable).equals(Optional.of(value));
-          users.add(hasValue ? name : name + " (other value)");
+          users.add(part.has(own.getFirst(), Optional.of(value)) ? name : name + " (other value)");
         } else if (!own.isEmpty()) {
           users.add(name + " (build)");
         }

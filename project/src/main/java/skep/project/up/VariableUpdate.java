@@ -50,8 +50,7 @@ public record VariableUpdate(
 
   private SentVariables planAndSend(ProjectContext context) {
     var project = DeployedProject.read(context, stack);
-    var unknown =
-        removed.stream().filter(name -> !project.variables().values().containsKey(name)).toList();
+    var unknown = removed.stream().filter(name -> !project.knows(name)).toList();
     if (!unknown.isEmpty()) {
       throw new UserError(
           Exit.NOT_FOUND,

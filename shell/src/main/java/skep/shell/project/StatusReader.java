@@ -20,8 +20,10 @@ import skep.client.StatsHistory;
 import skep.client.SwarmStatus;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.core.revisions.RevisionKeeper;
 import skep.model.Certificate;
 import skep.model.ClusterObject;
+import skep.model.Deployment.DeploymentCause;
 import skep.model.Network;
 import skep.model.Node;
 import skep.model.Service;
@@ -29,10 +31,13 @@ import skep.model.Task;
 import skep.model.User;
 import skep.model.User.UserRole;
 import skep.model.VolumeInfo;
+import skep.project.env.DeployedProject;
 import skep.project.stack.Stacks;
 import skep.project.volume.VolumeClient;
 import skep.shell.command.CommandContext;
 import skep.view.ProjectStatus;
+import skep.view.ProjectStatus.StatusEntry;
+import skep.view.ProjectStatus.StatusState;
 import skep.view.ProjectStatus.StatusTopic;
 import skep.view.StackHealth;
 import skep.view.SwarmObjects;
@@ -129,10 +134,41 @@ final class StatusReader {
       } else {
         own.put(StatusTopic.RELEASE, "the project is not granted to " + user.orElseThrow().name());
       }
-      var records = new ProjectRecords(revisions, numbers, own);
+      var records = new ProjectRecords(revisions, numbers, own, variables(stack.name(), revisions));
       all.add(ProjectCheck.of(stack, swarm, records, swarm.asOf(), screen));
     }
     return all;
+  }
+
+  /// Only a rollback brings back a replaced value, so a project needs no further request if its
+  /// history shows none since an `up`.
+  private List<StatusEntry> variables(String stack, List<RevisionInfo> revisions) {
+    boolean mayBeRolledBack =
+        revisions.stream().anyMatch(it -> it.source().isRollback())
+            || (revisions.size() >= RevisionKeeper.COUNT_MAX
+                && revisions.stream()
+                    .flatMap(it -> it.deployment().stream())
+                    .noneMatch(it -> it.cause() == DeploymentCause.FILES));
+    if (!mayBeRolledBack || user().filter(it -> !it.has(UserRole.DEPLOY, stack)).isPresent()) {
+      return List.of();
+    }
+    try {
+      return DeployedProject.replacedIn(context, stack, Optional.empty()).stream()
+          .map(
+              it ->
+                  new StatusEntry(
+                      StatusTopic.RELEASE,
+                      it.name(),
+                      StatusState.GAP,
+                      it.text("is back in"),
+                      it.command()))
+          .toList();
+    } catch (ApiException e) {
+      var text = "the variables could not be read: " + ApiException.reason(e);
+      return List.of(
+          new StatusEntry(
+              StatusTopic.RELEASE, "", StatusState.UNKNOWN, text, "skep env ls -p " + stack));
+    }
   }
 
   /// Its time is the manager's, so that a wrong clock on this machine makes nothing overdue.

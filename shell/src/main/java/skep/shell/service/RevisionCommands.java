@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import skep.client.ApiPath;
@@ -16,11 +17,14 @@ import skep.common.NewerManagers;
 import skep.common.UserError;
 import skep.compose.SpecDifference;
 import skep.core.deployments.VisitorTerms;
+import skep.model.ComposeLabels;
 import skep.model.DeployHold;
 import skep.model.Deployment;
 import skep.model.ReleaseState;
 import skep.model.Service;
 import skep.model.StatusTexts;
+import skep.project.env.DeployedProject;
+import skep.project.env.ReplacedVariable;
 import skep.project.stack.FailedRelease;
 import skep.project.stack.StackWrite;
 import skep.project.stack.Stacks;
@@ -202,6 +206,9 @@ public record RevisionCommands(String noun) {
           .map(context.console()::difference)
           .forEach(detail -> context.line("  " + change.name() + "  " + detail));
     }
+    if (isRelease) {
+      warnOfVariables(context, name, Optional.of(number), _ -> true);
+    }
     boolean asks = !arguments.isOn("--dry-run");
     if (!asks) {
       new ReleaseReport(context).dryRun(ReleaseReport.services(preview));
@@ -215,6 +222,28 @@ public record RevisionCommands(String noun) {
     var changes = StepExecutor.deploy(context, new StackWrite(path, Value.nothing()));
     changes.warnings().stream().filter(it -> !preview.warnings().contains(it)).forEach(warn);
     return changes;
+  }
+
+  /// For a service that has been rolled back.
+  static void warnOfVariables(CommandContext context, Service service) {
+    if (service.labels().containsKey(ComposeLabels.SOURCE)) {
+      warnOfVariables(
+          context, service.stack(), Optional.empty(), it -> it.services().contains(service.name()));
+    }
+  }
+
+  private static void warnOfVariables(
+      CommandContext context,
+      String stack,
+      Optional<Long> release,
+      Predicate<ReplacedVariable> isMeant) {
+    DeployedProject.replacedIn(context, stack, release).stream()
+        .filter(isMeant)
+        .forEach(
+            it ->
+                context.warn(
+                    "warning: %s; afterwards, run `%s`"
+                        .formatted(it.text("returns to"), it.command())));
   }
 
   private static StackChanges unchanged(

@@ -278,13 +278,16 @@ public final class ServiceCommands {
     var name = arguments.positional(0);
     if (arguments.has(RevisionCommands.TO.name())) {
       var changes = new RevisionCommands("service").rollBack(context, arguments).changes();
-      return changes.isEmpty()
-          ? Exit.OK
-          : await(context, arguments, AwaitedService.changed(changes.getFirst().id(), name));
+      if (changes.isEmpty()) {
+        return Exit.OK;
+      }
+      RevisionCommands.warnOfVariables(context, ServiceWrite.read(context, name).service());
+      return await(context, arguments, AwaitedService.changed(changes.getFirst().id(), name));
     }
     var write = ServiceWrite.read(context, name);
     var awaited = write.rollBack();
     RevisionCommands.reportPrevious(context, write.service());
+    RevisionCommands.warnOfVariables(context, write.service());
     context.line(name);
     return await(context, arguments, awaited.withName(name));
   }

@@ -1,9 +1,12 @@
 package skep.cluster.api.services;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import skep.client.ProjectChange.ServicesSource;
 import skep.client.StackDocument;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.Call;
@@ -18,6 +21,7 @@ import skep.core.access.DeployerInputs;
 import skep.core.deployments.VisitorTerms;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlRequest;
+import skep.core.revisions.RevisionHistory;
 import skep.core.revisions.Revisions;
 import skep.model.CanaryRule;
 import skep.model.ClusterSpec.WorkerAccess;
@@ -25,6 +29,8 @@ import skep.model.ComposeLabels;
 import skep.model.KeptImages;
 import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
+import skep.model.Service;
+import skep.model.ServiceRevision;
 import skep.text.GoDuration;
 
 /// `/skep/stacks`: deploys a whole stack in one change.
@@ -69,16 +75,38 @@ public final class StackEndpoints {
     return ApiResponse.json(200, stored.orElse(ProjectVariables.none(call.id())));
   }
 
-  /// Those of the stack's current specs. A label cannot lead to another stack's source.
+  /// Those of the stack's current specs. With `of`, those of a revision or of `now`, each with its
+  /// services. A label cannot lead to another stack's source.
   private static ApiResponse sources(ClusterReads reads, Call call) {
+    var state = reads.state();
+    var of = call.request().query("of");
+    var specs = Revisions.servicesOf(state, call.id()).stream().map(Service::spec);
+    if (of.filter(text -> !text.equals("now")).isPresent()) {
+      if (!of.get().matches("\\d{1,18}")) {
+        throw ControlException.invalid("of must be the number of a revision, or now");
+      }
+      var history = RevisionHistory.ofStack(state, call.id());
+      specs =
+          history.members().stream()
+              .flatMap(member -> history.at(member, Long.parseLong(of.get())).stream())
+              .map(ServiceRevision::spec);
+    }
+    var services = new LinkedHashMap<ProjectSource, List<String>>();
+    specs.forEach(
+        spec ->
+            state
+                .object(ProjectSource.KIND, spec.labels().getOrDefault(ComposeLabels.SOURCE, ""))
+                .filter(source -> source.stack().equals(call.id()))
+                .ifPresent(
+                    source ->
+                        services.computeIfAbsent(source, _ -> new ArrayList<>()).add(spec.name())));
     return ApiResponse.json(
         200,
-        Revisions.servicesOf(reads.state(), call.id()).stream()
-            .map(service -> service.labels().getOrDefault(ComposeLabels.SOURCE, ""))
-            .distinct()
-            .flatMap(id -> reads.state().object(ProjectSource.KIND, id).stream())
-            .filter(source -> source.stack().equals(call.id()))
-            .toList());
+        of.isEmpty()
+            ? List.copyOf(services.keySet())
+            : services.entrySet().stream()
+                .map(it -> new ServicesSource(it.getValue(), it.getKey().data()))
+                .toList());
   }
 
   /// Refuses the services of a document as far as it is known that their deployment would be. With
