@@ -8,6 +8,9 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import skep.model.NodeDescription.Platform;
 import skep.text.ImageName;
 import skep.text.Sha256;
@@ -16,13 +19,16 @@ import skep.text.Sha256;
 ///
 /// @param id the first 12 digits of its digest
 /// @param name under which it was last pushed
-/// @param tags the names that mean this image now, such as `app:1`
+/// @param tags the names that mean this image now in the whole swarm, such as `app:1`
 /// @param variants one for each platform
-/// @param builtTags those of `tags` that `skep up` gave; they go with the image's last use
-/// @param heldUntil the image and its built tags stay until then even without a use, since a deploy
-///   is under way
+/// @param builtTags those of `tags` that `skep up` gave before [Feature#STACK_BUILDS]; they go with
+///   the image's last use
+/// @param heldUntil the image, its built tags and its builds stay until then even without a use,
+///   since a deploy is under way
 /// @param owners the deployers who have pushed it, and [#ADMINISTRATORS] if one of these has too;
 ///   empty: only administrators have
+/// @param builds the names that mean this image now in one stack; they go with the image's last use
+/// @param arguments a short hash of each value with which it was built; empty: not known
 @Json
 @RecordBuilder
 public record PushedImage(
@@ -34,7 +40,9 @@ public record PushedImage(
     @Json.Property("Variants") List<ImageVariant> variants,
     @Json.Property("BuiltTags") List<String> builtTags,
     @Json.Property("HeldUntil") Optional<Instant> heldUntil,
-    @Json.Property("Owners") List<String> owners)
+    @Json.Property("Owners") List<String> owners,
+    @Json.Property("Builds") List<StackBuild> builds,
+    @Json.Property("Arguments") SortedMap<String, String> arguments)
     implements ClusterObject, PushedImageBuilder.With {
   public static final ObjectKind<PushedImage> KIND =
       new ObjectKind<>("PushedImage", "PUSHED_IMAGE", PushedImage.class, Access.NONE);
@@ -59,6 +67,33 @@ public record PushedImage(
     variants = Fields.list(variants);
     builtTags = Fields.list(builtTags).stream().filter(tags::contains).toList();
     heldUntil = Fields.option(heldUntil);
+    builds = Fields.list(builds);
+    arguments = Fields.map(arguments);
+  }
+
+  /// An image that has only names of the whole swarm.
+  public PushedImage(
+      String id,
+      Version version,
+      Instant updatedAt,
+      String name,
+      List<String> tags,
+      List<ImageVariant> variants,
+      List<String> builtTags,
+      Optional<Instant> heldUntil,
+      List<String> owners) {
+    this(
+        id,
+        version,
+        updatedAt,
+        name,
+        tags,
+        variants,
+        builtTags,
+        heldUntil,
+        owners,
+        List.of(),
+        new TreeMap<>());
   }
 
   /// An image whose tags stay until somebody removes them.
@@ -122,9 +157,19 @@ public record PushedImage(
         : Optional.empty();
   }
 
-  /// Whether a name without a digest means this image.
+  /// Whether a name without a digest means this image in the whole swarm.
   public boolean hasTag(String image) {
     return tags.contains(ImageName.complete(image));
+  }
+
+  /// Whether it is what this stack has last built under a name without a digest.
+  public boolean isBuildOf(String stack, String image) {
+    return builds.contains(new StackBuild(stack, ImageName.complete(image)));
+  }
+
+  /// The names that mean this image now, in the whole swarm or in a stack.
+  public List<String> allTags() {
+    return Stream.concat(tags.stream(), builds.stream().map(StackBuild::name)).distinct().toList();
   }
 
   public List<Platform> platforms() {
@@ -143,13 +188,32 @@ public record PushedImage(
 
   @Override
   public Feature feature() {
+    if (!builds.isEmpty() || !arguments.isEmpty()) {
+      return Feature.STACK_BUILDS;
+    }
     return owners.isEmpty() ? Feature.PUSHED_IMAGES : Feature.USERS;
   }
 
   @Override
   public PushedImage withVersion(Version version) {
     return new PushedImage(
-        id, version, updatedAt, name, tags, variants, builtTags, heldUntil, owners);
+        id, version, updatedAt, name, tags, variants, builtTags, heldUntil, owners, builds,
+        arguments);
+  }
+
+  /// A name that means an image only in the stack that has built it.
+  @Json
+  public record StackBuild(
+      @Json.Property("Stack") String stack, @Json.Property("Name") String name) {
+    public StackBuild {
+      stack = Fields.need(stack, "Stack");
+      name = Fields.need(name, "Name");
+    }
+
+    /// Whether the name begins with the stack's, as that of a build without `image:` does.
+    public boolean isNamedAfterStack() {
+      return name.startsWith(stack + "-") || name.startsWith(stack + "_");
+    }
   }
 
   /// The image for one platform.

@@ -30,6 +30,7 @@ import skep.model.Network;
 import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
 import skep.model.PushedImage;
+import skep.model.PushedImage.StackBuild;
 import skep.model.RemovedService;
 import skep.model.Service;
 import skep.model.ServiceRevision;
@@ -64,16 +65,14 @@ public final class AccessRules {
     return check(user, before, after, actions, List.of());
   }
 
-  /// The same for a dry run of `up`, which builds nothing. An image that is named after a granted
-  /// stack counts as built; [#foresee] has judged the project's real builds.
+  /// The same for a dry run of `up`, which builds nothing. An image without a digest counts as
+  /// built; [#foresee] has judged those that the project does not build.
   public static Optional<String> checkBeforeBuild(
       User user, ClusterState before, ClusterState after, List<StoreAction> actions) {
-    var held = new Holdings(user, before, after);
     var built =
         after.services().values().stream()
             .map(service -> Holdings.imageOf(service.spec()))
-            .filter(image -> PushedImage.idIn(image).isEmpty())
-            .filter(image -> held.namesake(Owners.repository(image), "-_").isPresent())
+            .filter(image -> !image.contains("@"))
             .toList();
     return check(user, before, after, actions, built);
   }
@@ -155,7 +154,10 @@ public final class AccessRules {
           rules.spec(stack, spec, built);
         }
       }
-      pushed.forEach(rules::tag);
+      pushed.forEach(
+          ImageNames.belongToStacks(state)
+              ? name -> rules.build(new StackBuild(stack, name))
+              : rules::tag);
     }
     return rules.refusals.text();
   }
@@ -474,35 +476,65 @@ public final class AccessRules {
   }
 
   private void image(Optional<PushedImage> old, Optional<PushedImage> now) {
-    var before = old.map(PushedImage::tags).orElse(List.of());
-    var after = now.map(PushedImage::tags).orElse(List.of());
-    Stream.concat(before.stream(), after.stream())
-        .filter(tag -> before.contains(tag) != after.contains(tag))
-        .forEach(this::tag);
-    // A push that leaves the name to its deployment needs the same right.
-    now.filter(image -> image.heldUntil().isPresent() && !image.hasTag(image.name()))
+    changed(old.map(PushedImage::tags), now.map(PushedImage::tags)).forEach(this::tag);
+    changed(old.map(PushedImage::builds), now.map(PushedImage::builds)).forEach(this::build);
+    // A push that leaves a name of the whole swarm to its deployment needs the same right.
+    now.filter(_ -> !ImageNames.belongToStacks(held.before))
+        .filter(image -> image.heldUntil().isPresent() && !image.hasTag(image.name()))
         .filter(image -> !image.heldUntil().equals(old.flatMap(PushedImage::heldUntil)))
         .ifPresent(image -> tag(image.name()));
   }
 
-  /// A pushed name hides the registry's image from every service.
+  private static <T> Stream<T> changed(Optional<List<T>> old, Optional<List<T>> now) {
+    var before = old.orElse(List.of());
+    var after = now.orElse(List.of());
+    return Stream.concat(before.stream(), after.stream())
+        .filter(each -> before.contains(each) != after.contains(each));
+  }
+
+  /// The name of a build hides the registry's image only in its stack, so also from the privileged
+  /// services there.
+  private void build(StackBuild build) {
+    if (!held.has(build.stack())) {
+      forAdmins("image %s of stack %s".formatted(build.name(), build.stack()));
+      return;
+    }
+    var repository = Owners.repository(build.name());
+    held.others()
+        .filter(it -> Owners.stackOf(it.spec()).equals(build.stack()))
+        .filter(it -> Owners.repository(Holdings.imageOf(it.spec())).equals(repository))
+        .findFirst()
+        .ifPresent(
+            it -> forAdmins("image %s, which service %s runs".formatted(build.name(), it.name())));
+  }
+
+  /// A name of the whole swarm hides the registry's image from every service.
   private void tag(String name) {
     var repository = Owners.repository(name);
     Predicate<Service> runsIt =
         it -> Owners.repository(Holdings.imageOf(it.spec())).equals(repository);
-    var users = held.before.services().values().stream().filter(runsIt).toList();
+    // The build of a stack gives no right to the name in the whole swarm.
+    boolean isInherited =
+        held.before.services().values().stream()
+            .filter(runsIt)
+            .flatMap(it -> PushedImage.idIn(Holdings.imageOf(it.spec())).stream())
+            .flatMap(id -> held.before.object(PushedImage.KIND, id).stream())
+            .anyMatch(
+                image ->
+                    !ImageNames.belongToStacks(held.before)
+                        || image.tags().stream()
+                            .map(Owners::repository)
+                            .anyMatch(repository::equals));
     var other = held.others().filter(runsIt).findFirst();
     boolean isNamesake = held.namesake(repository, "-_").isPresent();
-    var holder = held.tagged(name);
+    var holder = new ImageNames(held.before, "").ofSwarm(name);
     if (other.isPresent()) {
       forAdmins("image %s, which service %s runs".formatted(name, other.get().name()));
     } else if (holder.isPresent()) {
       if (!held.hasImage(holder.get()) && (holder.get().isTrusted() || !isNamesake)) {
         forAdmins("image %s, which somebody else has pushed".formatted(name));
       }
-    } else if (!isNamesake
-        && !held.user.grants().hasImage(name)
-        && users.stream().allMatch(it -> PushedImage.idIn(Holdings.imageOf(it.spec())).isEmpty())) {
+    } else if (!isNamesake && !held.user.grants().hasImage(name) && !isInherited) {
       refusals.add("image " + name, Need.inherited("this name").grantedBy("--image", repository));
     }
   }

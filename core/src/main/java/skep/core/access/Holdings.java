@@ -184,12 +184,6 @@ final class Holdings {
             .anyMatch(spec -> PushedImage.idIn(imageOf(spec)).equals(Optional.of(image.id())));
   }
 
-  Optional<PushedImage> tagged(String name) {
-    return before.all(PushedImage.KIND).values().stream()
-        .filter(image -> image.hasTag(name))
-        .findFirst();
-  }
-
   static String imageOf(ServiceSpec spec) {
     return spec.taskTemplate().containerSpec().image();
   }

@@ -79,11 +79,15 @@ public final class Owners {
     return image ->
         held.hasImage(image)
             ? image
-            : image.withVariants(
-                image.variants().stream()
-                    .map(
-                        it -> new ImageVariant(it.platform(), "", List.of(), it.size(), it.nodes()))
-                    .toList());
+            : image
+                .withArguments(new TreeMap<>())
+                .withVariants(
+                    image.variants().stream()
+                        .map(
+                            it ->
+                                new ImageVariant(
+                                    it.platform(), "", List.of(), it.size(), it.nodes()))
+                        .toList());
   }
 
   /// An image's name without tag and digest.

@@ -153,7 +153,9 @@ record ServiceNeeds(Holdings held, ServiceSpec spec) {
     var repository = Owners.repository(image);
     var id = PushedImage.idIn(image);
     var pushed =
-        id.isPresent() ? held.before.object(PushedImage.KIND, id.get()) : held.tagged(image);
+        id.isPresent()
+            ? held.before.object(PushedImage.KIND, id.get())
+            : new ImageNames(held.before, Owners.stackOf(spec)).findShared(image, false);
     // Nodes keep pushed images under skep.local.
     if (id.isPresent() || pushed.isPresent() || repository.startsWith("skep.local/")) {
       return pushed.filter(held::hasImage).isPresent()

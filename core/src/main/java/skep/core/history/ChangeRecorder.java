@@ -98,15 +98,15 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
   /// The entry of the image that has the name now says it all.
   private boolean hasPassedOnItsName(PushedImage image, List<StoreAction> actions) {
     return before.object(PushedImage.KIND, image.id()).stream()
-        .flatMap(old -> old.tags().stream())
-        .filter(tag -> !image.tags().contains(tag))
+        .flatMap(old -> old.allTags().stream())
+        .filter(tag -> !image.allTags().contains(tag))
         .anyMatch(
             tag ->
                 actions.stream()
                     .anyMatch(
                         each ->
                             each instanceof StoreAction.Put(PushedImage other)
-                                && other.tags().contains(tag)));
+                                && other.allTags().contains(tag)));
   }
 
   /// A removed network stays in the state until its tasks have stopped.

@@ -38,7 +38,7 @@ final class SafeDifference {
       Pattern.compile(
           "ID|Version|CreatedAt|UpdatedAt|(Secrets|Configs)\\..*\\.(Secret|Config)ID"
               + "|(Homes|SetAside)\\.\\d+\\.(NodeID|Marker|Since)"
-              + "|HeldUntil|BuiltTags|Labels\\.skep\\.compose\\.mounts");
+              + "|HeldUntil|BuiltTags|Arguments(\\..*)?|Labels\\.skep\\.compose\\.mounts");
 
   private static final Pattern PREFIX =
       Pattern.compile("^\\.(Spec\\.)?(TaskTemplate\\.)?(ContainerSpec\\.)?");

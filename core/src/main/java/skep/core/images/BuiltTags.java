@@ -47,13 +47,14 @@ public final class BuiltTags {
     return isRun ? image : image.withHeldUntil(Optional.of(now.plus(DEPLOY_GRACE)));
   }
 
-  /// `image` without its built tags and its hold, if their time is over.
+  /// `image` without the names of builds and without its hold, if their time is over.
   public static PushedImage expired(PushedImage image, NamedImages named, Instant now) {
     if (named.contains(image) || image.heldUntil().filter(now::isBefore).isPresent()) {
       return image;
     }
     return image
         .withHeldUntil(Optional.empty())
+        .withBuilds(List.of())
         .withTags(image.tags().stream().filter(tag -> !image.builtTags().contains(tag)).toList());
   }
 }

@@ -154,7 +154,7 @@ public final class ImageCopies {
 
   /// Whether it has a name, or a deployment is under way for it.
   private static boolean isWanted(PushedImage image) {
-    return !image.tags().isEmpty() || image.heldUntil().isPresent();
+    return !image.allTags().isEmpty() || image.heldUntil().isPresent();
   }
 
   /// What a node is to do, once its report is in the state.

@@ -38,7 +38,7 @@ record SurvivingImages(
           state.services().values().stream()
               .filter(service -> isOf(image, service.spec().taskTemplate().containerSpec().image()))
               .toList();
-      if (!users.isEmpty() || !image.tags().isEmpty()) {
+      if (!users.isEmpty() || !image.allTags().isEmpty()) {
         var names = users.stream().map(Service::name).sorted().toList();
         for (var variant : image.variants()) {
           variants.add(new Held(image, variant, holders(state, image, variant, users), names));

@@ -119,8 +119,8 @@ public final class ControlHandler {
       case ControlRequest.RemoveVolume(var name) -> volumes().remove(name);
       case ControlRequest.ChangeBackup(var name, var change) -> backups().handle(name, change);
       case ControlRequest.PushImage(var image, _, var movesName) -> pushImage(image, movesName);
-      case ControlRequest.UntagImage(var name, var force) ->
-          new ImageRules(draft, now).untag(name, force);
+      case ControlRequest.UntagImage(var name, var stack, var force) ->
+          new ImageRules(draft, now).untag(name, stack, force);
       case ControlRequest.ReportImages(var node, var held) ->
           new ImageRules(draft, now).report(node, held);
       case ControlRequest.ForgetImages(var stack, var services) ->
@@ -145,7 +145,7 @@ public final class ControlHandler {
 
   private String pushImage(PushedImage image, boolean movesName) {
     cluster();
-    allManagersKnow(image.feature());
+    allManagersKnow(Feature.PUSHED_IMAGES);
     var rules = new ImageRules(draft, now);
     // A manager of an earlier version may have joined since the client has looked.
     boolean canHold = draft.state().managersWithout(Feature.HELD_IMAGES).isEmpty();
@@ -265,7 +265,7 @@ public final class ControlHandler {
     var changes =
         new StackDeployment(stack, project, own, new ControlHandler(own, now, ids, group, true))
             .run();
-    stack.terms().images().forEach(new ImageRules(own, now)::name);
+    stack.terms().images().forEach(image -> new ImageRules(own, now).name(stack.stack(), image));
     StackOrigins.deployed(draft.state(), own, stack, now);
     var names = stack.services().stream().map(ServiceSpec::name).toList();
     if (stack.terms().interrupts()) {

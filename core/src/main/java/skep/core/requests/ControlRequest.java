@@ -311,8 +311,9 @@ public sealed interface ControlRequest {
 
   /// Removes a name of a pushed image.
   ///
+  /// @param stack whose build is meant; empty: a name of the whole swarm, or the only build with it
   /// @param isForced even if a service runs the image
-  record UntagImage(String name, boolean isForced) implements ControlRequest {}
+  record UntagImage(String name, String stack, boolean isForced) implements ControlRequest {}
 
   /// Records the ids of the pushed images that a node has.
   record ReportImages(String nodeId, List<String> imageIds) implements ControlRequest {}

@@ -2,9 +2,14 @@ package skep.core.requests;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import skep.core.access.ImageNames;
+import skep.core.access.Owners;
 import skep.core.canary.Trials;
 import skep.core.images.BuiltTags;
 import skep.core.images.ImageCopies;
@@ -14,8 +19,10 @@ import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.store.StoreAction;
 import skep.model.Feature;
+import skep.model.Limits;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
+import skep.model.PushedImage.StackBuild;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.text.ImageName;
@@ -37,14 +44,46 @@ public final class ImageRules {
     this.now = now;
   }
 
-  /// Stores an image and moves its name to it.
+  /// Stores an image and moves its name to it: in the stack that has built it, or else in the whole
+  /// swarm, where it also replaces the stacks' builds.
   String push(PushedImage given) {
+    var name = ImageName.complete(given.name());
+    if (!given.builds().isEmpty() && ImageNames.belongToStacks(draft.state())) {
+      return nameBuild(new StackBuild(given.builds().getFirst().stack(), name), given);
+    }
+    dropBuilds(build -> build.name().equals(name));
+    return nameInSwarm(given);
+  }
+
+  private String nameBuild(StackBuild build, PushedImage given) {
+    if (build.stack().isEmpty() || build.stack().length() > NAME_CHARS_MAX) {
+      throw ControlException.invalid("a build needs the name of its stack");
+    }
+    var id = hold(given);
+    dropBuilds(build::equals);
+    var image = draft.state().object(PushedImage.KIND, id).orElseThrow();
+    draft.put(
+        image.withBuilds(
+            Stream.concat(image.builds().stream(), Stream.of(build))
+                .sorted(Comparator.comparing(StackBuild::name).thenComparing(StackBuild::stack))
+                .toList()));
+    return id;
+  }
+
+  private void dropBuilds(Predicate<StackBuild> isDropped) {
+    draft.state().all(PushedImage.KIND).values().stream()
+        .filter(image -> image.builds().stream().anyMatch(isDropped))
+        .forEach(image -> draft.put(without(image, isDropped)));
+  }
+
+  private String nameInSwarm(PushedImage given) {
     check(given);
     var state = draft.state();
     var name = ImageName.complete(given.name());
     var image = PushedImage.of(name, given.variants()).withUpdatedAt(now);
     var known = state.object(PushedImage.KIND, image.id());
-    tagged(state, name)
+    new ImageNames(state, "")
+        .ofSwarm(name)
         .filter(other -> !other.id().equals(image.id()))
         .ifPresent(other -> draft.put(without(other, List.of(name))));
     var merged = known.map(before -> merged(before, image)).orElse(image);
@@ -61,6 +100,7 @@ public final class ImageRules {
     var image =
         PushedImage.of(ImageName.complete(given.name()), given.variants())
             .withTags(List.of())
+            .withArguments(ImageNames.belongToStacks(state) ? given.arguments() : new TreeMap<>())
             .withUpdatedAt(now);
     var known = state.object(PushedImage.KIND, image.id());
     var merged =
@@ -71,13 +111,23 @@ public final class ImageRules {
 
   /// Moves the name of a build to a stored image.
   ///
+  /// @param stack empty for a service in none
   /// @param reference `name@digest`
-  void name(String reference) {
+  void name(String stack, String reference) {
     var name = ImageName.complete(ImageName.withoutDigest(reference));
     var image = stored(draft.state(), reference).orElseThrow(() -> missing(reference));
-    if (!image.hasTag(name)) {
-      var _ = push(PushedImage.of(name, image.variants()).withBuiltTags(List.of(name)));
+    var named = PushedImage.of(name, image.variants());
+    if (isOfStack(stack)) {
+      if (!image.isBuildOf(stack, name)) {
+        var _ = nameBuild(new StackBuild(stack, name), named);
+      }
+    } else if (!image.hasTag(name)) {
+      var _ = nameInSwarm(named.withBuiltTags(List.of(name)));
     }
+  }
+
+  private boolean isOfStack(String stack) {
+    return !stack.isEmpty() && ImageNames.belongToStacks(draft.state());
   }
 
   /// Lets the name of a build follow its service to another pushed image, whatever in this pass has
@@ -98,11 +148,16 @@ public final class ImageRules {
     var state = draft.state();
     var chosen = chosenImage(state, service);
     var name = ImageName.complete(ImageName.withoutDigest(chosen));
-    boolean meansLeft =
-        !chosen.equals(left)
-            && stored(state, left).filter(image -> image.builtTags().contains(name)).isPresent();
-    if (meansLeft && stored(state, chosen).filter(it -> mayName(service, it, name)).isPresent()) {
-      name(chosen);
+    var stack = Owners.stackOf(service.spec());
+    var target = stored(state, chosen).filter(_ -> !chosen.equals(left));
+    var meant =
+        target
+            .flatMap(_ -> new ImageNames(state, stack).find(name))
+            .filter(image -> PushedImage.idIn(left).equals(Optional.of(image.id())));
+    if (meant.isPresent()
+        && (meant.get().isBuildOf(stack, name)
+            || (meant.get().builtTags().contains(name) && mayName(service, target.get(), name)))) {
+      name(stack, chosen);
     }
   }
 
@@ -111,8 +166,12 @@ public final class ImageRules {
     return imageOf(Trials.of(state, service).servingAfterFailure().orElse(service.spec()));
   }
 
-  /// A deployer must not put an image of their own under a name that other stacks use.
+  /// For a name of the whole swarm. A stack that takes another's build gets no name of its own,
+  /// which would hide the later builds. A deployer must not move a name that other stacks use.
   private boolean mayName(Service service, PushedImage image, String name) {
+    if (isOfStack(Owners.stackOf(service.spec()))) {
+      return image.builds().stream().noneMatch(build -> build.name().equals(name));
+    }
     return image.name().equals(name)
         || draft.state().services().values().stream()
             .filter(other -> other.stack().isEmpty() || !other.stack().equals(service.stack()))
@@ -142,6 +201,9 @@ public final class ImageRules {
     var name = image.name();
     if (!ImageName.isValid(name) || name.contains("@") || name.length() > NAME_CHARS_MAX) {
       throw new ControlException(Kind.INVALID, "invalid image name \"%s\"".formatted(name));
+    }
+    if (image.arguments().toString().length() > Limits.SPEC_BYTES_MAX) {
+      throw ControlException.invalid("the image has too many build arguments");
     }
     var variants = image.variants();
     if (variants.isEmpty()
@@ -173,6 +235,8 @@ public final class ImageRules {
     }
     return pushed
         .withOwners(before.owners())
+        .withBuilds(before.builds())
+        .withArguments(pushed.arguments().isEmpty() ? before.arguments() : pushed.arguments())
         .withTags(union(before.tags(), pushed.tags()))
         .withVariants(variants);
   }
@@ -185,10 +249,29 @@ public final class ImageRules {
     return image.withTags(image.tags().stream().filter(tag -> !tags.contains(tag)).toList());
   }
 
+  private static PushedImage without(PushedImage image, Predicate<StackBuild> isDropped) {
+    return image.withBuilds(image.builds().stream().filter(isDropped.negate()).toList());
+  }
+
   /// Removes one name of an image, or all of them if `name` is its id.
-  String untag(String name, boolean isForced) {
+  String untag(String name, String stack, boolean isForced) {
     var state = draft.state();
-    var byTag = tagged(state, name);
+    var complete = ImageName.complete(name);
+    Predicate<StackBuild> isMeant =
+        build -> build.name().equals(complete) && (stack.isEmpty() || build.stack().equals(stack));
+    var built =
+        state.all(PushedImage.KIND).values().stream()
+            .filter(image -> image.builds().stream().anyMatch(isMeant))
+            .toList();
+    var inSwarm =
+        new ImageNames(state, "").ofSwarm(name).filter(_ -> stack.isEmpty() || built.isEmpty());
+    if (inSwarm.isEmpty() && built.size() > 1) {
+      throw new ControlException(
+          Kind.EXISTS,
+          "several projects have built an image named " + name,
+          "name one by its ID, which `skep image ls` shows");
+    }
+    var byTag = inSwarm.or(() -> built.stream().findFirst());
     var image =
         byTag
             .or(() -> state.object(PushedImage.KIND, name))
@@ -198,15 +281,23 @@ public final class ImageRules {
                         Kind.NOT_FOUND,
                         "No such pushed image: " + name,
                         "`skep image ls` lists them"));
-    var rest = without(image, byTag.isPresent() ? List.of(ImageName.complete(name)) : image.tags());
-    var users = services(state, image);
-    if (rest.tags().isEmpty() && !users.isEmpty() && !isForced) {
+    var rest =
+        inSwarm.isPresent()
+            ? without(image, List.of(complete))
+            : byTag.isPresent()
+                ? without(image, isMeant)
+                : image.withTags(List.of()).withBuilds(List.of());
+    var users =
+        services(state, image).stream()
+            .filter(service -> stack.isEmpty() || service.startsWith(stack + "_"))
+            .toList();
+    if (rest.allTags().isEmpty() && !users.isEmpty() && !isForced) {
       throw new ControlException(
           Kind.EXISTS,
           "image %s is in use by service %s".formatted(name, String.join(", ", users)),
           "--force removes the name; the image stays while a service needs it");
     }
-    if (rest.tags().isEmpty()) {
+    if (rest.allTags().isEmpty()) {
       rest = rest.withHeldUntil(Optional.empty());
     }
     if (ImageCopies.isGarbage(rest, NamedImages.of(state))) {
@@ -244,12 +335,6 @@ public final class ImageRules {
         .toList();
   }
 
-  private static Optional<PushedImage> tagged(ClusterState state, String name) {
-    return state.all(PushedImage.KIND).values().stream()
-        .filter(image -> image.hasTag(name))
-        .findFirst();
-  }
-
   private static String imageOf(ServiceSpec spec) {
     return spec.taskTemplate().containerSpec().image();
   }
@@ -258,7 +343,13 @@ public final class ImageRules {
   static ServiceSpec pinned(ClusterState state, ServiceSpec spec) {
     var name = imageOf(spec);
     var id = PushedImage.idIn(name);
-    var found = id.isPresent() ? state.object(PushedImage.KIND, id.get()) : tagged(state, name);
+    var names = new ImageNames(state, Owners.stackOf(spec));
+    // Only an administrator has services in no stack. For a stack, the client chooses another's
+    // build, because only it knows whether the files have a `build:` of their own.
+    var found =
+        id.isPresent()
+            ? state.object(PushedImage.KIND, id.get())
+            : names.stack().isEmpty() ? names.findShared(name, true) : names.find(name);
     if (found.isEmpty()) {
       if (id.isPresent()) {
         throw missing(name);

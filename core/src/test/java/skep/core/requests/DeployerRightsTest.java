@@ -359,7 +359,7 @@ class DeployerRightsTest extends DeployerFixture {
     refused(DEPLOYER, push("postgres:16", 'c'), "--image postgres");
     ask(ADMIN, push("shop-tool", 'd'));
     refused(DEPLOYER, push("shop-tool", 'c'), "somebody else");
-    refused(DEPLOYER, new ControlRequest.UntagImage("shop-tool", true), "somebody else");
+    refused(DEPLOYER, new ControlRequest.UntagImage("shop-tool", "", true), "somebody else");
 
     ask(ADMIN, push("myapp", 'e'));
     ask(ADMIN, deploy(spec("shop_web", "C.Image='myapp'")));

@@ -38,23 +38,21 @@ public final class EarlierImages {
     var services = new TreeMap<>(specs.services());
     for (var kept : read(context, specs.stack())) {
       if (absent.contains(kept.service())) {
-        services.computeIfPresent(kept.service(), (_, spec) -> pinned(context, spec, kept));
+        services.computeIfPresent(
+            kept.service(),
+            (_, spec) -> pinned(new StackImages(context, specs.stack()), spec, kept));
       }
     }
     return specs.withServices(services);
   }
 
   /// An image that was pushed under the name meanwhile wins, as it does for a deployed service.
-  private static Value pinned(PlanContext context, Value spec, KeptImage kept) {
+  private static Value pinned(StackImages images, Value spec, KeptImage kept) {
     var tagged = SpecJson.image(spec);
     if (!ImageName.isPinned(kept.image(), tagged)) {
       return spec;
     }
-    var pushed =
-        RegistryImages.pushedImages(context).stream()
-            .filter(image -> image.hasTag(tagged))
-            .map(PushedImage::id)
-            .findFirst();
+    var pushed = images.find(tagged).map(PushedImage::id);
     var pinned = SpecJson.withPlatforms(SpecJson.withImage(spec, kept.image()), kept.platforms());
     if (pushed.isEmpty()) {
       return pinned;

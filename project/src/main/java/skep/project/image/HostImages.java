@@ -78,7 +78,7 @@ public final class HostImages {
               var pin = pin(app.name(), service, name, old);
               // A service that only names another one's build follows that one.
               var wish = wishes.apply(builderOf(app, service, name));
-              var supply = supply(name, wish, pin, old);
+              var supply = supply(app.name(), name, wish, pin, old);
               switch (supply) {
                 case HOST -> services.put(service, pinned(spec, pin, old, built.contains(name)));
                 case SWARM -> rest.put(service, spec);
@@ -110,7 +110,8 @@ public final class HostImages {
         .orElse(service);
   }
 
-  private Supply supply(String name, ImageWish wish, Optional<Pin> pin, Optional<Service> old) {
+  private Supply supply(
+      String stack, String name, ImageWish wish, Optional<Pin> pin, Optional<Service> old) {
     var tagged = engine.image(name);
     var result = fetched.get(name);
     if (result != null) {
@@ -141,7 +142,7 @@ public final class HostImages {
             !isOnHost
                 && (ofSwarm.isPresent()
                     || isPending
-                    || ProjectImages.isPushed(engine.context(), name)));
+                    || ProjectImages.isPushed(engine.context(), stack, name)));
     if (isOutdated && supply == Supply.SWARM) {
       engine
           .context()

@@ -61,7 +61,7 @@ public record HostWork(
       for (var failure : failures.entrySet()) {
         var name = failure.getKey();
         var error = "cannot pull %s: %s".formatted(name, failure.getValue());
-        if (canNodeGet(context, name)) {
+        if (canNodeGet(context, app.name(), name)) {
           context.warn("note: %s; the node gets it instead".formatted(error));
           ids.put(name, Optional.empty());
           open.remove(name);
@@ -85,8 +85,8 @@ public record HostWork(
     }
   }
 
-  private static boolean canNodeGet(ProjectContext context, String name) {
-    return ProjectImages.isPushed(context, name)
+  private static boolean canNodeGet(ProjectContext context, String stack, String name) {
+    return ProjectImages.isPushed(context, stack, name)
         || ImageResolver.ofRegistry(context, name, "")
             .filter(found -> !found.digest().isEmpty())
             .isPresent();

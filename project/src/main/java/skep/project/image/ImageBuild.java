@@ -69,7 +69,7 @@ public record ImageBuild(
       return buildAndPush(context, naming);
     }
     try (var docker = new DockerCli(context)) {
-      var pusher = new ImagePusher(context, docker).reportingFor(app);
+      var pusher = new ImagePusher(context, docker).ofProject(app);
       var references = new TreeMap<String, String>();
       for (var name : names) {
         var variants = pusher.usable(name, pusher.fromEngine(name));
@@ -100,7 +100,7 @@ public record ImageBuild(
     var name = "the images";
     try (var docker = new DockerCli(context);
         var localNames = new LocalNames(docker)) {
-      var pusher = new ImagePusher(context, docker).reportingFor(app);
+      var pusher = new ImagePusher(context, docker).ofProject(app);
       var builder =
           new ImageBuilder(
               context, docker, localNames, graph, context.ui().showsBuilds() && !isQuiet, false);
@@ -134,6 +134,7 @@ public record ImageBuild(
             name = image;
             for (var platform : BuildPlatforms.chosen(List.of(ofNode), build.platforms())) {
               builder.build(build, platform);
+              pusher.built(build);
               if (isEarly) {
                 queue.push(
                     image, () -> List.of(variant(context, docker, pusher, image, platform, true)));

@@ -46,7 +46,10 @@ public record ImagePins(PlanContext context, boolean sendsLogins, String unresol
     if (resolve == Resolve.CHANGED) {
       currentImages(specs.stack()).forEach(image -> images.remove(ImageName.withoutDigest(image)));
     }
-    var resolver = new ImageResolver(context, images, logins, unresolvedFlag);
+    // The leader pins a stack's own builds, but not those of other stacks.
+    var pushed = new StackImages(context, specs.stack());
+    services.values().stream().map(SpecJson::image).filter(pushed::isShared).forEach(images::add);
+    var resolver = new ImageResolver(pushed, images, logins, unresolvedFlag);
     if (resolve == Resolve.PULL) {
       resolver.refuseFailed();
     } else {

@@ -8,6 +8,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import skep.base.Failures;
 import skep.client.PushedImages;
 import skep.client.TransferRequest;
@@ -15,10 +18,12 @@ import skep.common.Exit;
 import skep.common.ProjectContext;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
+import skep.compose.ComposeBuild;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
+import skep.model.PushedImage.StackBuild;
 import skep.oci.ImageArchive;
 import skep.oci.ImageArchive.ArchivedImage;
 import skep.oci.LayerExchange;
@@ -31,11 +36,15 @@ public final class ImagePusher {
   private final DockerCli docker;
   private final HeldLines lines = new HeldLines();
 
+  /// The hashes of the build arguments, by the image's name.
+  private final Map<String, SortedMap<String, String>> arguments = new ConcurrentHashMap<>();
+
   /// An export reads it while a push renews it.
   private volatile SwarmImages swarm;
 
   private Optional<String> entrance = Optional.empty();
   private PushDisplay display;
+  private Optional<ComposeApp> project = Optional.empty();
   private int sentLayers;
   private long sentBytes;
 
@@ -50,7 +59,7 @@ public final class ImagePusher {
   public enum Naming {
     /// The name stays until somebody removes it.
     LASTING,
-    /// The name goes with the last use of the image.
+    /// The name is the project's own, and goes with the last use of the image.
     BUILT,
     /// The name stays where it is, until a deployment moves it. With older managers, it is `BUILT`.
     LATER
@@ -64,10 +73,16 @@ public final class ImagePusher {
     swarm.requireManagersUpgraded();
   }
 
-  /// Pushes are shown in the table rows of this project's services from now on.
-  ImagePusher reportingFor(ComposeApp app) {
+  /// From now on, pushes are this project's builds, and are shown in the rows of its services.
+  ImagePusher ofProject(ComposeApp app) {
+    project = Optional.of(app);
     display = new PushDisplay(context, lines, Optional.of(new ImageSteps(context.ui(), app)));
     return this;
+  }
+
+  /// Notes that the next image with this name comes from this build, and not from an earlier one.
+  void built(ComposeBuild build) {
+    arguments.put(ImageName.complete(build.image()), BuildArguments.hashes(build));
   }
 
   SwarmImages swarm() {
@@ -158,8 +173,14 @@ public final class ImagePusher {
       boolean isHeld = intact.stream().anyMatch(local.variant()::runsOn);
       stored.add(isHeld ? local.variant().withNodes(List.of()) : delivered(image, local));
     }
-    var pushed =
-        PushedImage.of(complete, stored).withBuiltTags(isBuilt ? List.of(complete) : List.of());
+    var pushed = PushedImage.of(complete, stored);
+    if (isBuilt) {
+      pushed =
+          pushed
+              .withBuiltTags(List.of(complete))
+              .withBuilds(List.of(new StackBuild(project.orElseThrow().name(), complete)))
+              .withArguments(arguments.getOrDefault(complete, new TreeMap<>()));
+    }
     var path = SwarmImages.path().with("content", "1");
     if (naming == Naming.LATER && SwarmImages.holdsImages(swarm.nodes())) {
       path.with("unnamed", "1");

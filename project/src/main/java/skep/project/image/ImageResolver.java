@@ -17,6 +17,7 @@ import skep.client.ImageRequests.TaggedImage;
 import skep.common.Exit;
 import skep.common.PlanContext;
 import skep.common.UserError;
+import skep.core.access.Owners;
 import skep.model.ModelJson;
 import skep.model.StatusTexts;
 import skep.project.stack.SpecJson;
@@ -37,13 +38,20 @@ public final class ImageResolver {
   /// @param unresolvedFlag the command's flag that asks no registry, for a hint
   /// @throws UserError when a registry says that there is no such image
   public ImageResolver(
-      PlanContext context,
+      StackImages pushed,
       Collection<String> images,
       Map<String, String> logins,
       String unresolvedFlag) {
+    var context = pushed.context();
     var questions = new ArrayList<TaggedImage>();
     for (var image : new TreeSet<>(images)) {
-      if (!image.contains("@")) {
+      var built = pushed.find(image).filter(found -> !found.hasTag(image));
+      if (built.isPresent()) {
+        resolved.put(
+            image,
+            new ResolvedImage(
+                image, StackImages.digest(built.get()), built.get().platforms(), false, ""));
+      } else if (!image.contains("@")) {
         var login = logins.get(RegistryAuth.registry(image));
         questions.add(new TaggedImage(image, login == null ? credentials(context, image) : login));
       }
@@ -76,7 +84,8 @@ public final class ImageResolver {
     var login = SpecJson.login(spec);
     Map<String, String> logins =
         login.isEmpty() ? Map.of() : Map.of(RegistryAuth.registry(image), login);
-    var resolver = new ImageResolver(context, List.of(image), logins, "--no-resolve-image");
+    var pushed = new StackImages(context, Owners.stackOf(SpecJson.read(spec)));
+    var resolver = new ImageResolver(pushed, List.of(image), logins, "--no-resolve-image");
     resolver.warnOfFailed(context, () -> List.of(current));
     return resolver.pinned(spec);
   }

@@ -26,6 +26,7 @@ import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
 import skep.text.ImageName;
 import skep.text.Value;
+import skep.view.SafeText;
 import skep.view.ServiceHealth;
 
 /// `up --images-from`: gives a project the images that another stack runs.
@@ -52,7 +53,7 @@ public final class ImagesFrom {
     }
     var tested = tested(context, source, app);
     lastRelease(context, source).ifPresent(it -> FailedRelease.confirm(context, source, it, asks));
-    var pushed = RegistryImages.pushedImages(context);
+    var pushed = new StackImages(context, source).all();
     var services = new TreeMap<>(app.specs().services());
     tested.forEach(
         (name, image) -> {
@@ -72,6 +73,16 @@ public final class ImagesFrom {
                       each -> PushedImage.idIn(image.reference()).equals(Optional.of(each.id())))
                   .filter(_ -> isBuilt(app, own))
                   .findFirst();
+          built
+              .flatMap(
+                  it ->
+                      Optional.ofNullable(app.builds().get(name))
+                          .flatMap(build -> BuildArguments.doubt(it, build)))
+              .ifPresent(
+                  doubt ->
+                      context.warn(
+                          "warning: the image of %s %s than %s has; what a build has put into its files stays there, and a plain `skep up` builds again"
+                              .formatted(image.health().name(), SafeText.line(doubt), app.name())));
           if (built.isPresent()) {
             reference = own + "@" + built.get().digest();
             named.accept(reference);

@@ -71,7 +71,10 @@ public final class ProjectImages {
   /// @param reuses whether an earlier build will do for a service
   /// @param others pins the images that are not built
   public ImagePlan plan(
-      ComposeApp app, Predicate<String> reuses, UnaryOperator<StackSpecs> others) {
+      ComposeApp app,
+      List<Service> deployed,
+      Predicate<String> reuses,
+      UnaryOperator<StackSpecs> others) {
     var open = new TreeSet<>(BuildGraph.of(app).builds().keySet());
     var services = pinnedExcept(open, app.specs(), others);
     if (!app.builds().equals(lastBuilds)) {
@@ -79,17 +82,19 @@ public final class ProjectImages {
       pushed.clear();
     }
     var local = new TreeMap<String, String>();
-    app.builds().entrySet().stream()
-        .filter(build -> reuses.test(build.getKey()))
-        .forEach(build -> local.put(ImageName.complete(build.getValue().image()), ""));
-    if (!local.isEmpty() || !pushed.isEmpty()) {
-      var swarm = SwarmImages.read(context);
-      for (var name : local.keySet()) {
-        swarm.images().stream()
-            .map(ImageUse::image)
-            .filter(image -> image.hasTag(name) && !pushed.containsKey(name) && open.remove(name))
-            .forEach(image -> pin(services, name, name + "@" + image.digest()));
+    var images = new StackImages(context, app.name());
+    for (var name : namesOf(app, reuses)) {
+      images
+          .lastBuild(name, deployed)
+          .filter(_ -> !pushed.containsKey(name) && open.remove(name))
+          .ifPresent(reference -> pin(services, name, reference));
+      // This machine's image of that name may be the build of another copy.
+      if (!images.isTaken(name)) {
+        local.put(name, "");
       }
+    }
+    if (!pushed.isEmpty()) {
+      var swarm = SwarmImages.read(context);
       // Managers of earlier versions delete an image whose name another push has taken.
       for (var known : new TreeMap<>(pushed).entrySet()) {
         if (PushedImage.idIn(known.getValue()).flatMap(swarm::find).isEmpty()) {
@@ -104,17 +109,26 @@ public final class ProjectImages {
         app.specs().withServices(services), Optional.of(build).filter(_ -> !open.isEmpty()));
   }
 
-  /// Whether the name means an image that was sent to the nodes, and not a registry's.
-  public static boolean isPushed(PlanContext context, String image) {
-    var name = ImageName.complete(image);
-    return SwarmImages.read(context).images().stream().anyMatch(use -> use.image().hasTag(name));
+  /// The complete names of the images that these services build.
+  private static Set<String> namesOf(ComposeApp app, Predicate<String> services) {
+    var names = new TreeSet<String>();
+    app.builds().entrySet().stream()
+        .filter(build -> services.test(build.getKey()))
+        .forEach(build -> names.add(ImageName.complete(build.getValue().image())));
+    return names;
   }
 
-  /// Removes the name of a built image in the swarm and on this machine.
-  public static void remove(ProjectContext context, String image) {
+  /// Whether the name means an image that was sent to the nodes, and not a registry's.
+  public static boolean isPushed(PlanContext context, String stack, String image) {
+    return new StackImages(context, stack).find(image).isPresent();
+  }
+
+  /// Removes the name of a stack's built image in the swarm and on this machine.
+  public static void remove(ProjectContext context, String stack, String image) {
     var name = ImageName.complete(image);
-    if (isPushed(context, name)) {
-      context.api().delete(SwarmImages.path().with("name", name));
+    if (SwarmImages.read(context).images().stream()
+        .anyMatch(use -> isRemovable(use, stack, name))) {
+      context.api().delete(SwarmImages.path().with("name", name).with("stack", stack));
     }
     try (var docker = new DockerCli(context)) {
       if (docker.hasImage(name)) {
@@ -131,28 +145,34 @@ public final class ProjectImages {
     }
   }
 
+  /// A name of the whole swarm stays while another copy of the project needs its image.
+  private static boolean isRemovable(ImageUse use, String stack, String name) {
+    return use.image().isBuildOf(stack, name)
+        || (use.image().hasTag(name) && use.services().isEmpty());
+  }
+
   /// The plan for `--no-build`. An earlier build that the swarm no longer has, as after `down`, is
   /// sent from this machine, unless its name can mean a registry's image.
   ///
   /// @param deployed the services that the stack has now; they keep their images
   public ImagePlan withoutBuilding(
       ComposeApp app, List<Service> deployed, UnaryOperator<StackSpecs> others) {
-    var lost = new TreeSet<String>();
-    app.builds().values().stream()
-        .filter(build -> !build.image().contains("/"))
-        .forEach(build -> lost.add(ImageName.complete(build.image())));
+    var images = new StackImages(context, app.name());
+    var lost = new TreeSet<>(namesOf(app, _ -> true));
+    lost.removeIf(name -> name.contains("/"));
     for (var service : deployed) {
       var image = service.spec().taskTemplate().containerSpec().image();
       lost.remove(ImageName.complete(ImageName.withoutDigest(image)));
     }
-    if (!lost.isEmpty()) {
-      SwarmImages.read(context).images().forEach(use -> lost.removeIf(use.image()::hasTag));
+    lost.removeIf(name -> images.find(name).isPresent() || !DockerCli.hasImage(context, name));
+    var services = pinnedExcept(lost, app.specs(), others);
+    // Unless a registry's image was asked for, the project's own build comes before any other.
+    for (var name : namesOf(app, _ -> true)) {
+      images.lastBuild(name, deployed).ifPresent(own -> pin(services, name, own));
     }
-    lost.removeIf(name -> !DockerCli.hasImage(context, name));
     var send = new ImageBuild(app, lost, new TreeMap<>(), false, isQuiet);
     return new ImagePlan(
-        app.specs().withServices(pinnedExcept(lost, app.specs(), others)),
-        Optional.of(send).filter(_ -> !lost.isEmpty()));
+        app.specs().withServices(services), Optional.of(send).filter(_ -> !lost.isEmpty()));
   }
 
   private static SortedMap<String, Value> pinnedExcept(
@@ -170,7 +190,10 @@ public final class ProjectImages {
             imageOf(service).equals(name) ? SpecJson.withImage(service, reference) : service);
   }
 
+  /// Without the digest of a pushed image, but with that of a registry's.
   private static String imageOf(Value service) {
-    return ImageName.complete(SpecJson.image(service));
+    var image = SpecJson.image(service);
+    return ImageName.complete(
+        PushedImage.idIn(image).isPresent() ? ImageName.withoutDigest(image) : image);
   }
 }

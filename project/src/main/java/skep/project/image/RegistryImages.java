@@ -4,10 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
-import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.ImageRequests.ResolvedImage;
-import skep.client.PushedImages.ImageUse;
 import skep.common.PlanContext;
 import skep.compose.StackSpecs;
 import skep.model.ComposeLabels;
@@ -23,8 +20,7 @@ import skep.text.Value;
 
 /// Pins the images that `up` does not build. `--pull always` and `pull_policy: always` ask the
 /// registry, even if a pushed image has the name. For other names it must respond.
-public record RegistryImages(
-    PlanContext context, List<PushedImage> pushed, List<Service> deployed) {
+public record RegistryImages(PlanContext context, StackImages pushed, List<Service> deployed) {
 
   /// @param isByPolicy whether a service's `pull_policy` counts
   public static StackSpecs pinned(
@@ -39,8 +35,8 @@ public record RegistryImages(
     var unmoved = EarlierImages.applied(context, specs.withServices(rest));
     var services = new TreeMap<>(pins.pinned(specs.withServices(always), Resolve.PULL).services());
     services.putAll(pins.pinned(unmoved, resolve).services());
-    var pushed = services.isEmpty() ? List.<PushedImage>of() : pushedImages(context);
-    if (!pushed.isEmpty()) {
+    var pushed = new StackImages(context, specs.stack());
+    if (!services.isEmpty() && !pushed.all().isEmpty()) {
       var images =
           new RegistryImages(
               context, pushed, context.list(Service.class, Stacks.servicesOf(specs.stack())));
@@ -65,22 +61,9 @@ public record RegistryImages(
         .equals("always");
   }
 
-  static List<PushedImage> pushedImages(PlanContext context) {
-    try {
-      return context.list(ImageUse.class, ApiPath.of("skep", "images")).stream()
-          .map(ImageUse::image)
-          .toList();
-    } catch (ApiException e) {
-      if (e.status() != 404) {
-        throw e;
-      }
-      return List.of();
-    }
-  }
-
   /// @param image as the files name it
   private Value chosen(String service, String image, Value spec, boolean asks) {
-    var hiding = pushed.stream().filter(each -> each.hasTag(image)).findFirst();
+    var hiding = pushed.find(image);
     if (hiding.isEmpty() || isGenerated(image, service)) {
       return spec;
     }

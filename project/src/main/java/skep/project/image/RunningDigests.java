@@ -52,7 +52,7 @@ public final class RunningDigests {
             .orElse(template.containerSpec().image());
     if (!ImageName.isPinned(image, tagged)
         || PushedImage.idIn(image).isPresent()
-        || RegistryImages.pushedImages(context).stream().anyMatch(it -> it.hasTag(tagged))) {
+        || new StackImages(context, specs.stack()).find(tagged).isPresent()) {
       return spec;
     }
     return SpecJson.withPlatforms(

@@ -81,12 +81,13 @@ public record SwarmImages(List<ImageUse> images, List<Node> nodes) {
     return images.stream().map(ImageUse::image).filter(image -> image.id().equals(id)).findFirst();
   }
 
-  /// The image that consists of this config alone.
+  /// The image that consists of this config alone. A user is not shown the configs of others.
   Optional<ImageVariant> withConfig(String digest) {
     return images.stream()
         .map(use -> use.image().variants())
         .filter(variants -> variants.size() == 1 && variants.getFirst().config().equals(digest))
         .map(List::getFirst)
+        .filter(variant -> !variant.config().isEmpty())
         .findFirst();
   }
 
@@ -131,9 +132,13 @@ public record SwarmImages(List<ImageUse> images, List<Node> nodes) {
 
   /// Whether all managers keep an image without a name, and move names in a deployment.
   public static boolean holdsImages(List<Node> nodes) {
+    return managersKnow(nodes, Feature.HELD_IMAGES);
+  }
+
+  static boolean managersKnow(List<Node> nodes, Feature feature) {
     return nodes.stream()
         .filter(Node::isManagerOrToBe)
-        .allMatch(node -> node.description().level() >= Feature.HELD_IMAGES.level());
+        .allMatch(node -> node.description().level() >= feature.level());
   }
 
   /// Gives the name of a project's build to the image that is deployed, or `--no-build` would

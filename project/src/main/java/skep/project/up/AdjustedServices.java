@@ -177,7 +177,7 @@ final class AdjustedServices {
     var image = ImageName.complete(own.get("image").text());
     if (image.isEmpty()
         || own.get("pull_policy").text().equals("never")
-        || reader.isPushed(image)) {
+        || reader.isPushed(stack, image)) {
       return false;
     }
     return deployed(service).filter(old -> Stacks.runs(old, image)).isPresent()

@@ -1,7 +1,5 @@
 package skep.project.up;
 
-import static skep.project.up.KeptLines.path;
-
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -12,7 +10,6 @@ import skep.model.ServiceSpec;
 import skep.spec.BackupOptions;
 import skep.spec.DataMounts;
 import skep.spec.ProjectBackup;
-import skep.text.ImageName;
 import skep.text.Value;
 
 /// Finds the names that a Compose file fixes, so that two copies of the project have the same.
@@ -47,7 +44,6 @@ record NameClashes(ProjectCopies copies, List<Network> networks, ClashReport rep
   void check(ServiceSpec spec) {
     var key = ComposePatch.serviceKey(stack(), spec);
     aliases(spec, key);
-    image(spec, key);
     repositories(spec);
   }
 
@@ -84,31 +80,6 @@ record NameClashes(ProjectCopies copies, List<Network> networks, ClashReport rep
         networks.stream().filter(each -> each.name().equals(network)).map(Network::id).toList();
     return service.spec().taskTemplate().networks().stream()
         .anyMatch(use -> ids.contains(use.target()) && use.aliases().contains(alias));
-  }
-
-  /// Running services keep their digests, so only a later deployment without a build is affected.
-  private void image(ServiceSpec spec, String key) {
-    var image = spec.taskTemplate().containerSpec().image();
-    boolean isBuilt =
-        copies.app().builds().values().stream()
-            .anyMatch(build -> ImageName.complete(build.image()).equals(image));
-    if (!isBuilt || copies.own().stream().anyMatch(own -> runs(own, image))) {
-      return;
-    }
-    for (var other : copies.services()) {
-      if (runs(other, image)) {
-        report.warnings.add(
-            "builds of both copies are named %s, so `up --no-build` in %s gets the latest of either; give this copy another name under `image:`"
-                .formatted(image, other.stack()));
-        report.patch.put(
-            path(List.of("services", key), "image"),
-            Value.of(stack() + "-" + image.replaceFirst(".*/", "")));
-      }
-    }
-  }
-
-  private static boolean runs(Service service, String image) {
-    return (service.spec().taskTemplate().containerSpec().image() + "@").startsWith(image + "@");
   }
 
   /// Snapshots are kept apart by their volumes' names.

@@ -29,6 +29,7 @@ import skep.project.image.ProjectImages;
 import skep.project.image.ProjectImages.ImagePlan;
 import skep.project.image.RegistryImages;
 import skep.project.image.RunningDigests;
+import skep.project.image.StackImages;
 import skep.project.origin.OriginList;
 import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
@@ -103,9 +104,12 @@ final class UpImages {
           Optional.empty());
     }
     var others = bySwarm(app, deployed);
-    return images.builds()
-        ? built.plan(app, reuses, others)
-        : built.withoutBuilding(app, deployed, others);
+    var plan =
+        images.builds()
+            ? built.plan(app, deployed, reuses, others)
+            : built.withoutBuilding(app, deployed, others);
+    new StackImages(context, app.name()).noteBuildsOfOthers(plan.specs(), deployed);
+    return plan;
   }
 
   private UnaryOperator<StackSpecs> bySwarm(ComposeApp app, List<Service> deployed) {
@@ -160,8 +164,8 @@ final class UpImages {
   }
 
   /// Whether the name means a pushed image.
-  boolean isPushed(String image) {
-    return ProjectImages.isPushed(context, image);
+  boolean isPushed(String stack, String image) {
+    return ProjectImages.isPushed(context, stack, image);
   }
 
   boolean isInRegistry(String image) {

@@ -178,7 +178,7 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
       if (isDry) {
         progress.line("would remove image " + image);
       } else {
-        ProjectImages.remove(progress, image);
+        ProjectImages.remove(progress, stack.name(), image);
       }
     }
     if (!isDry) {

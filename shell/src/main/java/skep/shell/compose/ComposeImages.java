@@ -128,7 +128,7 @@ final class ComposeImages {
                       ImageName.withoutDigest(imageOf(service)).equals(image)
                           || imageOf(service).equals(image));
       boolean isBuilt = files.chosen().get("services").get(key).get("build").isPresent();
-      if (ProjectImages.isPushed(context, image)) {
+      if (ProjectImages.isPushed(context, stack.name(), image)) {
         context.warn(
             "warning: %s stays the image that was built or pushed; `skep up --no-build --pull always %s` takes the registry's"
                 .formatted(image, key));

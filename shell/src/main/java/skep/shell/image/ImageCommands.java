@@ -23,11 +23,11 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.ModelJson;
 import skep.model.Node;
-import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
 import skep.project.image.DockerCli;
 import skep.project.image.ImagePusher;
 import skep.project.image.ImagePusher.LocalVariant;
+import skep.project.image.StackImages;
 import skep.project.image.SwarmImages;
 import skep.project.image.ZstdLayers;
 import skep.shell.command.Arguments;
@@ -134,8 +134,8 @@ public final class ImageCommands {
     var swarm = SwarmImages.read(context);
     var rows = new ArrayList<ImageRow>();
     for (var use : swarm.images()) {
-      use.image().tags().forEach(tag -> rows.add(new ImageRow(tag, use)));
-      if (use.image().tags().isEmpty() && !arguments.isOn("--quiet")) {
+      use.image().allTags().forEach(tag -> rows.add(new ImageRow(tag, use)));
+      if (use.image().allTags().isEmpty() && !arguments.isOn("--quiet")) {
         rows.add(new ImageRow(ImageName.repository(use.image().name()) + ":<none>", use));
       }
     }
@@ -150,7 +150,10 @@ public final class ImageCommands {
             .column("Platforms", row -> platforms(row.use().image().variants()))
             .column("Nodes", row -> nodes(swarm, row.use()))
             .column("UsedBy", row -> usedBy(row.use()))
-            .wide("Digest", row -> digest(row.use().image()))
+            .column(
+                "BuiltBy",
+                row -> String.join(", ", StackImages.builders(row.use().image(), row.name())))
+            .wide("Digest", row -> StackImages.digest(row.use().image()))
             .number("SizeBytes", row -> size(row.use().image().variants())));
     if (!arguments.isOn("--quiet") && !arguments.has("--format")) {
       rows.forEach(row -> warnOfCopies(context, swarm, row));
@@ -242,10 +245,5 @@ public final class ImageCommands {
       }
       return new PrunedImages(List.of(), List.of(ApiException.reason(e)));
     }
-  }
-
-  /// Empty for an image whose digests this user is not shown.
-  private static String digest(PushedImage image) {
-    return image.variants().stream().anyMatch(it -> it.config().isEmpty()) ? "" : image.digest();
   }
 }

@@ -90,9 +90,9 @@ public final class ImageResource implements Resource {
           .filter(node -> node.status().state() == NodeState.READY)
           .forEach(node -> nodes.add(node.name()));
       var name =
-          image.tags().isEmpty()
+          image.allTags().isEmpty()
               ? ImageName.repository(image.name()) + ":<none>"
-              : String.join(" ", image.tags());
+              : String.join(" ", image.allTags());
       images.put(
           image.id(),
           new SwarmImage(name, reference(image), Optional.of(use), new TreeSet<>(), nodes));

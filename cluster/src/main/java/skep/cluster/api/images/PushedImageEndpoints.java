@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -20,6 +21,7 @@ import skep.cluster.api.NodeRequests;
 import skep.cluster.api.Route;
 import skep.cluster.api.Route.Answerer;
 import skep.cluster.api.WorkerRules;
+import skep.core.access.ImageNames;
 import skep.core.access.Owners;
 import skep.core.images.BuiltTags;
 import skep.core.images.ImageCopies;
@@ -59,13 +61,18 @@ public final class PushedImageEndpoints {
             new Answerer.Leader(PushedImageEndpoints::sources)));
   }
 
+  /// With `name`, lists only the image that this name means for `stack` and the caller.
   private static ApiResponse list(ClusterReads reads, Call call) {
     var state = reads.state();
+    var names = new ImageNames(state, call.request().query("stack").orElse(""));
+    var meant =
+        call.request().query("name").map(name -> names.findShared(name, call.caller().isAdmin()));
     var shown =
         call.caller().limited().map(user -> Owners.images(user, state)).orElse(image -> image);
     return ApiResponse.json(
         200,
         uses(state).stream()
+            .filter(use -> meant.isEmpty() || meant.get().equals(Optional.of(use.image())))
             .map(use -> new ImageUse(shown.apply(use.image()), use.services(), use.isNamed()))
             .toList());
   }
@@ -97,8 +104,11 @@ public final class PushedImageEndpoints {
 
   private static CompletableFuture<ApiResponse> untag(ClusterWrites writes, Call call) {
     var name = call.request().query("name").orElse("");
+    var stack = call.request().query("stack").orElse("");
     return writes.submit(
-        call, new ControlRequest.UntagImage(name, call.flag("force")), _ -> ApiResponse.empty(204));
+        call,
+        new ControlRequest.UntagImage(name, stack, call.flag("force")),
+        _ -> ApiResponse.empty(204));
   }
 
   /// A node without images does not report by itself.

@@ -25,6 +25,7 @@ import skep.cluster.api.server.SwarmApi;
 import skep.cluster.engine.EngineDialer;
 import skep.cluster.engine.RegistryLimits;
 import skep.core.requests.ControlException;
+import skep.model.ClusterObject;
 import skep.model.Limits;
 import skep.model.NodeDescription.Platform;
 import skep.model.RegistryLogin;
@@ -72,7 +73,8 @@ final class ImageEndpoints {
     var image = String.join("/", path.subList(1, Math.max(1, path.size() - 1)));
     var auth = request.header(ApiClient.REGISTRY_AUTH).orElse("");
     return CompletableFuture.supplyAsync(
-        () -> pushed.distribution(image).orElseGet(() -> ask(request, image, auth)), executor);
+        () -> pushed.distribution(request, image).orElseGet(() -> ask(request, image, auth)),
+        executor);
   }
 
   /// `POST /skep/images/resolve`: all images at once. With `registry=1`, pushed images hide no
@@ -96,7 +98,9 @@ final class ImageEndpoints {
                 image ->
                     CompletableFuture.supplyAsync(
                         () ->
-                            isRegistryOnly ? ofRegistry(request, image) : resolved(request, image),
+                            isRegistryOnly
+                                ? ofRegistry(request, image)
+                                : resolved(request, "", image),
                         executor))
             .toList();
     return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
@@ -162,9 +166,10 @@ final class ImageEndpoints {
       Optional<String> pinned,
       Function<ApiRequest, CompletableFuture<ApiResponse>> next) {
     var image = spec.at(IMAGE).text();
+    var stack = spec.get("Labels").get(ClusterObject.STACK_LABEL).text();
     var auth = request.header(ApiClient.REGISTRY_AUTH).orElse("");
     return CompletableFuture.supplyAsync(
-            () -> resolved(request, new TaggedImage(image, auth)), executor)
+            () -> resolved(request, stack, new TaggedImage(image, auth)), executor)
         .thenCompose(
             found ->
                 found.digest().isEmpty()
@@ -193,9 +198,9 @@ final class ImageEndpoints {
         response.status(), JsonText.write(document.with("Warnings", Value.ofTexts(warnings))));
   }
 
-  private ResolvedImage resolved(ApiRequest request, TaggedImage tagged) {
+  private ResolvedImage resolved(ApiRequest request, String stack, TaggedImage tagged) {
     var image = tagged.image();
-    var own = pushed.find(image);
+    var own = pushed.find(request, stack, image);
     if (own.isPresent()) {
       return new ResolvedImage(image, own.get().digest(), own.get().platforms(), false, "");
     }

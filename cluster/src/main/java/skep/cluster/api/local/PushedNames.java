@@ -2,8 +2,11 @@ package skep.cluster.api.local;
 
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import skep.client.PushedImages;
 import skep.client.PushedImages.ImageUse;
+import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.NodeRequests;
 import skep.cluster.api.server.SwarmApi;
@@ -16,21 +19,32 @@ import skep.text.Value;
 record PushedNames(SwarmApi swarm) {
 
   /// Empty also outside a swarm, and while its managers are too old for pushed images.
-  Optional<PushedImage> find(String name) {
+  ///
+  /// @param stack empty if the request does not tell it
+  Optional<PushedImage> find(ApiRequest request, String stack, String name) {
     var response = swarm.handle(NodeRequests.get(PushedImages.PATH, new TreeMap<>())).join();
     if (response.status() != 200) {
       return Optional.empty();
     }
-    return ModelJson.readList(ImageUse.class, response.text()).stream()
-        .map(ImageUse::image)
-        .filter(
+    var images =
+        ModelJson.readList(ImageUse.class, response.text()).stream().map(ImageUse::image).toList();
+    return Stream.<Predicate<PushedImage>>of(
+            image -> image.isBuildOf(stack, name),
+            image -> request.key().isEmpty() && hasStackInName(image, name),
             image -> image.hasTag(name) || PushedImage.idIn(name).equals(Optional.of(image.id())))
+        .flatMap(isMeant -> images.stream().filter(isMeant))
         .findFirst();
   }
 
+  /// Docker's client asks without a stack, so an operator gets a build only by such a name.
+  private static boolean hasStackInName(PushedImage image, String name) {
+    return image.builds().stream()
+        .anyMatch(build -> build.isNamedAfterStack() && image.isBuildOf(build.stack(), name));
+  }
+
   /// The response to Docker's `GET /distribution/NAME/json`.
-  Optional<ApiResponse> distribution(String name) {
-    return find(name)
+  Optional<ApiResponse> distribution(ApiRequest request, String name) {
+    return find(request, "", name)
         .map(
             image ->
                 Value.noFields()
