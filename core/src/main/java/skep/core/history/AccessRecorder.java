@@ -8,11 +8,19 @@ public final class AccessRecorder {
   /// The action of a request that exceeded its user's rights.
   public static final String REFUSED = "refused";
 
+  /// The action of a connection from a task's node, with which `up` checks an application.
+  public static final String CONNECT = "connect";
+
   private AccessRecorder() {}
 
   /// @return the name of the entry's object
   public static String record(Draft draft, HistoryEntry entry) {
-    var series = entry.action().equals(REFUSED) ? HistorySeries.REFUSALS : HistorySeries.VISITS;
+    var series =
+        switch (entry.action()) {
+          case REFUSED -> HistorySeries.REFUSALS;
+          case CONNECT -> HistorySeries.CHECKS;
+          default -> HistorySeries.VISITS;
+        };
     series.append(draft, entry);
     return entry.name();
   }

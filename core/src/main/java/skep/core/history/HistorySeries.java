@@ -24,6 +24,8 @@ enum HistorySeries {
   TASKS(500),
   /// Commands, copies and connections of users in tasks.
   VISITS(1_000),
+  /// Connections with which the `up` of users checks applications.
+  CHECKS(200),
   /// Requests that exceeded their user's rights.
   REFUSALS(300);
 

@@ -22,6 +22,7 @@ public record Timeline(ClusterState state) {
             HistorySeries.EVENTS,
             HistorySeries.DEPLOYMENTS,
             HistorySeries.VISITS,
+            HistorySeries.CHECKS,
             HistorySeries.REFUSALS)
         .flatMap(series -> series.entries(state).values().stream())
         .sorted(Comparator.comparing(HistoryEntry::time))

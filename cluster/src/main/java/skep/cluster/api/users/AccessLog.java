@@ -89,7 +89,9 @@ public final class AccessLog {
                   manager,
                   call,
                   service,
-                  request.param(TaskTransfers.FROM_NODE).isEmpty() ? "forward" : "connect",
+                  request.param(TaskTransfers.FROM_NODE).isEmpty()
+                      ? "forward"
+                      : AccessRecorder.CONNECT,
                   List.of("port " + port));
       default -> CompletableFuture.completedFuture("");
     };
