@@ -1833,7 +1833,7 @@ complete -c skep -n '__skep_typed user add' -l dry-run -d 'Check and show what w
 complete -c skep -n '__skep_typed user add' -l expires -x -d 'When the key ends: 90d, a date, or never'
 complete -c skep -n '__skep_typed user add' -l host -x -d 'Host name that routes may have, or pr-*.example.com'
 complete -c skep -n '__skep_typed user add' -l image -x -d 'Repository that services may run, or a prefix ending in /'
-complete -c skep -n '__skep_typed user add' -l key -x -d 'File with SSH public keys, the key itself, or - for stdin'
+complete -c skep -n '__skep_typed user add' -l key -x -d 'File with SSH public keys, - for stdin, a key, or its fingerprint'
 complete -c skep -n '__skep_typed user add' -l network -x -d 'Network of others that services may join'
 complete -c skep -n '__skep_typed user add' -l port -x -d 'Port or range that services may publish'
 complete -c skep -n '__skep_typed user add' -l role -x -d 'What the user may do (view, deploy, admin)'

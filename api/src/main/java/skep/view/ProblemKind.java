@@ -77,6 +77,8 @@ public enum ProblemKind {
   CAPACITY_LOW(Subject.SWARM),
   /// A registry refuses every login with which a node would pull a service's image.
   LOGIN_REFUSED(Subject.SWARM),
+  /// A user's key expires soon, or has just expired.
+  KEY_EXPIRING(Subject.SWARM),
   /// Another host has a node's certificate, as after the start of a disk snapshot.
   HOST_COPIED(Subject.SWARM),
   /// Two nodes run, but do not reach each other. At least one is a manager.

@@ -199,7 +199,8 @@ public final class NoticeReconciler {
                 ProblemKind.DISK_FULL,
                 ProblemKind.RESOURCE_SHORT,
                 ProblemKind.IMAGE_LOST,
-                ProblemKind.LOGIN_REFUSED)
+                ProblemKind.LOGIN_REFUSED,
+                ProblemKind.KEY_EXPIRING)
             .contains(problem.kind());
     var text = noun + problem.text() + (hasFix ? ": " + problem.fix() : "");
     event.ifPresentOrElse(word -> compare(about, word, text), () -> keep(about));

@@ -20,6 +20,7 @@ import skep.common.WorkingDirectory;
 import skep.compose.ComposeApp;
 import skep.compose.VariableUse;
 import skep.compose.VariableUse.VariableEffect;
+import skep.core.requests.ExpiringKeys;
 import skep.model.User;
 import skep.model.User.UserRole;
 import skep.project.stack.SpecJson;
@@ -47,7 +48,12 @@ public record DeployRights(PlanContext context, SwarmVariables variables, Compos
   /// @param pushes whether the command builds and pushes the project's images
   /// @throws UserError or an {@link ApiException} with the refusal
   public void beforeUp(boolean pushes) {
-    if (!isAdmin()) {
+    var deployer = deployer(context);
+    if (deployer.isPresent()) {
+      for (var key : ExpiringKeys.problems(deployer.get(), context.now())) {
+        context.warn(
+            "warning: %s; an administrator renews it with `%s`".formatted(key.text(), key.fix()));
+      }
       try {
         ask(path().with("pushes", pushes ? "1" : "0"), app.specs().services().keySet());
       } catch (ApiException e) {

@@ -95,6 +95,7 @@ public enum DoctorCheck {
       ProblemKind.VERIFICATION_FAILED,
       ProblemKind.RETENTION_STOPPED),
   IMAGES("images", CheckScope.LISTED, ProblemKind.IMAGE_LOST, ProblemKind.LOGIN_REFUSED),
+  KEYS("keys", CheckScope.LISTED, ProblemKind.KEY_EXPIRING),
   WEBHOOK("webhook", CheckScope.LISTED, ProblemKind.WEBHOOK_FAILING),
   PROBLEMS("problems", CheckScope.LISTED, ProblemKind.UNKNOWN),
 

@@ -1,12 +1,14 @@
 package skep.shell.user;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
+import static skep.core.requests.ExpiringKeys.SHORT_KEY;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -22,6 +24,7 @@ import skep.common.UserError.FileTrouble;
 import skep.core.access.PublicKeys;
 import skep.model.ModelJson;
 import skep.model.User;
+import skep.model.User.UserRole;
 import skep.model.UserKey;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
@@ -36,10 +39,8 @@ import skep.text.TextFile;
 /// `skep user ...`: users, their keys and their grants.
 public record UserCommands(CommandContext context, Arguments arguments) {
   private static final String KEY = "--key";
+  private static final String FINGERPRINT = "SHA256:";
   private static final int FILE_BYTES_MAX = 100_000;
-
-  /// The beginning of a fingerprint that the history shows.
-  private static final int SHORT_KEY = 15;
 
   public static List<Command> all() {
     return List.of(
@@ -50,7 +51,8 @@ public record UserCommands(CommandContext context, Arguments arguments) {
                     UserEdit.EXPIRES, "string", "When the key ends: 90d, a date, or never"),
                 Option.many("--host", "Host name that routes may have, or pr-*.example.com"),
                 Option.many("--image", "Repository that services may run, or a prefix ending in /"),
-                Option.many(KEY, "File with SSH public keys, the key itself, or - for stdin"),
+                Option.many(
+                    KEY, "File with SSH public keys, - for stdin, a key, or its fingerprint"),
                 Option.many("--network", "Network of others that services may join"),
                 Option.many("--port", "Port or range that services may publish"),
                 Option.value("--role", "string", "What the user may do (view, deploy, admin)"),
@@ -87,10 +89,15 @@ public record UserCommands(CommandContext context, Arguments arguments) {
   }
 
   private Exit add() {
-    var keys = arguments.texts(KEY).stream().flatMap(given -> read(given).stream()).toList();
+    var name = arguments.positional(0);
+    var keys = new ArrayList<UserKey>();
+    for (var given : arguments.texts(KEY)) {
+      keys.addAll(given.startsWith(FINGERPRINT) ? keysOf(existing(name), given) : read(given));
+    }
     var pacer = context.pacer();
-    var known = find(arguments.positional(0));
+    var known = find(name);
     var user = new UserEdit(arguments, keys, pacer.now(), pacer.zone()).applyTo(known);
+    var exposed = known.filter(_ -> user.role() != UserRole.ADMIN).flatMap(this::exposed);
     var _ = context.api().post(path(), ModelJson.write(user));
     context.line(
         "%s %s: %s".formatted(known.isEmpty() ? "added" : "updated", user.name(), rights(user)));
@@ -98,11 +105,39 @@ public record UserCommands(CommandContext context, Arguments arguments) {
         .map(UserCommands::rights)
         .filter(before -> !before.equals(rights(user)))
         .ifPresent(before -> context.line("  before: " + before));
-    user.keys()
-        .forEach(
-            key -> context.line("  key %s, expires: %s".formatted(key.fingerprint(), expiry(key))));
+    for (var key : user.keys()) {
+      var before =
+          known
+              .flatMap(it -> it.key(key.fingerprint()))
+              .filter(old -> !old.expiresAt().equals(key.expiresAt()))
+              .map(old -> ", before: " + expiry(old))
+              .orElse("");
+      context.line("  key %s, expires: %s%s".formatted(key.fingerprint(), expiry(key), before));
+    }
     reportLogins();
+    exposed.ifPresent(context::warn);
     return Exit.OK;
+  }
+
+  /// What to replace when this user loses access; empty unless it is an administrator. Ask before
+  /// the change, because callers may remove themselves.
+  private Optional<String> exposed(User user) {
+    if (user.role() != UserRole.ADMIN) {
+      return Optional.empty();
+    }
+    boolean isLocked = context.api().swarm().cluster().spec().encryption().autoLockManagers();
+    return Optional.of(
+        """
+        note: an administrator's key could read all of these; replace them if they may have been copied:
+          join tokens:     skep swarm join-token --rotate worker; skep swarm join-token --rotate manager
+          the swarm's CA:  skep swarm ca --rotate
+        %s\
+          secrets:         skep secret update --roll SECRET FILE
+          variables:       skep env set -p STACK NAME
+          registry logins: skep registry login REGISTRY
+          the passwords and storage keys of backups, at their repositories and in their secrets
+          root's SSH keys, in /root/.ssh/authorized_keys on each host"""
+            .formatted(isLocked ? "  the unlock key:  skep swarm unlock-key --rotate\n" : ""));
   }
 
   /// `role deploy, stack shop, port 8080`
@@ -227,38 +262,52 @@ public record UserCommands(CommandContext context, Arguments arguments) {
     var fingerprints = new ArrayList<String>();
     for (var given : arguments.texts(KEY)) {
       fingerprints.addAll(
-          given.startsWith("SHA256:")
+          given.startsWith(FINGERPRINT)
               ? List.of(given)
               : read(given).stream().map(UserKey::fingerprint).toList());
     }
-    return ForEachName.run(
-        context.console(),
-        arguments.positionals(),
-        name -> {
-          if (fingerprints.isEmpty()) {
-            var one = ApiPath.of("skep", "users", name);
-            var _ = NewerManagers.require("users", () -> context.api().delete(one));
-          } else {
-            removeKeys(name, fingerprints);
-          }
-          context.line(name);
-        });
+    var notes = new LinkedHashSet<String>();
+    var exit =
+        ForEachName.run(
+            context.console(),
+            arguments.positionals(),
+            name -> {
+              var exposed = find(name).flatMap(this::exposed);
+              if (fingerprints.isEmpty()) {
+                var one = ApiPath.of("skep", "users", name);
+                var _ = NewerManagers.require("users", () -> context.api().delete(one));
+              } else {
+                removeKeys(name, fingerprints);
+              }
+              context.line(name);
+              exposed.ifPresent(notes::add);
+            });
+    notes.forEach(context::warn);
+    return exit;
   }
 
-  /// @param fingerprints whole, or as `user ls` shortens them
-  private void removeKeys(String name, List<String> fingerprints) {
-    var user =
-        find(name)
-            .orElseThrow(
-                () -> new UserError(Exit.NOT_FOUND, "no such user: " + name, "see `skep user ls`"));
-    var keys = new ArrayList<>(user.keys());
-    for (var given : fingerprints.stream().distinct().toList()) {
-      if (given.length() < SHORT_KEY
-          || !keys.removeIf(key -> key.fingerprint().startsWith(given))) {
-        throw new UserError(
-            Exit.NOT_FOUND, "%s has no key %s".formatted(name, given), "see `skep user ls`");
-      }
+  private User existing(String name) {
+    return find(name)
+        .orElseThrow(
+            () -> new UserError(Exit.NOT_FOUND, "no such user: " + name, "see `skep user ls`"));
+  }
+
+  /// @param fingerprint whole, or as `user ls` shortens it
+  private static List<UserKey> keysOf(User user, String fingerprint) {
+    var keys = user.keys().stream().filter(it -> it.fingerprint().startsWith(fingerprint)).toList();
+    if (fingerprint.length() < SHORT_KEY || keys.isEmpty()) {
+      throw new UserError(
+          Exit.NOT_FOUND,
+          "%s has no key %s".formatted(user.name(), fingerprint),
+          "see `skep user ls`");
     }
+    return keys;
+  }
+
+  private void removeKeys(String name, List<String> fingerprints) {
+    var user = existing(name);
+    var keys = new ArrayList<>(user.keys());
+    fingerprints.forEach(given -> keys.removeAll(keysOf(user, given)));
     var changed =
         new User(name, user.version(), user.updatedAt(), user.role(), keys, user.grants());
     var _ = context.api().post(path(), ModelJson.write(changed));

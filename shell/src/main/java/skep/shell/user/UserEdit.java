@@ -65,16 +65,32 @@ record UserEdit(Arguments arguments, List<UserKey> keys, Instant now, ZoneId zon
         : had;
   }
 
-  /// `--expires` is for the given keys, or for all if none is given.
+  /// `--expires` is for the given keys, or for the [#renewed] ones if none is given.
   private List<UserKey> keys(List<UserKey> had) {
     var all = new LinkedHashMap<String, UserKey>();
     had.forEach(key -> all.put(key.fingerprint(), key));
     var expiry = arguments.parsed(EXPIRES, this::expiry);
-    for (var key : keys.isEmpty() ? had : keys) {
+    for (var key : keys.isEmpty() && expiry.isPresent() ? renewed(had) : keys) {
       var earlier = all.getOrDefault(key.fingerprint(), key).expiresAt();
       all.put(key.fingerprint(), key.withExpiry(expiry.orElse(earlier)));
     }
     return List.copyOf(all.values());
+  }
+
+  /// All keys if none has an expiry yet, and the last to expire if all have expired. Otherwise the
+  /// valid keys that have an expiry.
+  private List<UserKey> renewed(List<UserKey> had) {
+    var last = had.stream().flatMap(key -> key.expiresAt().stream()).max(Instant::compareTo);
+    if (last.isEmpty()) {
+      return had;
+    } else if (had.stream().allMatch(key -> key.isExpired(now))) {
+      return had.stream().filter(key -> key.expiresAt().equals(last)).toList();
+    } else if (!last.get().isAfter(now)) {
+      throw UserError.usage(
+          "each key of %s has expired or never expires".formatted(arguments.positional(0)),
+          "name the one to change with --key; `skep user ls` shows their fingerprints");
+    }
+    return had.stream().filter(key -> key.expiresAt().isPresent() && !key.isExpired(now)).toList();
   }
 
   private Optional<Instant> expiry(String text) {

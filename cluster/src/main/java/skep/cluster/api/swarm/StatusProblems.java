@@ -11,8 +11,10 @@ import skep.client.ReportedProblem;
 import skep.client.SwarmStatus.Manager;
 import skep.cluster.api.images.LoginChecks;
 import skep.core.orchestrator.Capacity;
+import skep.core.requests.ExpiringKeys;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.User;
 import skep.model.Webhook;
 import skep.view.NodeHealth;
 import skep.view.ProblemKind;
@@ -47,6 +49,9 @@ final class StatusProblems {
     list.tunnels();
     list.problems.addAll(Stalls.problems(table.state(), table.moment().now()));
     list.problems.addAll(LoginChecks.problems(table.state()));
+    for (var user : table.state().all(User.KIND).values()) {
+      list.problems.addAll(ExpiringKeys.problems(user, table.moment().now()));
+    }
     table.state().object(Webhook.KIND, Webhook.ID).ifPresent(list::webhook);
     if (capacity.isNearlyFull()) {
       var text =
