@@ -2,6 +2,7 @@ package skep.client;
 
 import io.avaje.jsonb.Json;
 import java.util.List;
+import skep.model.ContainerSpec;
 import skep.model.Fields;
 
 /// Kinds of transfers into a task's container. Each has the parameter {@link #TASK}.
@@ -40,7 +41,7 @@ public final class TaskTransfers {
   public static final String PATH = "path";
 
   /// Container label: the node attaches to the output before the start, for {@link #OUTPUT}.
-  public static final String ATTACH_LABEL = "skep.run.attach";
+  public static final String ATTACH_LABEL = ContainerSpec.ATTACH_LABEL;
 
   /// Value of {@link #ATTACH_LABEL}: the node attaches to the input too, which ends with the
   /// transfer.

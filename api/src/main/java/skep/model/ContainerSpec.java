@@ -7,6 +7,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
@@ -158,11 +159,19 @@ public record ContainerSpec(
 
   public static final Duration DEFAULT_STOP_GRACE = Duration.ofSeconds(10);
 
+  /// See `TaskTransfers.ATTACH_LABEL`.
+  public static final String ATTACH_LABEL = "skep.run.attach";
+
   private static final Duration PRE_STOP_MIN = Duration.ofMinutes(1);
 
   /// A spec with an image and defaults for everything else.
   public static ContainerSpec ofImage(String image) {
     return ModelJson.read(ContainerSpec.class, "{}").withImage(image);
+  }
+
+  /// Whether a container with these labels belongs to a `run` whose output goes to its caller.
+  public static boolean isAttached(Map<String, String> labels) {
+    return labels.containsKey(ATTACH_LABEL);
   }
 
   /// All secrets and configs that the container has as files.

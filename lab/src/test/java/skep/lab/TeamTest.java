@@ -136,6 +136,13 @@ final class TeamTest {
     assertThat(ci.docker(2, "stack ls").ok()).contains("guestbook");
     assertThat(changes()).contains("ci create", "ci cp", "ci forward").doesNotContain("refused");
 
+    ci.job("skep run guestbook_proxy echo hush-hush").ok();
+    // A node saves a log just before it removes the container.
+    var containers = "docker ps -aq -f name=proxy-run- | grep .";
+    Await.within(
+        SOON, "the job's container is gone", () -> !holds(2, containers) && !holds(3, containers));
+    assertThat(skep.ok(1, "logs", "--since", "1h")).doesNotContain("hush-hush");
+
     var mount = "service update --mount-add type=bind,src=/,dst=/h guestbook_web";
     assertThat(ci.docker(2, mount).exit()).isNotZero();
   }

@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
-import skep.client.TaskTransfers;
 import skep.cluster.agent.AgentReconciler.TaskStep;
 import skep.cluster.agent.AgentSession.RetryDelays;
 import skep.cluster.agent.ComposeSteps.NameFacts;
@@ -324,7 +323,7 @@ final class AssignedTask {
 
   /// The job of `skep run` is in no stack, and belongs to that of its container.
   private static String stackOf(Task task) {
-    var ofRun = task.labels().containsKey(TaskTransfers.ATTACH_LABEL) ? task.stack() : "";
+    var ofRun = ContainerSpec.isAttached(task.labels()) ? task.stack() : "";
     return task.serviceLabels().getOrDefault(ClusterObject.STACK_LABEL, ofRun);
   }
 

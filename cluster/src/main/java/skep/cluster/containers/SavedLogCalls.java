@@ -40,7 +40,10 @@ public record SavedLogCalls(
   EarlierLogs find(LogSelector selector, Set<String> excluded) throws InterruptedException {
     Predicate<LogOwner> isWanted = selector::includes;
     // Containers first: one that is removed meanwhile has been saved by then.
-    var kept = started(isWanted).stream().filter(its -> !excluded.contains(its.taskId())).toList();
+    var kept =
+        started(selector, isWanted).stream()
+            .filter(its -> !excluded.contains(its.taskId()))
+            .toList();
     var keptIds = kept.stream().map(LogOwner::taskId).toList();
     try {
       var saved =
@@ -83,7 +86,8 @@ public record SavedLogCalls(
     Predicate<LogOwner> isWanted = selector::includes;
     Predicate<LogOwner> isMeant = purges ? owner -> isWanted.test(owner.withoutTask()) : isWanted;
     var services = new LinkedHashMap<LogOwner, List<SavedLog>>();
-    started(isMeant).forEach(owner -> services.put(owner.withoutTask(), new ArrayList<>()));
+    started(selector, isMeant)
+        .forEach(owner -> services.put(owner.withoutTask(), new ArrayList<>()));
     try {
       for (var log : store.list(isMeant)) {
         services.computeIfAbsent(log.owner().withoutTask(), _ -> new ArrayList<>()).add(log);
@@ -120,9 +124,12 @@ public record SavedLogCalls(
     }
   }
 
-  private List<LogOwner> started(Predicate<LogOwner> isWanted) throws InterruptedException {
+  /// Only the leader knows who may read an attached run, so it names those that a user gets.
+  private List<LogOwner> started(LogSelector selector, Predicate<LogOwner> isWanted)
+      throws InterruptedException {
     return ContainerCalls.await(containers.get()).stream()
         .filter(container -> container.phase() != Phase.CREATED)
+        .filter(container -> !container.isAttached() || selector.grants().isEmpty())
         .map(TaskContainer::owner)
         .filter(isWanted)
         .toList();

@@ -28,6 +28,7 @@ import skep.model.TaskImage;
 /// @param owner from its labels; may have only the task's id until the container is inspected
 /// @param name empty while it has the name that it was created with
 /// @param isStoppedByHand whether another client of the engine has stopped or killed it
+/// @param isAttached whether it belongs to a `run` whose output goes to its caller
 @RecordBuilder
 public record TaskContainer(
     String containerId,
@@ -49,7 +50,8 @@ public record TaskContainer(
     LogOwner owner,
     Optional<String> name,
     boolean isStoppedByHand,
-    boolean isPaused)
+    boolean isPaused,
+    boolean isAttached)
     implements TaskContainerBuilder.With {
 
   /// Label: id of the swarm that owns the container.
@@ -91,6 +93,7 @@ public record TaskContainer(
         false,
         LogOwner.ofTask(taskId),
         Optional.empty(),
+        false,
         false,
         false);
   }

@@ -6,18 +6,16 @@ import java.util.List;
 import java.util.Map;
 import skep.client.ApiException;
 import skep.client.ApiPath;
-import skep.client.TaskTransfers;
 import skep.client.UnreachableException;
+import skep.core.access.RunOutput;
 import skep.model.ClusterObject;
+import skep.model.ContainerSpec;
 import skep.model.Service;
 import skep.model.Task;
 import skep.shell.command.CommandContext;
 
 /// The jobs that `run` has left running when it lost its terminal or its connection.
 public final class LeftJobs {
-  /// Stands between the service's name and the random end of a job's.
-  static final String INFIX = "-run-";
-
   /// For so long the exit code and the output of an ended job can be read.
   private static final Duration KEPT = Duration.ofHours(1);
 
@@ -36,12 +34,12 @@ public final class LeftJobs {
   ///
   /// @param next the name of the new job
   static void removeEnded(CommandContext context, String next) {
-    int end = next.lastIndexOf(INFIX);
+    int end = next.lastIndexOf(RunOutput.INFIX);
     if (end < 0) {
       return;
     }
     var limit = context.pacer().now().minus(KEPT);
-    var siblings = ApiPath.of("services").filter("name", next.substring(0, end) + INFIX);
+    var siblings = ApiPath.of("services").filter("name", next.substring(0, end) + RunOutput.INFIX);
     try {
       for (var job : context.list(Service.class, siblings)) {
         if (isOfRun(job) && !job.name().equals(next) && hasEnded(context, job, limit)) {
@@ -56,7 +54,7 @@ public final class LeftJobs {
   private static boolean isOfRun(Service job) {
     return job.stack().isEmpty()
         && job.spec().mode().isJob()
-        && containerLabels(job).containsKey(TaskTransfers.ATTACH_LABEL);
+        && ContainerSpec.isAttached(containerLabels(job));
   }
 
   private static Map<String, String> containerLabels(Service job) {

@@ -1,10 +1,12 @@
 package skep.shell.service;
 
 import java.util.List;
+import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.SavedLogs;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.core.access.RunOutput;
 import skep.model.ModelJson;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
@@ -38,7 +40,8 @@ final class PurgeLogs {
       throw UserError.usage("name services or stacks, or use --all", "");
     }
     boolean isDry = arguments.isOn("--dry-run");
-    var rows = purge(context, names.isEmpty() ? List.of(SavedLogs.ALL) : names, isDry);
+    var rows =
+        purge(context, names.isEmpty() ? List.of(SavedLogs.ALL) : withRuns(context, names), isDry);
     for (var row : rows) {
       if (!row.error().isEmpty()) {
         context.warn(
@@ -68,6 +71,16 @@ final class PurgeLogs {
       context.line("nothing to delete");
     }
     return Exit.OK;
+  }
+
+  /// The names, and those of the jobs that `run` has made from these services.
+  private static List<String> withRuns(CommandContext context, List<String> names) {
+    var prefixes = names.stream().map(RunOutput::jobPrefix).toList();
+    var jobs =
+        purge(context, List.of(SavedLogs.ALL), true).stream()
+            .map(SavedLogs::service)
+            .filter(job -> RunOutput.isJobName(job) && prefixes.stream().anyMatch(job::startsWith));
+    return Stream.concat(names.stream(), jobs).distinct().toList();
   }
 
   private static List<SavedLogs> purge(CommandContext context, List<String> names, boolean isDry) {

@@ -23,6 +23,7 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.UserError.PassedOnExit;
 import skep.common.Wait;
+import skep.core.access.RunOutput;
 import skep.core.images.HostPins;
 import skep.model.ComposeOrder;
 import skep.model.Feature;
@@ -67,7 +68,6 @@ public final class ServiceRun {
 
   private static final Duration END_REPORT = Duration.ofMinutes(5);
 
-  private static final int NAME_MAX = 63;
   private static final String CONTAINER = "TaskTemplate.ContainerSpec";
   private static final String STACK = "com.docker.stack.namespace";
 
@@ -357,8 +357,7 @@ public final class ServiceRun {
   ///
   /// @param command empty: that of the image
   public static Value spec(Value service, List<String> command, List<String> environment) {
-    var suffix =
-        LeftJobs.INFIX + Integer.toHexString(ThreadLocalRandom.current().nextInt(0x1000, 0x10000));
+    var suffix = Integer.toHexString(ThreadLocalRandom.current().nextInt(0x1000, 0x10000));
     var name = service.get("Name").text();
     var labels = withoutRoutes(service.get("Labels"));
     // The label of its containers tells which stack's deployers the job belongs to.
@@ -370,9 +369,7 @@ public final class ServiceRun {
     variables.addAll(environment);
     var spec =
         service
-            .with(
-                "Name",
-                name.substring(0, Math.min(name.length(), NAME_MAX - suffix.length())) + suffix)
+            .with("Name", RunOutput.jobPrefix(name) + suffix)
             .with("Labels", new Value.Fields(labels))
             .with(CONTAINER + ".Labels", new Value.Fields(ofContainer))
             .with("Mode", Value.noFields().with("ReplicatedJob.TotalCompletions", 1))

@@ -80,6 +80,7 @@ public record LogEndpoints(InstantSource clock) {
                 manager,
                 clock,
                 LogQuery.ofRequests(call),
+                call.caller(),
                 state -> Optional.of(state.nodes().values().stream().map(LogSource::of).toList()),
                 _ -> true)));
   }
@@ -99,6 +100,7 @@ public record LogEndpoints(InstantSource clock) {
                 manager,
                 clock,
                 query,
+                call.caller(),
                 state -> tasks.apply(state).map(all -> all.stream().map(LogSource::of).toList()),
                 awaitsTasks));
     return CompletableFuture.completedFuture(isTty ? stream.withHeader(TTY, "true") : stream);

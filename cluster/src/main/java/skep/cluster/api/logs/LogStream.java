@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -20,6 +21,8 @@ import skep.cluster.api.LogQuery;
 import skep.cluster.api.LogSelector;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.engine.QueueFeed;
+import skep.core.access.Caller;
+import skep.core.access.RunOutput;
 import skep.core.store.ClusterState;
 import skep.model.Cluster;
 import skep.model.ModelJson;
@@ -52,6 +55,7 @@ final class LogStream implements LineSource {
   private final ManagerAccess manager;
   private final InstantSource clock;
   private final LogQuery query;
+  private final Caller caller;
   private final Function<ClusterState, Optional<List<LogSource>>> sources;
   private final Predicate<ClusterState> awaitsSources;
   private final TimeMerge<LogLine> merge;
@@ -63,6 +67,9 @@ final class LogStream implements LineSource {
 
   /// The followed tasks as they were at the last poll, by id.
   private final TreeMap<String, Task> followed = new TreeMap<>();
+
+  /// Whether the caller may not read a task's log, by the task's id.
+  private final Map<String, Boolean> hidden = new ConcurrentHashMap<>();
 
   private long polledNanos;
   private boolean hasPolled;
@@ -76,12 +83,14 @@ final class LogStream implements LineSource {
       ManagerAccess manager,
       InstantSource clock,
       LogQuery query,
+      Caller caller,
       Function<ClusterState, Optional<List<LogSource>>> sources,
       Predicate<ClusterState> awaitsSources) {
     this.awaitsSources = awaitsSources;
     this.manager = manager;
     this.clock = clock;
     this.query = query;
+    this.caller = caller;
     this.sources = sources;
     var delay = query.saved().isPresent() ? LogQuery.SEARCH_MERGE_DELAY : MERGE_DELAY;
     this.merge =
@@ -298,7 +307,7 @@ final class LogStream implements LineSource {
             name,
             of.keySet(),
             task -> task(of, task),
-            line -> isWanted(line, joined),
+            line -> isWanted(line, joined) && (of.containsKey(line.taskId()) || !isHidden(line)),
             lane,
             clock);
     logs.add(log);
@@ -315,6 +324,16 @@ final class LogStream implements LineSource {
     return line.isWritten()
         ? query.isWanted(line)
         : !line.text().isEmpty() || line.time().isAfter(joined);
+  }
+
+  /// Nodes select saved logs by stack alone, and earlier versions saved those of attached runs.
+  private boolean isHidden(LogLine line) {
+    var user = caller.limited();
+    return user.isPresent()
+        && line.isWritten()
+        && hidden.computeIfAbsent(
+            line.taskId(),
+            _ -> RunOutput.isHidden(user.get(), manager.state(), line.serviceId(), line.task()));
   }
 
   private Optional<Task> task(SortedMap<String, LogSource> of, String id) {

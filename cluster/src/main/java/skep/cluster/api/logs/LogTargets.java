@@ -7,6 +7,7 @@ import java.util.TreeSet;
 import skep.client.SavedLogs;
 import skep.core.access.Caller;
 import skep.core.access.Owners;
+import skep.core.access.RunOutput;
 import skep.core.store.ClusterState;
 import skep.model.Service;
 import skep.model.Task;
@@ -42,7 +43,7 @@ final class LogTargets {
         .filter(
             task ->
                 caller.isAdmin()
-                    || state.service(task.serviceId()).filter(this::mayRead).isPresent())
+                    || state.service(task.serviceId()).filter(it -> mayRead(state, it)).isPresent())
         .toList();
   }
 
@@ -75,14 +76,17 @@ final class LogTargets {
                 names.contains(SavedLogs.ALL)
                     || names.contains(SavedLogs.service(service.name()))
                     || (!service.stack().isEmpty() && names.contains(STACK + service.stack())))
-        .filter(this::mayRead)
+        .filter(service -> mayRead(state, service))
         .toList();
   }
 
-  private boolean mayRead(Service service) {
+  private boolean mayRead(ClusterState state, Service service) {
     return caller
         .limited()
-        .map(user -> user.grants().hasStack(Owners.stackOf(service.spec())))
+        .map(
+            user ->
+                user.grants().hasStack(Owners.stackOf(service.spec()))
+                    && RunOutput.refusal(user, state, service).isEmpty())
         .orElse(true);
   }
 }

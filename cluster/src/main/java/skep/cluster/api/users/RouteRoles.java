@@ -85,8 +85,8 @@ public final class RouteRoles {
         GET /skep/volumes/{id}
         GET /skep/whoami
         """);
-    add(VIEW, Scopes.object(Service.KIND), "GET /services/{id}/logs");
-    add(VIEW, Scopes.object(Task.KIND), "GET /tasks/{id}/logs");
+    add(VIEW, Scopes.log(Service.KIND), "GET /services/{id}/logs");
+    add(VIEW, Scopes.log(Task.KIND), "GET /tasks/{id}/logs");
     add(VIEW, Scopes::logs, "GET /skep/logs");
     add(VIEW, Scopes.object(Service.KIND), "GET /skep/services/{id}/revisions");
     add(

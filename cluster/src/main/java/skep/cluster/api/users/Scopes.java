@@ -9,6 +9,7 @@ import skep.cluster.api.Call;
 import skep.core.access.AccessRules;
 import skep.core.access.ImageScope;
 import skep.core.access.Owners;
+import skep.core.access.RunOutput;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.core.requests.Lookup;
@@ -68,6 +69,17 @@ final class Scopes {
       requireStack(stack);
     }
 
+    void requireLog(ClusterObject object) {
+      require(object);
+      var refusal =
+          state
+              .service(object instanceof Task task ? task.serviceId() : object.id())
+              .flatMap(service -> RunOutput.refusal(user, state, service));
+      if (refusal.isPresent()) {
+        throw refused(refusal.get());
+      }
+    }
+
     void requireStack(String stack) {
       if (!user.has(role, stack)) {
         throw refused(
@@ -113,6 +125,16 @@ final class Scopes {
     };
   }
 
+  /// The path names the service or task whose log is read.
+  static ScopeCheck log(ObjectKind<?> kind) {
+    return asked -> {
+      var call = asked.call();
+      var object = Lookup.find(asked.state(), kind, call.id());
+      asked.requireLog(object);
+      return new Call(call.request(), object.id(), call.caller());
+    };
+  }
+
   /// Refuses the services and tasks in `of` that are not the user's. The endpoint itself leaves out
   /// the logs of other stacks, also of services that are created later.
   static Call logs(ScopeQuery asked) {
@@ -124,7 +146,7 @@ final class Scopes {
       var object = state.task(name).<ClusterObject>map(it -> it).or(() -> state.service(name));
       // A log that is followed by names outlasts the ids with which it began.
       if (object.isPresent() || !hasNames) {
-        asked.require(object.orElseGet(() -> Lookup.service(state, name)));
+        asked.requireLog(object.orElseGet(() -> Lookup.service(state, name)));
       }
     }
     if (of.isEmpty()

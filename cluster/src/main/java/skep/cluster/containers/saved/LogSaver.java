@@ -72,7 +72,8 @@ public final class LogSaver implements AutoCloseable {
     closed.countDown();
   }
 
-  /// Saves the log of a container that has exited, once. Does not block, and never fails.
+  /// Saves the log of a container that has exited, once. Does not block, and never fails. The
+  /// output of an attached `run` has gone to its caller, and ends with the container.
   public CompletableFuture<Void> save(TaskContainer container) {
     var done = new CompletableFuture<Void>();
     var earlier = saving.putIfAbsent(container.taskId(), done);
@@ -99,7 +100,9 @@ public final class LogSaver implements AutoCloseable {
 
   private void saveNow(TaskContainer container) throws IOException, InterruptedException {
     var since = store.wantedSince(container.owner());
-    if (container.phase() != TaskContainer.Phase.EXITED || since.isEmpty()) {
+    if (container.phase() != TaskContainer.Phase.EXITED
+        || container.isAttached()
+        || since.isEmpty()) {
       return;
     }
     var taskId = container.taskId();

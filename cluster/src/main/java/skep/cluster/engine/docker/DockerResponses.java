@@ -31,6 +31,7 @@ import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.engine.TaskContainer.Phase;
 import skep.cluster.engine.docker.EngineConfig.InfoWithResources;
 import skep.model.ClusterObject;
+import skep.model.ContainerSpec;
 import skep.model.GenericResource;
 import skep.model.IpRange;
 import skep.model.ModelJson;
@@ -81,7 +82,8 @@ final class DockerResponses {
         Optional.of(name(detail))
             .filter(name -> !name.isEmpty() && !name.equals(labels.get(Labels.TASK_NAME))),
         false,
-        Boolean.TRUE.equals(state.getPaused()));
+        Boolean.TRUE.equals(state.getPaused()),
+        ContainerSpec.isAttached(labels));
   }
 
   static String name(InspectContainerResponse detail) {

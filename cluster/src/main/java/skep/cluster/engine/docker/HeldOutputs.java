@@ -12,6 +12,7 @@ import skep.base.Failures;
 import skep.client.TaskTransfers;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.docker.DockerExec.ExecConnection;
+import skep.model.ContainerSpec;
 
 /// Connections to the output of containers, opened before their start and kept for `skep run`. The
 /// log is no substitute: it replaces bytes that are not UTF-8, and rotates. Thread-safe.
@@ -33,7 +34,7 @@ final class HeldOutputs {
   void start(InspectContainerResponse created, Runnable start) {
     var labels = created.getConfig().getLabels();
     if (labels == null
-        || !labels.containsKey(TaskTransfers.ATTACH_LABEL)
+        || !ContainerSpec.isAttached(labels)
         || !"created".equals(created.getState().getStatus())) {
       start.run();
       return;

@@ -10,6 +10,7 @@ import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.engine.TaskContainer.Phase;
 import skep.cluster.engine.TaskMounts;
+import skep.model.ContainerSpec;
 import skep.model.NodeDescription;
 import skep.model.PortConfig;
 import skep.model.Task;
@@ -63,6 +64,7 @@ record EmbeddedContainer(
         .withOwner(
             new LogOwner(
                 task.id(), task.name(), task.serviceId(), task.serviceName(), task.stack(), false))
+        .withIsAttached(ContainerSpec.isAttached(task.labels()))
         .withPhase(phase)
         .withHealth(isFailing ? Health.UNHEALTHY : otherwise)
         .withFailedCheck(isFailing ? "health check exited with 1" : "")
