@@ -2,6 +2,7 @@ package skep.project.data;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.common.PlanContext;
@@ -69,6 +70,11 @@ public record VolumeCensus(List<VolumeInfo> volumes, List<Service> services, Lis
   /// The project whose data a volume has; empty if it is not known.
   public static String projectOf(VolumeInfo volume) {
     return VolumeHistory.of(volume).project();
+  }
+
+  /// The project's volumes, also after `down`.
+  public static Stream<VolumeInfo> volumesOf(PlanContext context, String project) {
+    return volumes(context).stream().filter(volume -> projectOf(volume).equals(project));
   }
 
   static String stackOf(Service service) {

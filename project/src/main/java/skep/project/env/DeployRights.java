@@ -21,9 +21,12 @@ import skep.compose.ComposeApp;
 import skep.compose.VariableUse;
 import skep.compose.VariableUse.VariableEffect;
 import skep.core.requests.ExpiringKeys;
+import skep.model.BackupInfo;
 import skep.model.User;
 import skep.model.User.UserRole;
+import skep.project.data.VolumeCensus;
 import skep.project.stack.SpecJson;
+import skep.project.stack.Stacks;
 import skep.spec.BackupOptions;
 import skep.spec.DataMounts;
 import skep.spec.ProjectBackup;
@@ -135,6 +138,17 @@ public record DeployRights(PlanContext context, SwarmVariables variables, Compos
                     String.join(",", Stream.concat(granted.stream(), Stream.of(stack)).toList()))));
   }
 
+  /// Whether the stack has backups, or had them when its services were removed.
+  public static boolean hasBackups(PlanContext context, String stack) {
+    return context.get(Stacks.servicesOf(stack)).items().stream()
+            .anyMatch(service -> SpecBackups.areIn(service.get("Spec")))
+        || VolumeCensus.volumesOf(context, stack)
+            .filter(
+                it ->
+                    it.services().isEmpty() || it.backup().flatMap(BackupInfo::nextRun).isPresent())
+            .anyMatch(it -> it.backup().flatMap(BackupInfo::plan).isPresent());
+  }
+
   /// The leader knows only labels, and not the key of the file that they come from.
   private RuntimeException withBackupHint(ApiException refusal) {
     var reason = ApiException.reason(refusal);
@@ -148,8 +162,13 @@ public record DeployRights(PlanContext context, SwarmVariables variables, Compos
         403,
         String.valueOf(refusal.getMessage()),
         refusal.kind().orElse(""),
-        "these settings come from %s. For backups, an administrator runs `skep up -p %s` once; a preview does without them with --no-backups"
-            .formatted(isOfProject ? ProjectBackup.KEY : "labels under volumes:", app.name()));
+        "these settings come from %s. For backups, an administrator runs `skep up -p %s` once%s"
+            .formatted(
+                isOfProject ? ProjectBackup.KEY : "labels under volumes:",
+                app.name(),
+                hasBackups(context, app.name())
+                    ? ""
+                    : "; a preview does without them with --no-backups"));
   }
 
   private List<VariableUse> ofDeployers() {

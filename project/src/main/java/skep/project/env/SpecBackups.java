@@ -3,10 +3,13 @@ package skep.project.env;
 import java.util.List;
 import java.util.TreeMap;
 import skep.compose.StackSpecs;
+import skep.model.ContainerSpec.Mount;
 import skep.model.Service;
 import skep.model.ServiceSpec;
+import skep.model.StandbyPolicy;
 import skep.project.stack.SpecJson;
 import skep.spec.BackupOptions;
+import skep.spec.DataMounts;
 import skep.spec.ProjectBackup;
 import skep.text.Value;
 
@@ -23,6 +26,34 @@ public final class SpecBackups {
   public static Value without(Value spec) {
     return SpecJson.withoutVolumeLabels(
         withoutOwn(spec), label -> label.startsWith(BackupOptions.LABEL_PREFIX));
+  }
+
+  public static boolean asksForStandby(Service service) {
+    return service.taskSpec().containerSpec().mounts().stream()
+        .anyMatch(
+            mount -> DataMounts.spec(mount).labels().containsKey(StandbyPolicy.INTERVAL_LABEL));
+  }
+
+  /// Marks all that the services write as needing no backup, so that it is no gap.
+  ///
+  /// @param specs with their final mounts
+  public static StackSpecs excluded(StackSpecs specs) {
+    var services = new TreeMap<>(specs.services());
+    services.replaceAll(
+        (_, spec) -> {
+          var names = String.join("\n", written(SpecJson.read(spec)));
+          return names.isEmpty()
+              ? spec
+              : SpecJson.withLabel(spec, ProjectBackup.NO_BACKUP_LABEL, names);
+        });
+    return specs.withServices(services);
+  }
+
+  private static List<String> written(ServiceSpec spec) {
+    return spec.taskTemplate().containerSpec().mounts().stream()
+        .filter(mount -> !mount.type().equals("tmpfs") && !mount.readOnly())
+        .map(Mount::source)
+        .toList();
   }
 
   private static Value withoutOwn(Value spec) {
@@ -49,7 +80,6 @@ public final class SpecBackups {
 
   private static boolean hasNeedless(ServiceSpec spec) {
     return spec.labels().containsKey(ProjectBackup.LABEL_PREFIX + ProjectBackup.VERIFY_COMMAND)
-        && spec.taskTemplate().containerSpec().mounts().stream()
-            .allMatch(mount -> mount.type().equals("tmpfs") || mount.readOnly());
+        && written(spec).isEmpty();
   }
 }

@@ -15,11 +15,12 @@ import skep.compose.StackSpecs;
 import skep.model.Network;
 import skep.model.Service;
 import skep.model.ServiceSpec;
+import skep.model.StandbyPolicy;
 import skep.model.TaskSpec.NetworkTarget;
+import skep.project.data.VolumeCensus;
 import skep.project.env.DeployRights;
 import skep.project.env.SpecBackups;
 import skep.project.stack.SpecJson;
-import skep.project.stack.Stacks;
 import skep.spec.ProjectBackup;
 
 /// What `up` leaves out of the files, so that a deployer can run a copy of the project. It names
@@ -28,25 +29,29 @@ final class UpOmissions {
 
   private UpOmissions() {}
 
-  /// For `--no-backups`.
+  /// For `--no-backups`. It adds no standby copies either, but a stack that has them keeps them.
   ///
-  /// @throws UserError if the stack has backups now
-  static StackSpecs withoutBackups(PlanContext context, StackSpecs specs) {
-    for (var service : context.get(Stacks.servicesOf(specs.stack())).items()) {
-      if (SpecBackups.areIn(service.get("Spec"))) {
-        throw new UserError(
-            Exit.CONFLICT,
-            "%s has backups, and --no-backups would end them; nothing was changed"
-                .formatted(specs.stack()),
-            "name a copy with -p; to end the backups, remove %s and the volumes' backup labels from the files"
-                .formatted(ProjectBackup.KEY));
-      }
+  /// @throws UserError if the stack has backups, or had them before `down`
+  static StackSpecs withoutBackups(PlanContext context, StackSpecs specs, List<Service> deployed) {
+    if (DeployRights.hasBackups(context, specs.stack())) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "%s has backups, and --no-backups would end them; nothing was changed"
+              .formatted(specs.stack()),
+          "name a copy with -p; to end the backups, remove %s and the volumes' backup labels from the files"
+              .formatted(ProjectBackup.KEY));
     }
     if (specs.services().values().stream().anyMatch(SpecBackups::areIn)) {
       context.warn("note: %s gets no backups, because of --no-backups".formatted(specs.stack()));
     }
     var services = new TreeMap<>(specs.services());
     services.replaceAll((_, spec) -> SpecBackups.without(spec));
+    if (deployed.stream().noneMatch(SpecBackups::asksForStandby)
+        && VolumeCensus.volumesOf(context, specs.stack())
+            .noneMatch(it -> it.services().isEmpty() && it.standby().isPresent())) {
+      services.replaceAll(
+          (_, spec) -> SpecJson.withoutVolumeLabels(spec, StandbyPolicy.INTERVAL_LABEL::equals));
+    }
     return specs.withServices(services);
   }
 

@@ -173,7 +173,7 @@ final class UpPlanner {
     var specs =
         UpOmissions.withoutTakenAliases(context, AddressFamilies.fitted(context, whole.specs()));
     return whole.withSpecs(
-        options.omitsBackups() ? UpOmissions.withoutBackups(context, specs) : specs);
+        options.omitsBackups() ? UpOmissions.withoutBackups(context, specs, deployed) : specs);
   }
 
   /// A plan ends early at a step whose result the rest depends on. A dry run goes on with the
@@ -311,8 +311,11 @@ final class UpPlanner {
   }
 
   private KeptChanges kept(StackSpecs specs) {
-    return KeptChanges.read(
-        context, SpecBackups.withoutNeedless(specs, deployed), options.resets());
+    var fitted =
+        options.omitsBackups()
+            ? SpecBackups.excluded(specs)
+            : SpecBackups.withoutNeedless(specs, deployed);
+    return KeptChanges.read(context, fitted, options.resets());
   }
 
   private StackChanges foresee(StackSpecs specs) {

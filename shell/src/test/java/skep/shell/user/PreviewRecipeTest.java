@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -193,8 +194,14 @@ final class PreviewRecipeTest {
     assertThat(preview.err())
         .contains("shop-pr-7 gets no backups", "so shop-pr-7_web has only its full name");
     assertThat(preview.out()).endsWith("https://pr-7.example.test\n");
-    assertThat(admin("service inspect shop-pr-7_db shop-pr-7_web").out()).doesNotContain("backup");
+    assertThat(admin("service inspect shop-pr-7_db shop-pr-7_web").out())
+        .doesNotContain("backup.", "standby");
     assertThat(job(2).exits(0).out()).contains("shop-pr-7 is up to date");
+    swarm.pass(Duration.ofMinutes(3));
+    assertThat(admin("status shop-pr-7").out())
+        .as("only the swarm's own gap is left")
+        .contains("shop-pr-7: 1 gap", "no webhook");
+    assertThat(job(4).out()).contains("shop-pr-7: 1 (by ci), 3m ago");
 
     write(project.replace(", \"old:/old\"", "").replace("  old:\n", ""));
     assertThat(ci("compose -p shop-pr-7 down -v --dry-run").exits(0).err())
@@ -209,7 +216,8 @@ final class PreviewRecipeTest {
 
     ci("down -p shop").exits(0);
     assertThat(job(1).exits(1).err())
-        .contains("x-skep-backup", "an administrator runs `skep up -p shop`", "--no-backups");
+        .contains("x-skep-backup", "an administrator runs `skep up -p shop`")
+        .doesNotContain("--no-backups");
     admin("compose -p shop down -v --yes").exits(0);
     admin("env ls -q -p shop").prints("DB_PASSWORD\n");
   }
