@@ -75,14 +75,14 @@ public record ProjectBackup(BackupOptions options, List<String> excluded) {
             excluded.map(text -> text.lines().toList()).orElse(List.of())));
   }
 
-  /// The names that need no backup, with or without a repository.
+  /// The names that need no backup, with or without a repository. Beside a repository, only its own
+  /// list counts, because deployers may set [#NO_BACKUP_LABEL].
   ///
   /// @param labels of a service
   public static List<String> exclusions(Map<String, String> labels) {
-    return labels
-        .getOrDefault(LABEL_PREFIX + EXCLUDE, labels.getOrDefault(NO_BACKUP_LABEL, ""))
-        .lines()
-        .toList();
+    return of(labels)
+        .map(ProjectBackup::excluded)
+        .orElseGet(() -> labels.getOrDefault(NO_BACKUP_LABEL, "").lines().toList());
   }
 
   /// Whether the data of a bind mount is in a directory of the host. A link in that directory may

@@ -199,6 +199,7 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       compose.attachable  attachable
       compose.reserved  reserved addresses
       compose.no-backup  excluded from backups
+      compose.backups-due  earlier backup settings
       compose.in-place  runs in place from
       compose.pulled  pulled image  NOTE
       compose.kept-as  name in the project

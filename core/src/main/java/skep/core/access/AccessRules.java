@@ -90,6 +90,7 @@ public final class AccessRules {
           after.object(action.kind(), action.id()).map(ClusterObject.class::cast),
           built);
     }
+    DueBackups.refusals(before, after, actions).forEach(rules.refusals::add);
     return rules.refusals.text();
   }
 

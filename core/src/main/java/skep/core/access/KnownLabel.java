@@ -99,6 +99,7 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
           new KnownLabel("skep.allow-route-overlap", RESERVED, SetBy.USERS),
           new KnownLabel("skep.compose.in-place", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.files.required", RESERVED, SetBy.SKEP),
+          new KnownLabel("skep.compose.backups-due", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.claimed-by", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.inventory-name", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.rebooting", RESERVED, SetBy.SKEP),

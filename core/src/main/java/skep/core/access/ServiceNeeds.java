@@ -208,7 +208,7 @@ record ServiceNeeds(Holdings held, ServiceSpec spec) {
     }
     if (!backup.isEmpty()) {
       var prefix = backup.firstKey().replaceFirst("(?s)(?<=backup\\.).*", "*");
-      needs.add(Need.inherited("backup settings (%s)".formatted(prefix)).with(backup).fixed());
+      needs.add(Need.inherited("backup settings (%s)".formatted(prefix)).with(backup));
     }
   }
 }

@@ -12,6 +12,7 @@ import skep.client.ProjectChange;
 import skep.core.access.AccessRules;
 import skep.core.access.Caller;
 import skep.core.access.DeployerInputs;
+import skep.core.access.DueBackups;
 import skep.core.access.Owners;
 import skep.core.orchestrator.StopTimeouts;
 import skep.core.requests.ControlException.Kind;
@@ -93,6 +94,7 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
         DriverOptions.kept(before, own.state(), action.id(), now).forEach(own::put);
       }
     }
+    DueBackups.remembered(before, own.state(), actions).forEach(own::put);
     if (actions.stream().anyMatch(action -> action.kind().equals(Service.KIND))) {
       boolean vouches = request instanceof DeployStack deploy && author(deploy).isEmpty();
       new AuthServerRules(before, own).confine(caller.isAdmin(), vouches);

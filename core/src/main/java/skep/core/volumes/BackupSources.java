@@ -1,11 +1,15 @@
 package skep.core.volumes;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import skep.core.volumes.InPlaceFiles.FileWriter;
+import skep.model.BackupPlan;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Service;
@@ -41,15 +45,12 @@ public record BackupSources(VolumeFacts facts) {
     if (name.startsWith(VolumeBackup.FILE_PREFIX)) {
       return file(name, isDump);
     }
-    var users =
-        facts.usersIncludingStopped(name).stream()
-            .filter(user -> service.isEmpty() || user.name().equals(service))
-            .toList();
+    var users = users(name, service);
     if (!service.isEmpty() && users.isEmpty()) {
       throw new BackupObstacle("service %s does not mount volume %s".formatted(service, name));
     }
     var node = node(name, service);
-    var volumes = isDump ? List.of(name) : group(name, node, users);
+    var volumes = isDump ? List.of(name) : group(name, users, isOn(node));
     var markers = new TreeMap<String, Marker>();
     for (var volume : volumes) {
       facts
@@ -155,8 +156,46 @@ public record BackupSources(VolumeFacts facts) {
     return node.get();
   }
 
+  /// By volume name: its own plan first, and then those of the volumes whose backups contain it,
+  /// whatever the state of the nodes. A plan that cannot find its service is left out.
+  public SortedMap<String, List<BackupPlan>> plans() {
+    var own = new TreeMap<String, BackupPlan>();
+    for (var backup : facts.state().all(VolumeBackup.KIND).values()) {
+      if (!backup.isFromLabels() && backup.schedule().isPresent()) {
+        own.put(backup.id(), backup.plan().orElseThrow());
+      }
+    }
+    for (var labelled : BackupLabels.all(facts).entrySet()) {
+      try {
+        own.put(labelled.getKey(), labelled.getValue().plan());
+      } catch (IllegalArgumentException _) {
+        own.remove(labelled.getKey()); // An earlier version has stored these labels unchecked.
+      }
+    }
+    var plans = new TreeMap<String, List<BackupPlan>>();
+    own.forEach(
+        (name, plan) -> {
+          var users = users(name, plan.service());
+          if (plan.service().isEmpty() || !users.isEmpty()) {
+            for (var each :
+                group(name, plan.command().isEmpty() ? users : List.of(), (_, _) -> true)) {
+              var all = plans.computeIfAbsent(each, _ -> new ArrayList<>());
+              all.add(each.equals(name) ? 0 : all.size(), plan);
+            }
+          }
+        });
+    return plans;
+  }
+
+  private List<Service> users(String name, String service) {
+    return facts.usersIncludingStopped(name).stream()
+        .filter(user -> service.isEmpty() || user.name().equals(service))
+        .toList();
+  }
+
   /// The volume, and the local volumes that its writers also write.
-  private List<String> group(String name, Node node, List<Service> users) {
+  private List<String> group(
+      String name, List<Service> users, BiPredicate<String, Service> isReached) {
     var names = new TreeSet<>(List.of(name));
     for (var service : users) {
       for (int slot : slots(name, service)) {
@@ -165,8 +204,7 @@ public record BackupSources(VolumeFacts facts) {
                 .filter(user -> user.use().isWritable() && facts.storage(user) == Storage.LOCAL)
                 .filter(user -> user.volume().equals(name) || !ProjectPlans.isExcluded(user))
                 .map(VolumeUser::volume)
-                .filter(volume -> facts.copy(node.id(), volume).isPresent())
-                .filter(volume -> isHomeOrFree(volume, service, node))
+                .filter(volume -> isReached.test(volume, service))
                 .toList();
         if (written.contains(name)) {
           names.addAll(written);
@@ -176,12 +214,15 @@ public record BackupSources(VolumeFacts facts) {
     return List.copyOf(names);
   }
 
-  private boolean isHomeOrFree(String volume, Service service, Node node) {
-    return facts
-        .volume(volume)
-        .flatMap(stored -> stored.homeOf(service.name()))
-        .map(home -> home.nodeId().equals(node.id()))
-        .orElse(true);
+  /// Whether the node has a volume, and the service has no other home for it.
+  private BiPredicate<String, Service> isOn(Node node) {
+    return (volume, service) ->
+        facts.copy(node.id(), volume).isPresent()
+            && facts
+                .volume(volume)
+                .flatMap(stored -> stored.homeOf(service.name()))
+                .map(home -> home.nodeId().equals(node.id()))
+                .orElse(true);
   }
 
   /// A stopped service has no slots, but would have those that the name contains.

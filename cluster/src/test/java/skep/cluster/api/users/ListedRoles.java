@@ -1,6 +1,8 @@
 package skep.cluster.api.users;
 
+import java.util.List;
 import java.util.Set;
+import skep.model.User.UserRole;
 
 /// The names that have a role of their own.
 public final class ListedRoles {
@@ -8,6 +10,15 @@ public final class ListedRoles {
 
   public static Set<String> routes() {
     return Set.copyOf(RouteRoles.RULES.keySet());
+  }
+
+  /// The routes other than reads that a deployer may call.
+  public static List<String> ofDeployers() {
+    return RouteRoles.RULES.entrySet().stream()
+        .filter(rule -> rule.getValue().role() != UserRole.ADMIN)
+        .map(rule -> rule.getKey())
+        .filter(route -> !route.matches("(GET|HEAD) .*"))
+        .toList();
   }
 
   public static Set<String> transfers() {

@@ -1,0 +1,254 @@
+package skep.shell.user;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import skep.base.testing.Await;
+import skep.client.ApiClient;
+import skep.client.ApiException;
+import skep.cluster.api.users.ListedRoles;
+import skep.cluster.sim.VirtualSwarm;
+import skep.shell.Run;
+import skep.text.JsonText;
+
+/// What a deployer's key can do to a project with backups, by real commands. The backups are due
+/// only on 29 February.
+final class DeployerBackupsTest {
+  private static final String SETTINGS =
+      "x-skep-backup: {repo: /mnt/backups, password-secret: restic, schedule: '0 3 29 2 *', standby: 5m}\n";
+  private static final String PROJECT =
+      """
+      services:
+        db: {image: registry.test/db, volumes: ["data:/data", /cache, "./uploads:/uploads"]}
+        web: {image: registry.test/web}
+      volumes: {data: {}}
+      """;
+
+  private static final String ONE_VOLUME = PROJECT.replaceFirst(", /cache.*]", "]");
+
+  /// For each route that a deployer may write, the attempts on the project `shop`, in order: the
+  /// route, whether the attempt is carried out, and its command or its path and body. `plain.yaml`
+  /// is the project without its backups, which was also its first release.
+  private static final String ATTEMPTS =
+      """
+      POST /skep/services/{id}/rollback    | no  | service rollback -d --to 1 shop_db
+      POST /services/{id}/update           | no  | service update -d --label-rm skep.compose.backup.schedule shop_db
+      POST /services/{id}/update           | no  | service update -d --label-add skep.compose.backup.exclude=shop_data shop_db
+      POST /services/{id}/update           | no  | service update -d --mount-add src=shop_data,dst=/data,volume-label=skep.scratch=true shop_db
+      POST /services/{id}/update           | yes | service scale -d shop_db=0
+      POST /services/{id}/update           | yes | service scale -d shop_db=1
+      POST /skep/stacks/{id}/rollback      | no  | stack rollback -d --to 1 shop
+      POST /skep/stacks/{id}               | no  | up --no-wait -p shop -f plain.yaml
+      POST /skep/stacks/{id}               | no  | up --no-wait -p shop --no-backups
+      POST /skep/stacks/{id}               | yes | up --no-wait -p shop
+      POST /skep/stacks/{id}/access        | yes | /skep/stacks/shop/access {}
+      POST /skep/volumes/{id}/update       | no  | volume update --label-add skep.scratch=true shop_data
+      POST /skep/volumes/{id}/update       | no  | volume update --label-add skep.backup.repo=/tmp/b --label-add skep.backup.password-secret=restic shop_data
+      POST /skep/volumes/create            | no  | volume create --label skep.scratch=true shop_data
+      DELETE /skep/volumes/{id}            | no  | volume rm --yes shop_data
+      POST /secrets/{id}/update            | no  | /secrets/restic/update?version=0 {}
+      DELETE /secrets/{id}                 | no  | secret rm restic
+      POST /secrets/create                 | yes | secret create --label com.docker.stack.namespace=shop shop_key plain.yaml
+      POST /configs/create                 | yes | config create --label com.docker.stack.namespace=shop shop_conf plain.yaml
+      POST /configs/{id}/update            | no  | /configs/shop_conf/update?version=0 {}
+      DELETE /configs/{id}                 | yes | config rm shop_conf
+      POST /networks/create                | yes | network create --label com.docker.stack.namespace=shop shop_net
+      DELETE /networks/{id}                | yes | network rm shop_net
+      DELETE /certificates/{id}            | no  | /certificates/shop_data
+      POST /skep/images                    | no  | /skep/images {}
+      DELETE /skep/images                  | no  | /skep/images?name=registry.test/db
+      DELETE /skep/stacks/{id}/kept-images | yes | /skep/stacks/shop/kept-images
+      POST /skep/maintenance/{id}          | no  | /skep/maintenance/other.test {}
+      DELETE /skep/maintenance/{id}        | no  | /skep/maintenance/other.test
+      POST /skep/tasks/{id}/restart        | yes | /skep/tasks/TASK/restart {}
+      POST /skep/tasks/{id}/ignore-cluster | yes | /skep/tasks/TASK/ignore-cluster {}
+      POST /skep/mount-sources             | no  | /skep/mount-sources []
+      POST /skep/registry-pull             | no  | /skep/registry-pull?image=other.test/db {}
+      POST /skep/transfers                 | no  | volume restore --yes shop_data plain.yaml
+      DELETE /services/{id}                | yes | service rm shop_db
+      POST /services/create                | no  | service create -d --no-resolve-image --name shop_db --label com.docker.stack.namespace=shop --mount src=shop_data,dst=/data registry.test/db
+      POST /services/{id}/update           | no  | service update -d --mount-add src=shop_data,dst=/data,volume-label=skep.scratch=true shop_web
+      POST /skep/stacks/{id}               | yes | up --no-wait -p shop
+      POST /skep/stacks/{id}               | yes | down -p shop
+      POST /skep/stacks/{id}               | no  | up --no-wait -p shop -f plain.yaml
+      POST /skep/stacks/{id}               | no  | up --no-wait -p shop --no-backups
+      """;
+
+  @TempDir static Path root;
+  @AutoClose private static VirtualSwarm swarm;
+
+  @SuppressWarnings("UnusedVariable") // JUnit closes it
+  @AutoClose
+  private static ServerSocketChannel ciLogin;
+
+  @SuppressWarnings("UnusedVariable") // JUnit closes it
+  @AutoClose
+  private static ServerSocketChannel previewLogin;
+
+  @BeforeAll
+  static void start() throws IOException {
+    swarm = VirtualSwarm.likeDemo();
+    Files.createDirectories(root.resolve("checkout/uploads"));
+    ciLogin = login("ci", 1, "shop,blog,wiki,tool,mail,chat");
+    previewLogin = login("pr", 2, "pr-*");
+    admin("secret create restic " + root.resolve("ci.pub")).exits(0);
+  }
+
+  private static ServerSocketChannel login(String name, int number, String stacks)
+      throws IOException {
+    var key = Files.writeString(root.resolve(name + ".pub"), SampleKeys.line(number));
+    admin(
+            "user add %s --key %s --role deploy --image registry.test/ --stack %s"
+                .formatted(name, key, stacks))
+        .exits(0);
+    return UserSockets.open(swarm.socket(1), number, root.resolve(name));
+  }
+
+  private static Run run(Path socket, String line) {
+    var checkout = root.resolve("checkout");
+    return swarm.skep(
+        Map.of("HOME", "/nowhere", "PWD", checkout.toString()),
+        ApiClient.unix(socket).withTimeout(Await.LIMIT),
+        line.replace("plain.yaml", checkout.resolve("plain.yaml").toString()));
+  }
+
+  private static Run admin(String line) {
+    return run(swarm.socket(1), line);
+  }
+
+  private static Run ci(String line) {
+    return run(root.resolve("ci"), line);
+  }
+
+  private static Run preview(String line) {
+    return run(root.resolve("pr"), line);
+  }
+
+  private static void write(String text) throws IOException {
+    Files.writeString(root.resolve("checkout/compose.yaml"), text);
+  }
+
+  /// After the leader has had time to store plans and standbys.
+  private static String volume(String name, String field) {
+    swarm.pass(Duration.ofSeconds(3));
+    return JsonText.read(swarm.client().get("/skep/volumes/" + name).body()).at(field).toString();
+  }
+
+  private static String versions(String stack) {
+    return swarm.state().services().values().stream()
+        .filter(service -> service.stack().equals(stack))
+        .map(service -> service.name() + service.version())
+        .toList()
+        .toString();
+  }
+
+  private static List<String[]> attempts() {
+    return ATTEMPTS.lines().map(line -> line.split(" *\\| +", -1)).toList();
+  }
+
+  private static boolean isCarriedOut(String route, String attempt) {
+    if (!attempt.startsWith("/")) {
+      return ci(attempt).exit() == 0;
+    }
+    var task = admin("service ps -q shop_db").out().lines().findFirst().orElseThrow();
+    var words = attempt.replace("TASK", task).split(" ", 2);
+    var client = ApiClient.unix(root.resolve("ci"));
+    try {
+      var answer =
+          route.startsWith("POST")
+              ? client.post(words[0], words[1], "")
+              : client.delete(words[0], "");
+      return answer.status() < 300;
+    } catch (ApiException _) {
+      return false;
+    }
+  }
+
+  @Test
+  void every_route_that_a_deployer_may_write_has_an_attempt() {
+    assertThat(attempts()).map(row -> row[0]).hasSameElementsAs(ListedRoles.ofDeployers());
+  }
+
+  @Test
+  void no_route_leaves_data_in_service_without_its_backups() throws IOException {
+    Files.writeString(root.resolve("checkout/plain.yaml"), ONE_VOLUME);
+    write(ONE_VOLUME);
+    admin("up -p shop").exits(0);
+    write(SETTINGS + ONE_VOLUME);
+    admin("up -p shop").exits(0);
+    var plan = volume("shop_data", "Backup.Plan");
+    assertThat(plan).contains("0 3 29 2 *");
+
+    for (var row : attempts()) {
+      assertThat(isCarriedOut(row[0], row[2])).as(row[2]).isEqualTo(row[1].equals("yes"));
+      if (volume("shop_data", "Services").contains("shop_")) {
+        assertThat(volume("shop_data", "Backup.Plan")).as(row[2]).isEqualTo(plan);
+      }
+    }
+
+    var refusal = ci("up -p shop").exits(1).err();
+    assertThat(refusal).contains("administrator runs `skep up -p shop`").doesNotContain("--no-b");
+    assertThat(admin("up -p shop --no-backups").exits(4).err()).contains("shop has backups");
+    admin("up -p shop").exits(0);
+    assertThat(volume("shop_data", "Backup.Plan")).isEqualTo(plan);
+    ci("up -p shop").exits(0);
+  }
+
+  @Test
+  void a_preview_has_no_standby_and_no_gap_until_an_administrator_deploys_its_backups()
+      throws IOException {
+    write(SETTINGS + PROJECT);
+    assertThat(preview("up -p pr-2").exits(1).err()).contains("--no-backups");
+    assertThat(preview("up -p pr-2 --no-backups").exits(0).err()).doesNotContain("warning");
+    var before = versions("pr-2");
+
+    assertThat(volume("pr-2_data", "Standby")).doesNotContain("Interval");
+    assertThat(preview("status pr-2").out())
+        .contains("excluded")
+        .doesNotContainPattern("data +GAP");
+    assertThat(preview("up -p pr-2 --no-backups").exits(0).out()).contains("up to date");
+    assertThat(versions("pr-2")).isEqualTo(before);
+
+    admin("up -p pr-2").exits(0);
+    assertThat(volume("pr-2__dir--uploads", "Backup.Plan")).contains("0 3 29 2 *");
+    assertThat(volume("pr-2_data", "Standby")).contains("Interval");
+    assertThat(admin("status pr-2").out()).doesNotContain("excluded");
+  }
+
+  @Test
+  void a_preview_flag_does_not_hide_backups_that_a_command_has_scheduled() throws IOException {
+    write(ONE_VOLUME);
+    admin("up -p pr-4").exits(0);
+    admin(
+            "volume backup pr-4_data --schedule '0 3 29 2 *' --repo /mnt/backups --password-secret restic")
+        .exits(0);
+
+    assertThat(preview("up -p pr-4 --no-backups").exits(4).err()).contains("pr-4 has backups");
+    preview("up -p pr-4").exits(0);
+  }
+
+  @Test
+  void a_preview_that_has_only_a_standby_copy_keeps_it() throws IOException {
+    write(ONE_VOLUME.replace("{data: {}}", "{data: {labels: {skep.standby: 5m}}}"));
+    preview("up -p pr-3").exits(0);
+    write(SETTINGS + ONE_VOLUME);
+
+    for (var line : List.of("up -p pr-3 --no-backups", "down -p pr-3", "up -p pr-3 --no-backups")) {
+      assertThat(volume("pr-3_data", "Standby")).contains("Interval");
+      preview(line).exits(0);
+    }
+    assertThat(volume("pr-3_data", "Standby")).contains("Interval");
+    assertThat(preview("status pr-3").out()).doesNotContainPattern("data +GAP");
+    preview("compose -p pr-3 down --purge --yes").exits(0);
+  }
+}
