@@ -69,9 +69,7 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
       Function<Draft, ControlHandler> handlers,
       boolean isBeforeBuild) {
     var request = asked.plain();
-    caller
-        .limited()
-        .ifPresent(user -> refuse(AccessRules.checkOwners(user, before, compared(request))));
+    caller.limited().ifPresent(user -> checkBefore(user, request));
     var own = new Draft(before);
     var result = handlers.apply(own).handle(request);
     var actions = own.batch().actions();
@@ -117,6 +115,17 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
     StopTimeouts.store(before, actions, stopTimeout, own);
     own.batch().actions().forEach(draft::add);
     return new Handled(result, actions);
+  }
+
+  /// The checks of a deployer that come before those of the request itself.
+  private void checkBefore(User user, ControlRequest request) {
+    refuse(AccessRules.checkOwners(user, before, compared(request)));
+    // A dry run learns the right to a volume while the services that are to go still mount it.
+    if (request instanceof ControlRequest.RemoveVolume(var name)) {
+      var removal = new Draft(before);
+      VolumeRequests.forget(removal, name, now);
+      refuse(AccessRules.check(user, before, removal.state(), removal.batch().actions()));
+    }
   }
 
   private static boolean isRollback(ControlRequest request) {

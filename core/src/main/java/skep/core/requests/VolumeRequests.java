@@ -387,6 +387,13 @@ final class VolumeRequests {
             "try again when it has stopped");
       }
     }
+    forget(draft, name, now);
+    return name;
+  }
+
+  /// The changes of a removal, whether or not the volume is in use.
+  static void forget(Draft draft, String name, Instant now) {
+    var facts = new VolumeFacts(draft.state());
     facts.volume(name).ifPresent(volume -> draft.remove(Volume.KIND, volume.id()));
     for (var copy : new CopyFacts(facts).replaced(name)) {
       if (copy.volumes().stream()
@@ -395,7 +402,6 @@ final class VolumeRequests {
       }
     }
     BackupRequests.volumeRemoved(draft, name);
-    return name;
   }
 
   /// By its whole name, never by a prefix. A volume that only nodes or services know counts too.

@@ -57,11 +57,7 @@ public record DeployRights(PlanContext context, SwarmVariables variables, Compos
         context.warn(
             "warning: %s; an administrator renews it with `%s`".formatted(key.text(), key.fix()));
       }
-      try {
-        ask(path().with("pushes", pushes ? "1" : "0"), app.specs().services().keySet());
-      } catch (ApiException e) {
-        throw withBackupHint(e);
-      }
+      askAsDeployer(path().with("pushes", pushes ? "1" : "0"));
       return;
     }
     requireNoneOnThisMachine();
@@ -85,6 +81,21 @@ public record DeployRights(PlanContext context, SwarmVariables variables, Compos
         }
         throw refused(use, "which needs more rights:\n" + ApiException.reason(e));
       }
+    }
+  }
+
+  /// Services that are removed before the deployment take along what it would inherit from them.
+  public void beforeRemoval(Collection<String> services) {
+    if (!isAdmin()) {
+      askAsDeployer(path().with("without", String.join(",", services)));
+    }
+  }
+
+  private void askAsDeployer(ApiPath path) {
+    try {
+      ask(path, app.specs().services().keySet());
+    } catch (ApiException e) {
+      throw withBackupHint(e);
     }
   }
 

@@ -46,6 +46,7 @@ import skep.project.data.DataGuard;
 import skep.project.data.ProjectName;
 import skep.project.data.VolumeAliases;
 import skep.project.data.VolumeCensus;
+import skep.project.env.DeployRights;
 import skep.project.env.DeployedProject;
 import skep.project.env.SwarmVariables;
 import skep.project.env.VariablePlan;
@@ -477,6 +478,13 @@ public final class ProjectRestore {
 
   /// @param isOwn whether a volume's name is of the project
   private List<FoundSnapshot> snapshots(Set<String> wanted, Predicate<String> isOwn) {
+    // The leader would refuse a deployer only after the credentials were stored.
+    if (DeployRights.deployer(context).isPresent()) {
+      throw new UserError(
+          Exit.FAILED,
+          "only an administrator may restore backups; nothing was changed",
+          "an administrator runs `skep up -p %s --restore`".formatted(specs.stack()));
+    }
     var sources = new ArrayList<BackupOptions>();
     data.settings().ifPresent(settings -> sources.add(settings.options()));
     data.uses().stream()

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import skep.client.ApiException;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.common.PlanContext;
@@ -86,9 +87,13 @@ final class UpPlanner {
     FileFaults.warn(context, app.specs().warnings());
     variables.explain(data.app());
     var source = options.images().source();
-    new DeployRights(
-            context, variables, app.withSpecs(SpecBackups.withoutNeedless(app.specs(), deployed)))
-        .beforeUp(options.images().builds() && source.isEmpty());
+    try {
+      rights().beforeUp(options.images().builds() && source.isEmpty());
+    } catch (ApiException refusal) {
+      // A clash is the cause that more rights would not remove.
+      UpClashes.check(context, options, target.given(), data, app, adjusted::withholds);
+      throw refusal;
+    }
     this.guard = target.guardOf(app);
     this.site =
         new SiteChoice(
@@ -120,6 +125,11 @@ final class UpPlanner {
         site.after().isPresent() && images.canUseHost()
             ? Optional.empty()
             : Optional.of(images.plan(app, deployed, adjusted::reusesImage));
+  }
+
+  private DeployRights rights() {
+    return new DeployRights(
+        context, variables, app.withSpecs(SpecBackups.withoutNeedless(app.specs(), deployed)));
   }
 
   /// Returns whether it has warned of an override file. In place, the files are the server's own.
@@ -265,6 +275,7 @@ final class UpPlanner {
     var removed = deployed.stream().filter(it -> data.replaced().contains(it.name())).toList();
     var staying = deployed.stream().filter(it -> !removed.contains(it)).toList();
     if (!removed.isEmpty()) {
+      rights().beforeRemoval(data.replaced());
       steps.add(new UpStep.CheckDeployment(forecast(stack.specs())));
     }
     networks.leftovers().stream().map(UpStep.RemoveNetwork::new).forEach(steps::add);

@@ -130,6 +130,13 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
     boolean isDry = ComposeArguments.isDry(arguments);
     stack.warnOfOldNodes(leaving);
     var volumes = arguments.isOn("--volumes") ? volumes() : List.<VolumeInfo>of();
+    var deleted = volumes.stream().map(VolumeInfo::name).toList();
+    var staying =
+        stack.deployed().stream()
+            .filter(each -> !leaving.contains(each))
+            .map(Service::name)
+            .toList();
+    DownCommand.requireRights(progress, stack.name(), staying, deleted);
     if (!volumes.isEmpty()) {
       progress.warn(
           isDry ? "It would delete these volumes:" : "This deletes these volumes for good:");
@@ -146,17 +153,11 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
     if (!isWhole()) {
       stack.warnOfAbsence();
     }
-    var staying =
-        stack.deployed().stream()
-            .filter(each -> !leaving.contains(each))
-            .map(Service::name)
-            .toList();
     if (isWhole() && !staying.isEmpty()) {
       progress.warn(
           "warning: not removed without --remove-orphans or their --profile: "
               + String.join(", ", staying));
     }
-    var deleted = volumes.stream().map(VolumeInfo::name).toList();
     announce(stack, staying, deleted);
     var exit =
         !isWhole() && leaving.isEmpty()

@@ -48,16 +48,17 @@ final class ComposeRemove {
     var names = leaving.stream().map(Service::name).toList();
     var volumes =
         arguments.isOn("--volumes") ? anonymousVolumes(stack, leaving) : List.<String>of();
+    var staying = new ArrayList<String>();
+    stack.deployed().forEach(service -> staying.add(service.name()));
+    OneOffs.of(context, stack.name()).forEach(job -> staying.add(job.name()));
+    staying.removeAll(names);
+    DownCommand.requireRights(progress, stack.name(), staying, volumes);
     boolean isDry = ComposeArguments.isDry(arguments);
     if (!arguments.isOn("--force") && !isDry) {
       var data = volumes.isEmpty() ? "" : " and delete " + String.join(", ", volumes);
       Confirmation.ask(
           context, "Remove %s%s?".formatted(String.join(", ", names), data), "use --force");
     }
-    var staying = new ArrayList<String>();
-    stack.deployed().forEach(service -> staying.add(service.name()));
-    OneOffs.of(context, stack.name()).forEach(job -> staying.add(job.name()));
-    staying.removeAll(names);
     ComposeDown.announce(stack, staying, volumes);
     var confirmed = ComposeArguments.with(arguments, "--yes", "true");
     var exit = DownCommand.remove(progress, confirmed, stack.project(), staying, volumes);

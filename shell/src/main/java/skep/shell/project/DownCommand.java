@@ -3,6 +3,7 @@ package skep.shell.project;
 import static skep.shell.command.Command.Option.flag;
 
 import java.util.List;
+import skep.client.ApiException;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.compose.ComposeFaults.ComposeException;
@@ -11,6 +12,7 @@ import skep.model.ProjectMount;
 import skep.model.Service;
 import skep.project.data.MountRecorder;
 import skep.project.data.VolumeCensus;
+import skep.project.env.DeployRights;
 import skep.project.origin.OriginGuard;
 import skep.project.stack.FileFaults;
 import skep.project.stack.Stacks;
@@ -65,14 +67,42 @@ public final class DownCommand {
     }
     var timed = StopTimeout.of(arguments, STOP_TIMEOUT.name()).map(it -> it.appliedTo(context));
     try {
-      return remove(
-          timed.orElse(context),
-          arguments,
-          CommandProject.open(context, arguments, List.of()),
-          List.of(),
-          List.of());
+      var project = CommandProject.open(context, arguments, List.of());
+      requireRights(context, project.stack(), List.of(), List.of());
+      return remove(timed.orElse(context), arguments, project, List.of(), List.of());
     } catch (ComposeException e) {
       throw FileFaults.refused(context, e);
+    }
+  }
+
+  /// Asks the leader by dry runs whether a deployer may do all of a removal, before any of it is
+  /// announced or done. Every version that has users knows these dry runs.
+  ///
+  /// @param staying as for [#remove]
+  /// @param deleted as for [#remove]
+  public static void requireRights(
+      CommandContext context, String stack, List<String> staying, List<String> deleted) {
+    if (DeployRights.deployer(context).isEmpty()) {
+      return;
+    }
+    requireRight(() -> StackRemoval.send(context, stack, staying, true), "");
+    for (var volume : deleted) {
+      requireRight(
+          () -> context.api().delete(VolumeClient.path(volume).with("dryRun", "1")),
+          "without --volumes and --purge the data stays; ");
+    }
+  }
+
+  /// Other obstacles, such as a volume's being in use, end with the earlier steps of the removal.
+  private static void requireRight(Runnable dryRun, String advice) {
+    try {
+      dryRun.run();
+    } catch (ApiException e) {
+      if (e.status() == 403) {
+        throw new UserError(Exit.FAILED, ApiException.reason(e), advice + "nothing was changed");
+      } else if (e.status() >= 500) {
+        throw e;
+      }
     }
   }
 

@@ -205,6 +205,55 @@ final class DeployerBackupsTest {
   }
 
   @Test
+  void a_command_that_will_be_refused_changes_nothing() throws IOException {
+    write(SETTINGS + PROJECT);
+    admin("up -p blog").exits(0);
+    ci("compose -p blog run -d --no-deps db").exits(0);
+    var before = versions("blog") + admin("service ls -q").out();
+
+    for (var line :
+        List.of("down -v --yes", "down --purge --yes", "rm -s -f -v", "down -v --dry-run")) {
+      var refused = ci("compose -p blog " + line).exits(1);
+      assertThat(refused.err())
+          .contains("only an administrator may delete the data", "nothing was changed")
+          .doesNotContain("these volumes");
+      assertThat(versions("blog") + admin("service ls -q").out()).isEqualTo(before);
+    }
+
+    write(SETTINGS + PROJECT.replace("/web}", "/web, privileged: true}"));
+    admin("up -p blog").exits(0);
+    var services = admin("service ls -q").out();
+    assertThat(ci("down -p blog").exits(1).err()).contains("only an administrator may remove");
+    admin("service ls -q").prints(services);
+  }
+
+  @Test
+  void a_rename_that_would_lose_the_settings_is_refused_before_the_old_service_goes()
+      throws IOException {
+    var project = SETTINGS + "services:\n  db: {image: registry.test/db, volumes: [/data]}\n";
+    write(project);
+    admin("up -p chat").exits(0);
+    var before = versions("chat");
+    write(project.replace("  db:", "  pg:"));
+
+    assertThat(ci("up -p chat --keep-data").exits(1).err()).contains("`skep up -p chat`");
+    assertThat(versions("chat")).isEqualTo(before);
+
+    write(project + "  web: {image: registry.test/web}");
+    ci("up -p chat").exits(0);
+    write(project.replace("  db:", "  pg:") + "  web: {image: registry.test/web}");
+    ci("up -p chat --keep-data").exits(0);
+  }
+
+  @Test
+  void a_deployers_restore_creates_no_credentials() throws IOException {
+    write(SETTINGS + PROJECT + "secrets: {restic: {environment: HOME}}");
+
+    assertThat(ci("up -p mail --restore").exits(1).err()).contains("administrator");
+    assertThat(admin("secret ls").out()).doesNotContain("mail_");
+  }
+
+  @Test
   void a_preview_has_no_standby_and_no_gap_until_an_administrator_deploys_its_backups()
       throws IOException {
     write(SETTINGS + PROJECT);

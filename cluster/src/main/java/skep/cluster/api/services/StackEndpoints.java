@@ -23,6 +23,7 @@ import skep.core.requests.ControlException;
 import skep.core.requests.ControlRequest;
 import skep.core.revisions.RevisionHistory;
 import skep.core.revisions.Revisions;
+import skep.core.store.Draft;
 import skep.model.CanaryRule;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.ComposeLabels;
@@ -112,7 +113,13 @@ public final class StackEndpoints {
   /// Refuses the services of a document as far as it is known that their deployment would be. With
   /// `as`, an administrator asks about services that this user's variables have shaped.
   private static CompletableFuture<ApiResponse> foresee(ManagerAccess manager, Call call) {
-    var state = manager.state();
+    var draft = new Draft(manager.state());
+    // A deployment inherits nothing from the services that are removed before it.
+    var leaving = List.of(call.request().query("without").orElse("").split(",", -1));
+    Revisions.servicesOf(draft.state(), call.id()).stream()
+        .filter(service -> leaving.contains(service.name()))
+        .forEach(service -> draft.remove(Service.KIND, service.id()));
+    var state = draft.state();
     var specs = List.copyOf(call.body(StackDocument.class).services().values());
     var built =
         Stream.of(call.request().query("built").orElse("").split(","))
