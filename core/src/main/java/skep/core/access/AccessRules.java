@@ -302,10 +302,13 @@ public final class AccessRules {
     if (stack.isEmpty()) {
       refusals.add(subject + " is in no stack, so it is only for administrators");
     } else if (!held.has(stack)) {
-      refusals.addLine(
-          (subject.equals("stack " + stack) ? "" : subject + ": ")
-              + "%s may not deploy to stack %s".formatted(held.user.name(), stack),
-          Need.foreign(subject, stack));
+      var line = "%s may not deploy to stack %s".formatted(held.user.name(), stack);
+      // Only a request that names the stack is told to ask for it.
+      if (subject.equals("stack " + stack)) {
+        refusals.addLine(line, Need.privilege(subject).grantedBy("--stack", stack));
+      } else {
+        refusals.add(subject + ": " + line);
+      }
     }
     return held.has(stack);
   }
@@ -315,7 +318,7 @@ public final class AccessRules {
     var object = old.or(() -> now).orElseThrow();
     var subject = subject(object);
     var stack = stackOf(object);
-    if (!isGranted(subject, stack)) {
+    if (!isGranted(old.isEmpty() && !stack.isEmpty() ? "stack " + stack : subject, stack)) {
       return false;
     }
     if (now.filter(it -> !stackOf(it).equals(stack)).isPresent()) {

@@ -30,11 +30,12 @@ record Need(NeedKind kind, String what, String identity, Optional<Grant> grant) 
     return new Need(NeedKind.INHERITED, what, what, Optional.empty());
   }
 
-  /// An object of another stack, or of none.
+  /// An object of another stack, or of none. The grant of that stack would open far more than the
+  /// object, so it is not advised.
   static Need foreign(String what, String stack) {
     return stack.isEmpty()
         ? inherited(what + ", which belongs to no stack")
-        : privilege(what + ", which belongs to stack " + stack).grantedBy("--stack", stack);
+        : privilege(what + ", which belongs to stack " + stack);
   }
 
   Need grantedBy(String flag, String value) {

@@ -1,6 +1,7 @@
 package skep.core.requests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,7 +93,7 @@ class DeployerRightsTest extends DeployerFixture {
         mount("'Source':'shop_old'") + " -> --label-add skep.owner=shop shop_old",
         mount("'Source':'blog_new'") + " -> volume blog_new",
         BACKUP + " -> backup settings",
-        "C.Secrets=[{'SecretName':'blog_key','File':{'Name':'k'}}] -> `skep user add ci --stack blog --stack blog_db --stack shop --stack 'shop-pr-*'`",
+        "C.Secrets=[{'SecretName':'blog_key','File':{'Name':'k'}}] -> only an administrator may set secret blog_key, which belongs to stack blog",
         "C.Secrets=[{'SecretName':'external','File':{'Name':'k'}}] -> secret external",
         "C.Configs=[{'ConfigName':'blog_conf','File':{'Name':'k'}}] -> config blog_conf",
         "T.Networks=[{'Target':'host'}] -> network host",
@@ -212,9 +213,28 @@ class DeployerRightsTest extends DeployerFixture {
   }
 
   @Test
+  void a_refusal_about_another_stacks_object_does_not_advise_that_stack() {
+    var key = List.of(file("shop", "blog_key", "YQ=="));
+    for (var request :
+        List.of(
+            SampleDeploys.of("shop", List.of(), key, List.of(), List.of(), false),
+            deploy(spec("shop_web", mount("'Source':'blog_db_data'"))),
+            deploy(spec("shop_web", "C.Configs=[{'ConfigName':'blog_conf','File':{'Name':'c'}}]")),
+            deploy(spec("shop_web", "T.Networks=[{'Target':'blog_net'}]")))) {
+      assertThatThrownBy(() -> ask(DEPLOYER, request))
+          .hasMessageContaining("stack blog")
+          .hasMessageNotContaining("--stack");
+    }
+  }
+
+  @Test
   void other_stacks_are_out_of_reach_also_by_labels_and_names() {
     world.settle();
-    refused(DEPLOYER, down("blog"), "ci may not deploy to stack blog", "--stack blog");
+    refused(
+        DEPLOYER,
+        down("blog"),
+        "ci may not deploy to stack blog",
+        "`skep user add ci --stack blog --stack blog_db --stack shop --stack 'shop-pr-*'`");
     refused(DEPLOYER, new Remove(Service.KIND, "blog_web"), "blog");
     refused(DEPLOYER, new Remove(Secret.KIND, "external"), "in no stack");
     refused(DEPLOYER, update(spec("shop_web").withName("blog_web")), "stack blog");

@@ -254,6 +254,20 @@ final class DeployerBackupsTest {
   }
 
   @Test
+  void the_key_for_previews_is_told_of_a_clash_and_not_to_ask_for_production() throws IOException {
+    write(PROJECT.replace("{data: {}}", "{data: {name: wiki_fixed}}"));
+    admin("up -p wiki").exits(0);
+
+    assertThat(preview("up -p pr-1").exits(4).err())
+        .contains("pr-1 clashes with other stacks", "compose.pr-1.yaml")
+        .doesNotContain("--stack");
+    assertThat(preview("up -p pr-1 --share-data").exits(1).err())
+        .contains("belongs to stack wiki")
+        .doesNotContain("--stack");
+    assertThat(preview("up -p wiki").exits(1).err()).contains("--stack wiki");
+  }
+
+  @Test
   void a_preview_has_no_standby_and_no_gap_until_an_administrator_deploys_its_backups()
       throws IOException {
     write(SETTINGS + PROJECT);
