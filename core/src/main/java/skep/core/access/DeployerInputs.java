@@ -36,6 +36,13 @@ public final class DeployerInputs {
         new UserGrants(stacks, grants.hosts(), grants.images(), grants.ports(), grants.networks()));
   }
 
+  /// The services of a stack that the user may not change. They keep their source when the user
+  /// deploys, or a change of their variables would have only that user's rights.
+  public static List<Service> closedTo(User user, ClusterState state, String stack) {
+    var held = new Holdings(user, state, state);
+    return Revisions.servicesOf(state, stack).stream().filter(it -> !held.mayChange(it)).toList();
+  }
+
   /// Why an administrator's write of these services is refused; empty if it is not.
   ///
   /// @param isDeployment whether the specs come from files, and not from flags for a service

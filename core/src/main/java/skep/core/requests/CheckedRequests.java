@@ -71,7 +71,12 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
     var request = asked.plain();
     caller.limited().ifPresent(user -> checkBefore(user, request));
     var own = new Draft(before);
-    var result = handlers.apply(own).handle(request);
+    var handler = handlers.apply(own);
+    var result =
+        request instanceof DeployStack deploy && caller.limited().isPresent()
+            ? handler.deploy(
+                deploy, DeployerInputs.closedTo(caller.limited().get(), before, deploy.stack()))
+            : handler.handle(request);
     var actions = own.batch().actions();
     var after = own.state();
     checkMounts(actions);

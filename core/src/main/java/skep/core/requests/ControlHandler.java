@@ -95,7 +95,7 @@ public final class ControlHandler {
       case ControlRequest.StartMaintenance start -> startMaintenance(start);
       case ControlRequest.EndMaintenance(var name) -> new MaintenanceRequests(draft, now).end(name);
       case ControlRequest.StoreResult(var objects) -> storeResult(objects);
-      case ControlRequest.DeployStack stack -> deploy(stack);
+      case ControlRequest.DeployStack stack -> deploy(stack, List.of());
       case ControlRequest.RollBack rollback -> rollBack(rollback);
       case ControlRequest.PutLogin(var login) -> logins().put(login);
       case ControlRequest.RemoveLogin(var registry) -> logins().remove(registry);
@@ -242,7 +242,9 @@ public final class ControlHandler {
   }
 
   /// Makes all changes on a draft of their own, because a later one may be refused.
-  private String deploy(ControlRequest.DeployStack stack) {
+  ///
+  /// @param closed the services that keep their source
+  String deploy(ControlRequest.DeployStack stack, List<Service> closed) {
     cluster();
     allManagersKnow(StackDocument.FEATURE);
     var basis = stack.terms().basis();
@@ -261,7 +263,7 @@ public final class ControlHandler {
       allManagersKnow(Feature.PROJECT_VARIABLES);
     }
     var project = stack.project().map(it -> new ProjectRequests(stack.stack(), it, own, now));
-    project.ifPresent(it -> it.store(ids));
+    project.ifPresent(it -> it.store(ids, closed));
     var changes =
         new StackDeployment(stack, project, own, new ControlHandler(own, now, ids, group, true))
             .run();

@@ -23,6 +23,7 @@ import skep.model.Limits;
 import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
 import skep.model.RolloutLabels;
+import skep.model.Service;
 import skep.model.ServiceSpec;
 
 /// The part of a deployment that concerns the variables and sources of a project. No message has a
@@ -54,8 +55,9 @@ final class ProjectRequests {
 
   /// Stores variables and sources. Comes before the services.
   ///
+  /// @param closed the services that keep their source
   /// @throws ControlException if the client has read an earlier state, or a variable is refused
-  void store(Supplier<String> ids) {
+  void store(Supplier<String> ids, List<Service> closed) {
     var known =
         draft.state().object(ProjectVariables.KIND, stack).orElse(ProjectVariables.none(stack));
     if (change.variablesRead().filter(read -> !read.equals(known.version())).isPresent()) {
@@ -75,6 +77,8 @@ final class ProjectRequests {
         var id = storeSource(source.data(), ids);
         source.services().forEach(name -> sources.put(name, id));
       }
+      closed.forEach(
+          it -> sources.put(it.name(), it.labels().getOrDefault(ComposeLabels.SOURCE, "")));
     }
   }
 

@@ -268,6 +268,29 @@ final class DeployerBackupsTest {
   }
 
   @Test
+  void an_administrator_sets_a_variable_of_a_privileged_service_after_ci() throws IOException {
+    var project =
+        """
+        services:
+          web: {image: registry.test/web}
+          agent: {image: registry.test/agent, privileged: true, environment: {KEY: "${KEY}"}}
+        """;
+    write(project);
+    admin("env set -p tool KEY=first").exits(0);
+    admin("up -p tool").exits(0);
+    for (var key : List.of("second", "third")) {
+      write(project.replace("/web}", "/web:%s}".formatted(key)));
+      ci("up -p tool").exits(0);
+
+      admin("env set -p tool KEY=" + key).exits(0);
+      assertThat(admin("service inspect tool_agent").out()).contains("KEY=" + key);
+    }
+    write(project);
+    ci("up -p tool").exits(0);
+    ci("rollback -p tool").exits(0);
+  }
+
+  @Test
   void a_preview_has_no_standby_and_no_gap_until_an_administrator_deploys_its_backups()
       throws IOException {
     write(SETTINGS + PROJECT);
