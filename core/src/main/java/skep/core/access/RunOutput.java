@@ -2,6 +2,7 @@ package skep.core.access;
 
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import skep.core.store.ClusterState;
 import skep.model.ContainerSpec;
 import skep.model.Service;
@@ -49,6 +50,14 @@ public final class RunOutput {
     return state
         .service(serviceId)
         .map(service -> refusal(user, state, service).isPresent())
-        .orElseGet(() -> isJobName(task.replaceFirst("\\.[^.]*$", "")));
+        .orElseGet(
+            () -> isJobName(task.replaceFirst("\\.[^.]*$", "")) || !hasStackInName(user, task));
+  }
+
+  /// The name of a stack's service begins with the stack's, and that of `compose run --name` need
+  /// not.
+  private static boolean hasStackInName(User user, String task) {
+    return IntStream.range(1, task.length())
+        .anyMatch(end -> task.charAt(end) == '_' && user.grants().hasStack(task.substring(0, end)));
   }
 }

@@ -114,7 +114,7 @@ final class RunOutputTest {
   /// Earlier versions saved the log of an attached run as that of a service of the stack.
   @Test
   void a_saved_log_of_a_run_is_for_administrators_and_is_purged_with_its_service() {
-    for (var name : List.of("shop_web-run-1a2b", "shop_web2-run-1a2b", "shop_migrate")) {
+    for (var name : List.of("shop_web-run-1a2b", "shop_web2-run-1a2b", "dump", "shop_migrate")) {
       create(name, " --mode replicated-job --label " + STACK);
       remove(name);
     }
@@ -122,7 +122,7 @@ final class RunOutputTest {
     for (int key : List.of(VIEWER, DEPLOYER)) {
       assertThat(as(key, "logs --since 1h shop").exits(0).out())
           .contains("shop_migrate")
-          .doesNotContain("-run-");
+          .doesNotContain("-run-", "dump");
       assertThat(as(key, "logs --since 1h shop_web-run-1a2b").out()).isEmpty();
     }
     assertThat(swarm.skep("logs --since 1h shop").out()).contains("shop_web-run-1a2b");
