@@ -182,6 +182,7 @@ final class PlanBench implements AutoCloseable {
         .replace(rootInNames(), "--$ROOT")
         .replaceAll("(?<=\\S) {2,}", "  ")
         .replaceAll("^ {12,}", "  ")
+        .replaceAll(", by \\S+@node1", ", by USER")
         .replaceAll("-run-\\p{XDigit}{4}", "-run-ID")
         .replaceAll("listens on port \\d+", "listens on port PORT")
         .replaceAll("(snapshot|of swarm) \\w{8}\\b", "$1 ID")
