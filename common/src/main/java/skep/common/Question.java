@@ -41,19 +41,13 @@ public interface Question<T> {
     }
   }
 
-  /// Whether an override file may be deployed that the last release did not use.
-  record DeployOverride(String file) implements Question<Boolean> {
+  /// Whether the project may be deployed in spite of a warning.
+  ///
+  /// @param how such as `with compose.override.yaml`
+  record Deploy(String how) implements Question<Boolean> {
     @Override
     public Boolean ask(ProjectContext context) {
-      return context.ui().confirmsOverride(file);
-    }
-  }
-
-  /// Whether a checkout may be deployed that lacks this commit of the running release.
-  record TakeBack(String commit) implements Question<Boolean> {
-    @Override
-    public Boolean ask(ProjectContext context) {
-      return context.ui().confirmsStaleCheckout();
+      return context.ui().confirmsDeployment(how);
     }
   }
 

@@ -41,11 +41,8 @@ public interface UserInterface {
   /// Whether a release that has not succeeded may be deployed.
   boolean confirmsFailedRelease();
 
-  /// Whether an override file may be deployed that the last release did not use.
-  boolean confirmsOverride(String file);
-
-  /// Whether a checkout may be deployed that lacks commits of the running release.
-  boolean confirmsStaleCheckout();
+  /// Whether the project may be deployed in spite of a warning, as `with compose.override.yaml`.
+  boolean confirmsDeployment(String how);
 
   /// Whether an unusual amount of files may be sent.
   boolean confirmsUpload();

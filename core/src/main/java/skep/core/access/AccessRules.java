@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.core.access.Need.NeedKind;
 import skep.core.routing.IngressRouter;
@@ -503,38 +502,38 @@ public final class AccessRules {
       forAdmins("image %s of stack %s".formatted(build.name(), build.stack()));
       return;
     }
-    var repository = Owners.repository(build.name());
-    held.others()
-        .filter(it -> Owners.stackOf(it.spec()).equals(build.stack()))
-        .filter(it -> Owners.repository(Holdings.imageOf(it.spec())).equals(repository))
-        .findFirst()
-        .ifPresent(
-            it -> forAdmins("image %s, which service %s runs".formatted(build.name(), it.name())));
+    var _ =
+        isHiddenFrom(held.others().filter(it -> it.stack().equals(build.stack())), build.name());
+  }
+
+  /// Refuses the name if one of these services runs its repository.
+  private boolean isHiddenFrom(Stream<Service> services, String name) {
+    var other = services.filter(it -> runs(it, name)).findFirst();
+    other.ifPresent(it -> forAdmins("image %s, which service %s runs".formatted(name, it.name())));
+    return other.isPresent();
+  }
+
+  private static boolean runs(Service service, String name) {
+    return Owners.repository(Holdings.imageOf(service.spec())).equals(Owners.repository(name));
   }
 
   /// A name of the whole swarm hides the registry's image from every service.
   private void tag(String name) {
     var repository = Owners.repository(name);
-    Predicate<Service> runsIt =
-        it -> Owners.repository(Holdings.imageOf(it.spec())).equals(repository);
     // The build of a stack gives no right to the name in the whole swarm.
     boolean isInherited =
         held.before.services().values().stream()
-            .filter(runsIt)
+            .filter(it -> runs(it, name))
             .flatMap(it -> PushedImage.idIn(Holdings.imageOf(it.spec())).stream())
             .flatMap(id -> held.before.object(PushedImage.KIND, id).stream())
-            .anyMatch(
-                image ->
-                    !ImageNames.belongToStacks(held.before)
-                        || image.tags().stream()
-                            .map(Owners::repository)
-                            .anyMatch(repository::equals));
-    var other = held.others().filter(runsIt).findFirst();
+            .flatMap(image -> image.tags().stream())
+            .anyMatch(tag -> Owners.repository(tag).equals(repository));
     boolean isNamesake = held.namesake(repository, "-_").isPresent();
     var holder = new ImageNames(held.before, "").ofSwarm(name);
-    if (other.isPresent()) {
-      forAdmins("image %s, which service %s runs".formatted(name, other.get().name()));
-    } else if (holder.isPresent()) {
+    if (isHiddenFrom(held.others(), name)) {
+      return;
+    }
+    if (holder.isPresent()) {
       if (!held.hasImage(holder.get()) && (holder.get().isTrusted() || !isNamesake)) {
         forAdmins("image %s, which somebody else has pushed".formatted(name));
       }

@@ -76,18 +76,14 @@ public final class Owners {
   /// without its content, so those of others' images are left out.
   public static UnaryOperator<PushedImage> images(User user, ClusterState state) {
     var held = new Holdings(user, state, state);
-    return image ->
-        held.hasImage(image)
-            ? image
-            : image
-                .withArguments(new TreeMap<>())
-                .withVariants(
-                    image.variants().stream()
-                        .map(
-                            it ->
-                                new ImageVariant(
-                                    it.platform(), "", List.of(), it.size(), it.nodes()))
-                        .toList());
+    return image -> held.hasImage(image) ? image : withoutDigests(image);
+  }
+
+  private static PushedImage withoutDigests(PushedImage image) {
+    var variants =
+        image.variants().stream()
+            .map(it -> new ImageVariant(it.platform(), "", List.of(), it.size(), it.nodes()));
+    return image.withVariants(variants.toList()).withArguments(new TreeMap<>());
   }
 
   /// An image's name without tag and digest.

@@ -47,17 +47,17 @@ public final class RunOutput {
   ///
   /// @param task the name of the log's task, such as `web.1`
   public static boolean isHidden(User user, ClusterState state, String serviceId, String task) {
-    return state
-        .service(serviceId)
-        .map(service -> refusal(user, state, service).isPresent())
-        .orElseGet(
-            () -> isJobName(task.replaceFirst("\\.[^.]*$", "")) || !hasStackInName(user, task));
+    var service = state.service(serviceId);
+    return service.isPresent()
+        ? refusal(user, state, service.get()).isPresent()
+        : isJobName(task.replaceFirst("\\.[^.]*$", "")) || mayBeNamedRun(user, task);
   }
 
   /// The name of a stack's service begins with the stack's, and that of `compose run --name` need
-  /// not.
-  private static boolean hasStackInName(User user, String task) {
-    return IntStream.range(1, task.length())
-        .anyMatch(end -> task.charAt(end) == '_' && user.grants().hasStack(task.substring(0, end)));
+  /// not. A deployer keeps such logs, which may be those of `service create`.
+  private static boolean mayBeNamedRun(User user, String task) {
+    return user.role() == User.UserRole.VIEW
+        && IntStream.range(1, task.length())
+            .noneMatch(i -> task.charAt(i) == '_' && user.grants().hasStack(task.substring(0, i)));
   }
 }

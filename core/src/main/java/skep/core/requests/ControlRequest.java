@@ -311,7 +311,7 @@ public sealed interface ControlRequest {
 
   /// Removes a name of a pushed image.
   ///
-  /// @param stack whose build is meant; empty: a name of the whole swarm, or the only build with it
+  /// @param stack whose build is meant; empty: the name goes from the whole swarm and all stacks
   /// @param isForced even if a service runs the image
   record UntagImage(String name, String stack, boolean isForced) implements ControlRequest {}
 

@@ -2,7 +2,6 @@ package skep.core.requests;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -56,17 +55,10 @@ public final class ImageRules {
   }
 
   private String nameBuild(StackBuild build, PushedImage given) {
-    if (build.stack().isEmpty() || build.stack().length() > NAME_CHARS_MAX) {
-      throw ControlException.invalid("a build needs the name of its stack");
-    }
     var id = hold(given);
     dropBuilds(build::equals);
     var image = draft.state().object(PushedImage.KIND, id).orElseThrow();
-    draft.put(
-        image.withBuilds(
-            Stream.concat(image.builds().stream(), Stream.of(build))
-                .sorted(Comparator.comparing(StackBuild::name).thenComparing(StackBuild::stack))
-                .toList()));
+    draft.put(image.withBuilds(Stream.concat(image.builds().stream(), Stream.of(build)).toList()));
     return id;
   }
 
@@ -149,14 +141,13 @@ public final class ImageRules {
     var chosen = chosenImage(state, service);
     var name = ImageName.complete(ImageName.withoutDigest(chosen));
     var stack = Owners.stackOf(service.spec());
-    var target = stored(state, chosen).filter(_ -> !chosen.equals(left));
-    var meant =
-        target
-            .flatMap(_ -> new ImageNames(state, stack).find(name))
-            .filter(image -> PushedImage.idIn(left).equals(Optional.of(image.id())));
-    if (meant.isPresent()
-        && (meant.get().isBuildOf(stack, name)
-            || (meant.get().builtTags().contains(name) && mayName(service, target.get(), name)))) {
+    var old = stored(state, left).filter(_ -> !chosen.equals(left));
+    var next = stored(state, chosen);
+    if (old.isEmpty() || next.isEmpty() || !old.equals(new ImageNames(state, stack).find(name))) {
+      return;
+    }
+    if (old.get().isBuildOf(stack, name)
+        || (old.get().builtTags().contains(name) && mayName(service, next.get(), name))) {
       name(stack, chosen);
     }
   }
@@ -202,8 +193,8 @@ public final class ImageRules {
     if (!ImageName.isValid(name) || name.contains("@") || name.length() > NAME_CHARS_MAX) {
       throw new ControlException(Kind.INVALID, "invalid image name \"%s\"".formatted(name));
     }
-    if (image.arguments().toString().length() > Limits.SPEC_BYTES_MAX) {
-      throw ControlException.invalid("the image has too many build arguments");
+    if ((image.arguments() + " " + image.builds()).length() > Limits.SPEC_BYTES_MAX) {
+      throw ControlException.invalid("the image's builds and arguments are too long");
     }
     var variants = image.variants();
     if (variants.isEmpty()
@@ -253,44 +244,37 @@ public final class ImageRules {
     return image.withBuilds(image.builds().stream().filter(isDropped.negate()).toList());
   }
 
-  /// Removes one name of an image, or all of them if `name` is its id.
+  /// Removes a name from all images, or all names from the image that has it as its id.
+  ///
+  /// @param stack if it has a build with that name, only this is meant
   String untag(String name, String stack, boolean isForced) {
     var state = draft.state();
-    var complete = ImageName.complete(name);
-    Predicate<StackBuild> isMeant =
-        build -> build.name().equals(complete) && (stack.isEmpty() || build.stack().equals(stack));
-    var built =
-        state.all(PushedImage.KIND).values().stream()
-            .filter(image -> image.builds().stream().anyMatch(isMeant))
-            .toList();
-    var inSwarm =
-        new ImageNames(state, "").ofSwarm(name).filter(_ -> stack.isEmpty() || built.isEmpty());
-    if (inSwarm.isEmpty() && built.size() > 1) {
-      throw new ControlException(
-          Kind.EXISTS,
-          "several projects have built an image named " + name,
-          "name one by its ID, which `skep image ls` shows");
+    var tag = ImageName.complete(name);
+    var own = new ImageNames(state, stack).own(name);
+    if (own.isPresent()) {
+      return store(without(own.get(), new StackBuild(stack, tag)::equals), name, true);
     }
-    var byTag = inSwarm.or(() -> built.stream().findFirst());
-    var image =
-        byTag
-            .or(() -> state.object(PushedImage.KIND, name))
-            .orElseThrow(
-                () ->
-                    new ControlException(
-                        Kind.NOT_FOUND,
-                        "No such pushed image: " + name,
-                        "`skep image ls` lists them"));
-    var rest =
-        inSwarm.isPresent()
-            ? without(image, List.of(complete))
-            : byTag.isPresent()
-                ? without(image, isMeant)
-                : image.withTags(List.of()).withBuilds(List.of());
-    var users =
-        services(state, image).stream()
-            .filter(service -> stack.isEmpty() || service.startsWith(stack + "_"))
-            .toList();
+    var id = "";
+    for (var image : state.all(PushedImage.KIND).values()) {
+      if (image.hasTag(tag) || (stack.isEmpty() && image.allTags().contains(tag))) {
+        var rest = without(image, build -> stack.isEmpty() && build.name().equals(tag));
+        id = store(without(rest, List.of(tag)), name, isForced);
+      } else if (image.id().equals(name)) {
+        id = store(image.withTags(List.of()).withBuilds(List.of()), name, isForced);
+      }
+    }
+    if (id.isEmpty()) {
+      throw new ControlException(
+          Kind.NOT_FOUND, "No such pushed image: " + name, "`skep image ls` lists them");
+    }
+    return id;
+  }
+
+  /// Stores an image that has lost a name.
+  private String store(PushedImage image, String name, boolean isForced) {
+    var state = draft.state();
+    var rest = image;
+    var users = services(state, image);
     if (rest.allTags().isEmpty() && !users.isEmpty() && !isForced) {
       throw new ControlException(
           Kind.EXISTS,

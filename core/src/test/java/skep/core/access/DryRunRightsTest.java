@@ -18,8 +18,8 @@ import skep.model.UserGrants;
 final class DryRunRightsTest {
 
   @ParameterizedTest
-  @CsvSource({"shop-web:latest,true", "blog-web:latest,false", "postgres:17,false"})
-  void only_a_dry_run_takes_the_stacks_unbuilt_image(String image, boolean isTaken) {
+  @CsvSource({"shop-web:latest,true", "acme/shop:latest,true", "postgres:17@sha256:%s,false"})
+  void only_a_dry_run_takes_an_image_that_may_be_unbuilt(String image, boolean isTaken) {
     var grants = new UserGrants(List.of("shop"), List.of(), List.of(), List.of(), List.of());
     var ci = new User("ci", Version.NONE, Instant.EPOCH, UserRole.DEPLOY, List.of(), grants);
     var draft = new Draft(ClusterState.EMPTY);
@@ -30,7 +30,7 @@ final class DryRunRightsTest {
             {"ID":"s1","Spec":{"Name":"shop_web","Labels":{"com.docker.stack.namespace":"shop"},
              "TaskTemplate":{"ContainerSpec":{"Image":"%s"}}}}
             """
-                .formatted(image)));
+                .formatted(image.replace("%s", "a".repeat(64)))));
     var actions = draft.batch().actions();
 
     assertThat(AccessRules.check(ci, ClusterState.EMPTY, draft.state(), actions))

@@ -257,9 +257,11 @@ class WriteRightsTest extends DeployerFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, which service blog_web runs", "false, ''"})
-  void a_build_is_refused_early_if_it_would_be_pushed_under_a_foreign_name(
+  @CsvSource({"true, which service shop_agent runs", "false, ''"})
+  void a_build_is_refused_early_if_it_would_be_pushed_under_the_name_of_a_privileged_image(
       boolean pushes, String refusal) {
+    ask(ADMIN, deploy(spec("shop_agent", "C.Image='blog-web'", PRIVILEGED)));
+
     assertRefusal(
         AccessRules.foresee(CI, world.state(), "shop", List.of(), List.of("blog-web"), pushes),
         refusal);

@@ -80,9 +80,7 @@ public record DeployedProject(
     }
     var parts = new ArrayList<DeployedPart>();
     for (var source : context.list(ProjectSource.class, sourcesOf(stack))) {
-      SourceCodec.decode(source.data())
-          .flatMap(inputs -> part(stack, inputs, name -> source.id().equals(sources.get(name))))
-          .ifPresent(parts::add);
+      part(stack, source.data(), it -> source.id().equals(sources.get(it))).ifPresent(parts::add);
     }
     return new DeployedProject(variables, specs, versions, parts);
   }
@@ -93,19 +91,14 @@ public record DeployedProject(
   /// @param release empty: the services as they are now
   public static List<ReplacedVariable> replacedIn(
       PlanContext context, String stack, Optional<Long> release) {
-    var path = sourcesOf(stack).with("of", release.map(Object::toString).orElse("now"));
+    var reads = readsOf(stack, release);
     try {
-      context.prefetch(SwarmVariables.path(stack), path);
-      var parts =
-          context.list(ServicesSource.class, path).stream()
-              .flatMap(
-                  source ->
-                      SourceCodec.decode(source.data())
-                          .flatMap(inputs -> part(stack, inputs, source.services()::contains))
-                          .stream())
-              .toList();
-      return ReplacedVariable.find(
-          context.get(ProjectVariables.class, SwarmVariables.path(stack)), parts);
+      context.prefetch(reads);
+      var parts = new ArrayList<DeployedPart>();
+      for (var source : context.list(ServicesSource.class, reads[0])) {
+        part(stack, source.data(), source.services()::contains).ifPresent(parts::add);
+      }
+      return ReplacedVariable.find(context.get(ProjectVariables.class, reads[1]), parts);
     } catch (ApiException e) {
       if (e.status() != 404) {
         throw e;
@@ -114,18 +107,28 @@ public record DeployedProject(
     }
   }
 
+  /// The requests of [#replacedIn]: the sources, and the variables.
+  public static ApiPath[] readsOf(String stack, Optional<Long> release) {
+    var sources = sourcesOf(stack).with("of", release.map(Object::toString).orElse("now"));
+    return new ApiPath[] {sources, SwarmVariables.path(stack)};
+  }
+
   private static ApiPath sourcesOf(String stack) {
     return ApiPath.of("skep", "stacks", stack, "sources");
   }
 
   /// @param hasSource tests the name of a service
   private static Optional<DeployedPart> part(
-      String stack, ProjectInputs inputs, Predicate<String> hasSource) {
+      String stack, String data, Predicate<String> hasSource) {
+    var inputs = SourceCodec.decode(data);
+    if (inputs.isEmpty()) {
+      return Optional.empty();
+    }
     try {
-      var app = inputs.read(stack);
+      var app = inputs.get().read(stack);
       var services = new TreeSet<>(app.specs().services().keySet());
       services.removeIf(hasSource.negate());
-      return Optional.of(new DeployedPart(services, inputs, app));
+      return Optional.of(new DeployedPart(services, inputs.get(), app));
     } catch (ComposeException _) {
       return Optional.empty(); // A newer skep has deployed it; `withoutSource` names its services.
     }

@@ -1,8 +1,9 @@
 package skep.project.env;
 
+import static java.util.stream.Collectors.joining;
+
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import skep.compose.VariableUse;
@@ -14,13 +15,12 @@ import skep.text.ShellWords;
 /// A variable that was replaced or removed in the swarm, while services have its earlier value, as
 /// they do after a rollback. Pure.
 ///
-/// @param command gives them the stored value again
-public record ReplacedVariable(
-    String name, List<String> services, boolean isRemoved, String command) {
+/// @param users the names of those services, for people
+public record ReplacedVariable(String stack, String name, String users, boolean isRemoved) {
 
   /// Leaves out the variables that only `skep up` applies, and the values of the environment that
   /// have overridden the stored ones on purpose.
-  public static List<ReplacedVariable> find(ProjectVariables stored, List<DeployedPart> parts) {
+  static List<ReplacedVariable> find(ProjectVariables stored, List<DeployedPart> parts) {
     var names = new TreeSet<>(stored.values().keySet());
     parts.forEach(part -> names.addAll(part.inputs().stored().keySet()));
     var found = new ArrayList<ReplacedVariable>();
@@ -28,19 +28,13 @@ public record ReplacedVariable(
       var value = Optional.ofNullable(stored.values().get(name));
       var uses =
           parts.stream()
-              .filter(
-                  part ->
-                      !Objects.equals(part.inputs().stored().get(name), stored.values().get(name)))
+              .filter(part -> !value.equals(Optional.ofNullable(part.inputs().stored().get(name))))
               .flatMap(part -> part.uses(name).stream().filter(use -> !part.has(use, value)))
               .filter(use -> use.effect() != VariableEffect.BUILD)
               .toList();
-      if (!uses.isEmpty()
-          && uses.stream().allMatch(use -> use.effect() == VariableEffect.RUNTIME)) {
-        var services = uses.stream().map(VariableUse::service).distinct().sorted().toList();
-        var command =
-            "skep env %s -p %s %s"
-                .formatted(value.isEmpty() ? "rm" : "set", stored.id(), ShellWords.quoted(name));
-        found.add(new ReplacedVariable(name, services, value.isEmpty(), command));
+      var users = uses.stream().map(VariableUse::service).distinct().collect(joining(", "));
+      if (!uses.isEmpty() && uses.stream().noneMatch(it -> it.effect() == VariableEffect.LAYOUT)) {
+        found.add(new ReplacedVariable(stored.id(), name, users, value.isEmpty()));
       }
     }
     return found;
@@ -48,7 +42,13 @@ public record ReplacedVariable(
 
   /// `DB_PASSWORD was replaced, but its earlier value is back in shop_db, shop_web`
   public String text(String verb) {
-    return "%s was %s, but its earlier value %s %s"
-        .formatted(name, isRemoved ? "removed" : "replaced", verb, String.join(", ", services));
+    return "%s was %s, but its earlier value %s back in %s"
+        .formatted(name, isRemoved ? "removed" : "replaced", verb, users);
+  }
+
+  /// The command that applies the change again.
+  public String repair() {
+    return "skep env %s -p %s %s"
+        .formatted(isRemoved ? "rm" : "set", stack, ShellWords.quoted(name));
   }
 }

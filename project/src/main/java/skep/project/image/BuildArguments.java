@@ -2,15 +2,15 @@ package skep.project.image;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.TreeSet;
 import skep.compose.ComposeBuild;
 import skep.model.PushedImage;
 import skep.text.Sha256;
+import skep.view.SafeText;
 
 /// Compares the arguments of a build with those that an image was built with. The swarm keeps only
 /// short hashes, which tell that two values differ and confirm no guess of a password. Pure.
@@ -30,20 +30,17 @@ final class BuildArguments {
     return hashes;
   }
 
-  /// The end of a sentence about `image`; empty if `build` would use the same arguments.
-  static Optional<String> doubt(PushedImage image, ComposeBuild build) {
+  /// Empty if `build` would use the same arguments as `image` was built with.
+  static Optional<String> warning(PushedImage image, ComposeBuild build, String service) {
     var theirs = image.arguments();
     var own = hashes(build);
-    List<String> names =
-        theirs.isEmpty()
-            ? List.copyOf(build.args().keySet())
-            : Stream.concat(own.keySet().stream(), theirs.keySet().stream())
-                .filter(name -> !Objects.equals(own.get(name), theirs.get(name)))
-                .distinct()
-                .toList();
-    return Optional.of(
-            "%s built with another value of %s"
-                .formatted(theirs.isEmpty() ? "may have been" : "was", String.join(", ", names)))
-        .filter(_ -> !names.isEmpty());
+    var names = new TreeSet<>(theirs.isEmpty() ? build.args().keySet() : own.keySet());
+    names.addAll(theirs.keySet());
+    names.removeIf(name -> Objects.equals(own.get(name), theirs.get(name)));
+    var text =
+        "warning: the image of %s %s built with another value of %s than this project has; its files keep that value, and a plain `skep up` builds again"
+            .formatted(
+                service, theirs.isEmpty() ? "may have been" : "was", String.join(", ", names));
+    return names.isEmpty() ? Optional.empty() : Optional.of(SafeText.line(text));
   }
 }

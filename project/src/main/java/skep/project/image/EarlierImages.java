@@ -36,11 +36,10 @@ public final class EarlierImages {
       return specs;
     }
     var services = new TreeMap<>(specs.services());
+    var images = new StackImages(context, specs.stack());
     for (var kept : read(context, specs.stack())) {
       if (absent.contains(kept.service())) {
-        services.computeIfPresent(
-            kept.service(),
-            (_, spec) -> pinned(new StackImages(context, specs.stack()), spec, kept));
+        services.computeIfPresent(kept.service(), (_, spec) -> pinned(images, spec, kept));
       }
     }
     return specs.withServices(services);

@@ -142,7 +142,7 @@ public final class HostImages {
             !isOnHost
                 && (ofSwarm.isPresent()
                     || isPending
-                    || ProjectImages.isPushed(engine.context(), stack, name)));
+                    || new StackImages(engine.context(), stack).has(name)));
     if (isOutdated && supply == Supply.SWARM) {
       engine
           .context()

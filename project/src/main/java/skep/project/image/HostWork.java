@@ -86,7 +86,7 @@ public record HostWork(
   }
 
   private static boolean canNodeGet(ProjectContext context, String stack, String name) {
-    return ProjectImages.isPushed(context, stack, name)
+    return new StackImages(context, stack).has(name)
         || ImageResolver.ofRegistry(context, name, "")
             .filter(found -> !found.digest().isEmpty())
             .isPresent();

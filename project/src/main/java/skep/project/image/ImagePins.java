@@ -48,7 +48,8 @@ public record ImagePins(PlanContext context, boolean sendsLogins, String unresol
     }
     // The leader pins a stack's own builds, but not those of other stacks.
     var pushed = new StackImages(context, specs.stack());
-    services.values().stream().map(SpecJson::image).filter(pushed::isShared).forEach(images::add);
+    var all = services.values().stream().map(SpecJson::image);
+    all.filter(image -> pushed.lender(image).isPresent()).forEach(images::add);
     var resolver = new ImageResolver(pushed, images, logins, unresolvedFlag);
     if (resolve == Resolve.PULL) {
       resolver.refuseFailed();

@@ -175,11 +175,9 @@ public final class ImagePusher {
     }
     var pushed = PushedImage.of(complete, stored);
     if (isBuilt) {
-      pushed =
-          pushed
-              .withBuiltTags(List.of(complete))
-              .withBuilds(List.of(new StackBuild(project.orElseThrow().name(), complete)))
-              .withArguments(arguments.getOrDefault(complete, new TreeMap<>()));
+      var build = new StackBuild(project.orElseThrow().name(), complete);
+      pushed = pushed.withBuiltTags(List.of(complete)).withBuilds(List.of(build));
+      pushed = pushed.withArguments(arguments.getOrDefault(complete, new TreeMap<>()));
     }
     var path = SwarmImages.path().with("content", "1");
     if (naming == Naming.LATER && SwarmImages.holdsImages(swarm.nodes())) {

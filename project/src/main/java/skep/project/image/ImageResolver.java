@@ -47,10 +47,11 @@ public final class ImageResolver {
     for (var image : new TreeSet<>(images)) {
       var built = pushed.find(image).filter(found -> !found.hasTag(image));
       if (built.isPresent()) {
-        resolved.put(
-            image,
-            new ResolvedImage(
-                image, StackImages.digest(built.get()), built.get().platforms(), false, ""));
+        var digest = StackImages.digest(built.get());
+        resolved.put(image, new ResolvedImage(image, digest, built.get().platforms(), false, ""));
+        pushed
+            .lender(image)
+            .ifPresent(it -> context.warn("note: %s is the build of %s".formatted(image, it)));
       } else if (!image.contains("@")) {
         var login = logins.get(RegistryAuth.registry(image));
         questions.add(new TaggedImage(image, login == null ? credentials(context, image) : login));

@@ -26,7 +26,6 @@ import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
 import skep.text.ImageName;
 import skep.text.Value;
-import skep.view.SafeText;
 import skep.view.ServiceHealth;
 
 /// `up --images-from`: gives a project the images that another stack runs.
@@ -73,19 +72,12 @@ public final class ImagesFrom {
                       each -> PushedImage.idIn(image.reference()).equals(Optional.of(each.id())))
                   .filter(_ -> isBuilt(app, own))
                   .findFirst();
-          built
-              .flatMap(
-                  it ->
-                      Optional.ofNullable(app.builds().get(name))
-                          .flatMap(build -> BuildArguments.doubt(it, build)))
-              .ifPresent(
-                  doubt ->
-                      context.warn(
-                          "warning: the image of %s %s than %s has; what a build has put into its files stays there, and a plain `skep up` builds again"
-                              .formatted(image.health().name(), SafeText.line(doubt), app.name())));
           if (built.isPresent()) {
             reference = own + "@" + built.get().digest();
             named.accept(reference);
+            Optional.ofNullable(app.builds().get(name))
+                .flatMap(it -> BuildArguments.warning(built.get(), it, image.health().name()))
+                .ifPresent(context::warn);
           }
           var released = withImage(spec, reference, image.health().service());
           services.put(

@@ -12,7 +12,6 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import skep.base.Failures;
-import skep.client.PushedImages.ImageUse;
 import skep.common.Exit;
 import skep.common.PlanContext;
 import skep.common.ProjectContext;
@@ -118,16 +117,12 @@ public final class ProjectImages {
     return names;
   }
 
-  /// Whether the name means an image that was sent to the nodes, and not a registry's.
-  public static boolean isPushed(PlanContext context, String stack, String image) {
-    return new StackImages(context, stack).find(image).isPresent();
-  }
-
   /// Removes the name of a stack's built image in the swarm and on this machine.
   public static void remove(ProjectContext context, String stack, String image) {
     var name = ImageName.complete(image);
-    if (SwarmImages.read(context).images().stream()
-        .anyMatch(use -> isRemovable(use, stack, name))) {
+    // An image that only others have built stays.
+    var images = new StackImages(context, stack);
+    if (images.has(name) && images.lender(name).isEmpty()) {
       context.api().delete(SwarmImages.path().with("name", name).with("stack", stack));
     }
     try (var docker = new DockerCli(context)) {
@@ -145,12 +140,6 @@ public final class ProjectImages {
     }
   }
 
-  /// A name of the whole swarm stays while another copy of the project needs its image.
-  private static boolean isRemovable(ImageUse use, String stack, String name) {
-    return use.image().isBuildOf(stack, name)
-        || (use.image().hasTag(name) && use.services().isEmpty());
-  }
-
   /// The plan for `--no-build`. An earlier build that the swarm no longer has, as after `down`, is
   /// sent from this machine, unless its name can mean a registry's image.
   ///
@@ -164,15 +153,21 @@ public final class ProjectImages {
       var image = service.spec().taskTemplate().containerSpec().image();
       lost.remove(ImageName.complete(ImageName.withoutDigest(image)));
     }
-    lost.removeIf(name -> images.find(name).isPresent() || !DockerCli.hasImage(context, name));
-    var services = pinnedExcept(lost, app.specs(), others);
-    // Unless a registry's image was asked for, the project's own build comes before any other.
+    if (!lost.isEmpty()) {
+      var _ = SwarmImages.read(context); // It refuses managers that know no pushed images.
+    }
+    lost.removeIf(name -> images.has(name) || !DockerCli.hasImage(context, name));
+    // A project that has no name of its own yet keeps what it runs.
+    var services = new TreeMap<>(app.specs().services());
     for (var name : namesOf(app, _ -> true)) {
-      images.lastBuild(name, deployed).ifPresent(own -> pin(services, name, own));
+      if (images.find(name).filter(image -> image.isBuildOf(app.name(), name)).isEmpty()) {
+        images.lastBuild(name, deployed).ifPresent(own -> pin(services, name, own));
+      }
     }
     var send = new ImageBuild(app, lost, new TreeMap<>(), false, isQuiet);
     return new ImagePlan(
-        app.specs().withServices(services), Optional.of(send).filter(_ -> !lost.isEmpty()));
+        app.specs().withServices(pinnedExcept(lost, app.specs().withServices(services), others)),
+        Optional.of(send).filter(_ -> !lost.isEmpty()));
   }
 
   private static SortedMap<String, Value> pinnedExcept(
@@ -190,10 +185,7 @@ public final class ProjectImages {
             imageOf(service).equals(name) ? SpecJson.withImage(service, reference) : service);
   }
 
-  /// Without the digest of a pushed image, but with that of a registry's.
   private static String imageOf(Value service) {
-    var image = SpecJson.image(service);
-    return ImageName.complete(
-        PushedImage.idIn(image).isPresent() ? ImageName.withoutDigest(image) : image);
+    return ImageName.complete(SpecJson.image(service));
   }
 }

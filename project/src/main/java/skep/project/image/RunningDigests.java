@@ -52,7 +52,7 @@ public final class RunningDigests {
             .orElse(template.containerSpec().image());
     if (!ImageName.isPinned(image, tagged)
         || PushedImage.idIn(image).isPresent()
-        || new StackImages(context, specs.stack()).find(tagged).isPresent()) {
+        || new StackImages(context, specs.stack()).has(tagged)) {
       return spec;
     }
     return SpecJson.withPlatforms(

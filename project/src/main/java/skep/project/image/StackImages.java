@@ -2,14 +2,13 @@ package skep.project.image;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import skep.client.ApiException;
 import skep.client.PushedImages.ImageUse;
 import skep.common.PlanContext;
-import skep.compose.StackSpecs;
 import skep.model.Feature;
 import skep.model.PushedImage;
 import skep.model.Service;
-import skep.project.stack.SpecJson;
 import skep.text.ImageName;
 
 /// Finds the pushed image that a name means for one stack.
@@ -42,9 +41,16 @@ public record StackImages(PlanContext context, String stack) {
     return context.list(ImageUse.class, path).stream().map(ImageUse::image).findFirst();
   }
 
-  /// Whether the name means an image that only other stacks have built.
-  boolean isShared(String name) {
-    return find(name).filter(it -> !it.isBuildOf(stack, name) && !it.hasTag(name)).isPresent();
+  /// Whether the name means an image that was sent to the nodes, and not a registry's.
+  public boolean has(String name) {
+    return find(name).isPresent();
+  }
+
+  /// The other stack whose build the name means, if it does.
+  Optional<String> lender(String name) {
+    return find(name)
+        .filter(image -> !image.isBuildOf(stack, name) && !image.hasTag(name))
+        .map(image -> builders(image, name));
   }
 
   /// Whether any stack, or the whole swarm, has an image with this complete name.
@@ -56,51 +62,22 @@ public record StackImages(PlanContext context, String stack) {
   /// others. A name that an earlier version gave in the whole swarm may have gone to a copy of the
   /// project, so the project keeps what it runs, unless that image awaits its deployment.
   Optional<String> lastBuild(String name, List<Service> deployed) {
-    var swarm = SwarmImages.read(context);
-    var images = swarm.images().stream().map(ImageUse::image).toList();
-    return images.stream()
-        .filter(image -> image.isBuildOf(stack, name))
+    var found = find(name).filter(image -> image.isBuildOf(stack, name) || isMeant(image, name));
+    if (found.isPresent()) {
+      return found.map(image -> digest(image).isEmpty() ? name : name + "@" + digest(image));
+    }
+    return deployed.stream()
+        .map(service -> service.taskSpec().containerSpec().image())
+        .filter(image -> ImageName.isPinned(image, name) && PushedImage.idIn(image).isPresent())
         .findFirst()
-        .or(
-            () ->
-                images.stream()
-                    .filter(image -> image.hasTag(name))
-                    .filter(
-                        image ->
-                            !image.builtTags().contains(name)
-                                || image.heldUntil().isPresent()
-                                || !SwarmImages.managersKnow(swarm.nodes(), Feature.STACK_BUILDS))
-                    .findFirst())
-        .map(image -> digest(image).isEmpty() ? name : name + "@" + digest(image))
-        .or(
-            () ->
-                deployed.stream()
-                    .map(service -> service.spec().taskTemplate().containerSpec().image())
-                    .filter(
-                        image ->
-                            ImageName.isPinned(image, name) && PushedImage.idIn(image).isPresent())
-                    .filter(_ -> isTaken(name))
-                    .findFirst());
+        .filter(_ -> isTaken(name));
   }
 
-  /// Names each service that is about to get an image which only other stacks have built.
-  public void noteBuildsOfOthers(StackSpecs specs, List<Service> deployed) {
-    var running =
-        deployed.stream().map(it -> it.spec().taskTemplate().containerSpec().image()).toList();
-    for (var service : specs.services().entrySet()) {
-      var reference = SpecJson.image(service.getValue());
-      var name = ImageName.withoutDigest(reference);
-      all().stream()
-          .filter(image -> PushedImage.idIn(reference).equals(Optional.of(image.id())))
-          .filter(image -> !running.contains(reference) && !image.hasTag(name))
-          .map(image -> builders(image, name))
-          .filter(builders -> !builders.isEmpty() && !builders.contains(stack))
-          .forEach(
-              builders ->
-                  context.warn(
-                      "note: %s gets the image %s that %s has built"
-                          .formatted(service.getKey(), name, builders.getFirst())));
-    }
+  private boolean isMeant(PushedImage image, String name) {
+    return image.hasTag(name)
+        && (!image.builtTags().contains(name)
+            || image.heldUntil().isPresent()
+            || !SwarmImages.managersKnow(SwarmImages.read(context).nodes(), Feature.STACK_BUILDS));
   }
 
   /// Empty for an image whose digests this user is not shown. The leader then finds it by its name.
@@ -108,12 +85,11 @@ public record StackImages(PlanContext context, String stack) {
     return image.variants().stream().anyMatch(it -> it.config().isEmpty()) ? "" : image.digest();
   }
 
-  /// The stacks whose last build under this name is the image.
-  public static List<String> builders(PushedImage image, String name) {
+  /// The stacks whose last build under this name is the image, for people.
+  public static String builders(PushedImage image, String name) {
     return image.builds().stream()
+        .filter(build -> build.name().equals(ImageName.complete(name)))
         .map(PushedImage.StackBuild::stack)
-        .filter(stack -> image.isBuildOf(stack, name))
-        .distinct()
-        .toList();
+        .collect(Collectors.joining(", "));
   }
 }

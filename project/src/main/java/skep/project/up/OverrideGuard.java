@@ -3,10 +3,7 @@ package skep.project.up;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import skep.common.Exit;
 import skep.common.PlanContext;
-import skep.common.Question;
-import skep.common.UserError;
 import skep.common.WorkingDirectory;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeConfig;
@@ -37,7 +34,7 @@ record OverrideGuard(PlanContext context, ComposeApp app) {
   }
 
   /// @return whether it has warned that the file is new
-  /// @throws UserError with exit code 9 if the user is asked, and declines
+  /// @throws skep.common.UserError with exit code 9 if the user is asked, and declines
   boolean check(UpOptions options, List<Service> deployed) {
     var file = name(app.files().getLast());
     var replaced =
@@ -62,10 +59,7 @@ record OverrideGuard(PlanContext context, ComposeApp app) {
     context.warn(
         "hint:  to leave it out, add -f %s, or rename the file"
             .formatted(SafeText.line(ShellWords.quoted(main.toString()))));
-    boolean asks = !options.isDry() && !options.files().assumesYes() && context.canAsk();
-    if (asks && !context.answer(new Question.DeployOverride(file))) {
-      throw new UserError(Exit.NEEDS_CONFIRMATION, "not confirmed; nothing was changed", "");
-    }
+    options.requireConsent(context, "with " + file);
     return true;
   }
 

@@ -104,12 +104,9 @@ final class UpImages {
           Optional.empty());
     }
     var others = bySwarm(app, deployed);
-    var plan =
-        images.builds()
-            ? built.plan(app, deployed, reuses, others)
-            : built.withoutBuilding(app, deployed, others);
-    new StackImages(context, app.name()).noteBuildsOfOthers(plan.specs(), deployed);
-    return plan;
+    return images.builds()
+        ? built.plan(app, deployed, reuses, others)
+        : built.withoutBuilding(app, deployed, others);
   }
 
   private UnaryOperator<StackSpecs> bySwarm(ComposeApp app, List<Service> deployed) {
@@ -165,7 +162,7 @@ final class UpImages {
 
   /// Whether the name means a pushed image.
   boolean isPushed(String stack, String image) {
-    return ProjectImages.isPushed(context, stack, image);
+    return new StackImages(context, stack).has(image);
   }
 
   boolean isInRegistry(String image) {

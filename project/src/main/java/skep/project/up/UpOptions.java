@@ -6,6 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.common.Exit;
+import skep.common.PlanContext;
+import skep.common.Question;
+import skep.common.UserError;
 import skep.common.UserInterface.DataDecision;
 import skep.compose.StackSpecs;
 import skep.core.deployments.VisitorTerms;
@@ -117,5 +121,15 @@ public record UpOptions(
   public boolean isNamed(String stack, String service) {
     return named.isEmpty()
         || named.stream().anyMatch(key -> StackSpecs.serviceName(stack, key).equals(service));
+  }
+
+  /// Asks on a terminal whether to deploy in spite of a warning. A script goes on.
+  ///
+  /// @throws UserError with exit code 9 if the user declines
+  void requireConsent(PlanContext context, String how) {
+    boolean asks = !isDry() && !files().assumesYes() && context.canAsk();
+    if (asks && !context.answer(new Question.Deploy(how))) {
+      throw new UserError(Exit.NEEDS_CONFIRMATION, "not confirmed; nothing was changed", "");
+    }
   }
 }

@@ -69,13 +69,8 @@ public record ConsoleInterface(Console console) implements UserInterface {
   }
 
   @Override
-  public boolean confirmsOverride(String file) {
-    return confirms("Deploy with %s?".formatted(file));
-  }
-
-  @Override
-  public boolean confirmsStaleCheckout() {
-    return confirms("Deploy without those commits?");
+  public boolean confirmsDeployment(String how) {
+    return confirms("Deploy %s?".formatted(how));
   }
 
   @Override

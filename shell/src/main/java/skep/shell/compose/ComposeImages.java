@@ -24,7 +24,7 @@ import skep.project.image.HostWork;
 import skep.project.image.ImageBuild;
 import skep.project.image.ImageResolver;
 import skep.project.image.PendingPulls;
-import skep.project.image.ProjectImages;
+import skep.project.image.StackImages;
 import skep.project.origin.OriginList;
 import skep.project.stack.FileFaults;
 import skep.project.stack.Stacks;
@@ -128,7 +128,7 @@ final class ComposeImages {
                       ImageName.withoutDigest(imageOf(service)).equals(image)
                           || imageOf(service).equals(image));
       boolean isBuilt = files.chosen().get("services").get(key).get("build").isPresent();
-      if (ProjectImages.isPushed(context, stack.name(), image)) {
+      if (new StackImages(context, stack.name()).has(image)) {
         context.warn(
             "warning: %s stays the image that was built or pushed; `skep up --no-build --pull always %s` takes the registry's"
                 .formatted(image, key));

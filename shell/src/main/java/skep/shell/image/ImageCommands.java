@@ -150,9 +150,7 @@ public final class ImageCommands {
             .column("Platforms", row -> platforms(row.use().image().variants()))
             .column("Nodes", row -> nodes(swarm, row.use()))
             .column("UsedBy", row -> usedBy(row.use()))
-            .column(
-                "BuiltBy",
-                row -> String.join(", ", StackImages.builders(row.use().image(), row.name())))
+            .column("BuiltBy", row -> StackImages.builders(row.use().image(), row.name()))
             .wide("Digest", row -> StackImages.digest(row.use().image()))
             .number("SizeBytes", row -> size(row.use().image().variants())));
     if (!arguments.isOn("--quiet") && !arguments.has("--format")) {

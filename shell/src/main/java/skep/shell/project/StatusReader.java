@@ -1,5 +1,9 @@
 package skep.shell.project;
 
+import static skep.view.ProjectStatus.StatusState.GAP;
+import static skep.view.ProjectStatus.StatusState.UNKNOWN;
+import static skep.view.ProjectStatus.StatusTopic.RELEASE;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,9 +24,9 @@ import skep.client.StatsHistory;
 import skep.client.SwarmStatus;
 import skep.common.Exit;
 import skep.common.UserError;
-import skep.core.revisions.RevisionKeeper;
 import skep.model.Certificate;
 import skep.model.ClusterObject;
+import skep.model.Deployment;
 import skep.model.Deployment.DeploymentCause;
 import skep.model.Network;
 import skep.model.Node;
@@ -37,7 +41,6 @@ import skep.project.volume.VolumeClient;
 import skep.shell.command.CommandContext;
 import skep.view.ProjectStatus;
 import skep.view.ProjectStatus.StatusEntry;
-import skep.view.ProjectStatus.StatusState;
 import skep.view.ProjectStatus.StatusTopic;
 import skep.view.StackHealth;
 import skep.view.SwarmObjects;
@@ -85,12 +88,8 @@ final class StatusReader {
         routesPath(),
         networksPath(),
         networkProblemsPath());
-    api.prefetch(
-        VolumeClient.pathWithFiles(),
-        warningsPath(),
-        imagesPath(),
-        history,
-        project.map(StatusReader::revisions).orElse(userPath()));
+    api.prefetch(VolumeClient.pathWithFiles(), warningsPath(), imagesPath(), history, userPath());
+    project.ifPresent(name -> api.prefetch(revisions(name)));
 
     var swarm = view(services, tasks);
     var stacks =
@@ -114,13 +113,16 @@ final class StatusReader {
     var numbers =
         attempt(StatusTopic.ERRORS, unread, () -> context.get(StatsHistory.class, history));
     // Refused requests would fill the history.
-    var user = project.isEmpty() ? user() : Optional.<User>empty();
+    var user = user();
     var granted =
         stacks.stream()
             .map(StackHealth::name)
-            .filter(name -> user.isEmpty() || user.get().has(UserRole.VIEW, name))
+            .filter(name -> project.isPresent() || may(user, UserRole.VIEW, name))
             .toList();
     granted.forEach(name -> api.prefetch(revisions(name)));
+    granted.stream()
+        .filter(name -> project.isEmpty() && may(user, UserRole.DEPLOY, name))
+        .forEach(name -> api.prefetch(DeployedProject.readsOf(name, Optional.empty())));
 
     var all = new ArrayList<ProjectStatus>();
     for (var stack : stacks) {
@@ -129,45 +131,35 @@ final class StatusReader {
       if (granted.contains(stack.name())) {
         var path = revisions(stack.name());
         revisions =
-            attempt(StatusTopic.RELEASE, own, () -> context.list(RevisionInfo.class, path))
-                .orElse(List.of());
+            attempt(RELEASE, own, () -> context.list(RevisionInfo.class, path)).orElse(List.of());
       } else {
-        own.put(StatusTopic.RELEASE, "the project is not granted to " + user.orElseThrow().name());
+        own.put(RELEASE, "the project is not granted to " + user.orElseThrow().name());
       }
-      var records = new ProjectRecords(revisions, numbers, own, variables(stack.name(), revisions));
+      var records =
+          new ProjectRecords(revisions, numbers, own, variables(user, stack.name(), revisions));
       all.add(ProjectCheck.of(stack, swarm, records, swarm.asOf(), screen));
     }
     return all;
   }
 
-  /// Only a rollback brings back a replaced value, so a project needs no further request if its
-  /// history shows none since an `up`.
-  private List<StatusEntry> variables(String stack, List<RevisionInfo> revisions) {
-    boolean mayBeRolledBack =
-        revisions.stream().anyMatch(it -> it.source().isRollback())
-            || (revisions.size() >= RevisionKeeper.COUNT_MAX
-                && revisions.stream()
-                    .flatMap(it -> it.deployment().stream())
-                    .noneMatch(it -> it.cause() == DeploymentCause.FILES));
-    if (!mayBeRolledBack || user().filter(it -> !it.has(UserRole.DEPLOY, stack)).isPresent()) {
+  /// Only a rollback brings back a replaced value. A project needs no further request if all of its
+  /// kept releases have come from its files.
+  private List<StatusEntry> variables(
+      Optional<User> user, String stack, List<RevisionInfo> revisions) {
+    var causes = revisions.stream().map(it -> it.deployment().map(Deployment::cause));
+    boolean isFromFiles =
+        causes.allMatch(Optional.of(DeploymentCause.FILES)::equals)
+            && revisions.stream().noneMatch(it -> it.source().isRollback());
+    if (isFromFiles || !may(user, UserRole.DEPLOY, stack)) {
       return List.of();
     }
     try {
       return DeployedProject.replacedIn(context, stack, Optional.empty()).stream()
-          .map(
-              it ->
-                  new StatusEntry(
-                      StatusTopic.RELEASE,
-                      it.name(),
-                      StatusState.GAP,
-                      it.text("is back in"),
-                      it.command()))
+          .map(it -> new StatusEntry(RELEASE, it.name(), GAP, it.text("is"), it.repair()))
           .toList();
     } catch (ApiException e) {
       var text = "the variables could not be read: " + ApiException.reason(e);
-      return List.of(
-          new StatusEntry(
-              StatusTopic.RELEASE, "", StatusState.UNKNOWN, text, "skep env ls -p " + stack));
+      return List.of(new StatusEntry(RELEASE, "", UNKNOWN, text, "skep env ls -p " + stack));
     }
   }
 
@@ -198,6 +190,10 @@ final class StatusReader {
 
   private static ApiPath revisions(String project) {
     return ApiPath.of("skep", "stacks", project, "revisions");
+  }
+
+  private static boolean may(Optional<User> user, UserRole role, String stack) {
+    return user.isEmpty() || user.get().has(role, stack);
   }
 
   private Optional<User> user() {

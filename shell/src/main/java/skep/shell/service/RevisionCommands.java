@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import skep.client.ApiPath;
@@ -17,14 +16,12 @@ import skep.common.NewerManagers;
 import skep.common.UserError;
 import skep.compose.SpecDifference;
 import skep.core.deployments.VisitorTerms;
-import skep.model.ComposeLabels;
 import skep.model.DeployHold;
 import skep.model.Deployment;
 import skep.model.ReleaseState;
 import skep.model.Service;
 import skep.model.StatusTexts;
 import skep.project.env.DeployedProject;
-import skep.project.env.ReplacedVariable;
 import skep.project.stack.FailedRelease;
 import skep.project.stack.StackWrite;
 import skep.project.stack.Stacks;
@@ -207,7 +204,7 @@ public record RevisionCommands(String noun) {
           .forEach(detail -> context.line("  " + change.name() + "  " + detail));
     }
     if (isRelease) {
-      warnOfVariables(context, name, Optional.of(number), _ -> true);
+      warnOfVariables(context, name, Optional.of(number));
     }
     boolean asks = !arguments.isOn("--dry-run");
     if (!asks) {
@@ -224,26 +221,12 @@ public record RevisionCommands(String noun) {
     return changes;
   }
 
-  /// For a service that has been rolled back.
-  static void warnOfVariables(CommandContext context, Service service) {
-    if (service.labels().containsKey(ComposeLabels.SOURCE)) {
-      warnOfVariables(
-          context, service.stack(), Optional.empty(), it -> it.services().contains(service.name()));
+  /// @param release that will return; empty after the rollback of a single service
+  static void warnOfVariables(CommandContext context, String stack, Optional<Long> release) {
+    for (var variable : DeployedProject.replacedIn(context, stack, release)) {
+      var text = variable.text(release.isPresent() ? "comes" : "is");
+      context.warn("warning: %s; afterwards, run `%s`".formatted(text, variable.repair()));
     }
-  }
-
-  private static void warnOfVariables(
-      CommandContext context,
-      String stack,
-      Optional<Long> release,
-      Predicate<ReplacedVariable> isMeant) {
-    DeployedProject.replacedIn(context, stack, release).stream()
-        .filter(isMeant)
-        .forEach(
-            it ->
-                context.warn(
-                    "warning: %s; afterwards, run `%s`"
-                        .formatted(it.text("returns to"), it.command())));
   }
 
   private static StackChanges unchanged(

@@ -3,6 +3,7 @@ package skep.shell.service;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -14,6 +15,7 @@ import skep.client.RandomName;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.core.deployments.RolloutJudge.RolloutGoal;
+import skep.model.ComposeLabels;
 import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.Task;
@@ -281,15 +283,21 @@ public final class ServiceCommands {
       if (changes.isEmpty()) {
         return Exit.OK;
       }
-      RevisionCommands.warnOfVariables(context, ServiceWrite.read(context, name).service());
+      warnOfVariables(context, ServiceWrite.read(context, name).service());
       return await(context, arguments, AwaitedService.changed(changes.getFirst().id(), name));
     }
     var write = ServiceWrite.read(context, name);
     var awaited = write.rollBack();
     RevisionCommands.reportPrevious(context, write.service());
-    RevisionCommands.warnOfVariables(context, write.service());
+    warnOfVariables(context, write.service());
     context.line(name);
     return await(context, arguments, awaited.withName(name));
+  }
+
+  private static void warnOfVariables(CommandContext context, Service service) {
+    if (service.labels().containsKey(ComposeLabels.SOURCE)) {
+      RevisionCommands.warnOfVariables(context, service.stack(), Optional.empty());
+    }
   }
 
   private static Exit runWait(CommandContext context, Arguments arguments) {

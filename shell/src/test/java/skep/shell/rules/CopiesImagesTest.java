@@ -195,8 +195,7 @@ final class CopiesImagesTest {
   void a_project_without_a_build_follows_the_one_whose_image_it_runs() throws IOException {
     root("up").exits(0);
     assertThat(root("up -f jobs.yaml").exits(0).err())
-        .contains(
-            "note: jobs_worker gets the image registry.test/acme/shop:latest that shop has built");
+        .contains("note: registry.test/acme/shop:latest is the build of shop");
     source("staging");
     root("up -p shop-staging").exits(0);
     source("next");
@@ -205,7 +204,6 @@ final class CopiesImagesTest {
     root("up -f jobs.yaml").exits(0);
 
     assertThat(image("jobs_worker")).isEqualTo(image("shop_web"));
-    assertThat(root("up -f jobs.yaml").exits(0).err()).doesNotContain("has built");
   }
 
   @Test
@@ -236,15 +234,11 @@ final class CopiesImagesTest {
   }
 
   @Test
-  void a_name_of_several_projects_is_removed_by_the_id() throws IOException {
+  void image_rm_removes_a_name_from_all_projects() throws IOException {
     root("compose build").exits(0);
     source("staging");
     root("compose -p shop-staging build").exits(0);
 
-    assertThat(root("image rm registry.test/acme/shop").err()).contains("several projects", "ID");
-
-    root("image rm " + root("image ls --format {{.ID}}").out().lines().findFirst().orElseThrow())
-        .exits(0);
     root("image rm registry.test/acme/shop").exits(0);
     root("image ls -q").prints("");
   }
@@ -259,7 +253,7 @@ final class CopiesImagesTest {
 
     assertThat(run.err())
         .contains(
-            "warning: the image of shop-staging_web was built with another value of API than shop has");
+            "warning: the image of shop-staging_web was built with another value of API than this project has");
     assertThat(run.out() + run.err()).doesNotContain("secret.test", "api.test", "FIXED");
   }
 }

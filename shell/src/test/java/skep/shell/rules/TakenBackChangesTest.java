@@ -78,8 +78,8 @@ final class TakenBackChangesTest {
     var run = skep(rollback).exits(0);
 
     assertThat(run.err())
-        .containsOnlyOnce(
-            REPLACED + " returns to shop_web; afterwards, run `skep env set -p shop PASSWORD`");
+        .containsOnlyOnce(REPLACED)
+        .contains("back in shop_web; afterwards, run `skep env set -p shop PASSWORD`");
     var status = skep("status").exits(10).out();
     assertThat(status)
         .containsIgnoringWhitespaces(REPLACED + " is back in shop_web")

@@ -122,10 +122,11 @@ final class RunOutputTest {
     for (int key : List.of(VIEWER, DEPLOYER)) {
       assertThat(as(key, "logs --since 1h shop").exits(0).out())
           .contains("shop_migrate")
-          .doesNotContain("-run-", "dump");
+          .doesNotContain("-run-");
       assertThat(as(key, "logs --since 1h shop_web-run-1a2b").out()).isEmpty();
     }
-    assertThat(swarm.skep("logs --since 1h shop").out()).contains("shop_web-run-1a2b");
+    assertThat(as(VIEWER, "logs --since 1h shop").out()).doesNotContain("dump");
+    assertThat(swarm.skep("logs --since 1h shop").out()).contains("shop_web-run-1a2b", "dump");
 
     assertThat(swarm.skep("service purge-logs shop_web").exits(0).out())
         .contains("deleted 1 log of shop_web-run-1a2b");

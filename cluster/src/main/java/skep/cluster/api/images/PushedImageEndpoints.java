@@ -105,10 +105,8 @@ public final class PushedImageEndpoints {
   private static CompletableFuture<ApiResponse> untag(ClusterWrites writes, Call call) {
     var name = call.request().query("name").orElse("");
     var stack = call.request().query("stack").orElse("");
-    return writes.submit(
-        call,
-        new ControlRequest.UntagImage(name, stack, call.flag("force")),
-        _ -> ApiResponse.empty(204));
+    var request = new ControlRequest.UntagImage(name, stack, call.flag("force"));
+    return writes.submit(call, request, _ -> ApiResponse.empty(204));
   }
 
   /// A node without images does not report by itself.

@@ -91,17 +91,13 @@ final class ImageEndpoints {
           ApiResponse.error(
               400, "at most %d images can be resolved at once".formatted(IMAGES_OF_USERS_MAX)));
     }
-    boolean isRegistryOnly = request.query("registry").isPresent();
+    Function<TaggedImage, ResolvedImage> lookup =
+        request.query("registry").isPresent()
+            ? image -> ofRegistry(request, image)
+            : image -> resolved(request, "", image);
     var results =
         images.stream()
-            .map(
-                image ->
-                    CompletableFuture.supplyAsync(
-                        () ->
-                            isRegistryOnly
-                                ? ofRegistry(request, image)
-                                : resolved(request, "", image),
-                        executor))
+            .map(image -> CompletableFuture.supplyAsync(() -> lookup.apply(image), executor))
             .toList();
     return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
         .thenApply(

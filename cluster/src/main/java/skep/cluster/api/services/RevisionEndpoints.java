@@ -13,7 +13,6 @@ import skep.core.access.Owners;
 import skep.core.deployments.Deployments;
 import skep.core.history.ChangeRecorder;
 import skep.core.requests.ControlException;
-import skep.core.requests.ControlException.Kind;
 import skep.core.requests.ControlRequest;
 import skep.core.requests.Rollbacks;
 import skep.core.requests.StackOrigins;
@@ -101,11 +100,15 @@ public final class RevisionEndpoints {
   }
 
   private static ControlRequest request(Call call, boolean isStack, long blamedAt) {
-    var number = call.request().query("to").orElse("");
-    if (!number.matches("[0-9]{1,18}")) {
-      throw new ControlException(Kind.INVALID, "the parameter to must be a revision's number");
-    }
     return new ControlRequest.RollBack(
-        call.id(), isStack, Long.parseLong(number), StackEndpoints.urlTimeout(call), blamedAt);
+        call.id(), isStack, number(call, "to"), StackEndpoints.urlTimeout(call), blamedAt);
+  }
+
+  static long number(Call call, String name) {
+    var number = call.request().query(name).orElse("");
+    if (!number.matches("[0-9]{1,18}")) {
+      throw ControlException.invalid("the parameter " + name + " must be a revision's number");
+    }
+    return Long.parseLong(number);
   }
 }

@@ -83,24 +83,19 @@ public final class StackEndpoints {
     var of = call.request().query("of");
     var specs = Revisions.servicesOf(state, call.id()).stream().map(Service::spec);
     if (of.filter(text -> !text.equals("now")).isPresent()) {
-      if (!of.get().matches("\\d{1,18}")) {
-        throw ControlException.invalid("of must be the number of a revision, or now");
-      }
       var history = RevisionHistory.ofStack(state, call.id());
       specs =
           history.members().stream()
-              .flatMap(member -> history.at(member, Long.parseLong(of.get())).stream())
+              .flatMap(member -> history.at(member, RevisionEndpoints.number(call, "of")).stream())
               .map(ServiceRevision::spec);
     }
     var services = new LinkedHashMap<ProjectSource, List<String>>();
-    specs.forEach(
-        spec ->
-            state
-                .object(ProjectSource.KIND, spec.labels().getOrDefault(ComposeLabels.SOURCE, ""))
-                .filter(source -> source.stack().equals(call.id()))
-                .ifPresent(
-                    source ->
-                        services.computeIfAbsent(source, _ -> new ArrayList<>()).add(spec.name())));
+    for (var spec : specs.toList()) {
+      state
+          .object(ProjectSource.KIND, spec.labels().getOrDefault(ComposeLabels.SOURCE, ""))
+          .filter(source -> source.stack().equals(call.id()))
+          .ifPresent(it -> services.computeIfAbsent(it, _ -> new ArrayList<>()).add(spec.name()));
+    }
     return ApiResponse.json(
         200,
         of.isEmpty()
