@@ -98,7 +98,7 @@ class StackBuildsTest extends DeployerFixture {
   }
 
   /// What each name means for each other stack, and what their services run.
-  private TreeMap<String, Object> ofOthers(boolean onlyIfRun) {
+  private Map<String, Object> ofOthers(boolean onlyIfRun) {
     var all = new TreeMap<String, Object>();
     for (var stack : OTHERS) {
       NAMES.stream()
