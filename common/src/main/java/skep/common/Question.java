@@ -43,19 +43,11 @@ public interface Question<T> {
 
   /// Whether the project may be deployed in spite of a warning.
   ///
-  /// @param how such as `with compose.override.yaml`
+  /// @param how such as `with compose.override.yaml`, or `it anyway`
   record Deploy(String how) implements Question<Boolean> {
     @Override
     public Boolean ask(ProjectContext context) {
       return context.ui().confirmsDeployment(how);
-    }
-  }
-
-  /// Whether a release that has not succeeded may be deployed.
-  record DeployFailed(String stack, long revision) implements Question<Boolean> {
-    @Override
-    public Boolean ask(ProjectContext context) {
-      return context.ui().confirmsFailedRelease();
     }
   }
 }

@@ -38,9 +38,6 @@ public interface UserInterface {
   /// swarm.
   boolean confirmsOrigin(String command, String stack, String swarm);
 
-  /// Whether a release that has not succeeded may be deployed.
-  boolean confirmsFailedRelease();
-
   /// Whether the project may be deployed in spite of a warning, as `with compose.override.yaml`.
   boolean confirmsDeployment(String how);
 

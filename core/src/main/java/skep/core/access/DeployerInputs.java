@@ -159,10 +159,14 @@ public final class DeployerInputs {
         return Optional.empty();
       }
     }
+    var tag = ImageName.withoutDigest(name);
     return Optional.of(
-        "service %1$s would run %2$s, which %3$s has pushed, with rights that %3$s lacks; build and push it yourself, or remove it with `skep image rm %2$s`"
+        "service %1$s would run %2$s, which %3$s has pushed, with rights that %3$s lacks; build and push it yourself%4$s"
             .formatted(
-                service.name(), ImageName.withoutDigest(name), image.get().owners().getFirst()));
+                service.name(),
+                tag,
+                image.get().owners().getFirst(),
+                image.get().hasTag(tag) ? ", or remove it with `skep image rm " + tag + "`" : ""));
   }
 
   private static Optional<String> keptChanges(

@@ -131,15 +131,32 @@ public final class ImageRules {
         before
             .service(service.id())
             .map(old -> chosenImage(before, old))
-            .ifPresent(left -> new ImageRules(draft, now).follow(service, left));
+            .ifPresent(left -> new ImageRules(draft, now).changed(service, left));
       }
     }
   }
 
-  private void follow(Service service, String left) {
-    var state = draft.state();
-    var chosen = chosenImage(state, service);
+  private void changed(Service service, String left) {
+    var chosen = chosenImage(draft.state(), service);
     var name = ImageName.complete(ImageName.withoutDigest(chosen));
+    follow(service, name, left, chosen);
+    // Older clients would deploy the image that an earlier version has named in the whole swarm.
+    stored(draft.state(), left)
+        .filter(image -> image.builtTags().contains(name) && isSuperseded(service, image, name))
+        .ifPresent(image -> draft.put(without(image, List.of(name))));
+  }
+
+  /// Whether this service, and all that run the image, have a build of their own under the name.
+  private boolean isSuperseded(Service service, PushedImage image, String name) {
+    var state = draft.state();
+    var users = services(state, image);
+    return state.services().values().stream()
+        .filter(it -> it.id().equals(service.id()) || users.contains(it.name()))
+        .allMatch(it -> new ImageNames(state, Owners.stackOf(it.spec())).own(name).isPresent());
+  }
+
+  private void follow(Service service, String name, String left, String chosen) {
+    var state = draft.state();
     var stack = Owners.stackOf(service.spec());
     var old = stored(state, left).filter(_ -> !chosen.equals(left));
     var next = stored(state, chosen);

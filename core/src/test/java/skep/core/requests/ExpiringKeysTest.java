@@ -25,11 +25,10 @@ final class ExpiringKeysTest {
     " 0, 90,  76, expires in 14d",
     " 0, 90,  93, expired 3d ago",
     " 0, 90, 105,",
-    " 0, 10,   0,",
+    " 0, 10,   0, expires in 10d",
     " 0, 10,   6, expires in 4d",
-    " 0, 10,  15,",
     "80, 90,  86, expires in 4d",
-    "91, 90,  92,"
+    "91, 90,  92, expired 2d ago"
   })
   void a_key_is_a_warning_only_around_its_expiry(int changed, int end, int now, String text) {
     var key = new UserKey("ssh-ed25519", "YQ==", "", Optional.of(day(end)));

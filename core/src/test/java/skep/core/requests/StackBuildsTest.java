@@ -176,7 +176,8 @@ class StackBuildsTest extends DeployerFixture {
   }
 
   @Test
-  void a_name_of_an_earlier_version_gives_way_to_the_next_build_and_stays_for_the_copy() {
+  void
+      a_name_of_an_earlier_version_gives_way_to_the_next_build_and_goes_with_that_of_the_last_copy() {
     ask(ADMIN, build("", SHARED, '1'));
     ask(ADMIN, up("shop_web", SHARED));
     ask(ADMIN, up("staging_web", SHARED));
@@ -185,9 +186,13 @@ class StackBuildsTest extends DeployerFixture {
     askAndFollow(DEPLOYER, up("shop_web", reference(SHARED, '2'), reference(SHARED, '2')));
     ask(ADMIN, up("staging_web", SHARED));
 
+    assertThat(new ImageNames(world.state(), "").ofSwarm(SHARED)).isPresent();
     assertThat(meant("shop", SHARED)).isEqualTo(PushedImage.idIn(reference(SHARED, '2')));
     assertThat(service("staging_web").spec().taskTemplate().containerSpec().image())
         .isEqualTo(reference(SHARED, '1'));
+
+    askAndFollow(ADMIN, up("staging_web", SHARED, reference(SHARED, '1')));
+    assertThat(new ImageNames(world.state(), "").ofSwarm(SHARED)).isEmpty();
   }
 
   @Test

@@ -66,12 +66,15 @@ public final class ImagesFrom {
                     .formatted(image.health().name()),
                 "release from a movable project, or give the image to a registry; nothing was changed");
           }
-          var built =
-              pushed.stream()
-                  .filter(
-                      each -> PushedImage.idIn(image.reference()).equals(Optional.of(each.id())))
-                  .filter(_ -> isBuilt(app, own))
-                  .findFirst();
+          var id = PushedImage.idIn(reference);
+          var stored = pushed.stream().filter(it -> id.equals(Optional.of(it.id()))).findFirst();
+          if (stored.filter(it -> StackImages.digest(it).isEmpty()).isPresent()) {
+            throw new UserError(
+                Exit.FAILED,
+                "only a deployer of %s may take its images; nothing was changed".formatted(source),
+                "release with a key for both projects, or as an administrator");
+          }
+          var built = stored.filter(_ -> isBuilt(app, own));
           if (built.isPresent()) {
             reference = own + "@" + built.get().digest();
             named.accept(reference);

@@ -144,8 +144,9 @@ public final class ProjectImages {
   /// sent from this machine, unless its name can mean a registry's image.
   ///
   /// @param deployed the services that the stack has now; they keep their images
+  /// @param pulls whether the images of registries are asked for
   public ImagePlan withoutBuilding(
-      ComposeApp app, List<Service> deployed, UnaryOperator<StackSpecs> others) {
+      ComposeApp app, List<Service> deployed, boolean pulls, UnaryOperator<StackSpecs> others) {
     var images = new StackImages(context, app.name());
     var lost = new TreeSet<>(namesOf(app, _ -> true));
     lost.removeIf(name -> name.contains("/"));
@@ -157,17 +158,26 @@ public final class ProjectImages {
       var _ = SwarmImages.read(context); // It refuses managers that know no pushed images.
     }
     lost.removeIf(name -> images.has(name) || !DockerCli.hasImage(context, name));
-    // A project that has no name of its own yet keeps what it runs.
     var services = new TreeMap<>(app.specs().services());
     for (var name : namesOf(app, _ -> true)) {
+      var last = images.lastBuild(name, deployed);
+      var other = images.lender(name).filter(_ -> last.isEmpty() && !pulls);
+      if (other.isPresent()) {
+        throw new UserError(
+            Exit.CONFLICT,
+            "%s has no build of %s, and %s has; nothing was changed"
+                .formatted(app.name(), name, other.get()),
+            "leave out --no-build, take that build with --images-from, or a registry's with --pull always");
+      }
+      // A project that has no name of its own yet keeps what it runs.
       if (images.find(name).filter(image -> image.isBuildOf(app.name(), name)).isEmpty()) {
-        images.lastBuild(name, deployed).ifPresent(own -> pin(services, name, own));
+        last.ifPresent(own -> pin(services, name, own));
       }
     }
+    var pinned = pinnedExcept(lost, app.specs().withServices(services), others);
     var send = new ImageBuild(app, lost, new TreeMap<>(), false, isQuiet);
     return new ImagePlan(
-        app.specs().withServices(pinnedExcept(lost, app.specs().withServices(services), others)),
-        Optional.of(send).filter(_ -> !lost.isEmpty()));
+        app.specs().withServices(pinned), Optional.of(send).filter(_ -> !lost.isEmpty()));
   }
 
   private static SortedMap<String, Value> pinnedExcept(

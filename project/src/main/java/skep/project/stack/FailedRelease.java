@@ -37,9 +37,7 @@ public final class FailedRelease {
                 context.isForPerson() ? release.number() : release.name(),
                 stack,
                 StatusTexts.forPerson(fault)));
-    if (asks
-        && context.canAsk()
-        && !context.answer(new Question.DeployFailed(stack, release.number()))) {
+    if (asks && context.canAsk() && !context.answer(new Question.Deploy("it anyway"))) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION,
           "not confirmed; nothing was changed",

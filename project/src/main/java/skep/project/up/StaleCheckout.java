@@ -14,9 +14,9 @@ final class StaleCheckout {
     if (running.isPresent()) {
       var code = options.images().source().orElse("this checkout");
       context.warn(
-          "warning: the running release (%s) has commits that %s lacks, so this takes them back"
+          "warning: the running release (%s) has commits that %s lacks"
               .formatted(StackBasis.describe(running.get()), code));
-      context.warn("hint:  to keep them, pull or merge that commit first");
+      context.warn("hint:  unless you mean to leave them out, pull or merge that commit first");
       options.requireConsent(context, "without those commits");
     }
   }

@@ -106,7 +106,7 @@ final class UpImages {
     var others = bySwarm(app, deployed);
     return images.builds()
         ? built.plan(app, deployed, reuses, others)
-        : built.withoutBuilding(app, deployed, others);
+        : built.withoutBuilding(app, deployed, images.pull() == PullMode.ALWAYS, others);
   }
 
   private UnaryOperator<StackSpecs> bySwarm(ComposeApp app, List<Service> deployed) {

@@ -64,11 +64,6 @@ public record ConsoleInterface(Console console) implements UserInterface {
   }
 
   @Override
-  public boolean confirmsFailedRelease() {
-    return confirms("Deploy it anyway?");
-  }
-
-  @Override
   public boolean confirmsDeployment(String how) {
     return confirms("Deploy %s?".formatted(how));
   }

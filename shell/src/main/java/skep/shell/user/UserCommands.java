@@ -132,10 +132,10 @@ public record UserCommands(CommandContext context, Arguments arguments) {
           join tokens:     skep swarm join-token --rotate worker; skep swarm join-token --rotate manager
           the swarm's CA:  skep swarm ca --rotate
         %s\
+          backups:         first `restic -r REPOSITORY key passwd` and new storage keys, and only then their secrets
           secrets:         skep secret update --roll SECRET FILE
           variables:       skep env set -p STACK NAME
           registry logins: skep registry login REGISTRY
-          the passwords and storage keys of backups, at their repositories and in their secrets
           root's SSH keys, in /root/.ssh/authorized_keys on each host"""
             .formatted(isLocked ? "  the unlock key:  skep swarm unlock-key --rotate\n" : ""));
   }

@@ -148,6 +148,8 @@ final class CopiesImagesTest {
     source("pull request");
     root("up -p shop-staging").exits(0);
 
+    assertThat(root("up --no-build").exits(4).err())
+        .contains("and shop-staging has", "--images-from");
     source("main");
     root("compose up -d").exits(0);
 
@@ -219,6 +221,30 @@ final class CopiesImagesTest {
     source("later");
     as(CI, "up -p shop-staging").exits(0);
     keeps(released);
+  }
+
+  @Test
+  void images_from_names_the_right_that_a_deployer_lacks() throws IOException {
+    user(CI, "ci", "--stack shop");
+    root("up -p shop-staging").exits(0);
+
+    assertThat(as(CI, "up --images-from shop-staging").exits(1).err())
+        .contains("only a deployer of shop-staging");
+  }
+
+  @Test
+  void a_preview_that_is_down_is_purged_without_a_checkout() throws IOException {
+    user(PREVIEWS, "pr", "--stack 'shop-pr-*'");
+    Files.writeString(
+        directory.resolve("compose.yaml"),
+        "services: {web: {build: ., command: idle, volumes: ['data:/d']}}\nvolumes: {data: {}}");
+    as(PREVIEWS, "up -p shop-pr-1 --no-backups").exits(0);
+    as(PREVIEWS, "compose -p shop-pr-1 down --rmi all").exits(0);
+    Files.delete(directory.resolve("compose.yaml"));
+
+    as(PREVIEWS, "compose -p shop-pr-1 down --purge --confirm shop-pr-1").exits(0);
+
+    root("volume ls -q").prints("");
   }
 
   @Test

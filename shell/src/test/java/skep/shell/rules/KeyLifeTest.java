@@ -55,7 +55,7 @@ final class KeyLifeTest {
   void an_expiry_is_announced_without_failing_anything_until_its_advice_is_obeyed()
       throws IOException {
     root("user add ci --key #2.pub --role deploy --stack shop --image registry.test/").exits(0);
-    root("user add ci --key #1.pub --expires 10m").exits(0);
+    root("user add ci --key #1.pub --expires 15d").exits(0);
     var up =
         ComposeDirectory.create(directory, "shop")
             .compose("services: {web: {<<: *base}}")
@@ -65,7 +65,7 @@ final class KeyLifeTest {
     int statusBefore = root("status shop").exit();
     int doctorBefore = root("doctor").exit();
 
-    swarm.pass(Duration.ofMinutes(6));
+    root("user add ci --key #1.pub --expires 2d").exits(0);
 
     var key = SampleKeys.fingerprint(1).substring(0, 15);
     var text = "the key %s of user ci expires in ".formatted(key);

@@ -4,7 +4,6 @@ import java.util.Optional;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ClusterSpec.WorkerAccess;
-import skep.model.ContainerSpec;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.User;
@@ -41,9 +40,6 @@ public record Rights(User user, String nodeId, SwarmView swarm) {
   /// To read the logs or revisions of an object. A search finds only what may be read.
   public String toRead(Ref ref) {
     var stack = stack(ref);
-    if (object(ref).filter(Rights::isAttachedRun).isPresent()) {
-      return user.has(UserRole.DEPLOY, stack) ? "" : toChangeStack(stack);
-    }
     if (ref.kind() == Ref.Kind.SEARCH || user.has(UserRole.VIEW, stack)) {
       return "";
     }
@@ -94,22 +90,14 @@ public record Rights(User user, String nodeId, SwarmView swarm) {
 
   /// Empty for an object that belongs to none.
   private String stack(Ref ref) {
-    return ref.kind() == Ref.Kind.STACK ? ref.id() : object(ref).map(Rights::stack).orElse("");
-  }
-
-  /// A task stands for its service.
-  private Optional<? extends ClusterObject> object(Ref ref) {
     var objects = swarm.objects();
-    return switch (ref.kind()) {
-      case SERVICE, NETWORK, SECRET, CONFIG -> objects.object(ref.kind().name(), ref.id());
-      case TASK -> objects.task(ref.id()).map(Task::serviceId).flatMap(objects::service);
-      default -> Optional.empty();
-    };
-  }
-
-  private static boolean isAttachedRun(ClusterObject object) {
-    return object instanceof Service job
-        && ContainerSpec.isAttached(job.spec().taskTemplate().containerSpec().labels());
+    Optional<? extends ClusterObject> object =
+        switch (ref.kind()) {
+          case SERVICE, NETWORK, SECRET, CONFIG -> objects.object(ref.kind().name(), ref.id());
+          case TASK -> objects.task(ref.id()).map(Task::serviceId).flatMap(objects::service);
+          default -> Optional.empty();
+        };
+    return ref.kind() == Ref.Kind.STACK ? ref.id() : object.map(Rights::stack).orElse("");
   }
 
   /// The job of `skep run` belongs to the stack of its containers.

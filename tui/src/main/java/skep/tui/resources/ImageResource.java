@@ -68,7 +68,13 @@ public final class ImageResource implements Resource {
     return images(rows).stream().filter(image -> image.reference().equals(reference)).findFirst();
   }
 
+  /// The projects that have built it, if any have.
   static String source(SwarmImage image) {
+    var builds = image.pushed().stream().flatMap(use -> use.image().builds().stream());
+    var stacks = builds.map(PushedImage.StackBuild::stack).distinct().toList();
+    if (!stacks.isEmpty()) {
+      return String.join(", ", stacks);
+    }
     return image.pushed().isPresent() || PushedImage.idIn(image.reference()).isPresent()
         ? "pushed"
         : "registry";

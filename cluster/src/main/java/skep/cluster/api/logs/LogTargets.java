@@ -81,12 +81,10 @@ final class LogTargets {
   }
 
   private boolean mayRead(ClusterState state, Service service) {
-    return caller
-        .limited()
-        .map(
+    return caller.limited().stream()
+        .allMatch(
             user ->
                 user.grants().hasStack(Owners.stackOf(service.spec()))
-                    && RunOutput.refusal(user, state, service).isEmpty())
-        .orElse(true);
+                    && RunOutput.refusal(user, state, service).isEmpty());
   }
 }
