@@ -40,10 +40,8 @@ public record SavedLogCalls(
   EarlierLogs find(LogSelector selector, Set<String> excluded) throws InterruptedException {
     Predicate<LogOwner> isWanted = selector::includes;
     // Containers first: one that is removed meanwhile has been saved by then.
-    var kept =
-        started(selector, isWanted).stream()
-            .filter(its -> !excluded.contains(its.taskId()))
-            .toList();
+    var started = started(selector, isWanted);
+    var kept = started.stream().filter(its -> !excluded.contains(its.taskId())).toList();
     var keptIds = kept.stream().map(LogOwner::taskId).toList();
     try {
       var saved =

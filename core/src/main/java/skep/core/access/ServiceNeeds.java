@@ -152,10 +152,11 @@ record ServiceNeeds(Holdings held, ServiceSpec spec) {
   Optional<Need> image(String image) {
     var repository = Owners.repository(image);
     var id = PushedImage.idIn(image);
+    var names = new ImageNames(held.before, Owners.stackOf(spec));
     var pushed =
         id.isPresent()
             ? held.before.object(PushedImage.KIND, id.get())
-            : new ImageNames(held.before, Owners.stackOf(spec)).findShared(image, false);
+            : names.findShared(image, false);
     // Nodes keep pushed images under skep.local.
     if (id.isPresent() || pushed.isPresent() || repository.startsWith("skep.local/")) {
       return pushed.filter(held::hasImage).isPresent()

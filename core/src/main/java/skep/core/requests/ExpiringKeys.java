@@ -33,12 +33,8 @@ public final class ExpiringKeys {
   private static ReportedProblem problem(User user, UserKey key, Instant now) {
     var id = key.fingerprint().substring(0, SHORT_KEY);
     var age = QuorumText.age(distance(key, now));
-    var text =
-        "the key %s of user %s %s"
-            .formatted(
-                id,
-                user.name(),
-                key.isExpired(now) ? "expired " + age + " ago" : "expires in " + age);
+    var when = key.isExpired(now) ? "expired " + age + " ago" : "expires in " + age;
+    var text = "the key %s of user %s %s".formatted(id, user.name(), when);
     return new ReportedProblem(
         ProblemKind.KEY_EXPIRING.word(),
         "%s key %s".formatted(user.name(), id),

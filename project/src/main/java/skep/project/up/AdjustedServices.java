@@ -19,6 +19,7 @@ import skep.model.TaskSpec.RestartCondition;
 import skep.project.data.DataGuard;
 import skep.project.image.ImageWish;
 import skep.project.image.ImageWish.When;
+import skep.project.image.StackImages;
 import skep.project.stack.SpecJson;
 import skep.project.stack.SpecJson.MountJson;
 import skep.project.stack.Stacks;
@@ -177,7 +178,7 @@ final class AdjustedServices {
     var image = ImageName.complete(own.get("image").text());
     if (image.isEmpty()
         || own.get("pull_policy").text().equals("never")
-        || reader.isPushed(stack, image)) {
+        || new StackImages(context, stack).has(image)) {
       return false;
     }
     return deployed(service).filter(old -> Stacks.runs(old, image)).isPresent()

@@ -29,7 +29,6 @@ import skep.project.image.ProjectImages;
 import skep.project.image.ProjectImages.ImagePlan;
 import skep.project.image.RegistryImages;
 import skep.project.image.RunningDigests;
-import skep.project.image.StackImages;
 import skep.project.origin.OriginList;
 import skep.project.stack.SpecJson;
 import skep.project.stack.Stacks;
@@ -158,11 +157,6 @@ final class UpImages {
 
   void addFetched(Map<String, Optional<String>> ids) {
     host.orElseThrow().add(ids);
-  }
-
-  /// Whether the name means a pushed image.
-  boolean isPushed(String stack, String image) {
-    return new StackImages(context, stack).has(image);
   }
 
   boolean isInRegistry(String image) {

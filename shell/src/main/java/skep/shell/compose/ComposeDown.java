@@ -245,10 +245,14 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
           declared.contains(volume.name())
               || isAnonymous(volume)
               || (purges() && isCreatedByProject(volume));
+      var owner = VolumeCensus.projectOf(volume);
+      if (!isMeant && purges() && !hasFiles && owner.equals(stack.name())) {
+        var text = " stays, because it may be external; run this command in a checkout";
+        stack.context().warn("warning: volume " + volume.name() + text);
+      }
       if (external.contains(volume.name()) || !isMeant) {
         continue;
       }
-      var owner = VolumeCensus.projectOf(volume);
       if (!owner.isEmpty() && !owner.equals(stack.name())) {
         stack
             .context()

@@ -233,16 +233,20 @@ final class CopiesImagesTest {
   }
 
   @Test
-  void a_preview_that_is_down_is_purged_without_a_checkout() throws IOException {
+  void a_purge_without_a_checkout_names_the_volume_that_stays() throws IOException {
     user(PREVIEWS, "pr", "--stack 'shop-pr-*'");
     Files.writeString(
         directory.resolve("compose.yaml"),
         "services: {web: {build: ., command: idle, volumes: ['data:/d']}}\nvolumes: {data: {}}");
     as(PREVIEWS, "up -p shop-pr-1 --no-backups").exits(0);
     as(PREVIEWS, "compose -p shop-pr-1 down --rmi all").exits(0);
-    Files.delete(directory.resolve("compose.yaml"));
+    var purge = "compose -p shop-pr-1 down --purge --confirm shop-pr-1";
+    var away = Files.move(directory.resolve("compose.yaml"), directory.resolve("away"));
+    assertThat(as(PREVIEWS, purge).exits(0).err())
+        .contains("volume shop-pr-1_data stays", "in a checkout");
 
-    as(PREVIEWS, "compose -p shop-pr-1 down --purge --confirm shop-pr-1").exits(0);
+    Files.move(away, directory.resolve("compose.yaml"));
+    as(PREVIEWS, purge).exits(0);
 
     root("volume ls -q").prints("");
   }

@@ -72,12 +72,9 @@ public final class ImageResource implements Resource {
   static String source(SwarmImage image) {
     var builds = image.pushed().stream().flatMap(use -> use.image().builds().stream());
     var stacks = builds.map(PushedImage.StackBuild::stack).distinct().toList();
-    if (!stacks.isEmpty()) {
-      return String.join(", ", stacks);
-    }
-    return image.pushed().isPresent() || PushedImage.idIn(image.reference()).isPresent()
-        ? "pushed"
-        : "registry";
+    boolean isPushed =
+        image.pushed().isPresent() || PushedImage.idIn(image.reference()).isPresent();
+    return !stacks.isEmpty() ? String.join(", ", stacks) : isPushed ? "pushed" : "registry";
   }
 
   private static Fetched fetched(DashRows rows) {

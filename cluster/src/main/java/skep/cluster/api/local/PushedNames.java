@@ -26,13 +26,12 @@ record PushedNames(SwarmApi swarm) {
     if (response.status() != 200) {
       return Optional.empty();
     }
-    var images =
-        ModelJson.readList(ImageUse.class, response.text()).stream().map(ImageUse::image).toList();
+    var uses = ModelJson.readList(ImageUse.class, response.text());
     return Stream.<Predicate<PushedImage>>of(
             image -> image.isBuildOf(stack, name),
             image -> request.key().isEmpty() && hasStackInName(image, name),
             image -> image.hasTag(name) || PushedImage.idIn(name).equals(Optional.of(image.id())))
-        .flatMap(isMeant -> images.stream().filter(isMeant))
+        .flatMap(isMeant -> uses.stream().map(ImageUse::image).filter(isMeant))
         .findFirst();
   }
 

@@ -1,5 +1,7 @@
 package skep.cluster.api.users;
 
+import static skep.core.history.AccessRecorder.CONNECT;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -89,9 +91,7 @@ public final class AccessLog {
                   manager,
                   call,
                   service,
-                  request.param(TaskTransfers.FROM_NODE).isEmpty()
-                      ? "forward"
-                      : AccessRecorder.CONNECT,
+                  request.param(TaskTransfers.FROM_NODE).isEmpty() ? "forward" : CONNECT,
                   List.of("port " + port));
       default -> CompletableFuture.completedFuture("");
     };

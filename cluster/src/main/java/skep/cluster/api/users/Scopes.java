@@ -71,10 +71,8 @@ final class Scopes {
 
     void requireLog(ClusterObject object) {
       require(object);
-      var refusal =
-          state
-              .service(object instanceof Task task ? task.serviceId() : object.id())
-              .flatMap(service -> RunOutput.refusal(user, state, service));
+      var service = state.service(object instanceof Task task ? task.serviceId() : object.id());
+      var refusal = service.flatMap(it -> RunOutput.refusal(user, state, it));
       if (refusal.isPresent()) {
         throw refused(refusal.get());
       }
@@ -128,10 +126,8 @@ final class Scopes {
   /// The path names the service or task whose log is read.
   static ScopeCheck log(ObjectKind<?> kind) {
     return asked -> {
-      var call = asked.call();
-      var object = Lookup.find(asked.state(), kind, call.id());
-      asked.requireLog(object);
-      return new Call(call.request(), object.id(), call.caller());
+      asked.requireLog(Lookup.find(asked.state(), kind, asked.call().id()));
+      return object(kind).check(asked);
     };
   }
 
