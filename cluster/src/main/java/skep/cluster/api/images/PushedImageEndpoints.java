@@ -65,14 +65,14 @@ public final class PushedImageEndpoints {
   private static ApiResponse list(ClusterReads reads, Call call) {
     var state = reads.state();
     var names = new ImageNames(state, call.request().query("stack").orElse(""));
-    var meant =
-        call.request().query("name").map(name -> names.findShared(name, call.caller().isAdmin()));
+    var name = call.request().query("name");
+    var meant = name.flatMap(it -> names.findShared(it, call.caller().isAdmin()));
     var shown =
         call.caller().limited().map(user -> Owners.images(user, state)).orElse(image -> image);
     return ApiResponse.json(
         200,
         uses(state).stream()
-            .filter(use -> meant.isEmpty() || meant.get().equals(Optional.of(use.image())))
+            .filter(use -> name.isEmpty() || meant.equals(Optional.of(use.image())))
             .map(use -> new ImageUse(shown.apply(use.image()), use.services(), use.isNamed()))
             .toList());
   }
