@@ -6,6 +6,7 @@ import static skep.shell.rules.SampleGit.git;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.cluster.sim.VirtualSwarm;
+import skep.model.ContainerSpec;
 import skep.shell.Run;
 import skep.shell.user.SampleKeys;
 
@@ -58,6 +60,12 @@ final class TakenBackChangesTest {
     return skep(shop, line);
   }
 
+  /// Once the old tasks have gone. A spec names the version of each secret and config.
+  private List<ContainerSpec> runningSpecs() {
+    swarm.pass(Duration.ofMinutes(1));
+    return swarm.running("shop_web").stream().map(it -> it.task().spec().containerSpec()).toList();
+  }
+
   private List<String> variables() {
     return swarm.container("shop_web").task().spec().containerSpec().env();
   }
@@ -88,6 +96,34 @@ final class TakenBackChangesTest {
 
     skep(shop, "env set -p shop PASSWORD", "fresh").exits(0);
     assertThat(variables()).contains("URL=db://app:fresh@db");
+    assertThat(skep("status").out()).doesNotContain("PASSWORD");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"secrets: [key]", "configs: [text]", "env_file: .env"})
+  void a_value_in_a_file_is_a_gap_only_after_its_rollback(String use) throws IOException {
+    Files.writeString(
+        shop.resolve("compose.yaml"),
+        """
+        services: {web: {image: registry.test/app, command: idle, %s}}
+        secrets: {key: {environment: PASSWORD}}
+        configs: {text: {content: "${PASSWORD}"}}
+        """
+            .formatted(use));
+    skep("env set PASSWORD=leaked").exits(0);
+    skep("up").exits(0);
+    skep("scale web=2").exits(0);
+    assertThat(skep("status").out()).doesNotContain("PASSWORD");
+    skep("env set PASSWORD=fresh").exits(0);
+    assertThat(skep("status").out()).doesNotContain("PASSWORD");
+    var fresh = runningSpecs();
+
+    assertThat(skep("rollback --to 1").exits(0).err()).contains(REPLACED);
+    assertThat(runningSpecs()).isNotEqualTo(fresh);
+    assertThat(skep("status").out()).contains("skep env set -p shop PASSWORD");
+
+    skep(shop, "env set -p shop PASSWORD", "fresh").exits(0);
+    assertThat(runningSpecs()).isEqualTo(fresh);
     assertThat(skep("status").out()).doesNotContain("PASSWORD");
   }
 
