@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -138,6 +139,11 @@ public final class ImageCommands {
       if (use.image().allTags().isEmpty() && !arguments.isOn("--quiet")) {
         rows.add(new ImageRow(ImageName.repository(use.image().name()) + ":<none>", use));
       }
+    }
+    if (arguments.isOn("--quiet")) {
+      // Several projects may have a name, and `image rm` takes it once.
+      var names = new HashSet<String>();
+      rows.removeIf(row -> !names.add(row.name()));
     }
     rows.sort(Comparator.comparing(ImageRow::name, NaturalOrder.ORDER));
     OutputFlags.list(

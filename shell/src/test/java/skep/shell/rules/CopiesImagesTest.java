@@ -269,6 +269,7 @@ final class CopiesImagesTest {
     source("staging");
     root("compose -p shop-staging build").exits(0);
 
+    root("image ls -q").prints("registry.test/acme/shop:latest\n");
     root("image rm registry.test/acme/shop").exits(0);
     root("image ls -q").prints("");
   }
