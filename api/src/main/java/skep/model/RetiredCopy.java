@@ -15,7 +15,9 @@ import skep.model.ClusterObject.Version;
 /// @param id of the copy
 /// @param volumes names of the volumes whose replaced data it has
 /// @param isObsolete whether the node has to delete it
-/// @param divergedAt as that of the {@link Volume.SetAside} copy that it was
+/// @param divergedAt present if the copy may hold writes that exist nowhere else
+/// @param asOf the time of its data, which for a standby copy is its last round; absent if unknown.
+///   Earlier versions drop it, so it does not raise the log's level
 @Json
 public record RetiredCopy(
     @Json.Property("ID") String id,
@@ -25,7 +27,8 @@ public record RetiredCopy(
     @Json.Property("NodeName") String nodeName,
     @Json.Property("Volumes") List<String> volumes,
     @Json.Property("Obsolete") boolean isObsolete,
-    @Json.Property("DivergedAt") Optional<Instant> divergedAt)
+    @Json.Property("DivergedAt") Optional<Instant> divergedAt,
+    @Json.Property("AsOf") Optional<Instant> asOf)
     implements ClusterObject {
   public static final ObjectKind<RetiredCopy> KIND =
       new ObjectKind<>("RetiredCopy", "RETIRED_COPY", RetiredCopy.class, Access.HIDDEN);
@@ -39,9 +42,32 @@ public record RetiredCopy(
     nodeName = Fields.text(nodeName);
     volumes = Fields.list(volumes);
     divergedAt = Fields.option(divergedAt);
+    asOf = Fields.option(asOf);
   }
 
-  /// One that has not diverged.
+  /// A copy whose data has no known time.
+  public RetiredCopy(
+      String id,
+      Version version,
+      Instant updatedAt,
+      String nodeId,
+      String nodeName,
+      List<String> volumes,
+      boolean isObsolete,
+      Optional<Instant> divergedAt) {
+    this(
+        id,
+        version,
+        updatedAt,
+        nodeId,
+        nodeName,
+        volumes,
+        isObsolete,
+        divergedAt,
+        Optional.empty());
+  }
+
+  /// A copy that has not diverged.
   public RetiredCopy(
       String id,
       Version version,
@@ -80,6 +106,6 @@ public record RetiredCopy(
   @Override
   public RetiredCopy withVersion(Version version) {
     return new RetiredCopy(
-        id, version, updatedAt, nodeId, nodeName, volumes, isObsolete, divergedAt);
+        id, version, updatedAt, nodeId, nodeName, volumes, isObsolete, divergedAt, asOf);
   }
 }

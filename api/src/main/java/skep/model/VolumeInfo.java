@@ -291,6 +291,7 @@ public record VolumeInfo(
   /// @param tasks names of the tasks that use this copy or wait for it
   /// @param sizeBytes empty if it was not measured; likewise `changedAt`
   /// @param divergedAt when it ceased to be the home, with writes that the new home may lack
+  /// @param setAsideAt when a decision replaced this copy; absent unless it is set aside
   @Json
   public record CopyInfo(
       @Json.Property("NodeID") String nodeId,
@@ -303,7 +304,8 @@ public record VolumeInfo(
       @Json.Property("Tasks") List<String> tasks,
       @Json.Property("SizeBytes") Optional<Long> sizeBytes,
       @Json.Property("ChangedAt") Optional<Instant> changedAt,
-      @Json.Property("DivergedAt") Optional<Instant> divergedAt) {
+      @Json.Property("DivergedAt") Optional<Instant> divergedAt,
+      @Json.Property("SetAsideAt") Optional<Instant> setAsideAt) {
     public static final String READY = "ready";
     public static final String REMOVED = "removed";
 
@@ -317,9 +319,38 @@ public record VolumeInfo(
       sizeBytes = Fields.option(sizeBytes);
       changedAt = Fields.option(changedAt);
       divergedAt = Fields.option(divergedAt);
+      setAsideAt = Fields.option(setAsideAt);
     }
 
-    /// One that has not diverged.
+    /// A copy without the time at which it was set aside.
+    public CopyInfo(
+        String nodeId,
+        String node,
+        String nodeState,
+        CopyRole role,
+        boolean exists,
+        boolean isPrunable,
+        Optional<Long> generation,
+        List<String> tasks,
+        Optional<Long> sizeBytes,
+        Optional<Instant> changedAt,
+        Optional<Instant> divergedAt) {
+      this(
+          nodeId,
+          node,
+          nodeState,
+          role,
+          exists,
+          isPrunable,
+          generation,
+          tasks,
+          sizeBytes,
+          changedAt,
+          divergedAt,
+          Optional.empty());
+    }
+
+    /// A copy that has not diverged.
     public CopyInfo(
         String nodeId,
         String node,
@@ -358,7 +389,8 @@ public record VolumeInfo(
           tasks,
           size.flatMap(CopySize::sizeBytes),
           size.flatMap(CopySize::changedAt),
-          divergedAt);
+          divergedAt,
+          setAsideAt);
     }
   }
 

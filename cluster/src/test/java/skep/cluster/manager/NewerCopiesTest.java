@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import skep.cluster.api.view.VolumeView;
 import skep.core.requests.ControlRequest;
 import skep.core.volumes.RoundRules;
 import skep.model.ClusterInfo;
@@ -264,6 +265,23 @@ class NewerCopiesTest {
     swarm.ask(RESTORE);
 
     assertKept();
+  }
+
+  @Test
+  void old_data_is_listed_with_its_times() {
+    swarm.world.pass(Duration.ofMinutes(1));
+    var lastRound = swarm.world.now();
+    nodes.recordRound("n2", copy, "data", "wal");
+    swarm.set("n2", NodeState.DOWN);
+    swarm.world.pass(Duration.ofMinutes(1));
+
+    swarm.ask(RESTORE);
+    nodes.finishAll();
+
+    var volume = new VolumeView(swarm.world.state()).find("data");
+    assertThat(volume.replaced().getFirst().asOf()).contains(lastRound);
+    assertThat(volume.copyOn("n2").orElseThrow().setAsideAt().orElseThrow()).isAfter(lastRound);
+    assertThat(volume.copyOn("n3").orElseThrow().setAsideAt()).isEmpty();
   }
 
   @Test

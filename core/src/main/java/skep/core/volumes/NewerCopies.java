@@ -1,9 +1,11 @@
 package skep.core.volumes;
 
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import skep.model.CopyLocation;
 import skep.model.NodeVolumes;
@@ -39,6 +41,14 @@ public record NewerCopies(VolumeFacts facts) {
 
   List<VolumeRound> roundsIn(CopyLocation copy) {
     return roundsOn(copy.nodeId()).stream().filter(it -> it.copyId().equals(copy.id())).toList();
+  }
+
+  /// Returns the time of the copy's data. Its node may have reported a round whose outcome is not
+  /// in the log.
+  public Instant dataTime(StandbyCopy copy) {
+    return roundsIn(copy.location()).stream()
+        .map(VolumeRound::at)
+        .reduce(copy.asOf(), BinaryOperator.maxBy(Comparator.naturalOrder()));
   }
 
   boolean seemsNewer(VolumeRound round) {

@@ -149,6 +149,7 @@ public record SupersededCopies(CopyFacts before, CopyFacts after) {
   private static void setAside(
       Draft draft, StandbyCopy copy, Optional<Instant> divergedAt, Instant now) {
     var at = copy.location();
+    boolean storesTime = draft.state().managersWithout(Feature.COPY_TIMES).isEmpty();
     draft.put(
         new RetiredCopy(
             at.id(),
@@ -158,7 +159,10 @@ public record SupersededCopies(CopyFacts before, CopyFacts after) {
             at.nodeName(),
             copy.volumes(),
             false,
-            divergedAt));
+            divergedAt,
+            storesTime
+                ? Optional.of(new VolumeFacts(draft.state()).newer().dataTime(copy))
+                : Optional.empty()));
     for (var standby : draft.state().all(Standby.KIND).values()) {
       var rest =
           standby

@@ -269,7 +269,11 @@ public final class VolumeView {
                         .toList(),
                     Optional.empty(),
                     Optional.empty(),
-                    volume.divergedOn(id))));
+                    volume.divergedOn(id),
+                    volume.setAside().stream()
+                        .filter(it -> it.nodeId().equals(id))
+                        .map(SetAside::since)
+                        .findFirst())));
     copies.sort(
         Comparator.comparing(CopyInfo::role).thenComparing(CopyInfo::node, NaturalOrder.ORDER));
     return copies;
