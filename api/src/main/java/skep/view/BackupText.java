@@ -1,5 +1,7 @@
 package skep.view;
 
+import static skep.text.ShellWords.quoted;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import skep.model.VolumeBackup;
 import skep.model.VolumeInfo;
 import skep.text.ByteSize;
 import skep.view.ProblemStep.StepKind;
+import skep.view.Remedy.Consent;
 
 /// The backups of a volume in words, the same in every interface.
 ///
@@ -62,13 +65,7 @@ public final class BackupText {
         .ifPresent(
             text ->
                 problems.add(
-                    problem(
-                        ProblemKind.BACKUP_FAILING,
-                        name,
-                        "",
-                        text,
-                        "skep volume backup " + name,
-                        StepKind.BACK_UP)));
+                    problem(ProblemKind.BACKUP_FAILING, name, "", text, Advice.of(backUp(name)))));
     own.flatMap(BackupInfo::verification)
         .filter(verification -> !verification.failure().isEmpty())
         .map(verification -> "failed verification: " + verification.failure())
@@ -80,9 +77,7 @@ public final class BackupText {
                         name,
                         "/verify",
                         text,
-                        // Verifying the same snapshot would fail again.
-                        "skep volume backup %1$s && skep volume verify %1$s".formatted(name),
-                        StepKind.VERIFY)));
+                        Advice.of(verify(name)))));
     own.flatMap(BackupText::hold)
         .map(hold -> "removes no old snapshots: " + hold)
         .ifPresent(
@@ -93,13 +88,54 @@ public final class BackupText {
                         name,
                         "/retention",
                         text,
-                        resumption(name),
-                        StepKind.RESUME_RETENTION)));
+                        Advice.of(Remedy.byHand("", resumption(name)), resume(name)))));
     return problems;
   }
 
+  /// Returns the advice for the failing backups of the swarm itself.
+  ///
+  /// @param fix of the daemon's warning
+  public static Advice swarmAdvice(Optional<String> fix) {
+    var name = VolumeBackup.OF_SWARM;
+    return fix.map(text -> Advice.of(Remedy.byHand("", text), resume(name), backUp(name)))
+        .orElse(Advice.of(backUp(name)));
+  }
+
+  private static Remedy backUp(String name) {
+    return Remedy.of(
+        StepKind.BACK_UP.of(name),
+        "remove the cause, then back up now",
+        command("", name),
+        Consent.CONFIRM);
+  }
+
+  /// A verification of the same snapshot would fail again.
+  private static Remedy verify(String name) {
+    var command = "%s && skep volume verify %s".formatted(command("", name), quoted(name));
+    return Remedy.of(
+        StepKind.VERIFY.of(name),
+        "remove the cause, then back up now and verify that backup",
+        command,
+        Consent.CONFIRM);
+  }
+
+  private static Remedy resume(String name) {
+    return Remedy.of(
+            StepKind.RESUME_RETENTION.of(name),
+            "resume retention",
+            command(" --resume-retention", name),
+            Consent.CONFIRM)
+        .withLoss("Accepts the data as it is. Old snapshots are then removed again, for good.");
+  }
+
+  private static String command(String flag, String name) {
+    return name.equals(VolumeBackup.OF_SWARM)
+        ? "skep swarm backup" + flag
+        : "skep volume backup%s %s".formatted(flag, quoted(name));
+  }
+
   private static Problem problem(
-      ProblemKind kind, String name, String idSuffix, String text, String fix, StepKind step) {
+      ProblemKind kind, String name, String idSuffix, String text, Advice advice) {
     return new Problem(
         kind,
         name + idSuffix,
@@ -107,9 +143,8 @@ public final class BackupText {
         kind == ProblemKind.RETENTION_STOPPED ? Tone.WARNING : Tone.BAD,
         "backup " + text,
         "the backup of volume " + name + " " + text,
-        fix,
         List.of(),
-        List.of(step.of(name)));
+        advice);
   }
 
   /// A hold matters only while the plan would remove snapshots.
@@ -127,7 +162,7 @@ public final class BackupText {
   }
 
   private static String resumption(String name) {
-    return BEFORE_RESUMPTION + "skep volume backup --resume-retention " + name;
+    return BEFORE_RESUMPTION + resume(name).command();
   }
 
   /// What is wrong with the volume's own scheduled backups, as the rest of a sentence that begins
@@ -172,7 +207,7 @@ public final class BackupText {
   public static Optional<String> swarmFix(VolumeBackup backup, Instant now) {
     return trouble(ofSwarm(backup), now).isPresent()
         ? Optional.empty()
-        : Optional.of(BEFORE_RESUMPTION + "skep swarm backup --resume-retention");
+        : Optional.of(resumption(VolumeBackup.OF_SWARM));
   }
 
   private static BackupInfo ofSwarm(VolumeBackup backup) {

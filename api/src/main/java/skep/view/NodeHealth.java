@@ -1,5 +1,6 @@
 package skep.view;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
 import skep.model.NodeAbility;
 import skep.model.StatusTexts;
+import skep.text.ShellWords;
 
 /// Health of a node.
 ///
@@ -89,6 +91,12 @@ public record NodeHealth(Node node, String role, int running, int others) {
   public static boolean isLinkOf(Problem problem, Node node) {
     return problem.kind() == ProblemKind.LINK_BROKEN
         && List.of(problem.name().split("/")).contains(node.name());
+  }
+
+  /// Returns the word by which a command finds the node: its name, unless another node has it too.
+  public static String word(Node node, Collection<Node> nodes) {
+    long namesakes = nodes.stream().filter(it -> it.name().equals(node.name())).count();
+    return namesakes > 1 ? node.id() : ShellWords.quoted(node.name());
   }
 
   /// What helps a node whose Docker Engine is silent or stopped; empty for any other node.

@@ -11,9 +11,9 @@ import skep.view.ProblemStep.StepKind;
 /// @param tone [Tone#BAD] if something does not work, [Tone#WARNING] if it only needs attention
 /// @param cause in a few words, for a line that begins with the name
 /// @param text a full sentence that includes the name
-/// @param fix the command that helps, or what else to do
+/// @param fix the [Advice#fix] of its advice
 /// @param services names of the services that it affects
-/// @param steps that repair it, in the order in which to try them
+/// @param steps what its remedies act on, in their order
 /// @param effects problems that follow from this one, and so are not listed themselves
 public record Problem(
     Subject subject,
@@ -26,7 +26,8 @@ public record Problem(
     List<String> services,
     ProblemKind kind,
     List<ProblemStep> steps,
-    List<Problem> effects) {
+    List<Problem> effects,
+    Advice advice) {
 
   /// What has the problem.
   public enum Subject {
@@ -65,7 +66,74 @@ public record Problem(
     effects = List.copyOf(effects);
   }
 
-  /// With the subject of its kind.
+  /// Creates a problem whose fix and steps follow from its advice.
+  public Problem(
+      ProblemKind kind,
+      String id,
+      String name,
+      Tone tone,
+      String cause,
+      String text,
+      List<String> services,
+      Advice advice,
+      List<Problem> effects) {
+    this(
+        kind.subject(),
+        id,
+        name,
+        tone,
+        cause,
+        text,
+        advice.fix(),
+        services,
+        kind,
+        advice.remedies().stream().flatMap(it -> it.step().stream()).distinct().toList(),
+        effects,
+        advice);
+  }
+
+  /// Creates a problem without effects.
+  public Problem(
+      ProblemKind kind,
+      String id,
+      String name,
+      Tone tone,
+      String cause,
+      String text,
+      List<String> services,
+      Advice advice) {
+    this(kind, id, name, tone, cause, text, services, advice, List.of());
+  }
+
+  /// Creates a problem whose only remedy is `fix`.
+  public Problem(
+      Subject subject,
+      String id,
+      String name,
+      Tone tone,
+      String cause,
+      String text,
+      String fix,
+      List<String> services,
+      ProblemKind kind,
+      List<ProblemStep> steps,
+      List<Problem> effects) {
+    this(
+        subject,
+        id,
+        name,
+        tone,
+        cause,
+        text,
+        fix,
+        services,
+        kind,
+        steps,
+        effects,
+        Advice.of(Remedy.byHand("", fix)));
+  }
+
+  /// Creates a problem with the subject of its kind, whose only remedy is `fix`.
   public Problem(
       ProblemKind kind,
       String id,
@@ -79,7 +147,8 @@ public record Problem(
     this(kind.subject(), id, name, tone, cause, text, fix, services, kind, steps, List.of());
   }
 
-  /// Of an unknown kind. Its only possible step is the one that [#rollbackOf] names.
+  /// Creates a problem of an unknown kind. Its only possible step is the one that [#rollbackOf]
+  /// names.
   public Problem(
       Subject subject,
       String id,

@@ -1,6 +1,6 @@
 package skep.view;
 
-/// One thing that helps with a [Problem]. Each interface chooses the words and the command.
+/// What a [Remedy] does, and to which object.
 ///
 /// @param target what the step acts on; each [StepKind] says which
 public record ProblemStep(StepKind kind, String target) {
@@ -15,9 +15,9 @@ public record ProblemStep(StepKind kind, String target) {
     REPAIR_DEPENDENCY,
     /// Raise the memory limit of the service with this name.
     RAISE_MEMORY,
-    /// Activate a node for the service with this name.
+    /// Activate or label a node for the service with this name.
     ACTIVATE_NODE,
-    /// Meet or drop the constraints of the service with this name.
+    /// Drop a constraint of the service with this name.
     MEET_CONSTRAINTS,
     /// Correct the image of the service with this name.
     CHANGE_IMAGE,

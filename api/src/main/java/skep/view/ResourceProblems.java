@@ -8,6 +8,7 @@ import skep.model.Node;
 import skep.model.ResourceUse;
 import skep.model.ResourceUse.ResourceKind;
 import skep.view.ProblemStep.StepKind;
+import skep.view.Remedy.Consent;
 
 /// Words what a node's host is short of, and what helps.
 final class ResourceProblems {
@@ -23,11 +24,11 @@ final class ResourceProblems {
 
   /// A lack of inodes is named before a lack of space, because it is the harder one to find.
   static Optional<Problem> disk(Node node) {
-    var prune = List.of(StepKind.PRUNE.of(node.id()));
+
     return node.description().shortages().stream()
         .filter(use -> use.kind() == ResourceKind.INODES)
         .findFirst()
-        .map(use -> problem(ProblemKind.DISK_FULL, node, List.of(wording(use)), prune))
+        .map(use -> problem(ProblemKind.DISK_FULL, node, List.of(wording(use))))
         .or(
             () ->
                 node.description()
@@ -42,9 +43,8 @@ final class ResourceProblems {
                                 Tone.BAD,
                                 cause + ": see `skep node df`",
                                 node.name() + " " + cause,
-                                NodeHealth.FREE_DISK,
                                 List.of(),
-                                prune)));
+                                withPruning(node, NodeHealth.FREE_DISK))));
   }
 
   /// One problem for all other shortages of the node.
@@ -56,16 +56,28 @@ final class ResourceProblems {
             .toList();
     return all.isEmpty()
         ? Optional.empty()
-        : Optional.of(problem(ProblemKind.RESOURCE_SHORT, node, all, List.of()));
+        : Optional.of(problem(ProblemKind.RESOURCE_SHORT, node, all));
   }
 
-  private static Problem problem(
-      ProblemKind kind, Node node, List<Wording> all, List<ProblemStep> steps) {
+  private static Advice withPruning(Node node, String fix) {
+    var step = StepKind.PRUNE.of(node.id());
+    return Advice.of(
+        Remedy.byHand("", fix),
+        Remedy.of(step, "remove unused images from all nodes", "skep image prune", Consent.CONFIRM)
+            .withNote(
+                "Only those that skep pushed or pulled, and that no service or revision needs."),
+        Remedy.of(step, "delete the set-aside copies of volumes", "skep volume prune", Consent.ASKS)
+            .withLoss("The copies are deleted for good. The command lists them first."));
+  }
+
+  private static Problem problem(ProblemKind kind, Node node, List<Wording> all) {
     var name = node.name();
     var cause = all.stream().map(Wording::cause).collect(joining(" and "));
     var fix = "on %s: %s".formatted(name, all.stream().map(Wording::fix).collect(joining("; ")));
+    var advice =
+        kind == ProblemKind.DISK_FULL ? withPruning(node, fix) : Advice.of(Remedy.byHand("", fix));
     return new Problem(
-        kind, node.id(), name, Tone.BAD, cause, name + " " + cause, fix, List.of(), steps);
+        kind, node.id(), name, Tone.BAD, cause, name + " " + cause, List.of(), advice);
   }
 
   private static Wording wording(ResourceUse use) {

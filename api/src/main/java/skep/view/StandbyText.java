@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import skep.model.BackupInfo;
 import skep.model.BackupResult;
 import skep.model.Constraint;
@@ -110,7 +111,7 @@ public final class StandbyText {
         && runningMove(volume).isEmpty();
   }
 
-  /// A member of a cluster gets the current data from the others.
+  /// A member of a cluster gets the current data from the other members.
   private static boolean needsOlderData(VolumeInfo volume) {
     return isLost(volume) && volume.cluster().isEmpty();
   }
@@ -152,58 +153,37 @@ public final class StandbyText {
     return restorable(volume).filter(last -> last.takenAt().filter(copied::isBefore).isPresent());
   }
 
-  /// `the last backup is 2h old; restore it: ...`, if there is a [#newerBackup]. The command leaves
-  /// the snapshot's other volumes alone, which may be healthy.
+  /// Returns the remedy that restores a backup, if no standby copy is better.
   public static Optional<String> backupOffer(VolumeInfo volume, Instant now) {
-    return newerBackup(volume)
-        .map(
-            last ->
-                "the last backup is %s%s; restore it: %s"
-                    .formatted(
-                        isPromotable(volume) ? "newer than the standby copy, " : "",
-                        backupAge(volume, last, now),
-                        restoreCommand(volume, last, "NODE")));
+    return new VolumeRemedies(volume, now).restore().map(Remedy::text);
   }
 
-  /// The newer of a promotable standby copy and the last backup, with both ages and its command.
+  /// Returns the remedy with the newest data for a volume that is lost; empty without one.
   public static String advice(VolumeInfo volume, Instant now) {
-    var newer = newerBackup(volume);
-    if (newer.isEmpty() || !isPromotable(volume)) {
-      return "%s: `%s`".formatted(offer(volume, now).orElse(""), promoteCommand(volume));
-    }
-    var standby = volume.standby().orElseThrow();
-    return "the last backup is %s (the standby copy on %s: %s old): `%s`"
-        .formatted(
-            backupAge(volume, newer.get(), now),
-            standby.node(),
-            age(standby.asOf().orElseThrow(), now),
-            restoreCommand(
-                volume,
-                newer.get(),
-                standby.nodeState().equals(CopyInfo.READY) ? standby.node() : "NODE"));
+    return backupOffer(volume, now).or(() -> offer(volume, now)).orElse("");
   }
 
-  private static String backupAge(VolumeInfo volume, BackupResult last, Instant now) {
-    boolean isDoubted = volume.backup().flatMap(BackupInfo::doubt).isPresent();
-    return age(last.takenAt().orElseThrow(), now)
-        + (isDoubted ? " old, but may lack data" : " old");
-  }
-
-  /// The node on which to restore `last`. It must be able to read the backup and to run the
-  /// volume's services, or the leader refuses. The node of the standby copy is best, as [#advice]
-  /// says, and then the home.
-  public static Optional<Node> restoreNode(
-      VolumeInfo volume, BackupResult last, List<ServiceHealth> services, Collection<Node> nodes) {
+  /// Returns the nodes that could run the volume's services now.
+  static Stream<Node> suitableNodes(
+      VolumeInfo volume, List<ServiceHealth> services, Collection<Node> nodes) {
     var constraints =
         services.stream()
             .filter(row -> volume.services().contains(row.name()))
             .flatMap(row -> row.service().spec().taskTemplate().placement().constraints().stream())
             .toList();
-    var homes = volume.copies(CopyRole.HOME).stream().map(CopyInfo::node).toList();
-    var standby = volume.standby().map(StandbyInfo::node).orElse("");
     return nodes.stream()
         .filter(node -> NodeAbility.of(node).takesWork() && Constraint.allMet(constraints, node))
-        .filter(node -> node.spec().availability() == Availability.ACTIVE)
+        .filter(node -> node.spec().availability() == Availability.ACTIVE);
+  }
+
+  /// Returns the node on which to restore `last`. It must be able to read the backup and to run the
+  /// volume's services, or the leader refuses. The node of the standby copy is best, and then the
+  /// home.
+  public static Optional<Node> restoreNode(
+      VolumeInfo volume, BackupResult last, List<ServiceHealth> services, Collection<Node> nodes) {
+    var homes = volume.copies(CopyRole.HOME).stream().map(CopyInfo::node).toList();
+    var standby = volume.standby().map(StandbyInfo::node).orElse("");
+    return suitableNodes(volume, services, nodes)
         .filter(node -> !last.isOnNode() || node.name().equals(last.node()))
         .min(
             Comparator.comparing((Node node) -> !node.name().equals(standby))
@@ -221,24 +201,9 @@ public final class StandbyText {
             volume.name());
   }
 
-  /// `the standby copy on n5 is 2m old (the last backup: 5h old)`, if it can be promoted.
+  /// Returns the remedy that promotes the standby copy, if the volume's data is lost.
   public static Optional<String> offer(VolumeInfo volume, Instant now) {
-    var backup =
-        restorable(volume)
-            .map(last -> " (the last backup: %s)".formatted(backupAge(volume, last, now)));
-    return volume
-        .standby()
-        .filter(_ -> isPromotable(volume))
-        .map(
-            standby ->
-                "the standby copy on %s%s is %s old%s"
-                    .formatted(
-                        standby.node(),
-                        standby.nodeState().equals(CopyInfo.READY)
-                            ? ""
-                            : " (" + standby.nodeState() + ")",
-                        age(standby.asOf().orElseThrow(), now),
-                        backup.orElse("")));
+    return new VolumeRemedies(volume, now).promotion().map(Remedy::text);
   }
 
   public static String promoteCommand(VolumeInfo volume) {
@@ -279,9 +244,9 @@ public final class StandbyText {
             phase(move));
   }
 
-  /// `n2: replaced 3m ago, kept as aside-1234`
+  /// `n2: set aside 3m ago, kept as aside-1234`
   public static String replaced(RetiredCopy copy, Instant now) {
-    return "%s: %sreplaced %s ago, kept as %s"
+    return "%s: %sset aside %s ago, kept as %s"
         .formatted(
             copy.nodeName(),
             copy.divergedAt().isPresent() ? "diverged, " : "",

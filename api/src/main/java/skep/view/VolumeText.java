@@ -57,7 +57,12 @@ public final class VolumeText {
     return nodes(volume.copies(CopyRole.HOME));
   }
 
-  /// `n2 (leftover), n3 (set-aside)`
+  /// Returns the [#otherCopies] for people, who need no second word for a set-aside copy.
+  public static String shownCopies(VolumeInfo volume) {
+    return otherCopies(volume).replace("(replaced)", "(set-aside)");
+  }
+
+  /// `n2 (leftover), n3 (set-aside), n4 (replaced)`
   public static String otherCopies(VolumeInfo volume) {
     var parts = new ArrayList<String>();
     for (var role : List.of(CopyRole.COPY, CopyRole.LEFTOVER, CopyRole.SET_ASIDE)) {
@@ -167,7 +172,7 @@ public final class VolumeText {
     return copy.node() + ": " + String.join(", ", parts);
   }
 
-  /// A warning of copies that may have the real data.
+  /// Returns a warning if the volume has leftover copies, which may have the real data.
   public static Optional<String> leftovers(VolumeInfo volume) {
     var copies = volume.copies(CopyRole.LEFTOVER);
     return copies.isEmpty()
@@ -193,7 +198,7 @@ public final class VolumeText {
 
   /// The command that ends the [#pause].
   public static String resumeCommand(VolumeInfo volume) {
-    return "skep volume home %s %s".formatted(volume.name(), homes(volume));
+    return VolumeRemedies.homeCommand(volume.name(), homes(volume));
   }
 
   /// The command that moves the volumes off a node and drains it, also if it is drained already.
@@ -215,8 +220,13 @@ public final class VolumeText {
         ",", pairs.entrySet().stream().map(pair -> pair.getKey() + "=" + pair.getValue()).toList());
   }
 
-  /// Everything about a volume, in lines.
+  /// Returns everything about a volume in lines, for a caller that knows no other objects.
   public static List<String> description(VolumeInfo volume, Instant now) {
+    return description(volume, new Advice(new VolumeRemedies(volume, now).all()), now);
+  }
+
+  /// Returns everything about a volume in lines.
+  public static List<String> description(VolumeInfo volume, Advice advice, Instant now) {
     var fields = new LinkedHashMap<String, String>();
     fields.put("Name:", volume.name());
     fields.put("Type:", volume.type().wire());
@@ -238,92 +248,24 @@ public final class VolumeText {
     fields.forEach((label, text) -> lines.add("%-10s%s".formatted(label, text)));
     lines.addAll(BackupText.description(volume, now));
     lines.add(volume.copies().isEmpty() ? "Copies:   none yet" : "Copies:");
-    lines.addAll(details(volume, now));
+    lines.addAll(details(volume, advice, now));
     return lines;
   }
 
-  /// The commands that solve the volume's problem, safest first, each with its effect.
-  private static List<String> remedies(VolumeInfo volume, Instant now) {
-    var lines = new ArrayList<String>();
-    var command = "skep volume home " + volume.name() + " ";
-    var homes = volume.copies(CopyRole.HOME);
-    var service = homes.size() > 1 ? " --service SERVICE" : "";
-    if (volume.newerCopy().isPresent() && !StandbyText.isLost(volume)) {
-      return List.of(DivergedText.choice(volume.name(), volume.newerCopy().get()));
-    }
-    if (volume.problem().isEmpty()) {
-      for (var copy : volume.copies(CopyRole.LEFTOVER)) {
-        if (copy.nodeState().equals(CopyInfo.READY)) {
-          lines.add("save the leftover copy: " + DivergedText.backup(volume, copy.node()));
-        }
-      }
-      if (leftovers(volume).isPresent()) {
-        lines.add(
-            "choose the right copy, which sets the others aside: " + command + "NODE" + service);
-      }
-      if (volume.pausedAt().isPresent()) {
-        lines.add("keep the new data, and let it replace the copies: " + resumeCommand(volume));
-      }
-      lines.addAll(DivergedText.remedies(volume));
-      return lines;
-    }
-    if (StandbyText.isCutOff(volume)) {
-      return List.of("its home runs, so deal with the broken link: skep swarm status");
-    }
-    for (var home : homes) {
-      switch (home.nodeState()) {
-        case CopyInfo.READY -> {
-          if (volume.state() == VolumeState.MISSING && volume.cluster().isEmpty()) {
-            lines.add(
-                "if you put the files back on %s yourself, `%s` accepts them"
-                    .formatted(home.node(), command + home.node() + service));
-          }
-        }
-        case "drained", "paused" -> {
-          var move =
-              home.nodeState().equals("drained")
-                  ? moveCommand(home.node())
-                  : "skep volume mv " + volume.name();
-          lines.add("move the data, if another node can take it: " + move);
-          lines.add("run tasks there again: skep node activate " + home.node());
-        }
-        case CopyInfo.REMOVED ->
-            lines.add("let the host %s join the swarm again".formatted(home.node()));
-        default -> lines.add("bring %s back; its tasks then continue".formatted(home.node()));
-      }
-    }
-    if (volume.cluster().isPresent()) {
-      lines.add(
-          "while a majority of cluster %s is healthy, let this member copy the data from the others: %sNODE --empty"
-              .formatted(volume.cluster().get(), command));
-      return lines;
-    }
-    StandbyText.backupOffer(volume, now).ifPresent(lines::add);
-    var offer = StandbyText.offer(volume, now);
-    offer.ifPresent(
-        text ->
-            lines.add(
-                "%s; continue from it: %s".formatted(text, StandbyText.promoteCommand(volume))));
-    for (var copy : volume.copies()) {
-      if (copy.role() != CopyRole.HOME && copy.exists()) {
-        lines.add(
-            "continue from the copy on %s: %s"
-                .formatted(copy.node(), command + copy.node() + service));
-      }
-    }
-    lines.add("start without the data: " + command + "NODE --empty" + service);
-    return lines;
-  }
-
-  /// The copies of a volume and what to do about them, as indented lines.
+  /// Returns the [#details] for a caller that knows no other objects.
   public static List<String> details(VolumeInfo volume, Instant now) {
+    return details(volume, new Advice(new VolumeRemedies(volume, now).all()), now);
+  }
+
+  /// Returns the copies of a volume and its remedies, as indented lines.
+  public static List<String> details(VolumeInfo volume, Advice advice, Instant now) {
     var lines = new ArrayList<String>();
     volume.copies().forEach(copy -> lines.add("    " + copy(copy, now)));
     volume.replaced().forEach(copy -> lines.add("    " + StandbyText.replaced(copy, now)));
-    var remedies = remedies(volume, now);
+    var remedies = advice.lines();
     if (!remedies.isEmpty()) {
       lines.add("What you can do:");
-      remedies.forEach(remedy -> lines.add("    " + remedy));
+      remedies.forEach(line -> lines.add("    " + line));
     }
     return lines;
   }

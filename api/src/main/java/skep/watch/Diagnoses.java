@@ -3,6 +3,7 @@ package skep.watch;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -10,18 +11,17 @@ import skep.client.RevisionInfo;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Node;
-import skep.model.RebootTurn;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.VolumeState;
+import skep.view.Advice;
 import skep.view.CauseText;
-import skep.view.DivergedText;
 import skep.view.NodeHealth;
 import skep.view.Problem;
 import skep.view.ProblemKind;
+import skep.view.ProblemStep.StepKind;
 import skep.view.ServiceHealth;
 import skep.view.StandbyText;
 import skep.view.Tone;
-import skep.view.VolumeText;
 
 /// Finds the incidents for [Diagnosis#of]. A problem belongs to the first cause that explains it.
 record Diagnoses(
@@ -32,8 +32,6 @@ record Diagnoses(
     SwarmData data,
     List<RevisionInfo> revisions,
     Instant now) {
-
-  private static final String REBOOTING = "It is rebooting, so wait for it.";
 
   List<Diagnosis> all() {
     var found = new ArrayList<Diagnosis>();
@@ -61,7 +59,7 @@ record Diagnoses(
     for (var problem : unexplained(found)) {
       if (problem.kind() == ProblemKind.ROUTE_FAILING) {
         var cause = problem.text() + ", and skep does not know why";
-        found.add(new Diagnosis(cause, "", problem.fix(), List.of(problem), Optional.empty()));
+        found.add(new Diagnosis(cause, problem.advice(), List.of(problem), Optional.empty()));
       }
     }
     return found;
@@ -107,48 +105,33 @@ record Diagnoses(
                     : ", and %s %s for it"
                         .formatted(
                             String.join(", ", waiting), waiting.size() == 1 ? "waits" : "wait"));
-    var needed = neededBySubjects(lost);
-    var moving = needed.stream().filter(it -> StandbyText.runningMove(it).isPresent()).findFirst();
-    var cure = VolumeCure.first(needed, project, nodes, now);
-    var repair = "If it runs and stays down, `%s` repairs it.".formatted(Problem.repairOfHosts());
-    var remedy = "Start %s or restore its network. %s".formatted(node.name(), repair);
-    var command = "skep node wait " + node.name();
-    var engineFix = NodeHealth.engineFix(node);
     if (node.isCutOff()) {
-      cause = "the leader does not reach " + node.name();
-      remedy =
-          "It runs, and %s reaches it. Its link to the leader is broken."
-              .formatted(node.status().reachedBy().orElseThrow());
-      command = problem.fix();
-    } else if (engineFix.isPresent()) {
-      remedy = "The host itself answers.";
-      command = engineFix.get();
-    } else if (new RebootTurn(node).isOnTime(now) && moving.isEmpty()) {
-      remedy = REBOOTING;
-      if (cure.isPresent()) {
-        remedy +=
-            " Only if it never returns, run `%s` to %s."
-                .formatted(cure.get().command(), cure.get().text());
-      }
-    } else if (cure.isPresent()) {
-      remedy =
-          "Start %s if you can. %s Otherwise %s.".formatted(node.name(), repair, cure.get().text());
-      command = cure.get().command();
-    } else if (moving.isPresent()) {
-      remedy = "The data of %s is being put on another node.".formatted(moving.get().name());
-      command = "skep volume inspect --pretty " + moving.get().name();
-    } else if (!needed.isEmpty() && needed.stream().allMatch(it -> it.cluster().isPresent())) {
-      remedy += " " + VolumeCure.replacement(node) + ".";
-    } else if (!needed.isEmpty()) {
-      remedy +=
-          " No standby copy or backup can replace its data now. If the host is lost for good, `skep volume inspect --pretty %s` lists what else you can do."
-              .formatted(needed.getFirst().name());
+      cause =
+          "the leader does not reach %s, which runs and is reached by %s"
+              .formatted(node.name(), node.status().reachedBy().orElseThrow());
     }
-    return Optional.of(new Diagnosis(cause, remedy, command, consequences, Optional.of(problem)));
+    var advice = limitedTo(neededBySubjects(lost), problem.advice());
+    return Optional.of(new Diagnosis(cause, advice, consequences, Optional.of(problem)));
   }
 
-  /// The home of a volume answers and lacks the data or the latest writes, which a copy can
-  /// replace.
+  /// Returns the advice for a host with the remedies of these volumes alone, in their order.
+  private static Advice limitedTo(List<String> volumes, Advice advice) {
+    var all = new ArrayList<>(advice.remedies());
+    var ofVolumes =
+        all.stream().filter(it -> it.target(StepKind.RECOVER_VOLUME).isPresent()).toList();
+    int place = ofVolumes.isEmpty() ? 0 : all.indexOf(ofVolumes.getFirst());
+    all.removeAll(ofVolumes);
+    for (var name : volumes.reversed()) {
+      all.addAll(
+          place,
+          ofVolumes.stream()
+              .filter(it -> it.target(StepKind.RECOVER_VOLUME).orElseThrow().equals(name))
+              .toList());
+    }
+    return new Advice(all);
+  }
+
+  /// Returns the incident of a volume whose home is up, but lacks the data or its latest writes.
   private Optional<Diagnosis> missingData(VolumeInfo volume) {
     var users = volume.services();
     boolean wentBack = volume.state() == VolumeState.WAITING && volume.newerCopy().isPresent();
@@ -163,34 +146,24 @@ record Diagnoses(
           consequence(ProblemKind.VOLUME_UNAVAILABLE, volume.name(), volume.problem(), users));
     }
     caused.addAll(waiters(users));
-    if (wentBack) {
-      var remedy =
-          "You can %s.".formatted(DivergedText.choice(volume.name(), volume.newerCopy().get()));
-      problems.stream()
-          .filter(it -> it.kind() == ProblemKind.VOLUME_WENT_BACK && it.id().equals(volume.name()))
-          .forEach(caused::add);
-      var command =
-          volume.newerCopy().get().isPromotable()
-              ? StandbyText.promoteCommand(volume)
-              : VolumeText.resumeCommand(volume);
-      return Optional.of(
-          new Diagnosis(volume.problem(), remedy, command, caused, Optional.empty()));
-    }
-    return VolumeCure.first(List.of(volume), project, nodes, now)
-        .map(
-            cure ->
-                new Diagnosis(
-                    "the data of volume %s is missing".formatted(volume.name()),
-                    "Bring its disk back if you can. Otherwise %s.".formatted(cure.text()),
-                    cure.command(),
-                    caused,
-                    Optional.empty()));
+    problems.stream()
+        .filter(it -> it.kind() == ProblemKind.VOLUME_WENT_BACK && it.id().equals(volume.name()))
+        .forEach(caused::add);
+    var advice =
+        Advice.ofVolume(
+            ProblemKind.VOLUME_UNAVAILABLE, volume, data.volumes(), project, nodes, now);
+    var cause =
+        wentBack ? volume.problem() : "the data of volume %s is missing".formatted(volume.name());
+    return Optional.of(new Diagnosis(cause, advice, caused, Optional.empty()));
   }
 
-  /// Returns the volumes of the subjects, and then those of their dependencies.
-  private List<VolumeInfo> neededBySubjects(List<VolumeInfo> volumes) {
+  /// Returns the names of the subjects' volumes, and then those of their dependencies' volumes. A
+  /// volume that is being moved comes last, because it needs no command.
+  private List<String> neededBySubjects(List<VolumeInfo> volumes) {
     return Stream.concat(subjects.stream(), ProblemList.dependencies(subjects, project).stream())
         .flatMap(name -> volumes.stream().filter(volume -> volume.services().contains(name)))
+        .sorted(Comparator.comparing(volume -> StandbyText.runningMove(volume).isPresent()))
+        .map(VolumeInfo::name)
         .distinct()
         .toList();
   }
@@ -251,13 +224,13 @@ record Diagnoses(
     return Optional.of(
         new Diagnosis(
             hasFailed ? release + " has failed" : "the trouble began with " + release,
-            "A rollback returns to the last good release. It does not undo changes of data.",
-            rollback,
+            caused.getFirst().advice(),
             consequences,
             Optional.empty()));
   }
 
-  /// A host that is not Down yet, or new data in a volume, while services or routes fail.
+  /// Explains failures of services or routes by a host that is not Down yet, or by new data in a
+  /// volume.
   private Optional<Diagnosis> disturbance(List<Problem> failures) {
 
     for (var node : nodes) {
@@ -266,15 +239,7 @@ record Diagnoses(
       if (absence.filter(it -> it.kind() != ProblemKind.NODE_DOWN).isPresent()
           && ReleaseBlame.hasRunOn(project, node, now)) {
         var cause = node.name() + " does not answer, and has tasks of this project";
-        var engineFix = NodeHealth.engineFix(node);
-        var remedy =
-            engineFix.isPresent()
-                ? "Its Docker Engine is at fault."
-                : new RebootTurn(node).isOnTime(now)
-                    ? REBOOTING
-                    : "Start it or restore its network.";
-        var command = engineFix.orElse("skep node wait " + node.name());
-        return Optional.of(new Diagnosis(cause, remedy, command, failures, absence));
+        return Optional.of(new Diagnosis(cause, absence.get().advice(), failures, absence));
       }
     }
     // Requests keep failing for a moment afterwards, but tasks have causes of their own.
@@ -295,7 +260,8 @@ record Diagnoses(
                     Optional.empty()));
   }
 
-  /// A service that is stopped, starting or taken over, while its route or its dependents fail.
+  /// Explains the failures of a service's route or dependents by its being stopped, starting or
+  /// taken over.
   private Optional<Diagnosis> absence(ServiceHealth row, List<Problem> failures) {
     var own = List.of(row.name());
     var caused = new ArrayList<>(failures);
@@ -307,7 +273,7 @@ record Diagnoses(
     if (foreign.isPresent()) {
       caused.addFirst(foreign.get());
       var cause = "another tool has taken %s over".formatted(row.name());
-      return Optional.of(new Diagnosis(cause, "", foreign.get().fix(), caused, Optional.empty()));
+      return Optional.of(new Diagnosis(cause, foreign.get().advice(), caused, Optional.empty()));
     }
     return DownService.of(row)
         .map(it -> new Diagnosis(it.text(), "", it.command(), caused, Optional.empty()));
@@ -367,7 +333,6 @@ record Diagnoses(
                 String.join(", ", names),
                 names.size() == 1 ? "depends" : "depend");
     dependents.addFirst(root);
-    return Optional.of(
-        new Diagnosis(cause, "", StatusSheet.command(root, broken), dependents, Optional.empty()));
+    return Optional.of(new Diagnosis(cause, root.advice(), dependents, Optional.empty()));
   }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import skep.client.RevisionInfo;
 import skep.model.Node;
+import skep.view.Advice;
 import skep.view.Problem;
 import skep.view.ServiceHealth;
 
@@ -13,7 +14,7 @@ import skep.view.ServiceHealth;
 /// from it. `status`, `why` and the dashboard's project page show it before anything else.
 ///
 /// @param cause one sentence
-/// @param remedy what the command does and what it loses, in sentences; may be empty
+/// @param remedy the [Advice#summary] of the cause, which may be empty
 /// @param node the problem of the dead or silent node, if that is the cause
 public record Diagnosis(
     String cause,
@@ -24,6 +25,10 @@ public record Diagnosis(
 
   public Diagnosis {
     consequences = List.copyOf(consequences);
+  }
+
+  Diagnosis(String cause, Advice advice, List<Problem> consequences, Optional<Problem> node) {
+    this(cause, advice.summary(), advice.command(), consequences, node);
   }
 
   /// Groups the result of [ProblemList] by cause: dead nodes, missing data, a blamed release,

@@ -20,10 +20,14 @@ import skep.model.Node;
 import skep.model.PortConfig;
 import skep.model.StatusTexts;
 import skep.model.SuspectRelease;
+import skep.text.ShellWords;
+import skep.view.Advice;
 import skep.view.Problem;
 import skep.view.ProblemKind;
 import skep.view.ProblemStep.StepKind;
 import skep.view.QuorumText;
+import skep.view.Remedy;
+import skep.view.Remedy.Consent;
 import skep.view.ServiceHealth;
 import skep.view.Tone;
 
@@ -188,9 +192,11 @@ record IngressProblems(
             Tone.BAD,
             why + " on " + where,
             "%s is failed on %s: %s".formatted(name, where, why),
-            "skep ingress inspect --pretty " + name,
             List.of(port.service()),
-            List.of()));
+            Advice.of(
+                Remedy.byHand(
+                    "free the port on that host, or publish another one",
+                    "skep ingress inspect --pretty " + name))));
   }
 
   /// The tasks behind the port have failed the leader's requests since the release.
@@ -255,9 +261,13 @@ record IngressProblems(
             isError ? Tone.BAD : Tone.WARNING,
             cause,
             name + ": " + cause,
-            isFailing ? "skep service logs " + route.service() : inspection,
             List.of(route.service()),
-            List.of()));
+            Advice.of(
+                isFailing
+                    ? Remedy.byHand(
+                        "fix the error that the service logs",
+                        "skep service logs " + route.service())
+                    : Remedy.byHand("", inspection))));
   }
 
   /// Whether the route gets the certificate, or would prefer it if it were valid.
@@ -298,10 +308,27 @@ record IngressProblems(
             isValid || isReplaced ? Tone.WARNING : Tone.BAD,
             "certificate: " + status,
             name + (isRefused && !isValid ? " is missing: " : " is ") + status,
-            "skep certificate inspect " + name,
             affected.stream().map(RouteInfo::service).distinct().toList(),
-            certificate.source() == CertificateSource.GIVEN
-                ? List.of(StepKind.ADD_CERTIFICATE.of(name))
-                : List.of()));
+            advice(certificate)));
+  }
+
+  private static Advice advice(Certificate certificate) {
+    var name = certificate.name();
+    var inspection = "skep certificate inspect " + name;
+    if (certificate.source() != CertificateSource.GIVEN) {
+      return Advice.of(
+          Remedy.byHand(
+              "let the name lead to the swarm's port 80; skep tries again by itself", inspection));
+    }
+    var command = "skep certificate add %s FILES".formatted(ShellWords.quoted(name));
+    return Advice.of(
+        Remedy.byHand(
+            "add a new certificate, because skep does not renew one that was added", inspection),
+        Remedy.of(
+                StepKind.ADD_CERTIFICATE.of(name),
+                "add a new certificate",
+                command,
+                Consent.PLACEHOLDER)
+            .withNote("Type the names of the files with its chain and its key."));
   }
 }

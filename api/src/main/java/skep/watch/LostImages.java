@@ -7,9 +7,13 @@ import skep.client.PushedImages.ImageUse;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.PushedImage.ImageVariant;
+import skep.text.ShellWords;
+import skep.view.Advice;
 import skep.view.Problem;
 import skep.view.ProblemKind;
 import skep.view.ProblemStep.StepKind;
+import skep.view.Remedy;
+import skep.view.Remedy.Consent;
 import skep.view.Tone;
 
 /// The problems of pushed images that are needed, but that no node can supply.
@@ -67,8 +71,14 @@ final class LostImages {
         isRun ? Tone.BAD : Tone.WARNING,
         cause,
         "%s (%s) %s".formatted(image.name(), image.id(), cause),
-        down.isEmpty() ? push : "start %s, or %s".formatted(down, push),
         use.services(),
-        List.of(StepKind.PUSH_IMAGE.of(image.name())));
+        Advice.of(
+            Remedy.byHand("", down.isEmpty() ? push : "start %s, or %s".formatted(down, push)),
+            Remedy.of(
+                    StepKind.PUSH_IMAGE.of(image.name()),
+                    "push %s from this machine".formatted(image.name()),
+                    "skep image push " + ShellWords.quoted(image.name()),
+                    Consent.CONFIRM)
+                .withNote("That helps if Docker here still has the same build.")));
   }
 }

@@ -1,7 +1,5 @@
 package skep.watch;
 
-import static java.util.stream.Collectors.joining;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -28,6 +26,7 @@ import skep.model.StatusTexts;
 import skep.model.TaskCause;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
+import skep.view.Advice;
 import skep.view.CauseText;
 import skep.view.NaturalOrder;
 import skep.view.NodeHealth;
@@ -35,22 +34,19 @@ import skep.view.OomText;
 import skep.view.Problem;
 import skep.view.Problem.Subject;
 import skep.view.ProblemKind;
-import skep.view.ProblemStep;
-import skep.view.ProblemStep.StepKind;
 import skep.view.QuorumText;
+import skep.view.Remedy;
 import skep.view.ScheduleText;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
-import skep.view.StandbyText;
 import skep.view.TaskHealth;
 import skep.view.Tone;
-import skep.view.VolumeText;
 
-/// Decides what is wrong in a swarm, for the dashboard, the prompt, `doctor`, `why`, the metrics
-/// and the webhook. A pure function of the current state, so a problem ends with its cause. What
-/// follows from another problem is part of that one.
+/// Decides what is wrong in a swarm and what helps, for the dashboard, the prompt, `status`,
+/// `doctor`, `why`, the metrics and the webhook. The list is a pure function of the current state,
+/// so a problem ends with its cause. A problem that follows from another is listed as its effect.
 public final class ProblemList {
-  /// Certificates are renewed long before.
+  /// A certificate that expires within this time is a problem, because its renewal is overdue.
   public static final Duration EXPIRES_SOON = Duration.ofDays(7);
 
   /// How long a service may wait for another that is starting before that is a problem.
@@ -102,7 +98,7 @@ public final class ProblemList {
     services.stream().filter(row -> row.state() != ServiceState.FAILING).forEach(list::service);
     var unwell = services.stream().filter(ProblemList::isUnwell).toList();
     new NetworkProblems(list.nodes, list.absent, reports.networks(), list::add).find(unwell);
-    new VolumeProblems(services, list.absent, reports.data(), now, list::add).find();
+    new VolumeProblems(services, list.nodes, list.absent, reports.data(), now, list::add).find();
     LostImages.find(reports.data().images(), list.nodes, list::add);
     list.problems.addAll(
         0,
@@ -212,11 +208,11 @@ public final class ProblemList {
 
   private Problem absentNode(Node node) {
     var caused = effects.getOrDefault(node.id(), List.of());
-    var waiting =
+    var waiters =
         services.stream()
             .filter(health -> awaitedNodes(health, nodes, reports.data()).contains(node))
-            .map(ServiceHealth::name)
             .toList();
+    var waiting = waiters.stream().map(ServiceHealth::name).toList();
     var unseen = new TreeMap<String, String>();
     for (var row : services) {
       CauseText.behindLink(row, List.of(node))
@@ -228,71 +224,35 @@ public final class ProblemList {
     var word = isConnected ? "stalled" : state.wire();
     var detail =
         isConnected ? NodeAbility.of(node).reason() : NodeHealth.cause(node.status().message());
-    var engineFix = NodeHealth.engineFix(node);
-    // Such a node returns with its data, whereas a copy would lose writes.
-    boolean isRebooting = new RebootTurn(node).isOnTime(now);
-    boolean isExpectedBack = engineFix.isPresent() || isRebooting || node.isCutOff();
-    var promotable =
-        reports.data().volumes().stream()
-            .filter(
-                volume -> StandbyText.isFirstOfGroup(volume) && StandbyText.isPromotable(volume))
-            .filter(volume -> !isExpectedBack && hasHomeOn(volume, node))
-            .toList();
+    boolean isOverdue = node.isRebooting() && !new RebootTurn(node).isOnTime(now);
     var rest =
         (detail.isEmpty() ? "" : ": " + detail)
             + node.status().reachedBy().map(it -> "; it runs, and " + it + " reaches it").orElse("")
-            + (node.isRebooting() && !isRebooting ? "; its reboot is overdue" : "")
+            + (isOverdue ? "; its reboot is overdue" : "")
             + String.join("", unseen.values())
             + (idle.isEmpty()
                 ? ""
                 : "; %s %s for it"
                     .formatted(String.join(", ", idle), idle.size() == 1 ? "waits" : "wait"))
-            + promotable.stream()
-                .map(volume -> "; " + StandbyText.advice(volume, now))
-                .collect(joining())
             + names(caused, ProblemKind.SERVICE_FAILING, "; tasks fail in ")
             + names(caused, ProblemKind.ROUTE_FAILING, "; requests fail at ")
             + names(caused, ProblemKind.BACKUP_FAILING, "; no backups of ")
             + names(caused, ProblemKind.VOLUME_COPY, "; it has the standby copy of ")
             + names(caused, ProblemKind.IMAGE_LOST, "; no other node can supply the image ");
-    var lost = reports.data().volumes().stream().filter(it -> hasHomeOn(it, node)).toList();
-    var fix =
-        VolumeCure.first(lost, services, nodes, now)
-            .map(
-                cure ->
-                    "start %s if you can, and repair it with `%s` if it stays down; otherwise %s: %s"
-                        .formatted(
-                            node.name(), Problem.repairOfHosts(), cure.text(), cure.command()))
-            .orElse(
-                "check that %s is on and reachable, then run skep doctor there%s"
-                    .formatted(
-                        node.name(),
-                        state == NodeState.DOWN
-                            ? "; `%s` repairs a host that runs".formatted(Problem.repairOfHosts())
-                            : ""));
-    if (state == NodeState.DOWN && lost.stream().anyMatch(it -> it.cluster().isPresent())) {
-      fix += ". " + VolumeCure.replacement(node);
-    }
-    if (isRebooting) {
-      fix = "it is rebooting, so wait for it: skep node wait " + node.name();
-    }
     var kind =
         NodeAbility.of(node) == NodeAbility.ENGINE_SILENT
             ? ProblemKind.ENGINE_SILENT
             : state == NodeState.DOWN ? ProblemKind.NODE_DOWN : ProblemKind.NODE_SILENT;
     return new Problem(
-        Subject.NODE,
+        kind,
         node.id(),
         node.name(),
         kind == ProblemKind.NODE_SILENT ? Tone.WARNING : Tone.BAD,
         word.toUpperCase(Locale.ROOT) + rest,
         node.name() + " is " + word + rest,
-        node.isCutOff() ? linkFix(node) : engineFix.orElse(fix),
         waiting,
-        kind,
-        state == NodeState.DOWN && !isExpectedBack
-            ? stepsWithout(node, waiting, caused)
-            : List.of(),
+        new HostRemedies(node, nodes, services, reports.data(), now)
+            .advice(waiters, caused, linkFix(node)),
         caused);
   }
 
@@ -312,23 +272,6 @@ public final class ProblemList {
             .distinct()
             .toList();
     return names.isEmpty() ? "" : prefix + String.join(", ", names);
-  }
-
-  /// The steps that lose nothing come first. Removing the node is last, because that gives up what
-  /// is on it.
-  private List<ProblemStep> stepsWithout(Node node, List<String> waiting, List<Problem> caused) {
-    var steps = new ArrayList<ProblemStep>();
-    steps.add(StepKind.START_HOST.of(node.id()));
-    steps.add(StepKind.REPAIR_HOST.of(node.id()));
-    waiting.forEach(service -> steps.add(StepKind.MEET_CONSTRAINTS.of(service)));
-    reports.data().volumes().stream()
-        .filter(volume -> hasHomeOn(volume, node))
-        .forEach(volume -> steps.add(StepKind.RECOVER_VOLUME.of(volume.name())));
-    caused.stream()
-        .filter(problem -> problem.kind() == ProblemKind.IMAGE_LOST)
-        .forEach(problem -> steps.addAll(problem.steps()));
-    steps.add(StepKind.REPLACE_NODE.of(node.id()));
-    return steps;
   }
 
   static boolean hasHomeOn(VolumeInfo volume, Node node) {
@@ -352,9 +295,8 @@ public final class ProblemList {
               Tone.WARNING,
               cause,
               node.name() + " " + cause,
-              Problem.repairOfHosts(),
               List.of(),
-              List.of(StepKind.REPAIR_HOST.of(node.id()))));
+              Advice.of(HostRemedies.repair(node))));
     }
   }
 
@@ -403,13 +345,11 @@ public final class ProblemList {
     services.stream()
         .filter(other -> awaitedServices(other).contains(name))
         .forEach(other -> affected.add(other.name()));
-    // A container that could not start has no log.
-    boolean lacksPort = ServiceSteps.lacksPort(health);
-    var advice = lacksPort ? "; " + StatusTexts.FREE_PORT : "";
-    if (ServiceSteps.isPausedByPort(health)) {
+    var advice = ServiceRemedies.lacksPort(health) ? "; " + StatusTexts.FREE_PORT : "";
+    if (ServiceRemedies.isPausedByPort(health)) {
       advice += "; `skep restart %s` resumes the update".formatted(name);
     }
-    var drained = ServiceSteps.drainedHome(health, reports.data(), nodes);
+
     var problem =
         new Problem(
             health.state() == ServiceState.PAUSED
@@ -420,17 +360,20 @@ public final class ProblemList {
             isBroken(health) ? Tone.BAD : Tone.WARNING,
             cause,
             "%s %s: %s (%s)".formatted(name, verb, cause, count) + advice,
-            health
-                .trouble()
-                .map(TaskHealth::task)
-                .filter(OomText::isFatal)
-                .map(OomText::fix)
-                .or(() -> drained.map(node -> VolumeText.moveCommand(node.name())))
-                .orElse(
-                    (isFailing && !lacksPort ? "skep service logs " : "skep service why ") + name),
             affected,
-            ServiceSteps.of(health, reports.data(), drained));
+            new ServiceRemedies(health, nodes).advice(() -> remediesOfVolumes(name)));
     add(problem, nodesBehind(problem));
+  }
+
+  private List<Remedy> remediesOfVolumes(String service) {
+    var data = reports.data();
+    return data.volumesOf(service).stream()
+        .map(
+            it ->
+                Advice.ofVolume(
+                    ProblemKind.SERVICE_PENDING, it, data.volumes(), services, nodes, now))
+        .flatMap(advice -> advice.remedies().stream())
+        .toList();
   }
 
   private void skippedRuns(ServiceHealth health, ScheduleStatus status) {
@@ -453,7 +396,7 @@ public final class ProblemList {
             List.of()));
   }
 
-  /// The service runs, but it has lost a task or a process to the kernel.
+  /// Lists a service that runs, but has lost a task or a process to the kernel.
   private void oomKill(ServiceHealth health, TaskHealth row) {
     var task = row.task();
     var cause =
@@ -468,9 +411,8 @@ public final class ProblemList {
             Tone.WARNING,
             cause,
             "%s: %s, in %s on %s".formatted(health.name(), cause, row.name(), row.node()),
-            OomText.fix(task),
             List.of(health.name()),
-            List.of(StepKind.RAISE_MEMORY.of(health.name()))));
+            Advice.of(ServiceRemedies.moreMemory(task))));
   }
 
   /// A service whose tasks all run after one failure works, and so may one that waits for another
@@ -558,7 +500,7 @@ public final class ProblemList {
         .anyMatch(row -> isUnwell(row) && awaitedServices(row).isEmpty());
   }
 
-  /// For daemons of earlier versions, which report no problems.
+  /// Judges a manager by its row in the status, because earlier daemons report no problems.
   private void manager(Manager manager) {
     var left = manager.certificateExpires().map(end -> Duration.between(now, end));
     if (manager.voter() && !manager.reachable()) {

@@ -17,10 +17,13 @@ import skep.model.SuspectRelease;
 import skep.model.Task.TaskState;
 import skep.model.VolumeInfo;
 import skep.model.VolumeMove;
+import skep.view.Advice;
 import skep.view.NodeHealth;
 import skep.view.Problem;
 import skep.view.ProblemKind;
 import skep.view.ProblemStep.StepKind;
+import skep.view.Remedy;
+import skep.view.Remedy.Consent;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 import skep.view.TaskHealth;
@@ -63,6 +66,18 @@ record ReleaseBlame(
         isOfProject && problem.kind() == ProblemKind.ROUTE_FAILING
             ? "; after release " + release.name()
             : "";
+    var row = subject.get();
+    var command =
+        isOfProject
+            ? ProblemList.rollbackOf(release.stack())
+            : ProblemList.rollbackOf(row, services);
+    var action =
+        command.equals(Problem.rollbackOf(row.name()))
+            ? "roll back %s to the version before its last update".formatted(row.name())
+            : "roll back %s to its last good release".formatted(row.service().stack());
+    var rollback =
+        Remedy.of(StepKind.ROLL_BACK.of(row.name()), action, command, Consent.ROLL_BACK)
+            .withLoss("That does not undo changes of data.");
     return new Problem(
         problem.kind(),
         problem.id(),
@@ -70,11 +85,8 @@ record ReleaseBlame(
         problem.tone(),
         problem.cause() + note,
         problem.text() + note,
-        isOfProject
-            ? ProblemList.rollbackOf(release.stack())
-            : ProblemList.rollbackOf(subject.get(), services),
         problem.services(),
-        List.of(StepKind.ROLL_BACK.of(subject.get().name())));
+        Advice.of(rollback));
   }
 
   private Optional<ServiceHealth> find(String name) {
@@ -174,7 +186,8 @@ record ReleaseBlame(
     return release.services().contains(row.name())
         && !isExcused
         && HalfWrittenNetworks.rejected(row).isEmpty()
-        && !(needsSamePorts && (ServiceSteps.lacksPort(row) || ServiceSteps.isPausedByPort(row)))
+        && !(needsSamePorts
+            && (ServiceRemedies.lacksPort(row) || ServiceRemedies.isPausedByPort(row)))
         && (isBlocked || UpdateBlame.fitsUpdate(row))
         && (release.unproven().contains(row.name()) || isOnProbation(release, time))
         && row.tasks().stream()

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import skep.client.NetworkProblem;
 import skep.client.RouteInfo;
 import skep.model.VolumeBackup;
+import skep.view.Advice;
 import skep.view.NetworkHealth;
 import skep.view.Problem;
 import skep.view.Problem.Subject;
@@ -41,6 +42,7 @@ final class StatusSheet {
   private final List<String> services;
   private final List<RouteInfo> routes;
   private final List<Diagnosis> diagnoses;
+  private final List<Problem> allProblems;
   private final List<Problem> problems;
   private final List<Problem> swarmProblems;
   private final List<StatusEntry> lines = new ArrayList<>();
@@ -56,6 +58,7 @@ final class StatusSheet {
             .sorted(BEST_FIRST)
             .toList();
     var all = swarm.problemList(now);
+    this.allProblems = all;
     // Without a working leader no command can cure anything.
     this.diagnoses =
         ProjectCheck.staleness(swarm).isPresent()
@@ -124,7 +127,7 @@ final class StatusSheet {
     for (var problem : swarmProblems) {
       if (diagnoses.stream().noneMatch(diagnosis -> diagnosis.explains(problem))) {
         var state = !problem.isError() ? NOTE : splitsData(problem) ? FAILING : GAP;
-        add(StatusTopic.SWARM, problem.name(), state, problem.text(), command(problem, services));
+        add(StatusTopic.SWARM, problem.name(), state, problem.text(), ownCommand(problem));
       }
     }
   }
@@ -145,10 +148,21 @@ final class StatusSheet {
         .findFirst();
   }
 
-  /// Returns the line of a volume, under the incident that explains its trouble.
+  /// Returns the line of a volume with the command of its incident, or else of its worst problem.
+  /// The line keeps its own command only for a gap that is no problem, such as a missing backup.
   StatusEntry explained(StatusEntry volume) {
-    var subjects = List.of(Subject.VOLUME, Subject.BACKUP);
-    return cure(it -> subjects.contains(it.subject()) && it.name().equals(volume.subject()))
+    Predicate<Problem> isOwn =
+        it ->
+            List.of(Subject.VOLUME, Subject.BACKUP).contains(it.subject())
+                && it.name().equals(volume.subject());
+    return cure(isOwn)
+        .or(
+            () ->
+                allProblems.stream()
+                    .filter(isOwn)
+                    .filter(it -> it.isError() || volume.state() != FAILING)
+                    .findFirst()
+                    .map(this::ownCommand))
         .map(next -> withNext(volume, next))
         .orElse(volume);
   }
@@ -157,7 +171,7 @@ final class StatusSheet {
     return services.contains(name);
   }
 
-  /// Those of the project, the best first.
+  /// Returns the routes of the project, the best first.
   List<RouteInfo> routes() {
     return routes;
   }
@@ -224,13 +238,14 @@ final class StatusSheet {
   }
 
   String command(Problem problem) {
-    return cure(problem::equals).orElseGet(() -> command(problem, services));
+    return cure(problem::equals).orElseGet(() -> ownCommand(problem));
   }
 
-  /// Returns the problem's fix, or a command that tells more if the fix is advice in prose.
-  static String command(Problem problem, List<String> services) {
-    if (problem.fix().matches("skep [^;,`]*")) {
-      return problem.fix();
+  /// Returns the problem's next command, or one that prints the advice if that is prose.
+  private String ownCommand(Problem problem) {
+    var command = problem.advice().command();
+    if (Advice.isTypable(command)) {
+      return command;
     }
     return problem.services().stream()
         .filter(services::contains)

@@ -5,6 +5,7 @@ import java.util.Optional;
 import skep.client.DataWarning;
 import skep.client.PushedImages.ImageUse;
 import skep.model.VolumeInfo;
+import skep.view.OldCopy;
 
 /// The swarm's volumes, warnings of data that has no home, and the images that only its nodes have.
 public record SwarmData(
@@ -19,6 +20,11 @@ public record SwarmData(
 
   public SwarmData(List<VolumeInfo> volumes, List<DataWarning> warnings) {
     this(volumes, warnings, List.of());
+  }
+
+  /// Returns the old copies of all volumes, by volume.
+  public List<OldCopy> oldCopies() {
+    return volumes.stream().flatMap(volume -> OldCopy.of(volume).stream()).toList();
   }
 
   public Optional<VolumeInfo> volume(String name) {

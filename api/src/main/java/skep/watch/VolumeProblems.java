@@ -10,13 +10,13 @@ import skep.model.Node;
 import skep.model.VolumeBackup;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
-import skep.model.VolumeInfo.NewerCopy;
 import skep.model.VolumeInfo.VolumeType;
+import skep.view.Advice;
 import skep.view.BackupText;
 import skep.view.DivergedText;
 import skep.view.Problem;
 import skep.view.ProblemKind;
-import skep.view.ProblemStep.StepKind;
+import skep.view.Remedy;
 import skep.view.ServiceHealth;
 import skep.view.StandbyText;
 import skep.view.Tone;
@@ -28,6 +28,7 @@ import skep.view.VolumeText;
 /// @param sink receives each problem with the absent nodes that explain it
 record VolumeProblems(
     List<ServiceHealth> services,
+    List<Node> nodes,
     List<Node> absent,
     SwarmData data,
     Instant now,
@@ -47,14 +48,12 @@ record VolumeProblems(
         StandbyText.trouble(volume, now)
             .filter(_ -> StandbyText.isFirstOfGroup(volume) && !isHomeAbsent);
     if (volume.newerCopy().isPresent() && !isHomeAbsent) {
-      wentBack(volume, volume.newerCopy().get());
+      var text =
+          VolumeText.pause(volume)
+              .orElse(DivergedText.wentBack(volume.name(), volume.newerCopy().get()));
+      add(volume(ProblemKind.VOLUME_WENT_BACK, volume, Tone.BAD, text));
     } else if (obstacle.isPresent() && StandbyText.isPromotable(volume) && !isHomeAbsent) {
-      add(
-          volume(
-              ProblemKind.VOLUME_UNAVAILABLE,
-              volume,
-              Tone.BAD,
-              obstacle.get() + "; " + StandbyText.advice(volume, now)));
+      add(volume(ProblemKind.VOLUME_UNAVAILABLE, volume, Tone.BAD, obstacle.get()));
     } else if (obstacle.isPresent() && !isExplained(volume)) {
       boolean isNeeded = volume.type() == VolumeType.LOCAL && !volume.services().isEmpty();
       add(
@@ -76,7 +75,8 @@ record VolumeProblems(
           .ifPresent(text -> add(volume(ProblemKind.VOLUME_COPY, volume, Tone.WARNING, text)));
     }
     if (obstacle.isEmpty()) {
-      diverged(volume);
+      DivergedText.trouble(volume)
+          .ifPresent(text -> add(volume(ProblemKind.VOLUME_DIVERGED, volume, Tone.BAD, text)));
     }
   }
 
@@ -91,11 +91,8 @@ record VolumeProblems(
               Tone.BAD,
               text,
               text,
-              warning.fix().orElse("skep swarm backup"),
               List.of(),
-              List.of(
-                  StepKind.BACK_UP.of(VolumeBackup.OF_SWARM),
-                  StepKind.RESUME_RETENTION.of(VolumeBackup.OF_SWARM))));
+              BackupText.swarmAdvice(warning.fix())));
       return;
     }
     add(
@@ -106,45 +103,8 @@ record VolumeProblems(
             Tone.WARNING,
             warning.text(),
             warning.text(),
-            "skep service why " + warning.service(),
             List.of(warning.service()),
-            List.of(StepKind.EXPLAIN.of(warning.service()))));
-  }
-
-  private void wentBack(VolumeInfo volume, NewerCopy copy) {
-    var name = volume.name();
-    var text = VolumeText.pause(volume).orElse(DivergedText.wentBack(name, copy));
-    var fix = DivergedText.choice(name, copy);
-    var steps = List.of(StepKind.RECOVER_VOLUME.of(name));
-    add(
-        new Problem(
-            ProblemKind.VOLUME_WENT_BACK,
-            name,
-            name,
-            Tone.BAD,
-            text,
-            text,
-            fix,
-            volume.services(),
-            steps));
-  }
-
-  private void diverged(VolumeInfo volume) {
-    var name = volume.name();
-    DivergedText.trouble(volume)
-        .map(
-            text ->
-                new Problem(
-                    ProblemKind.VOLUME_DIVERGED,
-                    name,
-                    name,
-                    Tone.BAD,
-                    text,
-                    text,
-                    DivergedText.fix(volume),
-                    List.of(),
-                    List.of(StepKind.RECOVER_VOLUME.of(name))))
-        .ifPresent(this::add);
+            Advice.of(Remedy.byHand("", "skep service why " + warning.service()))));
   }
 
   /// Failed verification and stopped retention matter all the more when the home is lost.
@@ -166,18 +126,11 @@ record VolumeProblems(
             .anyMatch(health -> health.isHeld() && volume.services().contains(health.name()));
   }
 
-  private static Problem volume(ProblemKind kind, VolumeInfo volume, Tone tone, String text) {
-    var name = volume.name();
-    return new Problem(
-        kind,
-        name,
-        name,
-        tone,
-        text,
-        text,
-        "skep volume inspect --pretty " + name,
-        volume.services(),
-        List.of(StepKind.RECOVER_VOLUME.of(name)));
+  /// Diverged data stops no service, so its problem names none.
+  private Problem volume(ProblemKind kind, VolumeInfo volume, Tone tone, String text) {
+    var affected = kind == ProblemKind.VOLUME_DIVERGED ? List.<String>of() : volume.services();
+    var advice = Advice.ofVolume(kind, volume, data.volumes(), services, nodes, now);
+    return new Problem(kind, volume.name(), volume.name(), tone, text, text, affected, advice);
   }
 
   private void add(Problem problem) {

@@ -35,9 +35,11 @@ import skep.view.StandbyText;
 import skep.view.VolumeText;
 
 /// The part of [ProjectCheck] about one volume. Its line has the ages first, then the place, then
-/// the causes. State and command are those of the first of its worst findings.
+/// the causes. State and command are those of the first of its worst findings. A finding that is
+/// also a problem has no remedy here: [StatusSheet#explained] puts in that of the problem.
 final class VolumeProtection {
   private final VolumeInfo volume;
+  private final String inspection;
   private final DataItem item;
   private final PathProtection paths;
   private final Instant now;
@@ -48,6 +50,7 @@ final class VolumeProtection {
 
   private VolumeProtection(DataItem item, PathProtection paths, Instant now) {
     this.volume = item.volume().orElseThrow();
+    this.inspection = "skep volume inspect --pretty " + volume.name();
     this.item = item;
     this.paths = paths;
     this.now = now;
@@ -60,13 +63,12 @@ final class VolumeProtection {
       DataItem item, PathProtection paths, int nodes, boolean isCovered, Instant now) {
     var check = new VolumeProtection(item, paths, now);
     var volume = check.volume;
-    var inspection = "skep volume inspect --pretty " + volume.name();
+    var inspection = check.inspection;
     if (!volume.problem().isEmpty()) {
       check.found(FAILING, volume.problem(), inspection);
     }
     DivergedText.trouble(volume).ifPresent(text -> check.found(FAILING, text, inspection));
-    VolumeText.pause(volume)
-        .ifPresent(text -> check.found(GAP, text, VolumeText.resumeCommand(volume)));
+    VolumeText.pause(volume).ifPresent(text -> check.found(GAP, text, inspection));
     VolumeText.leftovers(volume).ifPresent(text -> check.found(GAP, text, inspection));
 
     var exemption = check.exemption();
@@ -83,7 +85,7 @@ final class VolumeProtection {
       check.found(NOTE, exemption.orElseThrow(), "");
     }
     // The other members of a cluster are its copies.
-    check.standby(canProtect && volume.cluster().isEmpty(), nodes, inspection);
+    check.standby(canProtect && volume.cluster().isEmpty(), nodes);
     check.repository(canProtect && volume.cluster().isEmpty());
     StandbyText.runningMove(volume)
         .ifPresent(move -> check.found(NOTE, StandbyText.move(move, now), ""));
@@ -128,10 +130,10 @@ final class VolumeProtection {
     var backup = volume.backup();
     var project = paths.project().name();
     var setup = "skep backup --setup --write -p " + project;
-    var run = "skep backup -p %s %s".formatted(project, volume.name());
+
     var failure = backup.map(BackupInfo::failure).orElse("");
     if (!failure.isEmpty()) {
-      found(FAILING, "the backup failed: " + failure, run);
+      found(FAILING, "the backup failed: " + failure, inspection);
     }
     var last = backup.flatMap(BackupInfo::last);
     boolean hasPlan = backup.flatMap(BackupInfo::plan).isPresent();
@@ -152,12 +154,12 @@ final class VolumeProtection {
     if (backup.flatMap(BackupInfo::plan).flatMap(BackupPlan::schedule).isEmpty()) {
       found(GAP, "no schedule", setup);
     } else if (isOverdue(backup.flatMap(BackupInfo::nextRun))) {
-      found(GAP, "", run);
+      found(GAP, "", inspection);
     }
     verification(backup.flatMap(BackupInfo::verification), "skep backup --verify -p " + project);
     for (var problem : BackupText.problems(volume, now)) {
       if (problem.kind() == ProblemKind.RETENTION_STOPPED) {
-        found(GAP, problem.cause(), "skep volume inspect --pretty " + volume.name());
+        found(GAP, problem.cause(), inspection);
       }
     }
   }
@@ -177,7 +179,7 @@ final class VolumeProtection {
       found(NOTE, place, "");
     } else if (volume.standby().isPresent()) {
       var cause = "every copy is on %s until the first standby copy is whole".formatted(node);
-      found(GAP, cause, "skep volume inspect --pretty " + volume.name());
+      found(GAP, cause, inspection);
     } else {
       var cause = "every copy is on %s, the backup too: ".formatted(node);
       var key = repositoryKey();
@@ -205,7 +207,7 @@ final class VolumeProtection {
     var failure = verification.map(BackupVerification::failure).orElse("");
     ages.add(passed.map(at -> "verified " + StandbyText.age(at, now)).orElse("never verified"));
     if (!failure.isEmpty()) {
-      found(FAILING, "the verification failed: " + failure, command);
+      found(FAILING, "the verification failed: " + failure, inspection);
     } else if (passed.isEmpty()) {
       found(GAP, "", command);
     } else if (isOverdue(verification.flatMap(BackupVerification::nextRun))) {
@@ -217,7 +219,7 @@ final class VolumeProtection {
     return due.filter(at -> at.plus(BackupText.LATE_AFTER).isBefore(now)).isPresent();
   }
 
-  private void standby(boolean isNeeded, int nodes, String inspection) {
+  private void standby(boolean isNeeded, int nodes) {
     if (volume.standby().isPresent()) {
       var standby = volume.standby().get();
       ages.addFirst(VolumeText.standbyAge(volume, now));

@@ -129,11 +129,11 @@ final class ProjectCheckTest {
           'Backup' => 'X' & 'Labels':\\{ => $0'skep.compose.backup.repo':'r', | GAP | no backup            | backup -p shop
           'Plan' => 'X' & 'NextRun' => 'Y' & 'Verification' => 'Z' | GAP | backup 35m; on docker-node01; no schedule until | up
           'Schedule' => 'X' & 'NextRun' => 'Y'              | GAP     | no schedule                            | backup --setup --write -p shop
-          T14:28 => T13:30                                  | GAP     | backup 35m LATE                        | backup -p shop shop_db
-          'NextRun' => 'Failure':'denied','NextRun'         | FAILING | the backup failed: denied              | backup -p shop shop_db
+          T14:28 => T13:30                                  | GAP     | backup 35m LATE                        | volume backup shop_db
+          'NextRun' => 'Failure':'denied','NextRun'         | FAILING | the backup failed: denied              | volume backup shop_db
           'Verification' => 'X'                             | GAP     | never verified                         | backup --verify -p shop
           'PassedAt' => 'NextRun':'2026-01-01T04:00:00Z',$0 | GAP     | verification is overdue                | backup --verify -p shop
-          'PassedAt' => 'Failure':'3 files differ',$0       | FAILING | verification failed: 3 files differ    | backup --verify -p shop
+          'PassedAt' => 'Failure':'3 files differ',$0       | FAILING | verification failed: 3 files differ | volume backup shop_db && skep volume verify shop_db
           'Destination':'[^']*' => 'Node':'n1','Destination':'/b' | NOTE | in a directory of n1             | -
           'State':'ok' => 'State':'missing','Problem':'it is gone' | FAILING | it is gone                   | volume promote shop_db
           'Backup' => 'X' & 'Standby' => 'Y' & 'local' => 'scratch' | NOTE   | scratch data                           | -
@@ -221,13 +221,13 @@ final class ProjectCheckTest {
       textBlock =
           """
           ('ID':'db1'.*'State':)'running' => $1'failed' | shop_db fails, and shop_web depends on it | service logs shop_db
-          DEAD                                          | standby copy on docker-node03, which is 52s old | volume promote shop_db
+          DEAD                                          | standby copy of shop_db on docker-node03, which is 52s old | volume promote shop_db
           DEAD & 'State':'down' => $0,'Message':'its Docker Engine was stopped' | The host itself answers | on docker-node01: sudo systemctl start docker
           DEAD & ('ID':'n1','Spec':.*)'active' => $1'pause','Labels':{'skep.rebooting':'active since=2026-01-01T14:00:00Z'} | Only if it never returns | node wait docker-node01
-          DEAD & 'node.id==n1' => 'node.id!=n9' & 'no suitable node' => 'volume shop_db is away' & 'State':'ok' => $0,'Problem':'away' & 'Description':\\{'Hostname':'docker-node03' => $0,'SkepEngineOutage':'silent' | restore the last backup | volume restore --node docker-node02 shop_db
-          'Description':\\{'Hostname':'docker-node01' => $0,'SkepEngineOutage':'silent' | Its Docker Engine is at fault | on docker-node01: check the load and `journalctl -u docker`; if it hangs, `sudo systemctl restart docker`
-          DEAD & 'Standby' => 'X'                       | No standby copy or backup can replace its data now | node wait docker-node01
-          DEAD & 'Standby' => 'X' & 'node.id==n1' => 'node.id!=n3' & 'no suitable node' => 'volume shop_db is away' & 'State':'ok' => $0,'Problem':'away' | restore the last backup, which is 35m old | volume restore --node docker-node02 shop_db
+          DEAD & 'node.id==n1' => 'node.id!=n9' & 'no suitable node' => 'volume shop_db is away' & 'State':'ok' => $0,'Problem':'away' & 'Description':\\{'Hostname':'docker-node03' => $0,'SkepEngineOutage':'silent' | from the last backup | volume restore --node docker-node02 shop_db
+          'Description':\\{'Hostname':'docker-node01' => $0,'SkepEngineOutage':'silent' | repair its Docker Engine | on docker-node01: check the load and `journalctl -u docker`; if it hangs, `sudo systemctl restart docker`
+          DEAD & 'Standby' => 'X'                       | No standby copy or backup can replace the data of shop_db now | node wait docker-node01
+          DEAD & 'Standby' => 'X' & 'node.id==n1' => 'node.id!=n3' & 'no suitable node' => 'volume shop_db is away' & 'State':'ok' => $0,'Problem':'away' | from the last backup, which is 35m old | volume restore --node docker-node02 shop_db
           """)
   void a_failing_route_points_to_the_cause_behind_it(String edits, String text, String next)
       throws IOException {

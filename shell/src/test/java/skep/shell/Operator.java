@@ -6,10 +6,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import skep.cluster.sim.VirtualSwarm;
+import skep.view.Problem;
+import skep.view.Remedy;
+import skep.view.Remedy.Consent;
 
 /// A user who knows only the terminal, and obeys. The operator runs `status`, `why` or `doctor`,
 /// types the command that the text advises, agrees to its questions, waits, and repeats that.
@@ -183,6 +188,57 @@ public final class Operator {
       terminal.pause(PAUSE);
     }
     return new Visit(End.CIRCLE, screens, obeyed);
+  }
+
+  /// Types the remedies themselves, as a user of the dashboard does: those of each error in their
+  /// order, up to the one that it advises as the next command.
+  ///
+  /// @param problems returns the swarm's present problems
+  public Visit takeRemedies(Supplier<List<Problem>> problems) {
+    var screens = new ArrayList<Screen>();
+    var obeyed = new ArrayList<String>();
+    int idleRounds = 0;
+    for (int round = 0; round < ROUNDS_MAX; round++) {
+      var advice = problems.get().stream().filter(Problem::isError).map(Problem::advice).toList();
+      if (advice.isEmpty()) {
+        return new Visit(End.HEALTHY, screens, obeyed);
+      }
+      var change =
+          changes(
+                  advice.stream()
+                      .flatMap(
+                          it ->
+                              it
+                                  .remedies()
+                                  .subList(0, it.remedies().indexOf(it.next().orElseThrow()) + 1)
+                                  .stream()))
+              .filter(line -> !obeyed.contains(line))
+              .findFirst();
+      if (change.isPresent()) {
+        idleRounds = 0;
+        var result = typeChain(change.get(), screens);
+        if (result.exit() != NO_QUORUM) {
+          obeyed.add(change.get());
+        }
+        if (isRefusal(result)) {
+          return new Visit(End.REFUSED, screens, obeyed);
+        }
+      } else if (++idleRounds == PATIENCE) {
+        boolean isRepeated =
+            changes(advice.stream().flatMap(it -> it.next().stream())).findAny().isPresent();
+        return new Visit(isRepeated ? End.CIRCLE : End.NEEDS_PERSON, screens, obeyed);
+      }
+      terminal.pause(PAUSE);
+    }
+    return new Visit(End.CIRCLE, screens, obeyed);
+  }
+
+  /// Returns the commands without `skep` that are complete and change something.
+  private static Stream<String> changes(Stream<Remedy> remedies) {
+    return remedies
+        .filter(it -> it.consent() != Consent.BY_HAND && it.consent() != Consent.PLACEHOLDER)
+        .map(it -> it.command().substring("skep ".length()))
+        .filter(line -> !onlyReads(line));
   }
 
   /// Goes through the advice from the top, and types what only reads, until a command would change

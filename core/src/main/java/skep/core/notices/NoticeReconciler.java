@@ -27,7 +27,6 @@ import skep.model.Webhook.Notice;
 import skep.text.ImageName;
 import skep.view.CauseText;
 import skep.view.Problem;
-import skep.view.ProblemKind;
 import skep.view.ServiceHealth;
 import skep.view.TaskHealth;
 
@@ -194,20 +193,20 @@ public final class NoticeReconciler {
           case DISK, RESOURCE, PROXY -> "node ";
           case VOLUME, BACKUP, DATA, SWARM -> "";
         };
-    boolean hasFix =
-        List.of(
-                ProblemKind.DISK_FULL,
-                ProblemKind.RESOURCE_SHORT,
-                ProblemKind.IMAGE_LOST,
-                ProblemKind.LOGIN_REFUSED,
-                ProblemKind.KEY_EXPIRING)
-            .contains(problem.kind());
-    var text = noun + problem.text() + (hasFix ? ": " + problem.fix() : "");
+    var text = noun + problem.text() + advice(problem);
     event.ifPresentOrElse(word -> compare(about, word, text), () -> keep(about));
     if (DOWN.equals(troubles.get(about.key()))
         && !DOWN.equals(webhook.troubles().get(about.key()))) {
       expectRecovery(problem.services());
     }
+  }
+
+  /// The notice omits a command that only shows logs or details, because a chat has no use for it.
+  private static String advice(Problem problem) {
+    var advice = problem.advice();
+    boolean onlyReads =
+        advice.fix().matches("skep (service (logs|why)|\\w+ (inspect|ls|status))( .*)?");
+    return onlyReads ? "" : (advice.summary().isEmpty() ? ": " : ". ") + advice.text();
   }
 
   /// The notice of a dead node has named these services, so the receiver hears when they run again.

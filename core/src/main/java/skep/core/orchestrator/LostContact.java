@@ -222,10 +222,6 @@ public final class LostContact implements Reconciler {
     }
     var volume = needs.getFirst().volume();
     var down = VolumeTexts.unavailable(volume, node);
-    var reason =
-        facts
-            .homeOf(needs.getFirst())
-            .map(home -> VolumeTexts.orPromotion(facts, volume, home, down));
-    return TaskReason.of(CauseKind.CONTACT_LOST, reason.orElse(down).text(), volume);
+    return TaskReason.of(CauseKind.CONTACT_LOST, down.text(), volume);
   }
 }

@@ -85,12 +85,7 @@ final class MoveRequests {
       throw new ControlException(
           Kind.PRECONDITION,
           "volume %s is on %s, which does not answer".formatted(name, home.nodeName()),
-          facts.standby(name, home).flatMap(Standby::copy).isPresent()
-                  && facts.volumes().clusterOf(name).isEmpty()
-              ? "wait for it, or continue from the standby copy: `skep volume promote %s`"
-                  .formatted(name)
-              : "a move reads the data there; see `skep volume inspect --pretty %s`"
-                  .formatted(name));
+          "a move reads the data there; see `skep volume inspect --pretty %s`".formatted(name));
     }
     return begin(
         wanted

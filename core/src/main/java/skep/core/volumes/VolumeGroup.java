@@ -125,10 +125,7 @@ public record VolumeGroup(
     if (newer.isPresent() && new CopyFacts(facts).isReady(home.nodeId())) {
       return Optional.of(VolumeTexts.wentBack(name, newer.get()));
     }
-    return reason(facts, name, home).map(why -> VolumeTexts.orPromotion(facts, name, home, why));
-  }
 
-  private static Optional<TaskReason> reason(VolumeFacts facts, String name, Home home) {
     var found = facts.state().node(home.nodeId());
     if (found.isEmpty()) {
       return Optional.of(VolumeTexts.removed(name, home.nodeName()));

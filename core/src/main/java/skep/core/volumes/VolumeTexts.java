@@ -1,6 +1,5 @@
 package skep.core.volumes;
 
-import java.time.Instant;
 import java.util.List;
 import skep.core.store.TaskReason;
 import skep.model.Constraint;
@@ -8,17 +7,15 @@ import skep.model.Node;
 import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.NodeAbility;
-import skep.model.Standby;
 import skep.model.TaskCause.CauseKind;
-import skep.model.Volume.Home;
-import skep.model.VolumeBackup;
 import skep.model.VolumeInfo.NewerCopy;
 import skep.model.VolumeMove;
 import skep.view.CauseText;
 import skep.view.DivergedText;
 import skep.view.NodeHealth;
 
-/// Why a task waits for its data, and the ways out.
+/// Says why a task waits for its data. Tasks store these texts, so a text about lost or newer data
+/// names no remedy, which could be out of date. It names the command that lists the current ones.
 public final class VolumeTexts {
   private VolumeTexts() {}
 
@@ -30,6 +27,13 @@ public final class VolumeTexts {
   /// A wait that ends only when somebody acts.
   private static TaskReason blocked(String volume, String text) {
     return TaskReason.of(CauseKind.VOLUME_BLOCKED, text, volume);
+  }
+
+  private static TaskReason needsChoice(String volume, String cause) {
+    return blocked(
+        volume,
+        "%s; for the ways to continue, see `skep volume inspect --pretty %s`"
+            .formatted(cause, volume));
   }
 
   /// The home is ready, but does not suit the task.
@@ -66,48 +70,6 @@ public final class VolumeTexts {
                     node.name()));
   }
 
-  /// `reason` with another way out, if the data of `home` is lost and has a standby copy. The text
-  /// is stored, so it has no ages. A member of a cluster gets its data from the others.
-  public static TaskReason orPromotion(
-      VolumeFacts volumes, String name, Home home, TaskReason reason) {
-    if (volumes.state().node(home.nodeId()).filter(Node::isCutOff).isPresent()) {
-      return reason;
-    }
-    var facts = new CopyFacts(volumes);
-    if (reason.cause().kind() == CauseKind.VOLUME_BLOCKED && volumes.clusterOf(name).isPresent()) {
-      var cause = reason.text().split("; ", 2)[0];
-      return facts.isReady(home.nodeId()) && !facts.isIntact(name, home)
-          ? blocked(name, "%s; see `skep volume inspect --pretty %s`".formatted(cause, name))
-          : reason;
-    }
-    return facts
-        .standby(name, home)
-        .flatMap(Standby::copy)
-        .filter(
-            copy ->
-                copy.volumes().contains(name) && reason.cause().kind() == CauseKind.VOLUME_BLOCKED)
-        .filter(
-            _ -> facts.isLost(home.nodeId()) || (!home.isInDoubt() && !facts.isIntact(name, home)))
-        .map(
-            copy ->
-                (hasBackupAfter(volumes, name, copy.asOf(), facts.isLost(home.nodeId()))
-                        ? "%s; its last backup is newer than the standby copy on %s; see `skep volume inspect --pretty %s`"
-                        : "%s; to continue from the standby copy on %s: `skep volume promote %s`")
-                    .formatted(reason.text().split("; ", 2)[0], copy.location().nodeName(), name))
-        .map(text -> new TaskReason(reason.cause(), text))
-        .orElse(reason);
-  }
-
-  /// @param isHomeLost whether a repository in a directory is out of reach too
-  private static boolean hasBackupAfter(
-      VolumeFacts volumes, String name, Instant time, boolean isHomeLost) {
-    return volumes.state().all(VolumeBackup.KIND).values().stream()
-        .flatMap(backup -> backup.lastBackup().stream())
-        .filter(last -> last.isRestorable() && last.volumes().contains(name))
-        .filter(last -> !(isHomeLost && last.isOnNode()))
-        .anyMatch(last -> last.takenAt().orElseThrow().isAfter(time));
-  }
-
   /// A move holds the volume's tasks.
   public static TaskReason moving(VolumeMove move) {
     return pending(
@@ -116,30 +78,24 @@ public final class VolumeTexts {
   }
 
   static TaskReason removed(String volume, String node) {
-    return blocked(
-        volume,
-        "volume %s is on %s, which was removed; for the ways to continue, see `skep volume inspect --pretty %s`"
-            .formatted(volume, node, volume));
+    return needsChoice(volume, "volume %s is on %s, which was removed".formatted(volume, node));
   }
 
   static TaskReason vanished(String volume, Node node) {
-    return blocked(
-        volume,
-        "volume %1$s is missing on its home %2$s; restore it and run `skep volume home %1$s %2$s`, or add --empty to start without data"
-            .formatted(volume, node.name()));
+    return needsChoice(
+        volume, "volume %s is missing on its home %s".formatted(volume, node.name()));
   }
 
   static TaskReason replaced(String volume, Node node) {
-    return blocked(
+    return needsChoice(
         volume,
-        "volume %1$s on %2$s was replaced by an empty, older or other one; to use it as it is: `skep volume home %1$s %2$s`"
+        "volume %s on %s was replaced by an empty, older or other one"
             .formatted(volume, node.name()));
   }
 
   /// A copy is newer than the home.
   public static TaskReason wentBack(String volume, NewerCopy copy) {
-    return blocked(
-        volume, DivergedText.wentBack(volume, copy) + "; " + DivergedText.choice(volume, copy));
+    return needsChoice(volume, DivergedText.wentBack(volume, copy));
   }
 
   static TaskReason severalCopies(String volume, List<String> nodes) {

@@ -18,10 +18,7 @@ import skep.common.ProjectContext;
 import skep.common.UserError;
 import skep.model.ModelJson;
 import skep.model.Node;
-import skep.model.VolumeInfo.CopyInfo;
-import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeMove;
-import skep.model.VolumeMove.MoveCause;
 
 /// One repository, for commands that are not about a single volume.
 ///
@@ -106,39 +103,8 @@ public record RepositoryClient(ProjectContext context, SortedMap<String, String>
     }
     var move = new MoveWait(context).follow(ModelJson.read(VolumeMove.class, begun));
     context.line("restored %s on %s".formatted(move.name(), node.name()));
-    sayWhatDiverged(context, move);
+    new VolumeClient(context).reportOldCopies(move.volumes().keySet());
     return Exit.OK;
-  }
-
-  /// Warns of the data that a promotion or a restore has left on the old home or its standby. Older
-  /// managers do not mark that copy, and would prune it.
-  public static void sayWhatDiverged(ProjectContext context, VolumeMove move) {
-    var volume = new VolumeClient(context).get(move.volumes().firstKey());
-    for (var copy : volume.copies(CopyRole.SET_ASIDE)) {
-      boolean isOldHome =
-          copy.nodeId().equals(move.sourceId())
-              || copy.divergedAt().filter(at -> !at.isBefore(move.createdAt())).isPresent();
-      if (isOldHome && copy.exists()) {
-        context.warn(
-            ("The data on %1$s may have writes that the %3$s lacked, and is kept. %4$s`skep volume"
-                    + " backup --copy %1$s %2$s FILE` saves it.")
-                .formatted(
-                    copy.node(),
-                    volume.name(),
-                    move.cause() == MoveCause.RESTORE ? "backup" : "standby copy",
-                    copy.nodeState().equals(CopyInfo.READY)
-                        ? ""
-                        : "When " + copy.node() + " is back, "));
-      }
-    }
-    for (var copy : volume.replaced()) {
-      if (copy.divergedAt().filter(at -> !at.isBefore(move.createdAt())).isPresent()
-          && !copy.id().equals(move.target().id())) {
-        context.warn(
-            "A copy on %s may have newer writes, and is kept. `skep volume backup --copy %s %s FILE` saves it."
-                .formatted(copy.nodeName(), copy.id(), volume.name()));
-      }
-    }
   }
 
   /// The node deletes it after a day anyway.

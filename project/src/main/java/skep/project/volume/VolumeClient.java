@@ -1,5 +1,6 @@
 package skep.project.volume;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -16,8 +17,12 @@ import skep.model.SlotNodes.SlotNode;
 import skep.model.Task;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopySize;
+import skep.view.Advice;
 import skep.view.NodeData;
+import skep.view.OldCopy;
 import skep.view.SafeText;
+import skep.view.ServiceHealth;
+import skep.view.StandbyText;
 
 /// Reads volumes from the API for commands.
 public record VolumeClient(ProjectContext context) {
@@ -180,5 +185,42 @@ public record VolumeClient(ProjectContext context) {
       }
       throw e;
     }
+  }
+
+  /// Returns the volume's remedies. Only those for unavailable data depend on other objects.
+  public Advice advice(VolumeInfo volume) {
+    var now = context.pacer().now();
+    if (volume.problem().isEmpty() && !StandbyText.isLost(volume)) {
+      return Advice.ofVolume(volume, List.of(), List.of(), List.of(), now);
+    }
+    var nodes = context.api().swarm().nodes();
+    var services =
+        context.api().swarm().services().stream()
+            .map(it -> ServiceHealth.of(it, List.of(), nodes, now))
+            .toList();
+    return Advice.ofVolume(volume, all(), services, nodes, now);
+  }
+
+  /// Warns if the volume's next remedy would lose fewer writes than the command that the user has
+  /// typed.
+  ///
+  /// @param typed the beginning of that command
+  public void warnOfBetterRemedy(VolumeInfo volume, String typed) {
+    advice(volume)
+        .next()
+        .filter(it -> !it.loss().isEmpty() && !it.command().startsWith(typed))
+        .ifPresent(
+            it ->
+                context.warn(
+                    "warning: skep advises another way, which has newer data. " + it.text()));
+  }
+
+  /// Tells the user which old copies these volumes have, after a command has replaced their data.
+  public void reportOldCopies(Collection<String> names) {
+    names.stream()
+        .flatMap(name -> OldCopy.of(get(name)).stream())
+        .map(OldCopy::notice)
+        .distinct()
+        .forEach(context::warn);
   }
 }

@@ -43,6 +43,7 @@ import skep.shell.command.CommandResult;
 import skep.shell.format.HumanTime;
 import skep.shell.system.ProblemReader;
 import skep.text.Value;
+import skep.view.Advice;
 import skep.view.CauseText;
 import skep.view.DivergedText;
 import skep.view.NetworkHealth;
@@ -50,7 +51,6 @@ import skep.view.NodeHealth;
 import skep.view.OomText;
 import skep.view.Problem;
 import skep.view.ProblemKind;
-import skep.view.ProblemStep.StepKind;
 import skep.view.RunningImages;
 import skep.view.SafeText;
 import skep.view.ScheduleText;
@@ -227,24 +227,26 @@ public final class ServiceWhy {
 
   private void incident(Diagnosis incident) {
     line("problem: " + incident.cause());
-    if (!incident.remedy().isEmpty()) {
-      line("    " + incident.remedy());
-    }
-    // This very command would be no advice.
-    if (!incident.command().endsWith(" why " + health.name())) {
-      line("    $ " + incident.command());
-    }
+    advise(incident.remedy(), incident.command());
     incident.consequences().stream()
         .filter(problem -> !problem.text().contains(incident.cause()))
         .forEach(problem -> line("    - " + problem.text()));
   }
 
+  private void advise(String summary, String command) {
+    if (!summary.isEmpty()) {
+      line("    " + summary);
+    }
+    // The user has just run `why`, so that command would be no advice.
+    if (!command.endsWith(" why " + health.name())) {
+      line("    " + (Advice.isTypable(command) ? "$ " : "") + command);
+    }
+  }
+
   private void finish(List<Problem> problems) {
     for (var problem : problems) {
       line("problem: " + problem.text());
-      if (!problem.steps().contains(StepKind.EXPLAIN.of(health.name()))) {
-        line("    " + problem.fix());
-      }
+      advise(problem.advice().summary(), problem.advice().command());
     }
     context.console().out().flush();
   }
@@ -293,7 +295,8 @@ public final class ServiceWhy {
             volume.problem().isEmpty()
                 ? VolumeText.leftovers(volume).or(() -> DivergedText.trouble(volume)).orElseThrow()
                 : volume.problem());
-        VolumeText.details(client.withSizes(List.of(volume)).getFirst(), now).forEach(this::line);
+        var measured = client.withSizes(List.of(volume)).getFirst();
+        VolumeText.details(measured, client.advice(measured), now).forEach(this::line);
       }
     }
     warnings.forEach(warning -> line("warning: " + warning));

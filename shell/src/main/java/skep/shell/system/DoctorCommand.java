@@ -524,7 +524,9 @@ final class DoctorCommand {
                   + finding.check().word()
                   + ": "
                   + finding.found());
-          text.add("     " + finding.fix());
+          Stream.of(finding.advice().summary(), finding.advice().command())
+              .filter(line -> !line.isEmpty())
+              .forEach(line -> text.add("     " + line));
         }
       }
     }

@@ -1,16 +1,27 @@
 package skep.shell.system;
 
+import skep.view.Advice;
+import skep.view.Remedy;
+
 /// Result of one check.
 ///
 /// @param found for people
-/// @param fix what to do, a command where there is one; empty: nothing is to be done
-public record Finding(DoctorCheck check, Grade grade, String found, String fix) {
+/// @param advice what to do; its command is empty if nothing is to be done
+public record Finding(DoctorCheck check, Grade grade, String found, Advice advice) {
 
   public Finding {
     if (grade == Grade.FAIL && check.scope() == DoctorCheck.CheckScope.ADVICE) {
       throw new IllegalArgumentException(
           check + " gives advice; a failure needs a kind of problem");
     }
+  }
+
+  public Finding(DoctorCheck check, Grade grade, String found, String fix) {
+    this(check, grade, found, Advice.of(Remedy.byHand("", fix)));
+  }
+
+  public String fix() {
+    return advice.fix();
   }
 
   /// Severity of a finding.

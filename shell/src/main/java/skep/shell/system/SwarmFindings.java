@@ -152,10 +152,8 @@ public final class SwarmFindings {
 
   /// The row for one entry of the list of problems.
   public static Finding of(Problem problem) {
-    var check = DoctorCheck.of(problem);
-    return problem.isError()
-        ? Finding.fail(check, problem.text(), problem.fix())
-        : Finding.note(check, problem.text(), problem.fix());
+    var grade = problem.isError() ? Finding.Grade.FAIL : Finding.Grade.NOTE;
+    return new Finding(DoctorCheck.of(problem), grade, problem.text(), problem.advice());
   }
 
   /// The managers' certificates, unless one expires soon, which is in the list of problems.

@@ -44,7 +44,8 @@ public record Evacuation(CommandContext context, String nodeId, String target, L
       var path = MoveCommands.action(planned.volumes().firstKey(), "move");
       var begun = MoveCommands.post(context, path, order());
       context.warn("moving " + describe(begun));
-      MoveCommands.sayWhatIsLeft(context, new MoveWait(context).follow(begun));
+      var move = new MoveWait(context).follow(begun);
+      new VolumeClient(context).reportOldCopies(move.volumes().keySet());
     }
   }
 

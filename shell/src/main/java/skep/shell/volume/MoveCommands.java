@@ -16,7 +16,6 @@ import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeMove;
 import skep.project.volume.MoveWait;
-import skep.project.volume.RepositoryClient;
 import skep.project.volume.VolumeClient;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
@@ -26,7 +25,6 @@ import skep.shell.command.CommandContext;
 import skep.shell.command.Confirmation;
 import skep.view.DivergedText;
 import skep.view.StandbyText;
-import skep.view.VolumeText;
 
 /// `skep volume mv` and `skep volume promote`. Both only begin a move and watch it.
 final class MoveCommands {
@@ -57,7 +55,10 @@ final class MoveCommands {
         .takes(Positionals.one("VOLUME"))
         .flags(
             Confirmation.confirm("volume"),
-            value("--copy", "string", "Go back to replaced data that `volume inspect` lists"),
+            value(
+                "--copy",
+                "string",
+                "Go back to an old copy, by the id that `volume old-copies` lists"),
             DETACH,
             FORMAT,
             FROM,
@@ -144,12 +145,12 @@ final class MoveCommands {
             .formatted(plan.name(), plan.target().nodeName()));
     context.warn("LOST: everything that was written after %s.".formatted(when));
     asOf.ifPresent(at -> MigrationWarnings.print(context, volume.services(), at));
-    StandbyText.backupOffer(volume, now).ifPresent(offer -> context.warn("warning: " + offer));
+    new VolumeClient(context).warnOfBetterRemedy(volume, "skep volume promote ");
     if (volume.state() != VolumeInfo.VolumeState.MISSING) {
       context.warn(
           ("If %1$s is only cut off, it may still be running the services and accepting writes."
                   + " Turn it off first if you can.\nWhen %1$s returns, its containers are stopped"
-                  + " and its data is set aside, not deleted.")
+                  + " and its data is kept as a diverged copy.")
               .formatted(plan.sourceName()));
     }
   }
@@ -168,8 +169,8 @@ final class MoveCommands {
                 () ->
                     new UserError(
                         Exit.NOT_FOUND,
-                        "volume %s has no replaced data \"%s\"".formatted(volume.name(), id),
-                        "see `skep volume inspect --pretty %s`".formatted(volume.name())));
+                        "volume %s has no old copy with the id \"%s\"".formatted(volume.name(), id),
+                        "see `skep volume old-copies %s`".formatted(volume.name())));
     var order = new InstallOrder(copy.volumes(), copy.nodeId(), copy.id());
     context
         .api()
@@ -177,12 +178,12 @@ final class MoveCommands {
             ApiPath.of("skep", "volume-moves", "install").with("dryRun", "1"),
             ModelJson.write(order));
     context.warn(
-        "Volume %s goes back to the data that was replaced on %s at %s. The current data is set aside, not deleted."
+        "Volume %s goes back to the copy that was set aside on %s at %s. The current data is set aside, not deleted."
             .formatted(
                 String.join(", ", copy.volumes()),
                 copy.nodeName(),
                 instant(copy.updatedAt(), context.pacer().now())));
-    MigrationWarnings.print(context, volume.services(), copy.updatedAt());
+    MigrationWarnings.print(context, volume.services(), copy.asOf().orElse(copy.updatedAt()));
     Confirmation.severe(context, arguments, "volume", volume.name());
     return finish(
         context, arguments, post(context, ApiPath.of("skep", "volume-moves", "install"), order));
@@ -209,22 +210,8 @@ final class MoveCommands {
     var timeout = arguments.duration("--timeout").orElse(MoveWait.DEFAULT_TIMEOUT);
     var move = new MoveWait(context, timeout).follow(begun);
     print(context, arguments, move, "%s is on %s".formatted(move.name(), target));
-    sayWhatIsLeft(context, move);
+    new VolumeClient(context).reportOldCopies(move.volumes().keySet());
     return Exit.OK;
-  }
-
-  static void sayWhatIsLeft(CommandContext context, VolumeMove move) {
-    if (move.cause() == VolumeMove.MoveCause.PROMOTION) {
-      RepositoryClient.sayWhatDiverged(context, move);
-      return;
-    }
-    var all = new VolumeClient(context).get(move.volumes().firstKey()).copies(CopyRole.SET_ASIDE);
-    var old = all.stream().filter(copy -> copy.divergedAt().isEmpty()).toList();
-    if (!old.isEmpty()) {
-      context.warn(
-          "The data on %s is set aside; `skep volume prune %s` deletes it."
-              .formatted(VolumeText.nodes(old), String.join(" ", move.volumes().keySet())));
-    }
   }
 
   private static Exit print(

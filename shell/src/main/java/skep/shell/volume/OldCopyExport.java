@@ -29,7 +29,7 @@ import skep.text.ByteSize;
 /// not count as a backup of the volume.
 record OldCopyExport(CommandContext context, Arguments arguments) {
   static final Option COPY =
-      Option.value("--copy", "NODE|ID", "Write this diverged, set-aside or replaced copy to FILE");
+      Option.value("--copy", "NODE|ID", "Write this old copy to FILE; see `volume old-copies`");
 
   Exit run() {
     if (arguments.positionals().size() < 2) {

@@ -33,7 +33,6 @@ import skep.shell.format.Listing;
 import skep.shell.output.OutputFlags;
 import skep.text.JsonText;
 import skep.view.BackupText;
-import skep.view.DivergedText;
 import skep.view.SafeText;
 import skep.view.StandbyText;
 import skep.view.VolumeText;
@@ -90,6 +89,7 @@ public final class VolumeCommands {
             .reads()
             .runs(supported(VolumeCommands::runLs)),
         MoveCommands.mv(),
+        OldCopiesCommand.command(),
         MoveCommands.promote(),
         Command.of("volume prune", "Delete the copies that were set aside; asks first")
             .takes(Positionals.any("[VOLUME...]"))
@@ -143,7 +143,7 @@ public final class VolumeCommands {
   }
 
   /// An older daemon answers 404, which must not read as "no such volume".
-  private static Command.Handler supported(Command.Handler handler) {
+  static Command.Handler supported(Command.Handler handler) {
     return (context, arguments) -> {
       NewerManagers.requireRoute(
           "the swarm's version of skep does not manage volumes",
@@ -158,6 +158,7 @@ public final class VolumeCommands {
         context.list(
             VolumeInfo.class, OutputFlags.filtered(VolumeClient.path(), arguments, FILTERS));
     boolean isQuiet = arguments.isOn("--quiet");
+    boolean isForPerson = OutputFlags.isScreen(context.console(), arguments);
     var listing =
         Listing.of(isQuiet ? volumes : client.withSizes(volumes))
             .column("Name", VolumeInfo::name)
@@ -166,7 +167,7 @@ public final class VolumeCommands {
             .column("Size", VolumeText::size)
             .column("UsedBy", volume -> String.join(", ", volume.services()))
             .column("State", VolumeText::state)
-            .column("OtherCopies", VolumeText::otherCopies)
+            .column("OtherCopies", isForPerson ? VolumeText::shownCopies : VolumeText::otherCopies)
             .column("Standby", volume -> StandbyText.brief(volume, context.pacer().now()))
             .column("LastBackup", volume -> BackupText.last(volume, context.pacer().now()))
             .column("Verified", volume -> BackupText.verified(volume, context.pacer().now()))
@@ -211,7 +212,9 @@ public final class VolumeCommands {
         name -> JsonText.read(ModelJson.write(new VolumeClient(context).getWithSizes(name))),
         document -> {
           var volume = ModelJson.read(VolumeInfo.class, JsonText.write(document));
-          return VolumeText.description(volume, context.pacer().now()).stream()
+          return VolumeText.description(
+                  volume, new VolumeClient(context).advice(volume), context.pacer().now())
+              .stream()
               .map(line -> SafeText.line(line) + "\n")
               .collect(Collectors.joining());
         });
@@ -313,25 +316,7 @@ public final class VolumeCommands {
     }
     context.api().post(homePath(name), choice);
     context.line("%s has its home on %s".formatted(name, node.name()));
-    var chosen = client.get(name);
-    if (volume.newerCopy().isPresent()) {
-      context.warn("The newer copy is kept aside. You can:");
-      DivergedText.remedies(chosen).forEach(remedy -> context.warn("    " + remedy));
-    }
-    var others = chosen.copies(CopyRole.SET_ASIDE);
-    others.stream()
-        .filter(each -> each.divergedAt().isPresent())
-        .forEach(
-            each ->
-                context.warn(
-                    "The data on %1$s may have writes that %3$s lacks, and is kept. When %1$s is back, `skep volume backup --copy %1$s %2$s FILE` saves it."
-                        .formatted(each.node(), name, node.name())));
-    var setAside = others.stream().filter(each -> each.divergedAt().isEmpty()).toList();
-    if (!setAside.isEmpty()) {
-      context.warn(
-          "The data on %s is set aside; `skep volume prune %s` deletes it."
-              .formatted(VolumeText.nodes(setAside), name));
-    }
+    client.reportOldCopies(List.of(name));
     return Exit.OK;
   }
 

@@ -85,7 +85,8 @@ public final class VolumeDeletion {
     context.line(name);
   }
 
-  /// For a caller that has asked. A volume that does not exist is no error.
+  /// Deletes a volume for a caller that has asked the user. A volume that does not exist is no
+  /// error.
   public static void deleteConfirmed(CommandContext context, String name) {
     deleteIfKnown(context, VolumeClient.path(name));
   }
@@ -174,14 +175,14 @@ public final class VolumeDeletion {
         });
   }
 
-  /// Such a copy is a problem of its own, so an old home that is away must not keep it.
+  /// A diverged copy in a copy store can be deleted even while the old home is away.
   private static boolean hasDivergedCopy(VolumeInfo volume) {
     return volume.replaced().stream().anyMatch(copy -> copy.divergedAt().isPresent());
   }
 
   private static void keepDiverged(CommandContext context, VolumeInfo volume, String text) {
     context.warn(
-        "kept, because it may have writes that exist nowhere else: %s; see `skep volume inspect --pretty %s`"
+        "kept, because it may have writes that exist nowhere else: %s; see `skep volume old-copies %s`"
             .formatted(text, volume.name()));
   }
 

@@ -23,6 +23,8 @@ import skep.cluster.api.ApiResponse.LineSource;
 import skep.cluster.sim.SimDaemons.Daemon;
 import skep.model.Cluster;
 import skep.model.Volume;
+import skep.view.Problem;
+import skep.watch.ProjectCheck;
 import skep.watch.SteppedWatch;
 import skep.watch.SwarmView;
 
@@ -84,6 +86,14 @@ final class OpenView {
       compare();
     }
     world.schedule(HEARTBEAT, this::beat);
+  }
+
+  /// Returns the problems that a dashboard would show if it were opened now; none without a leader.
+  List<Problem> problems() {
+    try (var fresh = new SteppedWatch(client, world::now, (_, _) -> () -> {})) {
+      var seen = fresh.beat();
+      return ProjectCheck.staleness(seen).isEmpty() ? seen.problemList(world.now()) : List.of();
+    }
   }
 
   private void compare() {

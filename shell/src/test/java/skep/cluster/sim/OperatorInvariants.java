@@ -57,7 +57,7 @@ final class OperatorInvariants {
     REFUSED,
     FALSE_GREEN,
     SHOULD_KNOW,
-    DISAGREEMENT,
+
     NEEDLESS_RECOVERY,
     NEEDLESS_PROMOTION,
     FALSE_TOLERANCE,

@@ -30,8 +30,12 @@ import skep.shell.Operator.Visit;
 /// people do what only they can, and the operator has to reach a healthy project.
 final class OperatorRun implements Operator.Terminal {
   private static final String STATUS = "status shop";
+
+  /// In place of a command's text, the operator takes the problems' lists of remedies.
+  private static final String REMEDIES = "remedies";
+
   private static final List<String> LOOKS =
-      List.of(STATUS, STATUS, STATUS, STATUS, "why shop", "doctor");
+      List.of(STATUS, STATUS, REMEDIES, REMEDIES, "why shop", "doctor");
 
   /// After this time, skep has all the evidence about a fault.
   private static final Duration NOTICED = Duration.ofSeconds(35);
@@ -471,7 +475,12 @@ final class OperatorRun implements Operator.Terminal {
   }
 
   private Visit attend(String look) {
-    var visit = new Operator(this).attend(look);
+    var operator = new Operator(this);
+    var visit =
+        look.equals(REMEDIES) ? operator.takeRemedies(dashboard::problems) : operator.attend(look);
+    if (look.equals(REMEDIES)) {
+      visit.obeyed().forEach(line -> seen.add("remedy " + line.replaceAll(" (-|shop).*", "")));
+    }
     script.add("# the operator's visit ends: " + visit.end());
     visit.obeyed().forEach(line -> seen.add(line.replaceAll(" (-|shop).*", "")));
     invariants.visited(visit);
@@ -539,11 +548,7 @@ final class OperatorRun implements Operator.Terminal {
     List.copyOf(cures.keySet()).forEach(this::cure);
     pause(NOTICED);
     var visit = attend(STATUS);
-    if (visit.end() != End.HEALTHY && visit.toString().contains("has diverged")) {
-      // `status` leaves the choice to a person, and `doctor` advises one.
-      attend("doctor");
-      visit = attend(STATUS);
-    }
+
     if (runsBadVersion() || (visit.end() != End.HEALTHY && !hasLastUpSucceeded)) {
       isReleaseOnlySuspect = false;
       deploy();
@@ -614,12 +619,7 @@ final class OperatorRun implements Operator.Terminal {
     if (line.equals("bootstrap apply")) {
       return rejoin(line);
     }
-    if (line.equals(STATUS)) {
-      daemons.listening().stream()
-          .filter(it -> cluster.group().leader().equals(Optional.of(it.manager.host())))
-          .flatMap(leader -> AdviceAgreement.disagreement(leader, world.now()).stream())
-          .forEach(how -> require(false, Check.DISAGREEMENT, "%s", how));
-    }
+
     if (line.contains("rollback")
         && otherUser.isDone()
         && hasLastUpSucceeded

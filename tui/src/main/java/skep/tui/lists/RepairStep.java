@@ -1,34 +1,25 @@
 package skep.tui.lists;
 
 import java.util.Optional;
+import skep.view.Remedy;
+import skep.view.Remedy.Consent;
 
-/// One thing that can be done about a problem.
+/// A [Remedy] as the dashboard shows and runs it.
 ///
-/// @param effect what it does, above all what it loses
-/// @param command without the leading `skep`; with [Start#PROMPT], its beginning
+/// @param effect what it loses, and what else is worth knowing
+/// @param command without the leading `skep`, and without a placeholder that the user has to fill
 /// @param service the service or project that it changes; empty if it changes something else
 public record RepairStep(
-    String title, String effect, String command, Start start, Optional<Ref> service) {
+    String title, String effect, String command, Consent consent, Optional<Ref> service) {
 
-  /// What the user must do before anything changes.
-  public enum Start {
-    /// Answer the command's own question.
-    ASKS,
-    /// Press `y`.
-    CONFIRM,
-    /// Type the name of the problem's object.
-    TYPE_NAME,
-    /// Complete the command line.
-    PROMPT,
-    /// Press `y` in the dialog that shows what a rollback changes.
-    ROLL_BACK
-  }
-
-  RepairStep(String title, String effect, String command, Start start) {
-    this(title, effect, command, start, Optional.empty());
-  }
-
-  RepairStep of(Ref changed) {
-    return new RepairStep(title, effect, command, start, Optional.of(changed));
+  public static RepairStep of(Remedy remedy, Optional<Ref> service) {
+    var command = remedy.command().replaceAll("(^|&& )skep ", "$1");
+    boolean isOpen = remedy.consent() == Consent.PLACEHOLDER;
+    return new RepairStep(
+        remedy.action() + (isOpen ? " ..." : ""),
+        (remedy.loss() + " " + remedy.note()).strip(),
+        isOpen ? command.replaceFirst("[A-Z]+$", "") : command,
+        remedy.consent(),
+        service);
   }
 }

@@ -155,7 +155,7 @@ public final class ServiceFacts {
     var mounts = service.service().spec().taskTemplate().containerSpec().mounts();
     for (var volume : rows.swarm().data().volumesOf(service.name())) {
       var mount = mounts.stream().filter(one -> one.source().equals(volume.name())).findFirst();
-      var others = VolumeText.homes(volume).isEmpty() ? "" : VolumeText.otherCopies(volume);
+      var others = VolumeText.homes(volume).isEmpty() ? "" : VolumeText.shownCopies(volume);
       add(
           "Data",
           Line.of(mount.map(this::written).orElse(volume.name()))

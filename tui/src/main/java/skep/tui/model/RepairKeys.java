@@ -81,10 +81,10 @@ public final class RepairKeys {
     }
     var started = model.withRepairing(Optional.of(about));
     var commands = List.of(step.command());
-    var effects = List.of(step.effect());
-    return switch (step.start()) {
+    var effects = step.effect().isEmpty() ? List.<String>of() : List.of(step.effect());
+    return switch (step.consent()) {
       case ASKS -> CommandRuns.run(started, commands);
-      case PROMPT -> DashStep.of(started.withPopup(Popup.Command.of(step.command())));
+      case PLACEHOLDER, BY_HAND -> DashStep.of(started.withPopup(Popup.Command.of(step.command())));
       case CONFIRM -> confirming(started, new ProposedAction(step.title(), effects, commands, ""));
       case TYPE_NAME ->
           confirming(

@@ -99,16 +99,18 @@ final class RowKeys {
           ? Menus.start(model, ServiceResource.rollBackAction(), Menus.selection(model, marked))
           : model.saying("mark one project, or only services", Style.WARN);
     }
-    var offered =
+    var blamed =
         Panes.offering(sight, here).stream()
             .filter(TroubleTable.Trouble::offersRollback)
+            .flatMap(row -> row.repair().steps().getFirst().service().stream())
             .findFirst()
-            .flatMap(row -> Resource.subjectOf(sight, row.about()));
-    var blamed =
-        offered
-            .or(() -> here.pane() == Pane.TROUBLES ? service(model) : Optional.empty())
-            .flatMap(service -> sight.health().service(service.id()))
-            .map(sight::toRollBack);
+            .or(
+                () ->
+                    here.pane() == Pane.TROUBLES
+                        ? service(model)
+                            .flatMap(it -> sight.health().service(it.id()))
+                            .map(sight::toRollBack)
+                        : Optional.empty());
     return Panes.chosen(sight, here)
         .filter(ref -> ref.kind() == Ref.Kind.STACK)
         .or(here::project)

@@ -25,6 +25,7 @@ import skep.tui.lists.SharedCells;
 import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
+import skep.view.Advice;
 import skep.view.StandbyText;
 import skep.view.VolumeText;
 
@@ -101,14 +102,14 @@ public final class VolumeResource implements Resource {
 
   private static Cell otherCopies(VolumeInfo volume) {
     return new Cell(
-        VolumeText.otherCopies(volume),
+        VolumeText.shownCopies(volume),
         volume.copies(CopyRole.LEFTOVER).isEmpty() ? Style.DIM : Style.WARN);
   }
 
   @Override
   public void describe(DashRows sight, Ref ref, Describe text) {
     var volume = sight.swarm().data().volume(ref.id());
-    volume.ifPresent(it -> text.lines(VolumeText.description(it, sight.now())));
+    volume.ifPresent(it -> text.lines(VolumeText.description(it, advice(sight, it), sight.now())));
   }
 
   @Override
@@ -125,6 +126,12 @@ public final class VolumeResource implements Resource {
   public List<String> yaml(DashRows sight, Ref ref) {
     var json = sight.swarm().data().volume(ref.id()).map(ModelJson::write);
     return json.map(Describe::yaml).orElseGet(() -> Describe.of(sight, ref));
+  }
+
+  private static Advice advice(DashRows rows, VolumeInfo volume) {
+    var nodes = rows.swarm().objects().nodes().values();
+    return Advice.ofVolume(
+        volume, rows.swarm().data().volumes(), rows.services(), nodes, rows.now());
   }
 
   private static Optional<VolumeInfo> volume(Selection chosen) {
@@ -180,10 +187,9 @@ public final class VolumeResource implements Resource {
   /// The command says what is lost, and asks for the name.
   private static ProposedAction promote(Selection chosen) {
     var name = chosen.list();
-    var offer = volume(chosen).flatMap(it -> StandbyText.offer(it, chosen.sight().now()));
     return plain(
         "promote the standby copy of " + name,
-        offer.map(text -> text + "; what was written since is lost").stream().toList(),
+        volume(chosen).flatMap(it -> StandbyText.offer(it, chosen.sight().now())).stream().toList(),
         List.of("volume promote " + quoted(name)));
   }
 

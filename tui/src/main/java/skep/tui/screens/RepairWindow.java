@@ -88,7 +88,7 @@ final class RepairWindow {
               : Line.of(number + "  " + step.title(), Style.DIM));
       if (!refusal.isEmpty()) {
         lines.addAll(wrapped(INDENT, refusal, Style.WARN, width));
-      } else if (detail != Detail.NONE) {
+      } else if (detail != Detail.NONE && !step.effect().isEmpty()) {
         lines.addAll(wrapped(INDENT, step.effect(), Style.PLAIN, width));
       }
       if (detail == Detail.COMMAND) {
