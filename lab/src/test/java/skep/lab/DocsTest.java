@@ -87,8 +87,8 @@ final class DocsTest {
     var commands = new ArrayList<String>();
     boolean isCode = false;
     for (var line : Files.readAllLines(page)) {
-      isCode ^= line.startsWith("```");
-      var command = line.replaceFirst("^\\$ ", "");
+      isCode ^= line.strip().startsWith("```");
+      var command = line.strip().replaceFirst("^\\$ ", "");
       if (isCode && command.startsWith("skep ") && !FOR_OTHER_HOSTS.matcher(command).matches()) {
         commands.add(command);
       }

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 ///
 /// @param text its lines, each with its line break
 record ManualBlock(String language, String text) {
-  private static final Pattern FENCED = Pattern.compile("(?ms)^```(\\w*)\n(.*?)^```$");
+  private static final Pattern FENCED = Pattern.compile("(?ms)^( *)```(\\w*)\n(.*?)^\\1```$");
   private static final Pattern HEADING = Pattern.compile("(?m)^## (.*)$");
 
   /// The blocks under a heading of a page in docs/.
@@ -26,7 +26,9 @@ record ManualBlock(String language, String text) {
     return FENCED
         .matcher(section)
         .results()
-        .map(block -> new ManualBlock(block.group(1), block.group(2)))
+        .map(
+            block ->
+                new ManualBlock(block.group(2), block.group(3).indent(-block.group(1).length())))
         .toList();
   }
 

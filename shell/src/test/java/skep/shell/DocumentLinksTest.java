@@ -105,6 +105,6 @@ class DocumentLinksTest {
   }
 
   private static String prose(Path page) throws IOException {
-    return Files.readString(page).replaceAll("(?ms)^```.*?^```", "");
+    return Files.readString(page).replaceAll("(?ms)^ *```.*?^ *```", "");
   }
 }

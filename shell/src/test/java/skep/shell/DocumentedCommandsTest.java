@@ -229,10 +229,10 @@ var e = "`skep %s ls --wrong` and `skep compose -p %s down -x`";
     int number = 0;
     for (var line : Files.readAllLines(page)) {
       var place = ROOT.relativize(page) + ":" + ++number;
-      if (line.startsWith("```")) {
-        block = block.isEmpty() ? line : "";
+      if (line.strip().startsWith("```")) {
+        block = block.isEmpty() ? line.strip() : "";
       } else if (block.equals("```sh") && !line.isBlank()) {
-        found.add(new Documented(place, line, false));
+        found.add(new Documented(place, line.strip(), false));
       } else if (line.strip().startsWith("$ ")) {
         found.add(new Documented(place, line.strip().substring(2), false));
       } else if (block.isEmpty() && EXAMPLE.matcher(line).matches()) {
