@@ -126,7 +126,7 @@ public record OldCopy(
                 "skep volume promote --copy %s %s".formatted(quoted(id), quoted(volume)),
                 Consent.ASKS)
             : remedy(action, VolumeRemedies.homeCommand(volume, node), Consent.CONFIRM)
-                .withNote("Stop the volume's services first, if they run.");
+                .withNote("If a service mounts other volumes too, stop it first.");
     var lacks =
         asOf.or(() -> since)
             .map(at -> "what was written elsewhere after " + at.truncatedTo(ChronoUnit.SECONDS))
@@ -173,13 +173,7 @@ public record OldCopy(
                     : "was replaced by a move or by your choice",
                 isReachable ? "" : " These commands work when that node is back."));
     lines.add("  save:   " + save().command());
-    use()
-        .ifPresent(
-            it ->
-                lines.add(
-                    "  use:    "
-                        + it.command()
-                        + (isInStore ? "" : "   # stop its services first")));
+    use().ifPresent(it -> lines.add("  use:    " + it.command()));
     lines.add("  delete: " + delete().command());
     return lines;
   }

@@ -61,7 +61,7 @@ record VolumeRemedies(
       all.removeIf(remedy -> remedy.target(StepKind.START_HOST).isPresent());
       if (!hasNext && volume.cluster().isEmpty() && !volume.services().isEmpty()) {
         var action =
-            "no standby copy or backup can replace the data of %s now, so if its host is lost for good, see what else you can do";
+            "no standby copy or backup can replace volume %s now, so if its host is lost for good, see what else you can do";
         all.addFirst(inspection(action, Rank.MENTIONED));
       }
     } else if (!hasNext && kind.subject() == Problem.Subject.VOLUME) {
@@ -203,15 +203,18 @@ record VolumeRemedies(
             isDrained
                 ? VolumeText.moveCommand(quoted(node))
                 : "skep volume mv " + quoted(volume.name());
-        yield List.of(
+        var moving =
             Remedy.of(
-                    StepKind.MOVE_VOLUMES.of(home.nodeId()),
-                    "move the data from %s to another node".formatted(node),
-                    move,
-                    Consent.CONFIRM)
-                .withRank(isDrained && hasTarget ? Rank.NEXT : Rank.LISTED),
+                StepKind.MOVE_VOLUMES.of(home.nodeId()),
+                "move the data from %s to another node".formatted(node),
+                move,
+                Consent.CONFIRM);
+        var activation =
             remedy("activate " + node, "skep node activate " + quoted(node), Consent.CONFIRM)
-                .withNote("It takes tasks again, of other services too."));
+                .withNote("It takes tasks again, of other services too.");
+        yield isDrained && hasTarget
+            ? List.of(moving.withRank(Rank.NEXT), activation)
+            : List.of(activation, moving);
       }
       default -> List.of(onHost(home, "start %s if you can"));
     };

@@ -141,20 +141,21 @@ record Diagnoses(
     }
     var caused = new ArrayList<>(problems);
     caused.removeIf(it -> !isOwn(it) || !(users.contains(it.name()) || failsWithout(it, users)));
-    if (!wentBack) {
-      caused.add(
-          consequence(ProblemKind.VOLUME_UNAVAILABLE, volume.name(), volume.problem(), users));
-    }
+    var listed =
+        problems.stream()
+            .filter(it -> it.subject() == Problem.Subject.VOLUME && it.id().equals(volume.name()))
+            .toList();
+    caused.addAll(
+        listed.isEmpty()
+            ? List.of(
+                consequence(ProblemKind.VOLUME_UNAVAILABLE, volume.name(), volume.problem(), users))
+            : listed);
     caused.addAll(waiters(users));
-    problems.stream()
-        .filter(it -> it.kind() == ProblemKind.VOLUME_WENT_BACK && it.id().equals(volume.name()))
-        .forEach(caused::add);
     var advice =
         Advice.ofVolume(
             ProblemKind.VOLUME_UNAVAILABLE, volume, data.volumes(), project, nodes, now);
-    var cause =
-        wentBack ? volume.problem() : "the data of volume %s is missing".formatted(volume.name());
-    return Optional.of(new Diagnosis(cause, advice, caused, Optional.empty()));
+
+    return Optional.of(new Diagnosis(volume.problem(), advice, caused, Optional.empty()));
   }
 
   /// Returns the names of the subjects' volumes, and then those of their dependencies' volumes. A

@@ -45,7 +45,7 @@ record HostRemedies(
     } else if (new RebootTurn(node).isOnTime(now)) {
       return whileRebooting(lost);
     } else if (node.status().state() != NodeState.DOWN) {
-      return Advice.of(start());
+      return Advice.of(start().withRank(Rank.NEXT));
     }
     var all = new ArrayList<>(List.of(start(), repair(node).withRank(Rank.MENTIONED)));
     waiting.forEach(row -> all.addAll(new ServiceRemedies(row, nodes).forUnmetConstraints()));

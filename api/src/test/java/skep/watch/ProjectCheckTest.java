@@ -226,7 +226,7 @@ final class ProjectCheckTest {
           DEAD & ('ID':'n1','Spec':.*)'active' => $1'pause','Labels':{'skep.rebooting':'active since=2026-01-01T14:00:00Z'} | Only if it never returns | node wait docker-node01
           DEAD & 'node.id==n1' => 'node.id!=n9' & 'no suitable node' => 'volume shop_db is away' & 'State':'ok' => $0,'Problem':'away' & 'Description':\\{'Hostname':'docker-node03' => $0,'SkepEngineOutage':'silent' | from the last backup | volume restore --node docker-node02 shop_db
           'Description':\\{'Hostname':'docker-node01' => $0,'SkepEngineOutage':'silent' | repair its Docker Engine | on docker-node01: check the load and `journalctl -u docker`; if it hangs, `sudo systemctl restart docker`
-          DEAD & 'Standby' => 'X'                       | No standby copy or backup can replace the data of shop_db now | node wait docker-node01
+          DEAD & 'Standby' => 'X'                       | No standby copy or backup can replace volume shop_db now | node wait docker-node01
           DEAD & 'Standby' => 'X' & 'node.id==n1' => 'node.id!=n3' & 'no suitable node' => 'volume shop_db is away' & 'State':'ok' => $0,'Problem':'away' | from the last backup, which is 35m old | volume restore --node docker-node02 shop_db
           """)
   void a_failing_route_points_to_the_cause_behind_it(String edits, String text, String next)

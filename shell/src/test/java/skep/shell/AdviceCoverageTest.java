@@ -23,7 +23,6 @@ import skep.model.Node;
 import skep.shell.dispatch.Shell;
 import skep.view.Problem;
 import skep.view.ProblemKind;
-import skep.view.ProblemStep.StepKind;
 import skep.watch.ProblemList;
 import skep.watch.SwarmReports;
 
@@ -35,6 +34,7 @@ final class AdviceCoverageTest {
       EnumSet.of(
           ProblemKind.MANAGER_CERTIFICATE,
           ProblemKind.MANAGER_UNREACHABLE,
+          ProblemKind.NODE_SILENT,
           ProblemKind.PORT_FAILING,
           ProblemKind.PROXY_FAILING,
           ProblemKind.ROLE_CHANGE_STUCK,
@@ -50,7 +50,6 @@ final class AdviceCoverageTest {
           ProblemKind.LEADER_STALLED,
           ProblemKind.MANAGER_UNUSABLE,
           ProblemKind.NETWORK_FAILING,
-          ProblemKind.NODE_SILENT,
           ProblemKind.PROXY_FAILING,
           ProblemKind.RESOURCE_SHORT,
           ProblemKind.TUNNEL_MISSING,
@@ -159,7 +158,8 @@ final class AdviceCoverageTest {
     var kinds =
         SAMPLES.stream().filter(it -> advice(it) == Advice.CHANGES).map(Problem::kind).toList();
 
-    // A whole fix, the end of a sentence, the second of two quoted commands, and only a step.
+    // A whole fix, the end of a sentence, the second of two quoted commands, and only a listed
+    // remedy.
     assertThat(kinds)
         .contains(
             ProblemKind.ROUTE_FAILING,
@@ -170,22 +170,21 @@ final class AdviceCoverageTest {
     assertThat(changes("skep node ls && skep node rm n2")).isTrue();
   }
 
-  /// The dashboard turns each step but an explanation into a command that changes something.
   private static Advice advice(Problem problem) {
-    if (changes(problem.fix())
-        || changes(problem.text())
-        || problem.steps().stream().anyMatch(step -> step.kind() != StepKind.EXPLAIN)) {
+    if (changes(problem.text())
+        || problem.advice().remedies().stream().anyMatch(it -> changes(it.command()))) {
       return Advice.CHANGES;
     }
     return problem.fix().matches("(on \\S+: )?skep .*") ? Advice.READS : Advice.NEEDS_PERSON;
   }
 
-  /// `doctor` changes nothing either, but needs the user's machine, so it is not marked as reading.
+  /// `doctor` and `node wait` change nothing either, although they are not marked as reading.
   private static boolean changes(String text) {
     var table = CommandsForTests.table();
     return Stream.of(text.split("&&", -1))
         .flatMap(part -> CodeHints.in('"' + part.replace('"', '\'') + '"').stream())
         .map(line -> table.verbFirst(Stream.of(line.split(" +")).skip(1).toList()))
+        .filter(words -> !String.join(" ", words).startsWith("node wait "))
         .anyMatch(words -> !words.getFirst().equals("doctor") && !Shell.isReading(table, words));
   }
 }

@@ -321,7 +321,9 @@ public final class Operator {
       }
       // The details of `why` list all ways out, among which a person has to choose.
       boolean isChoice =
-          !isDoctor && row.matches(" +.*: skep .*") && !previous.startsWith("problem: ");
+          !isDoctor
+              && (previous.matches(" +\\d+\\. .*")
+                  || (row.matches(" +.*: skep .*") && !previous.startsWith("problem: ")));
       previous = row;
       if (isStatus ? row.contains("$ skep ") : !isChoice) {
         section.addAll(ADVICE.matcher(row).results().map(it -> eitherGroup(it).strip()).toList());

@@ -53,8 +53,7 @@ final class ProblemsEverywhereTest {
   private static final String LOGS = "skep service logs web";
   private static final String WHY = "skep service why web";
   private static final String ROLLBACK = "skep service rollback web";
-  private static final String POWER =
-      "check that n2 is on and reachable, then run skep doctor there";
+  private static final String POWER = "skep node wait n2";
   private static final String ROUTE = "skep route inspect --pretty shop.lan";
   private static final String CERTIFICATE = "skep certificate inspect shop.lan";
   private static final String VOLUME = "skep volume inspect --pretty data";

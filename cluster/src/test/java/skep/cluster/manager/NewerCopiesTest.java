@@ -57,7 +57,7 @@ class NewerCopiesTest {
     swarm.world.pass(Duration.ofMinutes(11));
     swarm.run();
     assertThat(swarm.places("db"))
-        .contains("went back in time", "`skep volume promote data`", "`skep volume home data n2`");
+        .contains("went back in time", "`skep volume inspect --pretty data`");
     assertThat(nodes.jobs()).isEmpty();
   }
 

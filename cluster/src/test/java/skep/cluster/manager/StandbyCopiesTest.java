@@ -32,7 +32,6 @@ import skep.model.TaskSpec.ResourceLimits;
 import skep.model.TaskSpec.ResourceRequirements;
 import skep.model.VolumeBackup;
 import skep.model.VolumeInfo;
-import skep.view.Problem;
 import skep.watch.ProblemList;
 import skep.watch.SwarmData;
 import skep.watch.SwarmReports;
@@ -87,7 +86,7 @@ class StandbyCopiesTest {
             List.of(), List.of(), List.of(), List.of(), new SwarmData(volumes, List.of()));
     return ProblemList.of(List.of(), state.nodes().values(), List.of(), reports, swarm.world.now())
         .stream()
-        .map(Problem::text)
+        .map(problem -> problem.text() + (problem.isError() ? ". " + problem.advice().text() : ""))
         .toList();
   }
 
@@ -205,12 +204,14 @@ class StandbyCopiesTest {
     swarm.set("n2", NodeState.DOWN);
     after(Duration.ofHours(3));
 
-    assertThat(swarm.places("db")).contains("last backup is newer").doesNotContain("promote");
+    assertThat(swarm.places("db"))
+        .contains("skep volume inspect --pretty data")
+        .doesNotContain("promote");
     assertThat(problems())
         .singleElement()
         .asString()
-        .endsWith(
-            "the last backup is 3h old (the standby copy on n1: 3h old): `skep volume restore --node n1 data`");
+        .contains(
+            "Otherwise restore data on n1 from the last backup, which is 3h old: `skep volume restore --node n1 data`");
   }
 
   @Test
@@ -223,7 +224,7 @@ class StandbyCopiesTest {
         .singleElement()
         .asString()
         .startsWith("n1 is down")
-        .endsWith("it has the standby copy of data");
+        .contains("it has the standby copy of data.");
   }
 
   @Test
@@ -232,11 +233,11 @@ class StandbyCopiesTest {
     var old = swarm.live("db").getFirst();
     swarm.set("n2", NodeState.DOWN);
     after(Duration.ofHours(3));
-    assertThat(swarm.places("db")).contains("`skep volume promote data`");
+    assertThat(swarm.places("db")).contains("`skep volume inspect --pretty data`");
     assertThat(problems())
         .singleElement()
         .asString()
-        .endsWith("the standby copy on n1 is 3h old: `skep volume promote data`");
+        .contains("on n1, which is 3h old: `skep volume promote data`");
     assertThat(jobs()).isEmpty();
 
     swarm.ask(PROMOTE);

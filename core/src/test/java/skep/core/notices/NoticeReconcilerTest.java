@@ -183,7 +183,7 @@ class NoticeReconcilerTest {
   void a_node_is_reported_when_it_is_down_and_when_it_is_back() {
     world.nodeState("n2", NodeState.DOWN);
     world.run();
-    assertThat(during(Duration.ofSeconds(20))).isEqualTo("node n2 is down");
+    assertThat(during(Duration.ofSeconds(20))).isEqualTo("node n2 is down" + advice("n2"));
     world.nodeState("n2", NodeState.DISCONNECTED);
     assertThat(during(Duration.ofMinutes(1))).isEmpty();
     world.nodeState("n2", NodeState.READY);
@@ -196,7 +196,8 @@ class NoticeReconcilerTest {
     var node = world.state().node("n2").orElseThrow();
     world.nodeState("n2", NodeState.DOWN);
     world.run();
-    assertThat(during(Duration.ofMinutes(2))).isEqualTo("node n2 is down; web waits for it");
+    assertThat(during(Duration.ofMinutes(2)))
+        .isEqualTo("node n2 is down; web waits for it" + advice("n2"));
 
     var volume = Volume.named("data", world.now());
     record(EntryType.FAILURE, volume, "promotion failed", "n2 -> n1", "no space");
@@ -347,7 +348,9 @@ class NoticeReconcilerTest {
 
     assertThat(world.state().service("web").orElseThrow().version().index()).isGreaterThan(written);
     assertThat(during(Duration.ofSeconds(20)))
-        .isEqualTo("node n1 is down; db, web wait for it\nnode n2 is down; web waits for it");
+        .isEqualTo(
+            "node n1 is down; db, web wait for it%s\nnode n2 is down; web waits for it%s"
+                .formatted(advice("n1"), advice("n2")));
   }
 
   @Test
@@ -397,5 +400,10 @@ class NoticeReconcilerTest {
         .isEqualTo("certificate app.example.com is valid, not renewed: leads to 192.0.2.1");
     world.put(certificate);
     assertThat(during(Duration.ofMinutes(2))).isEqualTo("certificate app.example.com is valid");
+  }
+
+  private static String advice(String node) {
+    return ". Start %1$s if you can, and wait for it: `skep node wait %1$s`. Repair %1$s over SSH if its host runs: `skep bootstrap apply`."
+        .formatted(node);
   }
 }

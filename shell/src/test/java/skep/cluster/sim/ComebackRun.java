@@ -28,7 +28,7 @@ final class ComebackRun implements Operator.Terminal {
   private static final String INSPECTION = "volume inspect --pretty " + WriteLedger.VOLUME;
   private static final Pattern FORGET = Pattern.compile("`skep (node forget \\S+)`");
   private static final Pattern KEEP_HOME =
-      Pattern.compile("(?<!then )skep (volume home \\S+ [\\d.]+)");
+      Pattern.compile("with the older data.*\\n +skep (volume home \\S+ [\\d.]+)");
   private static final List<String> RECOVERIES =
       List.of("swarm recover", "swarm init --force-new-cluster");
 

@@ -185,7 +185,7 @@ final class BrokenLinkTest {
     isolate(home);
     swarm.pass(Duration.ofSeconds(35));
 
-    assertThat(on(1, "service ps --no-trunc shop_db")).contains("volume promote");
+    assertThat(on(1, "service ps --no-trunc shop_db")).contains("if it is gone for good");
     shop.skep(shop.printed("status", "volume promote")).exits(0);
   }
 

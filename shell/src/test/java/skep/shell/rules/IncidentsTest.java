@@ -190,7 +190,7 @@ final class IncidentsTest {
     swarm.pass(Duration.ofSeconds(30));
 
     assertThat(commands()).containsExactly("skep volume promote shop_data");
-    assertThat(skep("why db").out()).startsWith("problem: the data of volume shop_data is missing");
+    assertThat(skep("why db").out()).startsWith("problem: volume shop_data is missing");
   }
 
   @Test

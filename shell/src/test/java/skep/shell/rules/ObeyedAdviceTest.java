@@ -363,7 +363,7 @@ final class ObeyedAdviceTest {
     restoreSnapshot();
     assertThat(ok("why db").out())
         .containsOnlyOnce("went back in time")
-        .containsOnlyOnce("take the copy");
+        .containsOnlyOnce("Take the newer copy");
     shop.choose(ProblemKind.VOLUME_WENT_BACK, "status", "volume promote");
     assertServedAndKept("second", "first");
   }
@@ -409,7 +409,7 @@ final class ObeyedAdviceTest {
     var inspection = shop.printed("doctor", "volume inspect");
     assertThat(ok(inspection).out())
         .containsSubsequence("volume backup --copy node2", "volume home");
-    shop.choose(ProblemKind.VOLUME_COPY, inspection, "volume home", "NODE", "node1");
+    shop.choose(ProblemKind.VOLUME_COPY, inspection, "volume home");
     assertThat(rows()).hasContent("first");
     assertThat(swarm.engine(2).volumes().list().join()).hasSize(1);
   }

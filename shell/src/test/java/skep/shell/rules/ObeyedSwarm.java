@@ -122,7 +122,7 @@ final class ObeyedSwarm implements AutoCloseable {
   /// Types the first command among the ways out of a volume's problem.
   void chooseFirst(ProblemKind kind, String look) {
     var problem = await(kind);
-    skep(found(look, "What you can do:\n(?:.*\n)*?.*: skep (.*)")).exits(0);
+    skep(found(look, "What you can do:\n(?:.*\n)*? +skep (.*)")).exits(0);
     awaitEnd(problem);
   }
 

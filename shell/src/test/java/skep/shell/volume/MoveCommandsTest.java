@@ -81,7 +81,7 @@ final class MoveCommandsTest {
     skep("volume promote --copy %s db".formatted(replaced)).exits(9);
     skep("volume promote --copy %s db".formatted(replaced), "db").exits(0);
     assertThat(skep("volume prune --yes db").exits(0).out())
-        .contains("db on node5", "db on node4: replaced");
+        .contains("db on node5", "db on node4: set aside");
     assertThat(inspect("db", "{{len .Copies}} {{len .Replaced}}")).isEqualTo("1 0");
   }
 

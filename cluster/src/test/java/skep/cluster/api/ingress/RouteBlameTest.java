@@ -150,7 +150,7 @@ final class RouteBlameTest {
           a rollback          | does not know why      | service logs shop_web
           a closed session    | does not know why      | service logs shop_web
           a silent host       | n1 does not answer     | node wait n1
-          a missing manager   | n1 does not answer     | node wait n1
+          a missing manager   | n1 does not answer     | swarm status
           a host has died     | does not know why      | service logs shop_web
           it was stopped      | shop_web is stopped    | start shop_web
           it has just started | does not know why      | service logs shop_web
@@ -176,7 +176,8 @@ final class RouteBlameTest {
       case "a silent host" -> world.nodeState("n1", NodeState.UNKNOWN);
       case "a missing manager" -> {
         var kind = ProblemKind.MANAGER_UNREACHABLE.word();
-        reported = List.of(new ReportedProblem(kind, "r1", "n1", true, "", "", ""));
+        reported =
+            List.of(new ReportedProblem(kind, "r1", "n1", true, "", "", "skep swarm status"));
       }
       case "a host has died" -> {
         world.nodes("n2").nodeState("n1", NodeState.DOWN);

@@ -28,6 +28,8 @@ import skep.watch.SwarmReports;
 
 /// Notices reach their receiver, whatever happens to it and to the leader.
 final class NotifierTest {
+  private static final String DOWN =
+      "node gamma is down: no heartbeat. Start gamma if you can, and wait for it: `skep node wait gamma`. Repair gamma over SSH if its host runs: `skep bootstrap apply`.";
   private static final Duration MOMENT = Duration.ofSeconds(30);
 
   private final SimScheduler world = new SimScheduler(1);
@@ -103,7 +105,7 @@ final class NotifierTest {
     lose("w1");
     world.runFor(MOMENT);
 
-    assertThat(texts()).containsExactly("node gamma is down: no heartbeat");
+    assertThat(texts()).containsExactly(DOWN);
     assertThat(webhook().waiting()).isEmpty();
     long written = store.state().revision();
     world.runFor(MOMENT);
@@ -152,7 +154,7 @@ final class NotifierTest {
     store = leader(store.state());
     world.runFor(MOMENT);
 
-    assertThat(texts()).contains("node gamma is down: no heartbeat");
+    assertThat(texts()).contains(DOWN);
   }
 
   @Test
@@ -188,7 +190,7 @@ final class NotifierTest {
     world.runFor(MOMENT);
 
     assertThat(store.failures).isEmpty();
-    assertThat(texts()).containsExactly("node gamma is down: no heartbeat");
+    assertThat(texts()).containsExactly(DOWN);
   }
 
   @Test
