@@ -113,10 +113,11 @@ public final class BackupText {
   private static Remedy verify(String name) {
     var command = "%s && skep volume verify %s".formatted(command("", name), quoted(name));
     return Remedy.of(
-        StepKind.VERIFY.of(name),
-        "remove the cause, then back up now and verify that backup",
-        command,
-        Consent.CONFIRM);
+            StepKind.VERIFY.of(name),
+            "remove the cause, then back up now and verify that backup",
+            command,
+            Consent.CONFIRM)
+        .withNote("That restores the new snapshot into scratch space, and checks it.");
   }
 
   private static Remedy resume(String name) {

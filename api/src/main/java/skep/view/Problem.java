@@ -29,6 +29,10 @@ public record Problem(
     List<Problem> effects,
     Advice advice) {
 
+  /// A daemon reports only the command for an unreachable manager, which needs a running host.
+  private static final String START_MANAGER =
+      "start its host if that is off, or else ask its daemon";
+
   /// What has the problem.
   public enum Subject {
     SERVICE,
@@ -130,7 +134,8 @@ public record Problem(
         kind,
         steps,
         effects,
-        Advice.of(Remedy.byHand("", fix)));
+        Advice.of(
+            Remedy.byHand(kind == ProblemKind.MANAGER_UNREACHABLE ? START_MANAGER : "", fix)));
   }
 
   /// Creates a problem with the subject of its kind, whose only remedy is `fix`.

@@ -113,6 +113,7 @@ record HostRemedies(
       loss = "Its cluster members start empty, and copy their data from the other members.";
     }
     boolean isManager = node.spec().role() == NodeRole.MANAGER;
+    var unneeded = loss.isEmpty() ? "No service needs data on it." : "";
     var step = StepKind.REPLACE_NODE.of(node.id());
     return List.of(
         Remedy.of(
@@ -129,7 +130,8 @@ record HostRemedies(
                 (isManager ? "skep node demote " + word() + " && " : "") + "skep node rm " + word(),
                 Consent.TYPE_NAME)
             .withLoss(hasMembers ? "Its data is not copied." : loss)
-            .withNote(isManager ? "The swarm then has one manager less." : ""));
+            .withNote(
+                ((isManager ? "The swarm then has one manager less. " : "") + unneeded).strip()));
   }
 
   private String word() {

@@ -267,7 +267,8 @@ record IngressProblems(
                     ? Remedy.byHand(
                         "fix the error that the service logs",
                         "skep service logs " + route.service())
-                    : Remedy.byHand("", inspection))));
+                    : Remedy.byHand(
+                        "correct the route's labels, or wait if it is new", inspection))));
   }
 
   /// Whether the route gets the certificate, or would prefer it if it were valid.

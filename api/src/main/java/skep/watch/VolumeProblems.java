@@ -104,7 +104,10 @@ record VolumeProblems(
             warning.text(),
             warning.text(),
             List.of(warning.service()),
-            Advice.of(Remedy.byHand("", "skep service why " + warning.service()))));
+            Advice.of(
+                Remedy.byHand(
+                    "copy the files to the new node; this warning lasts a day",
+                    "skep service why " + warning.service()))));
   }
 
   /// Failed verification and stopped retention matter all the more when the home is lost.
