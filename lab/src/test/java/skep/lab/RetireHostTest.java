@@ -93,7 +93,7 @@ final class RetireHostTest {
     // Only a window that is opened again numbers its steps again.
     tmux.press("q", "i");
     assertThat(tmux.await(TIMEOUT, "3  promote the standby copy of data on " + node(1)))
-        .contains("Loses what was written after");
+        .contains("Later writes are lost");
     tmux.answer("3");
     assertThat(tmux.await(TIMEOUT, "Type the name of the volume")).contains("LOST: everything");
     tmux.type("data");

@@ -2,6 +2,7 @@ package skep.shell;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.PATH;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.io.IOException;
@@ -57,6 +58,11 @@ final class RepairEndsTest {
   Stream<DynamicTest> the_offered_steps_end_the_problem() {
     return Stream.of(
         begin("diverged data", RepairEndsTest::divergedData, "worker"),
+        begin(
+            "diverged data of a dead home",
+            RepairEndsTest::divergedWhileHomeIsDown,
+            "worker",
+            "worker"),
         begin("copies and a full disk", RepairEndsTest::copiesAndDisk, "worker"),
         begin("services and a certificate", RepairEndsTest::servicesAndCertificate),
         begin("a failed backup and verification", RepairEndsTest::failedBackup),
@@ -94,7 +100,7 @@ final class RepairEndsTest {
 
     it.skep(CREATE + "--name hungry --limit-memory 16M --update-monitor 10ms web");
     it.swarm.engine(1).killForMemory(it.running("hungry"));
-    it.repair("raise the memory limit of hungry", "y");
+    it.repair("double the memory limit of hungry", "y");
     it.awaitScreen("HEALTHY");
     assertThat(it.running("hungry").task().spec().resources().limits().memoryBytes())
         .isEqualTo(32 << 20);
@@ -108,14 +114,14 @@ final class RepairEndsTest {
     Files.writeString(it.running("db").file("/data/rows"), "5000");
     it.skep("volume backup data" + PLAN);
     it.failWhileRepositoryIsBlocked("volume backup data");
-    it.repair("back up now", "y");
+    it.repair("remove the cause, then back up now", "y");
     it.awaitScreen("HEALTHY");
 
     try (var files = Files.list(it.directory.resolve("repo"))) {
       files.filter(Files::isDirectory).forEach(Directories::deleteTreeQuietly);
     }
     it.swarm.skep("volume verify data").exits(1);
-    it.repair("back up now, and verify", "y");
+    it.repair("remove the cause, then back up now and verify", "y");
   }
 
   private static void lostData(Repaired it) throws IOException {
@@ -142,7 +148,7 @@ final class RepairEndsTest {
   private static void swarmBackupAndImage(Repaired it) throws IOException {
     it.skep("swarm backup" + PLAN);
     it.failWhileRepositoryIsBlocked("swarm backup");
-    it.repair("back up now", "y");
+    it.repair("remove the cause, then back up now", "y");
     it.awaitScreen("HEALTHY");
 
     it.push("app:1");
@@ -168,12 +174,12 @@ final class RepairEndsTest {
 
     var engine = it.swarm.engine(2);
     engine.data().orElseThrow().create("data", new TreeMap<>());
-    assertThat(it.repair("use the copy of data on node1", "y")).contains("Choose the data");
+    assertThat(it.repair("use the copy of data on node1", "y")).contains("choose how to continue");
     it.awaitScreen("HEALTHY");
 
     engine.fillDisk(true);
     it.repair("remove unused images", "y");
-    it.repair("delete the copies of volumes", "", "delete");
+    it.repair("delete the set-aside copies of volumes", "", "delete");
     assertThat(engine.volumes().list().join()).isEmpty();
     engine.fillDisk(false);
     assertThat(it.running("db").file("/data/rows")).hasContent("5000");
@@ -198,12 +204,49 @@ final class RepairEndsTest {
     var saved = Path.of("data-node2.tar");
     try {
       assertThat(it.repair("save the diverged data", "y", "delete"))
-          .contains("return to that copy");
+          .contains("use the diverged copy of data on node2");
       assertThat(saved).content().contains("only on node2");
     } finally {
       Files.deleteIfExists(saved);
     }
     assertThat(it.running("db").file("/data/rows")).hasContent("copied");
+  }
+
+  /// A restore leaves two diverged copies: the dead home's, and the standby copy. The repair can
+  /// save only the standby copy, and must keep the other one.
+  private static void divergedWhileHomeIsDown(Repaired it) throws IOException {
+    it.skep("volume create --node node2 orders");
+    it.skep(CREATE + "--name db --mount src=orders,dst=/data db");
+    var rows = it.running("db").file("/data/rows");
+    Files.writeString(rows, "backed up");
+    it.skep("volume backup orders DIR/orders.tar");
+    Files.writeString(rows, "in the standby copy");
+    it.skep("volume update --standby 1h orders");
+    it.swarm.await(
+        "a standby copy", () -> it.skep("volume inspect --pretty orders").contains(" old;"));
+    Files.writeString(rows, "only on node2");
+    it.swarm.killHost(2);
+    it.awaitScreen("fallback: promote the standby copy of orders");
+    it.skep("volume restore --yes --node node1 orders DIR/orders.tar");
+
+    try {
+      assertThat(it.repair("save the diverged data", "y", "delete")).doesNotContain("--copy node2");
+      assertThat(savedOrders()).singleElement(PATH).content().contains("in the standby copy");
+      it.swarm.startDaemon(2);
+      it.repair("save the diverged data", "y", "delete");
+      assertThat(Path.of("orders-node2.tar")).content().contains("only on node2");
+    } finally {
+      for (var file : savedOrders()) {
+        Files.delete(file);
+      }
+    }
+    assertThat(it.running("db").file("/data/rows")).hasContent("backed up");
+  }
+
+  private static List<Path> savedOrders() throws IOException {
+    try (var files = Files.list(Path.of(""))) {
+      return files.filter(file -> file.toString().matches("orders-.*\\.tar")).toList();
+    }
   }
 
   /// A swarm with a dashboard.

@@ -117,8 +117,8 @@ final class RepairInSwarmTest {
                 .contains("whole"));
     swarm.killHost(4);
     awaitStep("3  promote the standby copy of copied");
-    assertThat(dash.screen()).contains("1  start node4 yourself", "2  repair node4 over SSH");
-    assertThat(dash.screen()).contains("Loses what was written after", "Loses ALL its data");
+    assertThat(dash.screen()).contains("1  start node4 if you can", "2  repair node4 over SSH");
+    assertThat(dash.screen()).contains("Later writes are lost", "lacks ALL its data");
 
     assertThat(operator.press("3", "wrong"))
         .containsSubsequence("LOST: everything", "Type the name");

@@ -54,8 +54,7 @@ final class RepairOffersTest {
 
   private static final ByHand BUG =
       new ByHand("the fault is in the application", "fix the error that");
-  private static final ByHand HOST =
-      new ByHand("the fault is in the host's own setup", "fix this on n2");
+  private static final ByHand HOST = new ByHand("the fault is in the host's own setup", "on n2");
   private static final ByHand ACME =
       new ByHand("only DNS or the CA can change it, and skep retries", "swarm's port 80");
 
@@ -84,7 +83,8 @@ final class RepairOffersTest {
         new ByHand("only the user knows the right address", "skep swarm readdress"));
     keys("disk is full", "i1y", "image prune", "remove unused images");
     keys("disk has no inodes", "i1y", "image prune", "remove unused images");
-    REMEDIES.put("Engine hangs", new ByHand("it needs root on the host", "restart Docker"));
+    REMEDIES.put(
+        "Engine hangs", new ByHand("it needs root on the host", "repair its Docker Engine"));
     REMEDIES.put("disk is read-only", new ByHand("it needs root on the host", "sudo dmesg"));
     REMEDIES.put(
         "conntrack table is full", new ByHand("it needs root on the host", "raise the sysctl"));
@@ -118,7 +118,7 @@ final class RepairOffersTest {
         new ByHand("it needs root on the host", "sudo systemctl stop"));
     REMEDIES.put("two networks lack WireGuard", HOST);
     keys("data is missing", "i1n2\n", "volume home --empty data n2", "--empty");
-    keys("leftover copy", "i1y", "volume home data n2", "use the copy of data on n2");
+    keys("leftover copy", "i2y", "volume home data n2", "use the leftover copy of data on n2");
     REMEDIES.put(
         "bind mount was left behind",
         new ByHand("skep does not own the files of a bind mount", "copy the files"));
@@ -127,7 +127,7 @@ final class RepairOffersTest {
             "task is killed for memory",
             "task was killed for memory, and runs again",
             "child is killed for memory")) {
-      keys(fault, "i1y", "service update --detach --limit-memory 32M web", "to 32MiB");
+      keys(fault, "i1y", "service update --limit-memory 32M web", "double the memory limit");
     }
 
     var exit = "task: non-zero exit (1)";
@@ -139,17 +139,15 @@ final class RepairOffersTest {
     add(
         "manager does not take part",
         () -> Views.view(Views.status(2), Views.node("m1", "ready"), Views.node("m3", "ready")),
-        new ByHand(
-            "the cause is on its host or in the network",
-            "start its host if that is off; else run `skep doctor` on m3"));
+        new ByHand("the cause is on its host or in the network", "start its host if that is off"));
     add(
         "dead host with a standby copy",
         () -> deadHome(STANDBY.formatted("ready") + "," + BACKUP.formatted("s3:b")),
-        new ByKeys("i3", "volume promote data", "written after 11:58:00 (2m"));
+        new ByKeys("i3", "volume promote data", "on m1, which is 2m old"));
     add(
         "dead host whose standby copy is dead too",
         () -> deadHome(STANDBY.formatted("down") + "," + BACKUP.formatted("s3:b")),
-        new ByKeys("i3", "volume restore --node m1 data", "written after 03:00:00 (9h"));
+        new ByKeys("i3", "volume restore --node m1 data", "last backup, which is 9h old"));
     add(
         "dead host with its backups",
         () -> deadHome(BACKUP.formatted("/backups")),

@@ -40,6 +40,17 @@ public final class Repairs {
     return new Repair(byHand.orElse(""), List.copyOf(steps));
   }
 
+  /// Returns the problem's cause, followed by the rescue of data that remains if the harmless steps
+  /// before it fail.
+  static String causeWithFallback(Problem problem) {
+    return problem.advice().remedies().stream()
+        .skip(1)
+        .filter(it -> it.consent() != Consent.BY_HAND && it.rank() == Remedy.Rank.NEXT)
+        .findFirst()
+        .map(it -> problem.cause() + "; fallback: " + it.action())
+        .orElse(problem.cause());
+  }
+
   /// Returns the service or project that the remedy changes, which decides who may run it.
   private static Optional<Ref> changed(DashRows rows, Remedy remedy) {
     return Stream.of(

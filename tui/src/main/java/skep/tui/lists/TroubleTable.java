@@ -21,9 +21,9 @@ public final class TroubleTable {
 
   /// One thing that is wrong.
   ///
-  /// @param count running and desired tasks; empty: not a service
+  /// @param count running and desired tasks; empty unless the row is about a service
   /// @param cause in a few words
-  /// @param log the last line of a failed task, or a failing route's commonest error; empty: none
+  /// @param log the last line of a failed task, or a failing route's commonest error; empty if none
   ///   is known
   /// @param help the key that helps most
   /// @param does what the key does
@@ -47,59 +47,59 @@ public final class TroubleTable {
     }
   }
 
-  public static Table<Trouble> of(DashRows sight) {
+  public static Table<Trouble> of(DashRows rows) {
     return Table.of(
         List.of(
             Column.text("NAME", 8, 0, row -> new Cell(row.name(), Style.of(row.tone()))),
             Column.text("COUNT", 5, 0, row -> Cell.of(row.count())),
             Column.text("CAUSE", 20, 0, row -> Cell.of(row.cause())),
             Column.wide("LOG", 10, 1, row -> Cell.dim(row.log()))),
-        rows(sight),
+        troubles(rows),
         Trouble::about);
   }
 
-  /// Whether anything is wrong.
-  public static boolean isEmpty(DashRows sight) {
-    return sight.problemList().isEmpty();
+  /// Whether the swarm has no problem.
+  public static boolean isEmpty(DashRows rows) {
+    return rows.problemList().isEmpty();
   }
 
-  /// The failed tasks whose last words belong to the list.
-  public static List<String> failedTasks(DashRows sight) {
-    return sight.services().stream()
+  /// Returns the ids of the failed tasks whose last log line the list shows.
+  public static List<String> failedTasks(DashRows rows) {
+    return rows.services().stream()
         .filter(row -> row.state() == ServiceState.FAILING)
-        .filter(row -> sight.rights().toRead(Ref.of(row)).isEmpty())
+        .filter(row -> rows.rights().toRead(Ref.of(row)).isEmpty())
         .flatMap(row -> row.trouble().stream())
         .map(row -> row.task().id())
         .toList();
   }
 
-  /// The ids of the services whose commonest error line belongs to the list.
-  public static List<String> servicesOfFailingRoutes(DashRows sight) {
-    if (sight.time().isPast() || sight.swarm().routes().isEmpty()) {
+  /// Returns the ids of the services whose commonest error line the list shows.
+  public static List<String> servicesOfFailingRoutes(DashRows rows) {
+    if (rows.time().isPast() || rows.swarm().routes().isEmpty()) {
       return List.of();
     }
-    return sight.problemList().stream()
-        .flatMap(problem -> servicesOfFailingRoutes(sight, problem))
+    return rows.problemList().stream()
+        .flatMap(problem -> servicesOfFailingRoutes(rows, problem))
         .distinct()
         .toList();
   }
 
-  private static Stream<String> servicesOfFailingRoutes(DashRows sight, Problem cause) {
+  private static Stream<String> servicesOfFailingRoutes(DashRows rows, Problem cause) {
     return Stream.concat(Stream.of(cause), cause.effects().stream())
         .filter(problem -> problem.kind() == ProblemKind.ROUTE_FAILING)
         .flatMap(
             problem ->
-                sight.services().stream().filter(row -> problem.services().contains(row.name())))
-        .filter(row -> sight.rights().toRead(Ref.of(row)).isEmpty())
+                rows.services().stream().filter(row -> problem.services().contains(row.name())))
+        .filter(row -> rows.rights().toRead(Ref.of(row)).isEmpty())
         .map(row -> row.service().id());
   }
 
-  private static List<Trouble> rows(DashRows sight) {
-    return sight.problemList().stream().map(each -> row(sight, each)).toList();
+  private static List<Trouble> troubles(DashRows rows) {
+    return rows.problemList().stream().map(each -> row(rows, each)).toList();
   }
 
-  private static Trouble row(DashRows sight, Problem problem) {
-    if (sight.time().isPast()) {
+  private static Trouble row(DashRows rows, Problem problem) {
+    if (rows.time().isPast()) {
       // Counts, logs and repairs would be those of the present.
       var none = new Repair("", List.of());
       return new Trouble(
@@ -116,13 +116,13 @@ public final class TroubleTable {
     }
     var service =
         problem.subject() == Subject.SERVICE
-            ? sight.health().service(problem.id())
+            ? rows.health().service(problem.id())
             : Optional.<ServiceHealth>empty();
     var failing = service.filter(row -> row.state() == ServiceState.FAILING);
-    var repair = Repairs.of(sight, problem);
+    var repair = Repairs.of(rows, problem);
     var hint =
         hint(
-            sight,
+            rows,
             problem,
             repair,
             failing.isPresent() || problem.kind() == ProblemKind.ROUTE_FAILING);
@@ -131,11 +131,11 @@ public final class TroubleTable {
         problem.tone(),
         problem.name(),
         service.map(ServiceHealth::count).orElse(""),
-        problem.cause(),
+        Repairs.causeWithFallback(problem),
         failing
             .flatMap(ServiceHealth::trouble)
-            .map(task -> sight.lastWords(task.task().id()))
-            .or(() -> servicesOfFailingRoutes(sight, problem).map(sight::lastWords).findFirst())
+            .map(task -> rows.lastWords(task.task().id()))
+            .or(() -> servicesOfFailingRoutes(rows, problem).map(rows::lastWords).findFirst())
             .orElse(""),
         hint.action(),
         hint.text(),
@@ -145,16 +145,16 @@ public final class TroubleTable {
 
   private record Hint(Action action, String text) {}
 
-  /// Only a key that the user's role can use.
-  private static Hint hint(DashRows sight, Problem problem, Repair repair, boolean isInLogs) {
-    var rights = sight.rights();
+  /// Returns the most helpful key that the user's role can use.
+  private static Hint hint(DashRows rows, Problem problem, Repair repair, boolean isInLogs) {
+    var rights = rows.rights();
     if (repair.steps().stream().anyMatch(step -> rights.toTake(step).isEmpty())) {
       return problem.isFixedByRollback()
           ? new Hint(Action.Do.ROLL_BACK, "roll back")
           : new Hint(Action.Do.REPAIR, "repair");
     }
     return isInLogs
-            && sight.services().stream()
+            && rows.services().stream()
                 .filter(row -> problem.services().contains(row.name()))
                 .anyMatch(row -> rights.toRead(Ref.of(row)).isEmpty())
         ? new Hint(Action.Inspect.SERVICE_LOGS, "logs")

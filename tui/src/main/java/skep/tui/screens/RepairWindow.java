@@ -37,9 +37,9 @@ final class RepairWindow {
     var lines = new ArrayList<Line>();
     for (var row : troubles) {
       lines.addAll(wrapped("", row.problem().text(), Style.of(row.tone()), width));
-      var advice = row.repair().advice();
-      if (!advice.isEmpty()) {
-        lines.addAll(wrapped("", sentence(advice), Style.PLAIN, width));
+      if (!row.repair().advice().isEmpty()) {
+        var byHand = row.problem().advice().next().orElseThrow();
+        lines.addAll(wrapped("", byHand.text(), Style.PLAIN, width));
       }
     }
     List<Line> steps = List.of();
@@ -59,11 +59,6 @@ final class RepairWindow {
     lines.addAll(steps);
     lines.replaceAll(line -> line.to(width));
     Popups.box(frame, area, "Repair " + troubles.getFirst().name(), lines);
-  }
-
-  private static String sentence(String advice) {
-    var first = advice.startsWith("skep ") ? 's' : Character.toUpperCase(advice.charAt(0));
-    return first + advice.substring(1) + ".";
   }
 
   private static List<Line> steps(DashModel model, Popup.Repair window, Detail detail, int width) {

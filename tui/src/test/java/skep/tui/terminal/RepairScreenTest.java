@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.model.ModelJson;
-import skep.model.Volume;
 import skep.model.VolumeInfo;
 import skep.tui.SampleSwarm;
 import skep.tui.cells.Area.Size;
@@ -19,7 +18,6 @@ import skep.tui.model.DashModel;
 import skep.tui.model.RightsTest;
 import skep.tui.model.Transcript.Question;
 import skep.tui.screens.DashView;
-import skep.view.SwarmObjects.ObjectChange;
 import skep.watch.SwarmData;
 import skep.watch.SwarmView.SwarmNews;
 
@@ -58,7 +56,7 @@ final class RepairScreenTest {
             "If n5 is only cut off, it may still be running the services and accepting writes."
                 + " Turn it off first if you can.");
     var question = new Question("Type the name of the volume (pgdata) to go on: ", false);
-    var printed = after(pressed(steps(size), "1"), new DashEvent.Printed(1, warning));
+    var printed = after(pressed(steps(size), "3"), new DashEvent.Printed(1, warning));
     return pressed(after(printed, new DashEvent.Asked(1, question)), "p", "g");
   }
 
@@ -147,18 +145,26 @@ final class RepairScreenTest {
           "Copies":[{"NodeID":"n5","Node":"n5","NodeState":"down","Role":"home","Exists":true},
             {"NodeID":"m2","Node":"m2","NodeState":"ready","Role":"set-aside","Exists":true}]}]
         """;
-    var stored =
-        """
-        {"ID":"pg","Spec":{"Name":"pg"},
-         "SetAside":[{"NodeID":"m2","NodeName":"m2","Since":"2026-01-01T12:00:00Z"}]}
-        """;
-    var open = steps(new Size(160, 45), volumes);
-    var change =
-        new ObjectChange(300, SampleSwarm.NOW, false, ModelJson.read(Volume.class, stored), "");
+    var size = new Size(160, 45);
+    var dated =
+        volumes.replace("\"set-aside\"", "\"set-aside\",\"SetAsideAt\":\"2026-01-01T12:00:00Z\"");
 
-    assertThat(screen(open)).contains("It is not known which writes this copy lacks.");
-    assertThat(screen(SampleSwarm.changed(open, change)))
-        .contains("Lacks at least what was written after 12:00:00 (2h");
+    assertThat(screen(steps(size, volumes)))
+        .contains("lacks the writes that only other copies have");
+    assertThat(screen(steps(size, dated)))
+        .contains("lacks what was written elsewhere after 2026-01-01T12:00:00Z");
+  }
+
+  @Test
+  void the_row_of_a_dead_host_names_its_fallback_in_full() {
+    assertThat(screen(pressed(steps(new Size(80, 24)), "Esc")))
+        .containsSubsequence("fallback: promote the standby copy of pgdata on", "which is 2m old");
+  }
+
+  @Test
+  void advice_that_no_key_follows_comes_with_its_command() {
+    assertThat(screen(pressed(SampleSwarm.dashboard(new Size(160, 45)), "g", "i")))
+        .containsSubsequence("Free the port on that host", "skep ingress inspect");
   }
 
   private static String screen(DashModel model) {
