@@ -63,6 +63,7 @@ final class RepairEndsTest {
             RepairEndsTest::divergedWhileHomeIsDown,
             "worker",
             "worker"),
+        begin("the list of old copies", RepairEndsTest::oldCopies, "worker"),
         begin("copies and a full disk", RepairEndsTest::copiesAndDisk, "worker"),
         begin("services and a certificate", RepairEndsTest::servicesAndCertificate),
         begin("a failed backup and verification", RepairEndsTest::failedBackup),
@@ -183,6 +184,29 @@ final class RepairEndsTest {
     assertThat(engine.volumes().list().join()).isEmpty();
     engine.fillDisk(false);
     assertThat(it.running("db").file("/data/rows")).hasContent("5000");
+  }
+
+  private static void oldCopies(Repaired it) throws IOException {
+    it.skep("volume create --node node1 files");
+    it.skep(CREATE + "--name db --mount src=files,dst=/data db");
+    Files.writeString(it.running("db").file("/data/rows"), "before the move");
+    it.skep("volume mv files node2");
+    Files.writeString(it.running("db").file("/data/rows"), "after the move");
+
+    var saved = Path.of("files-node1.tar");
+    try {
+      it.actOnOldCopy("files +node1 +set-aside", "sy");
+      assertThat(saved).content().contains("before the move");
+    } finally {
+      Files.deleteIfExists(saved);
+    }
+    it.actOnOldCopy("files +node1 +set-aside", "uy", "files");
+    it.swarm.await(
+        "db runs on node1",
+        () -> it.skep("service ps db -f desired-state=running").contains("node1"));
+    assertThat(it.running("db").file("/data/rows")).hasContent("before the move");
+    it.actOnOldCopy("files +node2 +set-aside", "ry", "delete");
+    assertThat(it.swarm.engine(2).volumes().list().join()).isEmpty();
   }
 
   private static void divergedData(Repaired it) throws IOException {
@@ -333,6 +357,15 @@ final class RepairEndsTest {
       assertThat(operator.dash.screen()).contains("done").doesNotContain("FAILED: exit");
       assertThat(shown + operator.dash.screen()).doesNotContain("null", "Skep ");
       return shown;
+    }
+
+    /// Waits until `:old` has the row, and presses the keys in its menu.
+    void actOnOldCopy(String row, String keys, String... answers) {
+      swarm.await(
+          row, () -> Pattern.compile(row).matcher(operator().dash.type(":old\n").screen()).find());
+      var operator = operator();
+      operator.press(":old\na" + keys, answers);
+      assertThat(operator.dash.screen()).contains("done").doesNotContain("FAILED: exit");
     }
 
     void awaitScreen(String text) {

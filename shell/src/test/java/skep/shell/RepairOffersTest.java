@@ -289,7 +289,7 @@ final class RepairOffersTest {
   @MethodSource("faults")
   void no_view_of_a_fault_prints_null(Map.Entry<String, Supplier<SwarmView>> fault) {
     var changed = new DashEvent.SwarmChanged(fault.getValue().get());
-    for (var view : "ov nodes svc tasks in raft map routes vol jobs img".split(" ", -1)) {
+    for (var view : "ov nodes svc tasks in raft map routes vol old jobs img".split(" ", -1)) {
       var dash = new DashDriver(NOW).handle(changed).type(":" + view + "\n");
       assertThat(dash.screen()).as(view).doesNotContain("null");
       for (var key : List.of("i", "d", "\n")) {

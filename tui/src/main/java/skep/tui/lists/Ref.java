@@ -6,13 +6,13 @@ import skep.view.NodeHealth;
 import skep.view.ServiceHealth;
 import skep.view.TaskHealth;
 
-/// Something a list can point at.
+/// Identifies the object of a row.
 ///
 /// @param id unique among its kind; of a port `80/tcp`, of a route and a certificate its name, of
 ///   an event its number
 public record Ref(Kind kind, String id) implements Comparable<Ref> {
 
-  /// What it is.
+  /// The kind of object.
   public enum Kind {
     NODE,
     SERVICE,
@@ -21,6 +21,8 @@ public record Ref(Kind kind, String id) implements Comparable<Ref> {
     NETWORK,
     STACK,
     VOLUME,
+    /// Its id is the volume's name and the copy's id, with a slash between them.
+    OLD_COPY,
     ROUTE,
     CERTIFICATE,
     MANAGER,
@@ -92,7 +94,7 @@ public record Ref(Kind kind, String id) implements Comparable<Ref> {
     return new Ref(Kind.PORT, port.publishedPort() + "/" + port.protocol());
   }
 
-  /// What an event happened to.
+  /// Returns the object to which the event happened.
   public static Ref of(EventLine line) {
     return switch (line.kind()) {
       case "node" -> node(line.id());
@@ -104,7 +106,7 @@ public record Ref(Kind kind, String id) implements Comparable<Ref> {
     };
   }
 
-  /// For [skep.tui.cells.ClickTarget].
+  /// Returns the text by which a [skep.tui.cells.ClickTarget] names the row.
   public String text() {
     return kind + " " + id;
   }

@@ -41,13 +41,13 @@ public final class RepairKeys {
     return model.withPopup(new Popup.Repair(about, List.copyOf(byCommand.values())));
   }
 
-  /// Why the step cannot be taken from here; empty: it can.
+  /// Returns why the step cannot be taken now, or an empty text.
   public static String refusal(DashModel model, RepairStep step) {
     if (model.popup() instanceof Popup.Repair(var about, _)
         && !steps(model, about).contains(step)) {
       return "this step no longer applies";
     }
-    // It would act on the user's real swarm.
+    // A bootstrap command would act on the user's real swarm.
     if (model.settings().demo().isOn() && step.command().startsWith("bootstrap ")) {
       return "not in the demo";
     }
@@ -80,26 +80,18 @@ public final class RepairKeys {
       return DashStep.of(model.saying("not possible: " + refusal, Style.BAD));
     }
     var started = model.withRepairing(Optional.of(about));
-    var commands = List.of(step.command());
-    var effects = step.effect().isEmpty() ? List.<String>of() : List.of(step.effect());
     return switch (step.consent()) {
-      case ASKS -> CommandRuns.run(started, commands);
+      case ASKS -> CommandRuns.run(started, List.of(step.command()));
       case PLACEHOLDER, BY_HAND -> DashStep.of(started.withPopup(Popup.Command.of(step.command())));
-      case CONFIRM -> confirming(started, new ProposedAction(step.title(), effects, commands, ""));
-      case TYPE_NAME ->
-          confirming(
-              started,
-              new ProposedAction(step.title(), effects, commands, Texts.nameOf(model, about)));
+      case CONFIRM, TYPE_NAME ->
+          DashStep.of(
+              Navigation.take(started, ProposedAction.of(step, Texts.nameOf(model, about))));
       case ROLL_BACK -> DashStep.of(RowKeys.rollBack(started, step.service().orElseThrow(), ""));
     };
   }
 
-  private static DashStep confirming(DashModel model, ProposedAction proposal) {
-    return DashStep.of(model.withPopup(new Popup.Confirm(proposal, EditLine.EMPTY)));
-  }
-
-  /// Leads on when a step's window has closed: to its running command, and for a node, whose repair
-  /// takes several steps, back to those that are left.
+  /// Opens the next window when that of a step has closed: the step's running command, and then for
+  /// a node, whose repair takes several steps, the steps that are left.
   static DashModel continued(DashModel before, DashModel model) {
     if (model.popup() instanceof Popup.Repair(var about, var offered)) {
       if (!troubles(model, about).isEmpty()) {

@@ -14,6 +14,7 @@ import skep.tui.lists.Ref;
 import skep.tui.resources.ChangeResource;
 import skep.tui.resources.ImageResource;
 import skep.tui.resources.ManagerResource;
+import skep.tui.resources.OldCopyResource;
 import skep.tui.resources.PortResource;
 import skep.tui.resources.ProjectResource;
 import skep.tui.resources.ReleaseResource;
@@ -50,6 +51,7 @@ public enum View {
           .inThePast((rows, _) -> AppTable.of(rows, AppRow::isProject))),
   ROUTES("routes", "route routes", Pane.of("HTTP routes", RouteResource::routes)),
   VOLUMES("volumes", "vol volume volumes", Pane.of("Volumes", VolumeResource::of)),
+  OLD_COPIES("old copies", "old old-copies", Pane.of("Old copies", OldCopyResource::of)),
   SECRETS(
       "secrets",
       "sec secret secrets",
@@ -144,7 +146,7 @@ public enum View {
     return title;
   }
 
-  /// What to type after `:` to get there; empty: it is only opened from another view.
+  /// Returns the words that open the view after `:`; none if only another view opens it.
   public List<String> words() {
     return words;
   }
@@ -153,7 +155,7 @@ public enum View {
     return panes;
   }
 
-  /// The view of that name.
+  /// Returns the view that the word opens.
   public static Optional<View> named(String word) {
     return Arrays.stream(values()).filter(view -> view.words.contains(word)).findFirst();
   }

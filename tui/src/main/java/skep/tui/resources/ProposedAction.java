@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import skep.tui.lists.Fetched;
 import skep.tui.lists.Fetched.Request;
+import skep.tui.lists.RepairStep;
+import skep.view.Remedy.Consent;
 
 /// A change that the user has yet to confirm.
 ///
@@ -33,6 +35,15 @@ public record ProposedAction(
   /// Proposes commands for which a `y` is enough.
   public static ProposedAction plain(String title, List<String> effects, List<String> commands) {
     return new ProposedAction(title, effects, commands, "");
+  }
+
+  /// Proposes a step of a repair.
+  ///
+  /// @param name what the user types if the step needs a name as its consent
+  public static ProposedAction of(RepairStep step, String name) {
+    var effects = step.effect().isEmpty() ? List.<String>of() : List.of(step.effect());
+    var typed = step.consent() == Consent.TYPE_NAME ? name : "";
+    return new ProposedAction(step.title(), effects, List.of(step.command()), typed);
   }
 
   /// Whether only a dry run says what it changes, and that has not arrived.

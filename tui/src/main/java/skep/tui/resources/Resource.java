@@ -20,6 +20,7 @@ public interface Resource {
       case TASK -> new TaskResource();
       case STACK -> new ProjectResource();
       case VOLUME -> new VolumeResource();
+      case OLD_COPY -> new OldCopyResource();
       case NETWORK -> new SwarmNetworkResource();
       case SECRET, CONFIG -> new StoredFileResource();
       case MANAGER -> new ManagerResource();
@@ -35,42 +36,42 @@ public interface Resource {
   }
 
   /// Returns the [#subject] of a row of any kind.
-  static Optional<Ref> subjectOf(DashRows sight, Ref row) {
-    return of(row).subject(sight, row);
+  static Optional<Ref> subjectOf(DashRows rows, Ref row) {
+    return of(row).subject(rows, row);
   }
 
   /// Returns the [#name] of a row of any kind.
-  static String nameOf(DashRows sight, Ref row) {
-    return of(row).name(sight, row);
+  static String nameOf(DashRows rows, Ref row) {
+    return of(row).name(rows, row);
   }
 
   /// Returns the service that a row is or belongs to.
-  static Optional<Ref> serviceOf(DashRows sight, Ref row) {
-    return subjectOf(sight, row).filter(it -> it.kind() == Ref.Kind.SERVICE);
+  static Optional<Ref> serviceOf(DashRows rows, Ref row) {
+    return subjectOf(rows, row).filter(it -> it.kind() == Ref.Kind.SERVICE);
   }
 
   /// Returns the object's name in headings, or nothing if the object is gone.
-  default Optional<String> title(DashRows sight, Ref ref) {
+  default Optional<String> title(DashRows rows, Ref ref) {
     return Optional.of(ref.id());
   }
 
   /// Returns the name by which a command finds the object.
-  default String name(DashRows sight, Ref ref) {
-    return sight.object(ref).map(ClusterObject::name).orElse(ref.id());
+  default String name(DashRows rows, Ref ref) {
+    return rows.object(ref).map(ClusterObject::name).orElse(ref.id());
   }
 
   /// Returns the object whose menu the row has, such as a task's service.
-  default Optional<Ref> subject(DashRows sight, Ref ref) {
+  default Optional<Ref> subject(DashRows rows, Ref ref) {
     return menu().isEmpty() ? Optional.empty() : Optional.of(ref);
   }
 
   /// Returns the object that the inspecting keys show, such as a manager's node.
-  default Ref inspected(DashRows sight, Ref ref) {
+  default Ref inspected(DashRows rows, Ref ref) {
     return ref;
   }
 
   /// Returns what Enter does on the row, which by default is to describe it.
-  default Optional<NextStep> open(DashRows sight, Ref ref) {
+  default Optional<NextStep> open(DashRows rows, Ref ref) {
     return keys().contains(Inspect.DESCRIBE)
         ? Optional.of(ResourcePage.DESCRIBE.of(ref))
         : Optional.empty();
@@ -88,28 +89,27 @@ public interface Resource {
   }
 
   /// Writes the object's description, or nothing if the object is gone.
-  default void describe(DashRows sight, Ref ref, Describe text) {
+  default void describe(DashRows rows, Ref ref, Describe text) {
     text.line("There is no more to say about this row.");
   }
 
   /// Writes the known reasons for which the object is not as it should be.
-  default void why(DashRows sight, Ref ref, Describe text) {}
+  default void why(DashRows rows, Ref ref, Describe text) {}
 
   /// Returns the words of the command whose output replaces [#why], if there is such a command.
-  default List<String> whyCommand(DashRows sight, Ref ref) {
-    return serviceOf(sight, ref)
-        .flatMap(service -> of(service).title(sight, service))
+  default List<String> whyCommand(DashRows rows, Ref ref) {
+    return serviceOf(rows, ref)
+        .flatMap(service -> of(service).title(rows, service))
         .map(name -> List.of("service", "why", name))
         .orElse(List.of());
   }
 
   /// Returns the object as the API has it, or its description if the API has no such object.
-  default List<String> yaml(DashRows sight, Ref ref) {
-    return sight
-        .object(ref)
+  default List<String> yaml(DashRows rows, Ref ref) {
+    return rows.object(ref)
         .map(object -> object instanceof StoredFile file ? file.withoutData() : object)
         .map(ModelJson::write)
         .map(Describe::yaml)
-        .orElseGet(() -> Describe.of(sight, ref));
+        .orElseGet(() -> Describe.of(rows, ref));
   }
 }

@@ -18,7 +18,7 @@ import skep.tui.model.DashModel;
 import skep.watch.SwarmData;
 import skep.watch.SwarmView.SwarmNews;
 
-/// The view `:vol`, and volumes in the list of problems and in confirmations.
+/// The views `:vol` and `:old`, and volumes in the list of problems and in confirmations.
 final class VolumeScreenTest {
   private static final SwarmData DATA =
       new SwarmData(
@@ -37,6 +37,40 @@ final class VolumeScreenTest {
              {"NodeID":"m2","Node":"m2","NodeState":"ready","Role":"leftover","Exists":true}]}]
           """),
           List.of(new DataWarning("s-api", "api", "api.1 moved from m1 to m2")));
+
+  @ParameterizedTest
+  @CsvSource({
+    "old-copies, : o l d Enter",
+    "old-copy, : o l d Enter Enter",
+    "old-copy-menu, : o l d Enter a",
+    "old-copy-use, : o l d Enter a u",
+    "old-copy-delete, : o l d Enter j a r"
+  })
+  void old_copies_have_a_list_and_their_own_remedies(String name, String keys) {
+    Golden.check(name + "-80x24", after(DATA, keys));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          r | down  | ''  | its node is away
+          u | ready | "Cluster":"db", | not for this copy
+          """)
+  void a_remedy_that_an_old_copy_lacks_is_refused(
+      String key, String state, String fields, String reason) {
+    var json =
+        """
+        [{%s"Name":"pg","Type":"local","State":"ok","Copies":[
+          {"NodeID":"m2","Node":"m2","NodeState":"%s","Role":"set-aside","Exists":true}]}]
+        """
+            .formatted(fields, state);
+    var data = new SwarmData(ModelJson.readList(VolumeInfo.class, json), List.of());
+
+    assertThat(after(data, ": o l d Enter a " + key).echo().text())
+        .isEqualTo("not possible: " + reason);
+  }
 
   @Test
   void a_name_with_an_apostrophe_stays_one_word_of_the_command() {
