@@ -34,6 +34,7 @@ import skep.shell.prompt.HistoryFile;
 import skep.shell.prompt.SwarmConnection.Site;
 import skep.shell.terminal.Console;
 import skep.shell.waits.SystemPacer.InterruptiblePacer;
+import skep.text.ShellWords;
 import skep.tui.lists.Fetched;
 import skep.tui.live.Dashboard;
 import skep.tui.model.LocalSetup;
@@ -129,8 +130,8 @@ final class DashboardCommands implements Dashboard.CommandRunner {
     };
   }
 
-  /// A connection that needs a password meanwhile asks where the command does. Its notes are
-  /// dropped, because the header shows which manager answers.
+  /// Runs a typed line. If the connection needs a password meanwhile, it asks on the command's
+  /// console. The connection's notes are dropped, because the header shows which manager answers.
   private int typed(CurrentContext bound, String line, Console console) {
     try (var _ = swarm.noteTo(DashCommand.silent(terminal).with(console.keyboard()))) {
       return bound.connectingAfter(() -> shell(bound).typed(line, bound.here(console)));
@@ -149,10 +150,27 @@ final class DashboardCommands implements Dashboard.CommandRunner {
         program.client(),
         program.link().pin().switches(),
         quiet.api().title(),
-        new LocalSetup(site == Site.DISTANT || site == Site.MEMBER, site != Site.FRESH, others),
+        new LocalSetup(
+            site == Site.DISTANT || site == Site.MEMBER,
+            site != Site.FRESH,
+            others,
+            invocation(program)),
         program.demo().map(it -> it),
         program.link().remote()::progress,
         () -> DashCommand.projects(quiet));
+  }
+
+  /// An address from `SKEP_HOST` and the demo have no stored context. That variable selects them,
+  /// because it outranks `SKEP_CONTEXT` and the context in use.
+  private String invocation(Program program) {
+    var endpoint = program.endpoint();
+    var local = DaemonEndpoint.of(List.of("--context", "default"), terminal.environment());
+    if (endpoint.isSameAs(local)) {
+      return "skep --context default";
+    }
+    return endpoint.context().isEmpty() || program.demo().isPresent()
+        ? "SKEP_HOST=%s skep".formatted(ShellWords.quoted(endpoint.ways().getFirst().url()))
+        : "skep --context " + ShellWords.quoted(endpoint.context());
   }
 
   @Override

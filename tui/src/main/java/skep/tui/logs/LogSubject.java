@@ -62,7 +62,8 @@ public record LogSubject(
             Ref.task(filter.task().get().id()), filter.task().get().name(), List.of(), use, minute);
   }
 
-  /// The `skep logs` command that prints the same lines; empty if it cannot filter like this.
+  /// Returns the `logs` command that prints the same lines, without the leading `skep`. The result
+  /// is empty if that command cannot filter like this.
   ///
   /// @param since the time of the first line; empty: the last lines and all new ones
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
@@ -72,7 +73,7 @@ public record LogSubject(
         || (hasPattern && (filter.isInverted() || filter.context() > 0 || !pattern().isEmpty()))) {
       return Optional.empty();
     }
-    var words = new ArrayList<>(List.of("skep", "logs"));
+    var words = new ArrayList<>(List.of("logs"));
     words.addAll(
         since
             .map(time -> List.of("--since", time.truncatedTo(ChronoUnit.MILLIS).toString()))

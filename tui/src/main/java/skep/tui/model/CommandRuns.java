@@ -55,27 +55,40 @@ public final class CommandRuns {
     return DashStep.of(
         closed
             .withRuns(model.runs().unwatched().plus(run, Optional.empty()))
-            .withEcho(DashModel.Echo.NOTHING.withCommand(pasteable(line))),
+            .withEcho(DashModel.Echo.NOTHING.withCommand(run.pasteable())),
         new DashCall.Run(run.id(), line));
   }
 
   private static Transcript next(DashModel model, String line) {
-    return Transcript.of(model.runs().lastId() + 1, model.settings().context(), line, model.now());
+    return Transcript.of(model.runs().lastId() + 1, model.setup().invocation(), line, model.now());
   }
 
   static boolean isRefused(DashModel model, String line) {
     return model.settings().isReadOnly() && !model.isReading(line);
   }
 
-  /// The line without its secret values.
+  /// Returns the line without its secret values.
   public static String shown(String line) {
     return SecretText.line(line);
   }
 
-  /// The line for bash.
-  public static String pasteable(String typed) {
-    var line = shown(typed);
-    return line.contains(" && ") ? "skep -c " + ShellWords.quoted(line) : "skep " + line;
+  /// Returns the command for bash that runs the line on the swarm of a [LocalSetup#invocation].
+  /// Every command that the dashboard copies comes from here. Only a script can have several
+  /// commands, or a command with a `--context` of its own.
+  static String pasteable(String invocation, String line) {
+    boolean isScript = line.contains(" && ") || line.contains("--context");
+    return invocation + " " + (isScript ? "-c " + ShellWords.quoted(line) : line);
+  }
+
+  /// Returns a [#pasteable] command for the screen. The header names the shown swarm, so only a
+  /// command for another swarm keeps its context.
+  public static String abridged(DashModel model, String command) {
+    return command.replaceFirst("^" + Pattern.quote(model.setup().invocation() + " "), "skep ");
+  }
+
+  /// Returns a line for the shown swarm as the screen has it, without its secret values.
+  public static String displayed(String line) {
+    return pasteable("skep", shown(line));
   }
 
   /// The window opens only for a user who waits for the command: keys that were meant for something
@@ -129,15 +142,16 @@ public final class CommandRuns {
       return withResult(model, run.saying("exit " + lent.exit() + ": " + advice, Style.BAD));
     }
     return isShell && lent.err().isBlank()
-        ? model.withEcho(DashModel.Echo.NOTHING.withCommand(pasteable(run.command())))
+        ? model.withEcho(DashModel.Echo.NOTHING.withCommand(run.pasteable()))
         : withResult(model, run);
   }
 
   private static DashModel withResult(DashModel model, Transcript run) {
-    return model.withRuns(model.runs().plus(run, model.openRun())).withEcho(echo(model, run));
+    return model.withRuns(model.runs().plus(run, model.openRun())).withEcho(echo(run));
   }
 
-  /// Of a failed command only an error is quoted: its other lines say what it was going to do.
+  /// The footer quotes only the error of a failed command, because its other lines say what the
+  /// command was going to do.
   private static Transcript result(Transcript running, DashEvent.Ran ran, boolean isWindow) {
     var output = ran.out() + (ran.err().isBlank() ? "" : "\n" + ran.err());
     var run = running.ended(ran.exit(), output.strip().lines().toList());
@@ -162,17 +176,18 @@ public final class CommandRuns {
     return !run.isRunning() && !run.lines().stream().allMatch(run.status().text()::contains);
   }
 
-  private static DashModel.Echo echo(DashModel model, Transcript run) {
-    var title = run.title(model.settings().context());
+  private static DashModel.Echo echo(Transcript run) {
+
     int lines = hasMore(run) ? run.lines().size() : 0;
-    return new DashModel.Echo(title, run.status().text(), run.status().style(), lines, true);
+    return new DashModel.Echo(
+        run.pasteable(), run.status().text(), run.status().style(), lines, true);
   }
 
   /// The footer's rows: each command that runs or whose result is unread, and then the last
   /// message. There is at least one.
   public static List<DashModel.Echo> rows(DashModel model) {
     var rows = new ArrayList<DashModel.Echo>();
-    model.runs().pending().forEach(run -> rows.add(echo(model, run)));
+    model.runs().pending().forEach(run -> rows.add(echo(run)));
     rows.remove(model.echo());
     boolean hasMessage = rows.isEmpty() || !model.echo().text().isEmpty();
     int room = Math.max(2, model.size().height() / ROWS_PER_COMMAND) - (hasMessage ? 1 : 0);

@@ -27,7 +27,7 @@ final class CommandWindowKeys {
   }
 
   static DashModel asView(DashModel model, Transcript run) {
-    var text = new Place.Text(run.title(model.settings().context()), run.lines());
+    var text = new Place.Text(run.title(model), run.lines());
     return read(model, run).withTrail(model.trail().down(Place.of(View.OUTPUT, text)));
   }
 

@@ -67,7 +67,7 @@ public final class DashUpdate {
               CommandRuns.ended(
                   model
                       .switched(context, hint, demo)
-                      .withRun(ran.id(), it -> it.withContext(context)),
+                      .withRun(ran.id(), it -> it.withInvocation(model.setup().invocation())),
                   ran));
       case DashEvent.ProjectsFound(var projects) -> DashStep.of(inProject(model, projects));
       case DashEvent.Identified(var user) -> DashStep.of(model.withUser(user));

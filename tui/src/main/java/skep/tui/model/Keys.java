@@ -132,7 +132,8 @@ final class Keys {
           model.echo().command().isEmpty()
               ? DashStep.of(model.saying("no command was run yet", Style.DIM))
               : DashStep.of(
-                  model.saying("copied", Style.DIM), new DashCall.Copy(model.echo().command()));
+                  model.saying("copied " + model.echo().command(), Style.DIM),
+                  new DashCall.Copy(model.echo().command()));
       case COPY_NAME -> RowKeys.copyName(model);
       case COPY_URL -> RowKeys.withOne(model, row -> RowKeys.copyUrl(model, row));
       case FORWARD -> RowKeys.withOne(model, row -> DashStep.of(RowKeys.forward(model, row)));

@@ -227,6 +227,8 @@ public final class LogUpdate {
                 .findFirst()
                 .or(book.position()::cursor)
                 .map(LineId::time);
-    return book.subject().flatMap(subject -> subject.command(book.filter(), since));
+    return book.subject()
+        .flatMap(subject -> subject.command(book.filter(), since))
+        .map(line -> CommandRuns.pasteable(model.setup().invocation(), line));
   }
 }

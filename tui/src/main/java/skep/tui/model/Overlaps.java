@@ -27,12 +27,11 @@ public final class Overlaps {
       var shared = objects(model, line);
       shared.retainAll(objects(model, run.command()));
       boolean isRepeated = run.command().equals(line) && !model.isReading(line);
-      if (run.context().equals(model.settings().context()) && (isRepeated || !shared.isEmpty())) {
+      if (run.invocation().equals(model.setup().invocation())
+          && (isRepeated || !shared.isEmpty())) {
         warnings.add(
             "Another action is still running%s: %s. This one does not wait for it."
-                .formatted(
-                    shared.isEmpty() ? "" : " on " + shared.getFirst(),
-                    CommandRuns.pasteable(run.command())));
+                .formatted(shared.isEmpty() ? "" : " on " + shared.getFirst(), run.title(model)));
       }
     }
     return warnings;

@@ -26,7 +26,12 @@ public final class Streams {
     streams.putIfAbsent(line, List.of());
     return model
         .withStreams(streams)
-        .withEcho(model.echo().withCommand(CommandRuns.pasteable(line)).saying("", Style.PLAIN));
+        .withEcho(
+            model
+                .echo()
+                .withCommand(
+                    CommandRuns.pasteable(model.setup().invocation(), CommandRuns.shown(line)))
+                .saying("", Style.PLAIN));
   }
 
   /// The lines of the forwards that run.

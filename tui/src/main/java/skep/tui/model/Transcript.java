@@ -5,13 +5,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import skep.text.ShellWords;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
 
 /// One command of the dashboard, with what it has printed and asked.
 ///
-/// @param context the swarm for which it was confirmed
+/// @param invocation the [LocalSetup#invocation] of the swarm for which the command was confirmed
 /// @param command without the leading `skep`
 /// @param question that the command waits for
 /// @param exit its exit code; empty while it runs
@@ -21,7 +20,7 @@ import skep.tui.cells.Style;
 @RecordBuilder
 public record Transcript(
     int id,
-    String context,
+    String invocation,
     String command,
     Instant started,
     List<String> lines,
@@ -38,10 +37,10 @@ public record Transcript(
   /// @param isSecret whether the answer must not be shown
   public record Question(String prompt, boolean isSecret) {}
 
-  static Transcript of(int id, String context, String command, Instant now) {
+  static Transcript of(int id, String invocation, String command, Instant now) {
     return new Transcript(
         id,
-        context,
+        invocation,
         command,
         now,
         List.of(),
@@ -60,13 +59,14 @@ public record Transcript(
     return isRunning() || isUnread;
   }
 
-  /// The command for bash, which names its swarm if the dashboard shows another one. A socket has
-  /// no context's name, so its command gets a label that keeps a copy from running on the wrong
-  /// swarm.
-  public String title(String shownContext) {
-    var other = context.isEmpty() ? "[local] skep" : "skep --context " + ShellWords.quoted(context);
-    var line = CommandRuns.pasteable(command);
-    return context.equals(shownContext) ? line : other + line.substring("skep".length());
+  /// Returns the command for bash, which names its swarm.
+  String pasteable() {
+    return CommandRuns.pasteable(invocation, CommandRuns.shown(command));
+  }
+
+  /// Returns the command for the screen, which names its swarm if the dashboard shows another one.
+  public String title(DashModel model) {
+    return CommandRuns.abridged(model, pasteable());
   }
 
   Transcript stopping() {

@@ -24,7 +24,7 @@ final class CommandRows {
   static void drawOthers(Frame frame, int rule, int limit, DashModel model) {
     var rows = CommandRuns.rows(model);
     for (int i = 0; i < rows.size() - 1; i++) {
-      line(rows.get(i), limit - 2).draw(frame, 2, rule + 1 + i, limit);
+      line(model, rows.get(i), limit - 2).draw(frame, 2, rule + 1 + i, limit);
     }
   }
 
@@ -40,7 +40,7 @@ final class CommandRows {
     }
     var keys = isWindow ? Line.EMPTY : keys(model, echo, limit - 2);
     int end = keys.width() == 0 ? limit : limit - keys.width() - GAP;
-    var line = line(echo, end - 2);
+    var line = line(model, echo, end - 2);
     keys.draw(frame, limit - keys.width(), rule + rows.size(), limit);
     line.draw(frame, 2, rule + rows.size(), end);
     if (2 + line.width() > end) {
@@ -61,18 +61,19 @@ final class CommandRows {
         keys.plus(model.keys().key(Action.Do.COPY_COMMAND), Style.KEY)
             .plus(" copy command", Style.DIM);
     boolean isCopied = echo.isOfCommand() && echo.command().equals(model.echo().command());
-    return isCopied && line(echo, width).width() + GAP + withCopy.width() <= width
+    return isCopied && line(model, echo, width).width() + GAP + withCopy.width() <= width
         ? withCopy
         : keys;
   }
 
   /// If the row is too long, the command is shortened first, so that the status stays readable.
-  private static Line line(DashModel.Echo echo, int width) {
+  private static Line line(DashModel model, DashModel.Echo echo, int width) {
     var status = Line.of(echo.text(), echo.style());
     int room = Math.max(LEAST_COMMAND, width - status.width() - GAP) - 2;
+    var command = CommandRuns.abridged(model, echo.command());
     return echo.isOfCommand()
         ? Line.of("$ ", Style.DIM)
-            .plus(DisplayWidth.cut(echo.command(), room, "…"), Style.STRONG)
+            .plus(DisplayWidth.cut(command, room, "…"), Style.STRONG)
             .plus("  ")
             .plus(status)
         : status;

@@ -55,7 +55,7 @@ final class LogScreen {
     status(model).draw(frame, area.x() + 1, area.bottom() - 1, area.right() - 1);
     var command = LogUpdate.command(model).filter(_ -> !model.logs().isRefused());
     if (command.isPresent()) {
-      var line = Line.of(" " + command.get() + " ", Style.DIM);
+      var line = Line.of(" " + CommandRuns.abridged(model, command.get()) + " ", Style.DIM);
       int left = area.x() + " ─ Logs ─".length();
       line.draw(
           frame, Math.max(left, area.right() - 1 - line.width()), area.y() - 1, area.right() - 1);

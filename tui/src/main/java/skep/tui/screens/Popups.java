@@ -174,7 +174,7 @@ final class Popups {
     var commands = new ArrayList<Line>();
     for (var command : proposal.commands()) {
       var mark = "$ ";
-      for (var part : TablePane.wrapped(CommandRuns.pasteable(command), area.width() - 8)) {
+      for (var part : TablePane.wrapped(CommandRuns.displayed(command), area.width() - 8)) {
         commands.add(Line.of(mark, Style.DIM).plus(part, Style.ACCENT));
         mark = "  ";
       }

@@ -88,7 +88,7 @@ final class RepairWindow {
       }
       if (detail == Detail.COMMAND) {
         lines.addAll(
-            wrapped(INDENT, "$ " + CommandRuns.pasteable(step.command()), Style.DIM, width));
+            wrapped(INDENT, "$ " + CommandRuns.displayed(step.command()), Style.DIM, width));
       }
     }
     return lines;

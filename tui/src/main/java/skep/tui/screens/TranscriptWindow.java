@@ -38,7 +38,7 @@ final class TranscriptWindow {
     var lines = text(transcript.lines(), window.back(), width, area.height() - 3 - foot.size());
     lines.add(Line.of(" ".repeat(width)));
     lines.addAll(foot);
-    var title = transcript.title(model.settings().context());
+    var title = transcript.title(model);
     var inner = Popups.box(frame, area, title, lines);
     var all = model.runs().all();
     if (all.size() > 1) {

@@ -95,7 +95,7 @@ final class MenusTest {
   void a_dashboard_without_a_swarm_offers_to_make_one() {
     var start =
         DashModel.start(SIZE, KeyMap.DEFAULT, dash.model.settings(), SampleSwarm.NOW)
-            .withSetup(new LocalSetup(false, false, List.of()));
+            .withSetup(new LocalSetup(false, false, List.of(), "skep"));
     var lost = new DaemonConnection.Lost("no daemon", false, 1, SampleSwarm.NOW, SampleSwarm.NOW);
     var empty = new Typist(SampleSwarm.withNews(start, new SwarmNews.Disconnected(lost)));
 

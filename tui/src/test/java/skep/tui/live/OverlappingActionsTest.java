@@ -2,6 +2,7 @@ package skep.tui.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
@@ -14,6 +15,7 @@ import skep.tui.keys.Key;
 import skep.tui.model.DashCall;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DemoMode;
+import skep.tui.model.LocalSetup;
 import skep.tui.model.Popup;
 import skep.tui.model.Transcript;
 import skep.tui.resources.LocalProjects;
@@ -106,14 +108,20 @@ final class OverlappingActionsTest {
 
   @Test
   void after_a_switch_an_action_names_its_swarm_and_overlaps_with_nothing() {
-    dash.happen(it -> it.withSettings(it.settings().withContext("prod")));
+    dash.happen(it -> it.withSetup(inContext("prod")));
     type("down");
     type("use staging");
+    dash.happen(it -> it.withSetup(inContext("staging")));
     happen(new DashEvent.Switched(new DashEvent.Ran(2, 0, "", ""), "staging", "", DemoMode.NONE));
 
     assertThat(type("down").commands()).containsExactly("down", "use staging", "down");
     assertThat(dash.screen())
         .contains("$ skep --context prod down  running", "$ skep down  running");
+    assertThat(dash.send("y").calls).contains(new DashCall.Copy("skep --context staging down"));
+  }
+
+  private static LocalSetup inContext(String name) {
+    return new LocalSetup(true, true, List.of(), "skep --context " + name);
   }
 
   @Test

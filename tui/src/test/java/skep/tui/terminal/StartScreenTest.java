@@ -22,7 +22,7 @@ final class StartScreenTest {
   private static final Size SIZE = new Size(80, 24);
 
   static DashModel welcome(Size size) {
-    return lost(opening(size, "", new LocalSetup(false, false, List.of())), false);
+    return lost(opening(size, "", new LocalSetup(false, false, List.of(), "skep")), false);
   }
 
   @ParameterizedTest
@@ -60,7 +60,7 @@ final class StartScreenTest {
       boolean isOffered) {
     var model =
         lost(
-            opening(SIZE, context, new LocalSetup(expectsSwarm, expectsDaemon, List.of())),
+            opening(SIZE, context, new LocalSetup(expectsSwarm, expectsDaemon, List.of(), "skep")),
             isAnswered);
 
     assertThat(screen(model).contains("make a swarm")).isEqualTo(isOffered);
@@ -69,7 +69,7 @@ final class StartScreenTest {
 
   @Test
   void the_welcome_names_the_contexts_that_are_not_selected() {
-    var setup = new LocalSetup(false, false, List.of("prod", "staging"));
+    var setup = new LocalSetup(false, false, List.of("prod", "staging"), "skep");
     assertThat(screen(welcome(SIZE).withSetup(setup)))
         .contains("No swarm is selected", "Connect to prod or staging");
   }
