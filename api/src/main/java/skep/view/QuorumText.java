@@ -67,6 +67,12 @@ public final class QuorumText {
         + " restart the daemon there: `systemctl restart skep`; containers go on";
   }
 
+  /// Returns the fix for a manager that takes part in the group, but cannot run commands.
+  public static String unusableManagerFix(String name) {
+    return "if the managers reach each other's swarm port, on %s: systemctl restart skep"
+        .formatted(name);
+  }
+
   /// The log line for a changed state of the group: `quorum DEGRADED 2/3: m3 unreachable (last seen
   /// 3s ago)`.
   ///

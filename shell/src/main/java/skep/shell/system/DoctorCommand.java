@@ -12,7 +12,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -67,27 +66,19 @@ import skep.shell.system.HostFindings.Dialled;
 import skep.shell.system.HostFindings.LocalPort;
 import skep.text.JsonText;
 import skep.view.NetworkWarnings;
-import skep.view.Problem;
 import skep.view.ProblemKind;
 import skep.view.SwarmHealth;
 import skep.view.SwarmObjects;
 import skep.watch.ProblemList;
 import skep.watch.SwarmReports;
 
-/// `skep doctor`: checks the daemon that is asked, its swarm, and this machine where that daemon is
-/// this machine's. Changes no setting; goes on when a check fails.
+/// `skep doctor`: checks a daemon and its swarm, and this machine too if the daemon runs here. It
+/// prints the list of problems unchanged, and adds what only its own checks can find. It changes no
+/// setting, and continues after a check that fails.
 final class DoctorCommand {
 
-  /// Twice what the leader gives a node.
+  /// The timeout is twice as long as the leader's timeout for one node.
   private static final int PROBE_TIMEOUT_SECONDS = 60;
-
-  /// The checks of the managers and the tunnels have rows for these, also with earlier versions.
-  private static final Set<ProblemKind> CHECKED_HERE =
-      Set.of(
-          ProblemKind.LEADER_STALLED,
-          ProblemKind.MANAGER_UNUSABLE,
-          ProblemKind.CLOCK_SKEW,
-          ProblemKind.TUNNEL_MISSING);
 
   private final CommandContext context;
   private final List<Finding> findings = new ArrayList<>();
@@ -100,7 +91,7 @@ final class DoctorCommand {
   private Map<String, Duration> clockSkews = Map.of();
   private int clocksRow;
 
-  /// Of the daemon's node.
+  /// The name of the daemon's node.
   private String name = "";
 
   private DoctorCommand(CommandContext context) {
@@ -208,7 +199,7 @@ final class DoctorCommand {
   }
 
   private void swarm() {
-    asked(
+    check(
         DoctorCheck.QUORUM,
         () -> {
           var status = readCheckedStatus();
@@ -220,7 +211,7 @@ final class DoctorCommand {
           all.addAll(SwarmFindings.certificates(status));
           return all;
         });
-    asked(
+    check(
         DoctorCheck.NODES,
         () -> {
           listedNodes = list(Node.class, ApiPath.of("nodes"));
@@ -229,37 +220,38 @@ final class DoctorCommand {
                   Finding.unknown(DoctorCheck.NODES, "only a leader knows which nodes are ready"))
               : SwarmFindings.nodes(listedNodes);
         });
-    asked(
+    check(
         DoctorCheck.TUNNELS,
         () ->
             SwarmFindings.tunnels(
                 context.get("info").at("Swarm.Cluster.Spec.SkepEncryptPorts").isTrue(),
-                list(Node.class, ApiPath.of("nodes"))));
+                list(Node.class, ApiPath.of("nodes")),
+                checkedStatus.filter(SwarmFindings::listsProblems).isPresent()));
     boolean isLimited = isLimited();
     if (!isLimited && exit == Exit.OK) {
-      asked(DoctorCheck.IMAGES, this::registryLogins);
+      check(DoctorCheck.IMAGES, this::registryLogins);
     }
-    asked(DoctorCheck.PROBLEMS, this::problems);
-    asked(DoctorCheck.NETWORKS, this::networkWarnings);
+    check(DoctorCheck.PROBLEMS, this::problems);
+    check(DoctorCheck.NETWORKS, this::networkWarnings);
     if (isLimited) {
-      asked(DoctorCheck.INGRESS, this::ingress);
+      check(DoctorCheck.INGRESS, this::ingress);
       notChecked(
           DoctorCheck.OTHERS,
           "sockets, outgoing connections, logins and probes need the role admin");
       return;
     }
     var sockets = ApiPath.of("skep", "engine-sockets");
-    asked(DoctorCheck.SOCKETS, () -> SwarmFindings.sockets(list(EngineSocketTask.class, sockets)));
+    check(DoctorCheck.SOCKETS, () -> SwarmFindings.sockets(list(EngineSocketTask.class, sockets)));
 
-    asked(DoctorCheck.OUTGOING, this::outgoing);
-    asked(DoctorCheck.USERS, () -> SwarmFindings.logins(logins()));
-    asked(DoctorCheck.INGRESS, this::ingress);
-    asked(DoctorCheck.DNS, this::routeNames);
-    asked(DoctorCheck.PROBES, this::probes);
+    check(DoctorCheck.OUTGOING, this::outgoing);
+    check(DoctorCheck.USERS, () -> SwarmFindings.logins(logins()));
+    check(DoctorCheck.INGRESS, this::ingress);
+    check(DoctorCheck.DNS, this::routeNames);
+    check(DoctorCheck.PROBES, this::probes);
     if (context.api().isLocal()
         && findings.stream().noneMatch(each -> each.check().word().equals("ports"))) {
       // Without a leader, and on a worker without access, this host can still test its own way.
-      asked(DoctorCheck.OWN_PORTS, () -> HostFindings.dialled(LocalHost.dial(status(), name)));
+      check(DoctorCheck.OWN_PORTS, () -> HostFindings.dialled(LocalHost.dial(status(), name)));
     }
   }
 
@@ -296,7 +288,7 @@ final class DoctorCommand {
         .toList();
   }
 
-  /// It runs after the probes, which read the workers' clocks.
+  /// Adds the rows of the clocks. This must follow the probes, which read the workers' clocks.
   private void clocks() {
     checkedStatus
         .map(status -> SwarmFindings.clocks(status, statusTime, listedNodes, clockSkews))
@@ -307,26 +299,34 @@ final class DoctorCommand {
     return context.list(type, path);
   }
 
-  /// A daemon that refuses one question may answer the next.
-  private void asked(DoctorCheck check, Supplier<List<Finding>> question) {
+  /// Runs one check. A refused request ends only that check, because the daemon may accept others.
+  private void check(DoctorCheck check, Supplier<List<Finding>> test) {
     try {
-      findings.addAll(question.get());
+      findings.addAll(test.get());
     } catch (ApiException e) {
       var why =
           "page not found".equals(e.getMessage())
               ? "the managers' skep is too old for this check"
               : ApiException.reason(e);
       notChecked(check, why);
-      // An older daemon does not report this in its status.
-      if (isManager && e.kind().filter("NOT_A_MANAGER"::equals).isPresent()) {
-        addOnce(SwarmFindings.treatedAsWorker(name));
+      // An earlier daemon does not report this in its status.
+      boolean isListed =
+          checkedStatus.stream()
+              .flatMap(it -> it.problems().stream())
+              .anyMatch(
+                  it ->
+                      ProblemKind.of(it.kind()) == ProblemKind.MANAGER_UNUSABLE
+                          && it.name().equals(name));
+      if (isManager && !isListed && e.kind().filter("NOT_A_MANAGER"::equals).isPresent()) {
+        var found = name + " cannot run commands: the leader treats it as a worker";
+        addOnce(SwarmFindings.unusableManager(name, found));
       }
     } catch (UnreachableException e) {
       findings.add(Finding.unknown(check, String.valueOf(e.getMessage())));
     }
   }
 
-  /// The list that all interfaces show.
+  /// Returns a row for each entry of the list of problems, and for warnings about ports.
   private List<Finding> problems() {
     var reader = new ProblemReader(context, this::notChecked);
     List<Node> nodes;
@@ -335,9 +335,8 @@ final class DoctorCommand {
     } catch (ApiException e) {
       // Every node may read the status, which has a part of the list.
       var reports = checkedStatus.map(SwarmReports.NONE::with).orElse(SwarmReports.NONE);
-      findings.addAll(
-          rows(ProblemList.of(List.of(), List.of(), List.of(), reports, context.pacer().now()))
-              .toList());
+      ProblemList.of(List.of(), List.of(), List.of(), reports, context.pacer().now())
+          .forEach(problem -> findings.add(SwarmFindings.of(problem)));
       throw e;
     }
     var objects = new ArrayList<ClusterObject>(nodes);
@@ -348,7 +347,7 @@ final class DoctorCommand {
     var services =
         SwarmHealth.of(SwarmObjects.of(1, objects), "", context.pacer().now()).services();
     return Stream.of(
-            rows(reader.read(services, nodes, checkedStatus)),
+            reader.read(services, nodes, checkedStatus).stream().map(SwarmFindings::of),
             DatabaseWarnings.read(context, stored.stream().map(Service::spec).toList()).stream()
                 .map(port -> Finding.note(DoctorCheck.INGRESS, port.text(), port.advice())),
             ClientAddressWarnings.ofGateways(stored, tasks, nodes).stream()
@@ -357,13 +356,7 @@ final class DoctorCommand {
         .toList();
   }
 
-  private static Stream<Finding> rows(List<Problem> problems) {
-    return problems.stream()
-        .filter(problem -> !CHECKED_HERE.contains(problem.kind()))
-        .map(SwarmFindings::of);
-  }
-
-  /// One row for a failing webhook: the test's if it fails too, because it names the managers.
+  /// A failing webhook gets one row. The probe's row wins, because it names the managers.
   private List<Finding> outgoing() {
     var found =
         new ArrayList<>(
@@ -392,7 +385,7 @@ final class DoctorCommand {
     }
   }
 
-  /// Refused checks would fill the history.
+  /// Whether the user is no administrator. Such a user's refused checks would fill the history.
   private boolean isLimited() {
     try {
       return context.get(User.class, ApiPath.of("skep", "whoami")).role() != UserRole.ADMIN;
@@ -414,9 +407,13 @@ final class DoctorCommand {
 
   private List<Finding> networkWarnings() {
     var networks = list(Network.class, ApiPath.of("skep", "networks"));
-    return NetworkWarnings.of(list(Node.class, ApiPath.of("nodes")), networks).stream()
+    var nodes = list(Node.class, ApiPath.of("nodes"));
+    // A lost data path is in the list of problems.
+    var listed =
+        nodes.stream().flatMap(node -> NetworkWarnings.lostDataPath(node).stream()).toList();
+    return NetworkWarnings.of(nodes, networks).stream()
+        .filter(warning -> !listed.contains(warning))
         .map(warning -> Finding.note(DoctorCheck.NETWORKS, warning.text(), warning.hint()))
-        .filter(finding -> !findings.contains(finding))
         .toList();
   }
 
@@ -436,7 +433,7 @@ final class DoctorCommand {
     if (findings.stream().anyMatch(each -> each.check() == DoctorCheck.INGRESS)) {
       found.removeIf(finding -> finding.grade() == Grade.OK);
     }
-    asked(
+    check(
         DoctorCheck.FIREWALL,
         () -> {
           var blocked = list(BlockedPort.class, FirewallWarnings.path());
@@ -546,7 +543,7 @@ final class DoctorCommand {
     return findings.stream().filter(finding -> finding.grade() == grade).count();
   }
 
-  /// View of this machine for `doctor`. Changes nothing.
+  /// Reads the state of this machine, and changes nothing.
   static final class LocalHost {
     private static final String ENGINE = "/var/run/docker.sock";
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);

@@ -24,14 +24,14 @@ import skep.view.Quorum;
 import skep.view.QuorumText;
 import skep.watch.ProblemList;
 
-/// Problems of a swarm, as one of its daemons reports them. Pure.
+/// Makes `doctor`'s rows from what a daemon reports about its swarm. The class is pure.
 public final class SwarmFindings {
   private static final Duration MOST_SKEW = Duration.ofSeconds(5);
   private static final Duration WORTH_KNOWING = Duration.ofSeconds(1);
 
   private SwarmFindings() {}
 
-  /// Whether the daemon is in a swarm, and what is in the way when it is not.
+  /// Returns whether the daemon is in a swarm, and the obstacle if it is not.
   public static Finding membership(DaemonInfo info) {
     var state = info.swarm().map(SwarmInfo::localNodeState).orElse("inactive");
     var error = info.swarm().map(SwarmInfo::error).orElse("");
@@ -65,34 +65,29 @@ public final class SwarmFindings {
           case "NO QUORUM" ->
               Finding.fail(
                   DoctorCheck.QUORUM, found, QuorumText.waysOut(quorum, status.distantLeader()));
-          case "STALLED" ->
-              Finding.fail(
-                  DoctorCheck.QUORUM,
-                  status.state(),
-                  QuorumText.stalled(status.leader().map(status::nameOf).orElse("a manager")));
           case String _ -> Finding.fail(DoctorCheck.QUORUM, status.state(), "skep swarm status");
         });
+    // For earlier clients, the warnings repeat the text of each problem.
     var notes = new ArrayList<>(status.warnings());
     status.problems().forEach(problem -> notes.remove(problem.text()));
     for (var manager : status.managers()) {
-      manager.problem().ifPresent(text -> findings.add(cannotRunCommands(manager.name(), text)));
-      manager.problem().ifPresent(notes::remove);
+      if (manager.problem().isPresent() && !listsProblems(status)) {
+        notes.remove(manager.problem().get());
+        findings.add(unusableManager(manager.name(), manager.problem().get()));
+      }
     }
     notes.forEach(text -> findings.add(Finding.note(DoctorCheck.MANAGERS, text, "")));
     return findings;
   }
 
-  static Finding treatedAsWorker(String manager) {
-    return cannotRunCommands(
-        manager, manager + " cannot run commands: the leader treats it as a worker");
+  /// Whether the daemon reports problems. Only for an earlier daemon, which does not, does this
+  /// class itself fail a manager, a manager's clock or a tunnel.
+  static boolean listsProblems(SwarmStatus status) {
+    return status.health().isPresent();
   }
 
-  private static Finding cannotRunCommands(String manager, String found) {
-    return Finding.fail(
-        DoctorCheck.MANAGERS,
-        found,
-        "if the managers reach each other's swarm port, on %s: systemctl restart skep"
-            .formatted(manager));
+  static Finding unusableManager(String name, String found) {
+    return Finding.fail(DoctorCheck.MANAGERS, found, QuorumText.unusableManagerFix(name));
   }
 
   /// @param here this machine's clock during the request for `status`
@@ -110,6 +105,8 @@ public final class SwarmFindings {
               skew -> clock(DoctorCheck.CLOCKS, manager.name(), skew).ifPresent(findings::add),
               () -> unmeasured.add(manager.name()));
     }
+    boolean hasListedSkew =
+        listsProblems(status) && findings.removeIf(it -> it.grade() == Finding.Grade.FAIL);
     for (var node : nodes.stream().filter(node -> !isAmongManagers(node, status)).toList()) {
       Optional.ofNullable(probed.get(node.id()))
           .ifPresentOrElse(
@@ -121,14 +118,17 @@ public final class SwarmFindings {
     }
     clock(DoctorCheck.OWN_CLOCK, "this machine", Duration.between(status.now(), here))
         .ifPresent(findings::add);
+    boolean isInSync = findings.isEmpty() && !hasListedSkew;
     var agree = "within a second of each other";
     if (!unmeasured.isEmpty()) {
-      var others = findings.isEmpty() ? "; the others are " + agree : "";
+      var others = isInSync ? "; the others are " + agree : "";
       findings.add(
           Finding.unknown(
               DoctorCheck.CLOCKS, "not measured on " + String.join(", ", unmeasured) + others));
     }
-    return findings.isEmpty() ? List.of(Finding.ok(DoctorCheck.CLOCKS, agree)) : findings;
+    return isInSync && unmeasured.isEmpty()
+        ? List.of(Finding.ok(DoctorCheck.CLOCKS, agree))
+        : findings;
   }
 
   private static boolean isAmongManagers(Node node, SwarmStatus status) {
@@ -150,13 +150,13 @@ public final class SwarmFindings {
             : Finding.note(check, found, fix));
   }
 
-  /// The row for one entry of the list of problems.
+  /// Returns the row for one entry of the list of problems.
   public static Finding of(Problem problem) {
     var grade = problem.isError() ? Finding.Grade.FAIL : Finding.Grade.NOTE;
     return new Finding(DoctorCheck.of(problem), grade, problem.text(), problem.advice());
   }
 
-  /// The managers' certificates, unless one expires soon, which is in the list of problems.
+  /// Returns no row if a manager's certificate expires soon, because the list of problems has that.
   public static List<Finding> certificates(SwarmStatus status) {
     var soon = ProblemList.EXPIRES_SOON;
     var ends =
@@ -210,7 +210,8 @@ public final class SwarmFindings {
   }
 
   /// @param isEncrypted whether the swarm encrypts connections to published ports between nodes
-  public static List<Finding> tunnels(boolean isEncrypted, List<Node> nodes) {
+  /// @param isListed whether the list of problems has the nodes without a tunnel
+  public static List<Finding> tunnels(boolean isEncrypted, List<Node> nodes, boolean isListed) {
     var findings = new ArrayList<Finding>();
     for (var node : nodes) {
 
@@ -226,7 +227,7 @@ public final class SwarmFindings {
     return isEncrypted && findings.isEmpty()
         ? List.of(
             Finding.ok(DoctorCheck.TUNNELS, "published ports are encrypted between all nodes"))
-        : findings;
+        : isListed ? List.of() : findings;
   }
 
   /// @param tasks whose containers have the Docker Engine's own socket
@@ -281,7 +282,7 @@ public final class SwarmFindings {
         : findings;
   }
 
-  /// Whether users can log in to the managers; nothing without users.
+  /// Returns whether users can log in to the managers. A swarm without users gets no row.
   static List<Finding> logins(List<LoginCheck> checks) {
     var findings = new ArrayList<Finding>();
     for (var check : checks) {

@@ -22,6 +22,7 @@ import skep.client.ApiPath;
 import skep.client.IngressPort;
 import skep.client.Probe;
 import skep.client.ProbeReport;
+import skep.client.ReportedProblem;
 import skep.model.ModelJson;
 import skep.shell.FakeApi;
 import skep.shell.FakePacer;
@@ -125,6 +126,48 @@ class DoctorCommandTest {
         .contains(" X managers: " + problem, "on m2: systemctl restart skep", "1 problem, 0 notes");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "manager-unusable, managers",
+    "clock-skew, clocks",
+    "tunnel-missing, tunnels",
+    "leader-stalled, quorum"
+  })
+  void a_listed_problem_has_one_row_with_the_advice_of_the_list(String kind, String check) {
+    var problem = new ReportedProblem(kind, "id", "m2", true, "cause", "its text", "its fix");
+    var status =
+        "{\"Health\":{\"Problems\":[%s]},".formatted(ModelJson.write(problem))
+            + ModelJson.write(Views.status(3)).substring(1);
+    var info =
+        "{\"Name\":\"m1\",\"Swarm\":{\"LocalNodeState\":\"active\",\"Cluster\":{\"ID\":\"c\",\"Version\":{\"Index\":1},\"CreatedAt\":\"2026-01-01T00:00:00Z\",\"UpdatedAt\":\"2026-01-01T00:00:00Z\",\"Spec\":{\"SkepEncryptPorts\":%s}}}}"
+            .formatted(check.equals("tunnels"));
+    var fields = Map.of("managers", ",\"Problem\":\"its text\"", "clocks", ",\"ClockSkewMs\":9000");
+    var m2 = "\"Hostname\":\"m2\"";
+    var api = new FakeApi();
+    IntStream.range(0, 5).forEach(_ -> api.on("GET /info", info));
+    api.on(
+        "GET /skep/status",
+        status.replaceFirst(m2 + "([^}]*)", m2 + "$1" + fields.getOrDefault(check, "")));
+
+    var rows =
+        Run.of(swarm(api, 3, "[]"), "doctor --format '{{.Name}}|{{.Result}}|{{.Fix}}'")
+            .exits(1)
+            .out();
+
+    assertThat(rows.lines())
+        .filteredOn(row -> row.contains("|FAIL|"))
+        .containsExactly(check + "|FAIL|its fix");
+    assertThat(rows).doesNotContain(kind.equals("leader-stalled") ? "quorum|note" : check + "|ok");
+  }
+
+  @Test
+  void a_stalled_quorum_fails_even_if_the_daemon_lists_no_problem() {
+    var status = ModelJson.write(Views.status(3)).replace("HEALTHY", "STALLED");
+    var api = swarm(new FakeApi().on("GET /skep/status", status), 3, "[]");
+
+    assertThat(Run.of(api, "doctor").exits(1).out()).containsPattern("quorum +FAIL +STALLED");
+  }
+
   @Test
   void an_older_manager_that_is_refused_as_a_worker_is_a_problem_but_a_worker_is_not() {
     assertThat(Run.of(refusedAsWorker(true), "doctor").exits(1).out())
@@ -209,8 +252,10 @@ class DoctorCommandTest {
 
             3 problems, 4 notes, 5 not checked
              X nodes: n4 is down: heartbeat failure
-                 check that n4 is on and reachable, then run skep doctor there; `skep bootstrap apply` repairs a host that runs
+                 Start n4 if you can, and wait for it. Repair n4 over SSH if its host runs: `skep bootstrap apply`.
+                 skep node wait n4
              X manager: m3 does not take part
+                 Start its host if that is off, or else ask its daemon.
                  on m3: skep info
              X networks: app on m1: ip link add: exit 2
                  on m1: the daemon's log says more
@@ -256,8 +301,8 @@ class DoctorCommandTest {
   @Test
   void a_node_that_cannot_encrypt_published_ports_is_named() {
     var nodes = List.of(Views.node("m1", "ready"));
-    assertThat(SwarmFindings.tunnels(false, nodes)).isEmpty();
-    assertThat(SwarmFindings.tunnels(true, nodes).getFirst().found())
+    assertThat(SwarmFindings.tunnels(false, nodes, false)).isEmpty();
+    assertThat(SwarmFindings.tunnels(true, nodes, false).getFirst().found())
         .isEqualTo(
             "m1 gets no tasks with published ports, which are encrypted:"
                 + " it cannot have overlay networks");

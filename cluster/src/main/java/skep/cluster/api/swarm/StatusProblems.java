@@ -90,7 +90,13 @@ final class StatusProblems {
           restart(name));
     } else if (manager.problem().isPresent()) {
       var text = manager.problem().get();
-      add(ProblemKind.MANAGER_UNUSABLE, manager, true, "cannot run commands", text, restart(name));
+      add(
+          ProblemKind.MANAGER_UNUSABLE,
+          manager,
+          true,
+          "cannot run commands",
+          text,
+          QuorumText.unusableManagerFix(name));
     } else if (left.isPresent()
         && report.filter(known -> isOverdue(known, left.get())).isPresent()) {
       var cause =
