@@ -10,7 +10,7 @@ import skep.tui.keys.Input;
 import skep.tui.keys.Key;
 import skep.tui.keys.Keystroke;
 import skep.tui.keys.Keystroke.Gap;
-import skep.tui.model.Consent;
+import skep.tui.model.ConsentRules;
 import skep.tui.model.DashEvent;
 import skep.tui.model.DashModel;
 import skep.tui.model.DashUpdate;
@@ -27,7 +27,7 @@ final class InputGuard {
 
   private final LongConsumer sleepUntil;
   private Optional<Frame> frame = Optional.empty();
-  private Optional<Consent.Question> shown = Optional.empty();
+  private Optional<ConsentRules.Question> shown = Optional.empty();
   private long shownNanos;
 
   /// Whether all input since the open field or question was opened has come in one block.
@@ -44,7 +44,7 @@ final class InputGuard {
   /// Notes that the frame of this model has been written to the terminal.
   void drawn(DashModel model, Frame drawn, long nanos) {
     frame = Optional.of(drawn);
-    var question = Optional.of(Consent.question(model));
+    var question = Optional.of(ConsentRules.question(model));
     if (!question.equals(shown)) {
       shown = question;
       shownNanos = nanos;
@@ -59,7 +59,7 @@ final class InputGuard {
       return DashStep.of(model);
     }
     var step = DashUpdate.update(model, event.get());
-    if (!Consent.isNeeded(model, step)) {
+    if (!ConsentRules.isNeeded(model, step)) {
       isOneBlock |= !model.popup().getClass().equals(step.model().popup().getClass());
       return step;
     }
@@ -78,7 +78,8 @@ final class InputGuard {
 
   private boolean isDeliberate(DashModel model, Keystroke keystroke) {
     boolean wasShown =
-        shown.equals(Optional.of(Consent.question(model))) && keystroke.nanos() - shownNanos > 0;
+        shown.equals(Optional.of(ConsentRules.question(model)))
+            && keystroke.nanos() - shownNanos > 0;
     if (!(keystroke.input() instanceof Input.Pressed(var key))) {
       return wasShown;
     }

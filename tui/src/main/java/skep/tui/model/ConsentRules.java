@@ -5,8 +5,8 @@ import skep.tui.lists.RepairStep;
 import skep.tui.model.DashUpdate.DashStep;
 
 /// Which steps need the user's consent, and what the screen must have shown before.
-public final class Consent {
-  private Consent() {}
+public final class ConsentRules {
+  private ConsentRules() {}
 
   /// What the next key would act on. Two screens ask the same if their questions are equal.
   ///
