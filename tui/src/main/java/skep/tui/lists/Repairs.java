@@ -4,13 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import skep.view.Advice;
 import skep.view.Problem;
 import skep.view.ProblemStep.StepKind;
 import skep.view.Remedy;
 import skep.view.Remedy.Consent;
 
-/// Renders the [Advice] of a problem for the dashboard: the remedies that it can run become steps.
+/// Renders the advice of a [Problem] for the dashboard: the remedies that it can run become steps.
 public final class Repairs {
   /// Steps are chosen by a digit, and the two that give up a host must stay in reach.
   private static final int STEPS_BEFORE_HOST = 7;
