@@ -32,7 +32,7 @@ class NewerCopiesTest {
   private static final ControlRequest PROMOTE =
       new ControlRequest.PromoteVolume("wal", Optional.empty());
   private static final ControlRequest RESTORE =
-      new ControlRequest.InstallVolumes(GROUP, "n3", "upload", false);
+      new ControlRequest.InstallVolumes(GROUP, "n3", "upload", Optional.empty());
   private static final CopyLocation UNKNOWN = new CopyLocation("not-in-the-log", "n3", "n3");
 
   private final DataWorld swarm = new DataWorld();
@@ -207,7 +207,9 @@ class NewerCopiesTest {
       case "restore" -> List.of(() -> swarm.send(RESTORE), swarm::run, install, swarm::run);
       case "restore at the home" ->
           List.of(
-              () -> swarm.send(new ControlRequest.InstallVolumes(GROUP, "n2", "upload", false)),
+              () ->
+                  swarm.send(
+                      new ControlRequest.InstallVolumes(GROUP, "n2", "upload", Optional.empty())),
               swarm::run,
               install,
               swarm::run);
@@ -265,6 +267,42 @@ class NewerCopiesTest {
     swarm.ask(RESTORE);
 
     assertKept();
+  }
+
+  /// The copy's node reports its round, and the home dies before it reports the round's outcome.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_backup_is_compared_with_a_round_that_ends_during_its_upload(boolean hasRoundEnded) {
+    nodes.recordRound("n2", copy, "data", "wal");
+    var takenAt = Optional.of(swarm.world.now());
+    swarm.world.pass(Duration.ofSeconds(1));
+    if (hasRoundEnded) {
+      nodes.recordRound("n2", copy, "data", "wal");
+    }
+    swarm.set("n2", NodeState.DOWN);
+
+    swarm.ask(new ControlRequest.InstallVolumes(GROUP, "n3", "upload", takenAt));
+    nodes.finishAll();
+
+    assertThat(nodes.facts().replaced("data"))
+        .extracting(it -> it.divergedAt().isPresent())
+        .containsExactly(hasRoundEnded);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_newer_backup_sets_the_copy_aside_only_if_the_data_is_lost(boolean isLost) {
+    nodes.recordRound("n2", copy, "data", "wal");
+    if (isLost) {
+      swarm.disk("n2").clear();
+    }
+
+    swarm.ask(
+        new ControlRequest.InstallVolumes(GROUP, "n3", "upload", Optional.of(swarm.world.now())));
+
+    assertThat(nodes.facts().replaced("data"))
+        .hasSize(isLost ? 1 : 0)
+        .allMatch(it -> it.divergedAt().isEmpty());
   }
 
   @Test

@@ -288,7 +288,9 @@ class StandbyCopiesTest {
     start();
     swarm.set("n2", NodeState.DOWN);
 
-    swarm.ask(new ControlRequest.InstallVolumes(List.of("data", "wal"), target, "upload", false));
+    swarm.ask(
+        new ControlRequest.InstallVolumes(
+            List.of("data", "wal"), target, "upload", Optional.empty()));
     nodes.finishAll();
     after(Duration.ofMinutes(5));
     nodes.finishAll();
@@ -338,7 +340,9 @@ class StandbyCopiesTest {
         .extracting(RetiredCopy::location)
         .containsExactly(copy);
     assertThat(standby().copy().orElseThrow().location()).isNotEqualTo(copy);
-    swarm.ask(new ControlRequest.InstallVolumes(List.of("data", "wal"), "n1", copy.id(), false));
+    swarm.ask(
+        new ControlRequest.InstallVolumes(
+            List.of("data", "wal"), "n1", copy.id(), Optional.empty()));
     nodes.finishAll();
     assertThat(swarm.places("db")).isEqualTo("n1");
   }

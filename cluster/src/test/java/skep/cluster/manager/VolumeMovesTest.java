@@ -373,7 +373,7 @@ class VolumeMovesTest {
   @Test
   void a_restore_at_the_home_keeps_the_replaced_data_until_it_is_pruned() {
     runOnN2(DB);
-    swarm.ask(new ControlRequest.InstallVolumes(List.of("data"), "n2", "upload", false));
+    swarm.ask(new ControlRequest.InstallVolumes(List.of("data"), "n2", "upload", Optional.empty()));
     assertThat(swarm.places("db")).isEqualTo("waiting for the restore of volume data to n2");
     nodes.finishAll();
 
@@ -387,14 +387,18 @@ class VolumeMovesTest {
 
   @Test
   void a_restore_gives_an_unknown_volume_its_home_and_splits_no_group() {
-    swarm.ask(new ControlRequest.InstallVolumes(List.of("data", "wal"), "n3", "upload", false));
+    swarm.ask(
+        new ControlRequest.InstallVolumes(
+            List.of("data", "wal"), "n3", "upload", Optional.empty()));
     nodes.finishAll();
     swarm.deploy(DB);
 
     assertThat(swarm.places("db")).isEqualTo("n3");
     assertThatThrownBy(
             () ->
-                swarm.ask(new ControlRequest.InstallVolumes(List.of("data"), "n1", "more", false)))
+                swarm.ask(
+                    new ControlRequest.InstallVolumes(
+                        List.of("data"), "n1", "more", Optional.empty())))
         .hasMessageContaining("volume wal is needed on the same node");
   }
 }

@@ -230,7 +230,7 @@ class MoveFaultsSimulationTest {
   private void restore(String copy) {
     target.copyStore.put(copy, new TreeMap<>(Map.of("rows", IN_BACKUP, "wal", IN_BACKUP)));
     replacement = Optional.of(found -> found == IN_BACKUP);
-    ask(new ControlRequest.InstallVolumes(VOLUMES, id(target), copy, false));
+    ask(new ControlRequest.InstallVolumes(VOLUMES, id(target), copy, Optional.empty()));
   }
 
   private void assertReplacedOnTarget() {

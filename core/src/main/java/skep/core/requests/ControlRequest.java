@@ -257,9 +257,8 @@ public sealed interface ControlRequest {
   /// Begins to make a whole copy in the store of `node` the data of these volumes, which need not
   /// exist. The copy is dropped if that fails.
   ///
-  /// @param isNewer whether the data is newer than the standby copies of these volumes, so that
-  ///   those have not diverged
-  record InstallVolumes(List<String> names, String node, String copyId, boolean isNewer)
+  /// @param takenAt the time of the backup that the copy holds; empty if unknown
+  record InstallVolumes(List<String> names, String node, String copyId, Optional<Instant> takenAt)
       implements ControlRequest {}
 
   /// Gives up the running move of a volume.

@@ -34,8 +34,8 @@ import skep.model.VolumeMove;
 import skep.model.VolumeMove.MoveCause;
 import skep.model.VolumeMove.MovePhase;
 
-/// Begins and cancels moves. Each request answers with the id of its move; one that is repeated
-/// while its move runs gets the same id.
+/// Begins and cancels moves. Each request returns the id of its move, and a request that is
+/// repeated while its move runs returns the same id.
 final class MoveRequests {
   private final Draft draft;
   private final ClusterState state;
@@ -113,7 +113,7 @@ final class MoveRequests {
     return CopyImages.comeFirst(state, move) ? move.withRound(0) : move;
   }
 
-  /// To the node of the standby copy, or else to the one with the fewest tasks.
+  /// Returns a move to the node of the standby copy, or else to the node with the fewest tasks.
   private VolumeMove bestMove(
       String name, SortedMap<String, Home> group, Home home, List<String> avoid) {
     var moves =
@@ -197,7 +197,7 @@ final class MoveRequests {
             .enter(MovePhase.STOPPING, now));
   }
 
-  /// A promotion loses writes, so it is only for data that cannot be had.
+  /// A promotion loses writes, so it is refused while the home can still provide its data.
   private void requireLoss(
       String name, SortedMap<String, Home> homes, Home home, CopyLocation copy) {
     VolumeGuards.checkNotCutOff(state, name, List.of(home));
@@ -248,12 +248,31 @@ final class MoveRequests {
                 .flatMap(standby -> standby.copy().stream())
                 .anyMatch(whole -> whole.location().equals(copy));
     var id = begin(created(MoveCause.RESTORE, markers, copy).withOwnsCopy(!isKnown));
-    if (request.isNewer()) {
-      facts
-          .homes(markers)
-          .forEach((name, home) -> SupersededCopies.setStandbyAside(draft, name, home, now));
-    }
+    request.takenAt().ifPresent(at -> setOlderStandbysAside(facts.homes(markers), at));
     return id;
+  }
+
+  /// Keeps the standby copies of lost data as replaced data if the backup is newer than all of
+  /// them. Otherwise [SupersededCopies] keeps them as diverged. A member of a cluster is never lost
+  /// in this sense, because it gets the current data from the other members.
+  private void setOlderStandbysAside(SortedMap<String, Home> homes, Instant takenAt) {
+    boolean replacesLostData = false;
+    for (var each : homes.entrySet()) {
+      var name = each.getKey();
+      var home = each.getValue();
+      var copy = facts.standby(name, home).flatMap(Standby::copy);
+      if (copy.isPresent()) {
+        if (!takenAt.isAfter(facts.volumes().newer().dataTime(copy.get()))) {
+          return;
+        }
+        replacesLostData |=
+            (facts.isLost(home.nodeId()) || facts.isMissing(name, home))
+                && facts.volumes().clusterOf(name).isEmpty();
+      }
+    }
+    if (replacesLostData) {
+      homes.forEach((name, home) -> SupersededCopies.setStandbyAside(draft, name, home, now));
+    }
   }
 
   String cancel(String name) {

@@ -142,6 +142,19 @@ public record CopyFacts(VolumeFacts volumes) {
         || (home.state() == HomeState.EXISTING && volumes.copy(home.nodeId(), name).isPresent());
   }
 
+  /// Whether the home's node is ready, and reports that its volume is gone or has other data.
+  public boolean isMissing(String name, Home home) {
+    return state()
+            .node(home.nodeId())
+            .filter(VolumeFacts::isReady)
+            .filter(volumes::hasReported)
+            .isPresent()
+        && home.state() != HomeState.NEW
+        && !home.isInDoubt()
+        && !isIntact(name, home)
+        && !volumes.newer().wentBack(name, home);
+  }
+
   /// Whether the data of all these homes can be read now, and is known to be the current data.
   public boolean areAvailable(SortedMap<String, Home> homes) {
     return homes.entrySet().stream()

@@ -1,6 +1,7 @@
 package skep.project.volume;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,7 +54,7 @@ public record RepositoryClient(ProjectContext context, SortedMap<String, String>
     } catch (IOException e) {
       throw failed(snapshot, e);
     }
-    install(context, node, spec.sources(), copy, false);
+    install(context, node, spec.sources(), copy, Optional.of(snapshot.takenAt()));
   }
 
   /// Lets the node write a single file that has no data.
@@ -83,18 +84,21 @@ public record RepositoryClient(ProjectContext context, SortedMap<String, String>
         "the same command continues from here");
   }
 
-  /// @param isNewer whether the copy is known to be newer than the standby copies of lost volumes
+  /// Makes an unpacked backup the data of its volumes, and waits for that.
+  ///
+  /// @param takenAt the time of the backup, which the leader compares with the standby copies
   public static Exit install(
       ProjectContext context,
       Node node,
       SortedMap<String, String> sources,
       String copy,
-      boolean isNewer) {
+      Optional<Instant> takenAt) {
     var path = ApiPath.of("skep", "volume-moves", "install");
+    takenAt.ifPresent(at -> path.with("takenAt", at.toString()));
     var order = new InstallOrder(List.copyOf(sources.keySet()), node.id(), copy);
     String begun;
     try {
-      begun = context.api().post(isNewer ? path.with("newer", "1") : path, ModelJson.write(order));
+      begun = context.api().post(path, ModelJson.write(order));
     } catch (ApiException e) {
       if (Exit.of(e) != Exit.TIMED_OUT) {
         discard(context, node, copy);
@@ -107,7 +111,7 @@ public record RepositoryClient(ProjectContext context, SortedMap<String, String>
     return Exit.OK;
   }
 
-  /// The node deletes it after a day anyway.
+  /// Deletes an unpacked backup, which the node would otherwise keep for a day.
   private static void discard(ProjectContext context, Node node, String copy) {
     var request =
         new TransferRequest(node.id(), VolumeBackups.DISCARD, Map.of(VolumeBackups.COPY, copy));

@@ -144,7 +144,7 @@ public record VolumeFiles(ProjectContext context, String volume) {
     } catch (IOException e) {
       throw BackupClient.failed("cannot send " + directory, e, "its volume is unchanged");
     }
-    RepositoryClient.install(context, node, sources, copy, false);
+    RepositoryClient.install(context, node, sources, copy, Optional.empty());
   }
 
   /// Without the variable, macOS adds a file with the attributes of each file.

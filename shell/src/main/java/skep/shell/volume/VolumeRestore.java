@@ -67,7 +67,8 @@ final class VolumeRestore {
     this.client = new BackupClient(context, volume);
   }
 
-  /// The checked flags of the repository; empty: that of the plan.
+  /// Returns the checked flags of the repository. Without any, the backup plan's repository is
+  /// used.
   static SortedMap<String, String> repository(Arguments arguments) {
     var options = BackupFlags.given(arguments, BackupOptions.REPOSITORY_NAMES);
     if (!options.isEmpty()) {
@@ -76,7 +77,8 @@ final class VolumeRestore {
     return options;
   }
 
-  /// The node that reads a repository for the client. Any can, unless it is a directory.
+  /// Returns the node that reads the repository. Any node can, unless the repository is a
+  /// directory.
   static Node reader(BackupClient client, Arguments arguments, SortedMap<String, String> options) {
     if (arguments.has("--node")) {
       return new VolumeClient(client.context()).node(arguments.text("--node"));
@@ -128,7 +130,7 @@ final class VolumeRestore {
     Node node;
     SortedMap<String, String> sources;
     String copy;
-    boolean isNewer;
+    Optional<Instant> takenAt;
     try (var raw = open(context, file)) {
       var in = decompressed(raw);
       var manifest = VolumeArchive.peek(in);
@@ -138,12 +140,8 @@ final class VolumeRestore {
       sources = manifest.map(it -> sources(it.volumes())).orElse(new TreeMap<>(Map.of(volume, "")));
       client.stored();
       node = target(new TreeMap<>(), false);
-      isNewer =
-          confirm(
-              node,
-              sources,
-              manifest.map(it -> time(it.takenAt())),
-              manifest.map(it -> it.takenAt()));
+      takenAt = manifest.map(it -> it.takenAt());
+      confirm(node, sources, takenAt.map(this::time), takenAt);
       var request = new TransferRequest(node.id(), VolumeBackups.IMPORT, Map.of());
       try (var stream = context.api().transfer(request)) {
         stream.writeText(ModelJson.write(new RestoreSpec("", sources)));
@@ -154,7 +152,7 @@ final class VolumeRestore {
       throw BackupClient.failed(
           "cannot restore " + (file.equals("-") ? "stdin" : file), e, UNCHANGED);
     }
-    return RepositoryClient.install(context, node, sources, copy, isNewer);
+    return RepositoryClient.install(context, node, sources, copy, takenAt);
   }
 
   private static InputStream open(CommandContext context, String file) throws IOException {
@@ -189,12 +187,8 @@ final class VolumeRestore {
           "write it to a file or a pipe with --output FILE|-");
     }
     var sources = sources(snapshot.volumes());
-    boolean isNewer =
-        confirm(
-            node,
-            sources,
-            Optional.of(describe(snapshot, node, options)),
-            Optional.of(snapshot.takenAt()));
+    var takenAt = Optional.of(snapshot.takenAt());
+    confirm(node, sources, Optional.of(describe(snapshot, node, options)), takenAt);
     String copy;
     try (var stream = client.open(VolumeBackups.RESTORE, node, options)) {
       stream.writeText(ModelJson.write(new RestoreSpec(snapshot.id(), sources)));
@@ -202,7 +196,7 @@ final class VolumeRestore {
     } catch (IOException e) {
       throw BackupClient.failed("cannot restore snapshot " + id, e, UNCHANGED);
     }
-    return RepositoryClient.install(context, node, sources, copy, isNewer);
+    return RepositoryClient.install(context, node, sources, copy, takenAt);
   }
 
   private Exit dump(SortedMap<String, String> options) {
@@ -257,7 +251,7 @@ final class VolumeRestore {
                 : "another swarm (%s)".formatted(BackupSnapshot.shortId(snapshot.swarm())));
   }
 
-  /// By the name of each volume to restore: its name in the backup.
+  /// Maps the name of each volume to restore to its name in the backup.
   private SortedMap<String, String> sources(List<String> contained) {
     if (!contained.contains(source())) {
       throw new UserError(
@@ -292,11 +286,8 @@ final class VolumeRestore {
                     "name the node that is to get the data with --node"));
   }
 
-  /// A restore that replaces nothing does not ask.
-  ///
-  /// @return whether the backup replaces lost data, and is newer than every standby copy of that
-  ///   data
-  private boolean confirm(
+  /// Says what the restore replaces, and asks for confirmation unless it replaces nothing.
+  private void confirm(
       Node node,
       SortedMap<String, String> sources,
       Optional<String> origin,
@@ -341,8 +332,6 @@ final class VolumeRestore {
     if (!replaced.isEmpty()) {
       Confirmation.severe(context, arguments, "volume", volume);
     }
-    return replaced.stream().anyMatch(StandbyText::isPromotable)
-        && replaced.stream().allMatch(each -> takenAt.filter(copiedAt(each)::isBefore).isPresent());
   }
 
   private static Instant copiedAt(VolumeInfo volume) {

@@ -1,6 +1,7 @@
 package skep.shell.volume;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,8 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.backup.VolumeArchive;
 import skep.client.VolumeBackups.BackupManifest;
+import skep.client.VolumeChanges.InstallOrder;
 import skep.cluster.data.copier.InProcessCopier;
 import skep.cluster.sim.VirtualSwarm;
+import skep.model.ModelJson;
 import skep.shell.Run;
 
 /// What a promotion or a restore leaves on the old home, in a virtual swarm.
@@ -203,6 +206,24 @@ final class DivergedDataTest {
       assertThat(restore.err()).doesNotContain("standby");
       assertThat(hosts.skep("volume ls").out()).contains("node1 (replaced)");
     }
+  }
+
+  @Test
+  void the_leader_takes_the_time_of_a_backup_and_not_the_verdict_of_an_older_client()
+      throws Exception {
+    skep("volume create --node node4 --label skep.standby=1h orders").exits(0);
+    skep("service create -d --no-resolve-image --name db --mount src=orders,dst=/data db").exits(0);
+    awaitCopied(swarm);
+    swarm.killHost(4);
+    swarm.await("node4 is down", () -> skep("node ls").out().contains("Down"));
+    var path = "/skep/volume-moves/install?";
+    var order = ModelJson.write(new InstallOrder(List.of("orders"), "node1", "upload"));
+
+    assertThatThrownBy(() -> swarm.client(1).post(path + "takenAt=yesterday", order, "bad"))
+        .hasMessage("invalid takenAt \"yesterday\": give a time such as 2026-01-31T14:30:00Z");
+    swarm.client(1).post(path + "newer=1", order, "old");
+
+    assertThat(skep("volume ls").out()).doesNotContain("(replaced)");
   }
 
   @Test

@@ -1,5 +1,7 @@
 package skep.cluster.api.volumes;
 
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +22,7 @@ import skep.core.requests.ControlRequest;
 import skep.core.store.StoreAction;
 import skep.core.volumes.CopyFacts;
 import skep.model.ClusterSpec.WorkerAccess;
+import skep.model.Limits;
 import skep.model.RunState;
 import skep.model.VolumeMove;
 import skep.model.VolumeMove.MovePhase;
@@ -93,7 +96,21 @@ public final class MoveEndpoints {
         writes,
         call,
         new ControlRequest.InstallVolumes(
-            given.volumes(), given.node(), given.copyId(), call.flag("newer")));
+            given.volumes(),
+            given.node(),
+            given.copyId(),
+            call.request().query("takenAt").map(MoveEndpoints::takenAt)));
+  }
+
+  private static Instant takenAt(String text) {
+    try {
+      return Instant.parse(text);
+    } catch (DateTimeParseException _) {
+      throw new ControlException(
+          ControlException.Kind.INVALID,
+          "invalid takenAt \"%s\": give a time such as 2026-01-31T14:30:00Z"
+              .formatted(Limits.shortened(text)));
+    }
   }
 
   private static CompletableFuture<ApiResponse> submit(
@@ -133,7 +150,7 @@ public final class MoveEndpoints {
     return preview.before().object(VolumeMove.KIND, preview.result()).orElseThrow();
   }
 
-  /// The whole move, of which the previewed batch is only the first step.
+  /// Describes the whole move, of which the previewed batch is only the first step.
   private static DryRun dryRun(Preview preview) {
     var move = planned(preview);
     var facts = new CopyFacts(preview.before());
