@@ -75,6 +75,7 @@ final class CapacityCheck {
           ControlRequest.ReportImages _,
           ControlRequest.IgnoreCluster _,
           ControlRequest.SetVolumeHome _,
+          ControlRequest.KeepHomes _,
           ControlRequest.MoveVolume _,
           ControlRequest.PromoteVolume _,
           ControlRequest.InstallVolumes _,

@@ -110,7 +110,8 @@ public final class ControlHandler {
       }
       case ControlRequest.CreateVolume create -> volumes().create(create);
       case ControlRequest.UpdateVolume update -> volumes().update(update);
-      case ControlRequest.SetVolumeHome home -> volumes().setHome(home);
+      case ControlRequest.SetVolumeHome home -> volumes().setHome(home, 0);
+      case ControlRequest.KeepHomes keep -> KeptHomes.keep(draft, keep.otherSide(), now, ids);
       case ControlRequest.MoveVolume move -> moves().move(move);
       case ControlRequest.PromoteVolume promote -> moves().promote(promote);
       case ControlRequest.InstallVolumes install -> moves().install(install);

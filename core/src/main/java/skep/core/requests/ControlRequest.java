@@ -243,6 +243,9 @@ public sealed interface ControlRequest {
   record SetVolumeHome(String name, String node, Optional<String> service, boolean mayBeEmpty)
       implements ControlRequest {}
 
+  /// Raises the generations of the homes that the copies of another side would displace.
+  record KeepHomes(KeptHomes.OtherSide otherSide) implements ControlRequest {}
+
   /// Begins to move a volume, and those that belong together with it.
   ///
   /// @param node the new home; empty: the leader chooses

@@ -91,7 +91,8 @@ final class VolumeRequests {
             "`skep volume inspect %1$s` shows where; `skep volume home %1$s %2$s` changes its home"
                 .formatted(name, node.get().name()));
       }
-      volume = volume.plusHome(chosen(name, node.get(), ids.get(), true));
+      var marker = new Marker(ids.get(), facts.nextGeneration(name));
+      volume = volume.plusHome(chosen(name, node.get(), marker, true));
     }
     return put(volume);
   }
@@ -162,7 +163,8 @@ final class VolumeRequests {
     return spec;
   }
 
-  String setHome(ControlRequest.SetVolumeHome request) {
+  /// @param otherGeneration a generation that the log does not know, and that the home must exceed
+  String setHome(ControlRequest.SetVolumeHome request, long otherGeneration) {
     var before = find(request.name());
     var name = before.name();
     var node = Lookup.connectedNode(state, request.node());
@@ -194,8 +196,9 @@ final class VolumeRequests {
                                 .filter(service -> !services.contains(service))
                                 .toList()))
                 .toList());
+    long generation = Math.max(facts.nextGeneration(name), otherGeneration + 1);
     var home =
-        chosen(name, node, markerId(before, replaced), request.mayBeEmpty())
+        chosen(name, node, new Marker(markerId(before, replaced), generation), request.mayBeEmpty())
             .plusServices(replaced.stream().flatMap(old -> old.services().stream()).toList())
             .plusServices(services);
     // A working cluster has all writes of the member, so its old data has not diverged.
@@ -213,7 +216,7 @@ final class VolumeRequests {
       replaced.forEach(old -> SupersededCopies.setStandbyAside(draft, name, old, now));
     }
     before.homeOn(node.id()).ifPresent(old -> chooseGroup(name, old));
-    // The marker keeps its id, so the next backup could not tell.
+    // The marker keeps its id, so the next backup could not tell that the data has changed.
     if (!isRefilled && (before.homeOn(node.id()).isEmpty() || home.state() == HomeState.NEW)) {
       BackupRequests.holdRetention(draft, name, "has got other data");
     }
@@ -320,7 +323,7 @@ final class VolumeRequests {
     }
   }
 
-  /// Whether no service is left at the home when these go.
+  /// Whether `services` are all the services that still use the home.
   private boolean isLeftBy(String name, Home home, List<String> services) {
     return facts.users(name).stream()
         .map(Service::name)
@@ -337,11 +340,10 @@ final class VolumeRequests {
     return markers.max(Comparator.comparingLong(Marker::generation)).map(Marker::id).orElseGet(ids);
   }
 
-  private Home chosen(String name, Node node, String markerId, boolean mayBeEmpty) {
+  private Home chosen(String name, Node node, Marker marker, boolean mayBeEmpty) {
     var found =
         mayBeEmpty && facts.copy(node.id(), name).isEmpty() ? HomeState.NEW : HomeState.EXISTING;
-    return Home.on(node, new Marker(markerId, facts.nextGeneration(name)), found, now)
-        .withIsFixed(true);
+    return Home.on(node, marker, found, now).withIsFixed(true);
   }
 
   private Volume withOthersSetAside(Volume volume, List<Home> replaced, boolean mayDiverge) {
@@ -404,7 +406,7 @@ final class VolumeRequests {
     BackupRequests.volumeRemoved(draft, name);
   }
 
-  /// By its whole name, never by a prefix. A volume that only nodes or services know counts too.
+  /// Finds a volume by its whole name, also if only nodes or services know it.
   Volume find(String name) {
     var names = facts.names();
     if (!names.contains(name)) {

@@ -1,7 +1,5 @@
 package skep.shell.bootstrap;
 
-import static java.util.stream.Collectors.joining;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -12,34 +10,18 @@ import skep.bootstrap.host.HostException;
 import skep.bootstrap.host.HostFacts.MemberStanding;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
-import skep.bootstrap.plan.Deletions;
 import skep.bootstrap.plan.HostReport;
 import skep.bootstrap.run.RunContext.WaitLimits;
-import skep.common.Exit;
 import skep.common.UserError;
-import skep.model.Node.NodeState;
-import skep.model.VolumeInfo.CopyInfo;
-import skep.model.VolumeInfo.CopyRole;
-import skep.model.VolumeInfo.VolumeState;
+import skep.core.requests.KeptHomes;
+import skep.core.requests.KeptHomes.OtherCopy;
 
-/// Makes the data of the side that `--keep` names outrank that of the other sides, before their
-/// nodes return. The highest generation wins, so a promotion there would displace the kept data.
+/// Tells the side that `--keep` names which copies of volumes the other sides have, before their
+/// nodes return. Its leader then protects the kept data; see [KeptHomes].
 final class KeptVolumes {
-  /// The states of a node that is neither ready nor down yet.
-  private static final List<String> UNDECIDED =
-      List.of(NodeState.UNKNOWN.wire(), NodeState.DISCONNECTED.wire());
-
   private final SwarmOverSsh admin = new SwarmOverSsh();
   private final List<HostReport> hosts;
   private final Function<HostReport, RemoteHost> connection;
-
-  /// A copy of a volume as another side knows it.
-  private record OtherCopy(String volume, String nodeId, long generation) {}
-
-  /// Data of the kept side that a copy of another side would displace.
-  ///
-  /// @param behind the number of generations by which that copy is ahead
-  private record Outranked(String volume, CopyInfo home, long behind) {}
 
   KeptVolumes(List<HostReport> hosts, Function<HostReport, RemoteHost> connection) {
     this.hosts = hosts;
@@ -49,33 +31,37 @@ final class KeptVolumes {
   /// Changes nothing, and asks nothing unless a host is marked as not kept.
   ///
   /// @throws HostException if a side does not tell which data it has
-  /// @throws UserError if data that would be displaced is on a node that is down
+  /// @throws UserError if the kept side refuses, as for data on a node that is down
   void check() throws HostException {
-    var _ = compared();
+    send(/* isDry= */ true);
   }
 
-  /// Checks again, and raises the generations.
+  /// Checks again, and lets the leader raise the generations.
   void confirm() throws HostException {
-    for (var data : compared()) {
-      var manager = connection.apply(keptManager().orElseThrow());
-      // Each choice raises the generation by at least one.
-      for (long i = 0; i <= data.behind(); i++) {
-        admin.chooseHome(manager, data.volume(), data.home().nodeId());
-      }
-    }
+    send(/* isDry= */ false);
   }
 
-  private List<Outranked> compared() throws HostException {
+  /// Repeats the request while the kept side has no leader or waits for a node, as just after the
+  /// start of its manager.
+  private void send(boolean isDry) throws HostException {
     var kept = keptManager();
-    var others = kept.isEmpty() ? List.<OtherCopy>of() : otherCopies(standing(kept.get()).epoch());
-    if (others.isEmpty()) {
-      return List.of();
+    var copies = kept.isEmpty() ? List.<OtherCopy>of() : otherCopies(standing(kept.get()).epoch());
+    if (copies.isEmpty()) {
+      return;
     }
-    var manager = connection.apply(kept.orElseThrow());
-    WaitLimits.USUAL.await("the side that you keep is ready", () -> obstacle(manager, others));
-    var outranked = outranked(manager, others);
-    requireUp(outranked);
-    return outranked;
+    var returning =
+        hosts.stream()
+            .flatMap(host -> host.member().stream())
+            .filter(member -> member.standing().lapse().isPresent())
+            .map(SwarmMembership::node)
+            .toList();
+    var other = new KeptHomes.OtherSide(copies, returning);
+    WaitLimits.USUAL.await(
+        "the side that you keep is ready",
+        () -> {
+          admin.keepHomes(connection.apply(kept.orElseThrow()), other, isDry);
+          return Optional.empty();
+        });
   }
 
   private Optional<HostReport> keptManager() {
@@ -127,73 +113,6 @@ final class KeptVolumes {
           "cannot compare the volumes of %s with those that you keep: %s"
               .formatted(host.shownName(), e.text()),
           "repair that host, or start a manager of its side; then run this command again");
-    }
-  }
-
-  /// Why the kept side cannot tell yet which data it has, as just after the start of its manager.
-  private Optional<String> obstacle(RemoteHost manager, List<OtherCopy> others)
-      throws HostException {
-    if (!SwarmOverSsh.isWritable(manager)) {
-      return Optional.of("it has no leader");
-    }
-    return outranked(manager, others).stream()
-        .map(Outranked::home)
-        .filter(home -> UNDECIDED.contains(home.nodeState()))
-        .findFirst()
-        .map(home -> "%s is %s".formatted(home.node(), home.nodeState()));
-  }
-
-  private List<Outranked> outranked(RemoteHost manager, List<OtherCopy> others)
-      throws HostException {
-    var outranked = new ArrayList<Outranked>();
-    for (var volume : admin.volumes(manager)) {
-      var homes = volume.copies(CopyRole.HOME);
-      // One home never displaces another.
-      long highest =
-          others.stream()
-              .filter(copy -> copy.volume().equals(volume.name()))
-              .filter(copy -> homes.stream().noneMatch(it -> it.nodeId().equals(copy.nodeId())))
-              .mapToLong(OtherCopy::generation)
-              .reduce(0, Math::max);
-      for (var home : homes) {
-        long behind = highest - home.generation().orElse(highest);
-        if (behind > 0 && volume.state() != VolumeState.MISSING && isOfKeptSide(home)) {
-          outranked.add(new Outranked(volume.name(), home, behind));
-        }
-      }
-    }
-    return outranked;
-  }
-
-  /// The kept side has no data of its own on a node that it has removed, or that is about to
-  /// return.
-  private boolean isOfKeptSide(CopyInfo home) {
-    boolean isReturning =
-        isDown(home)
-            && hosts.stream()
-                .flatMap(host -> host.member().stream())
-                .anyMatch(
-                    it -> it.node().equals(home.nodeId()) && it.standing().lapse().isPresent());
-    return !isReturning && !home.nodeState().equals(CopyInfo.REMOVED);
-  }
-
-  private static boolean isDown(CopyInfo home) {
-    return home.nodeState().equals(NodeState.DOWN.wire());
-  }
-
-  private static void requireUp(List<Outranked> outranked) {
-    var down = outranked.stream().filter(it -> isDown(it.home())).toList();
-    if (!down.isEmpty()) {
-      var nodes = down.stream().map(it -> it.home().node()).distinct().collect(joining(" "));
-      throw new UserError(
-          Exit.CONFLICT,
-          "the other side's data would replace data on a node that is down: %s; no node was brought back"
-              .formatted(
-                  down.stream()
-                      .map(it -> "volume %s on %s".formatted(it.volume(), it.home().node()))
-                      .collect(joining(", "))),
-          "start %1$s, or use the other side's data with `skep node rm --force %1$s` on the side that you keep%2$s; then run this command again"
-              .formatted(nodes, Deletions.NODE));
     }
   }
 

@@ -28,10 +28,12 @@ import skep.client.ApiPath;
 import skep.client.SwarmReads;
 import skep.client.SwarmStatus;
 import skep.client.UnreachableException;
-import skep.client.VolumeChanges.HomeChoice;
 import skep.cluster.api.MemberState;
 import skep.cluster.api.VolumeGeneration;
+import skep.common.Exit;
+import skep.common.UserError;
 import skep.common.VersionConflicts;
+import skep.core.requests.KeptHomes;
 import skep.model.Cluster;
 import skep.model.Cluster.JoinTokens;
 import skep.model.ModelJson;
@@ -107,17 +109,13 @@ final class SwarmOverSsh implements SwarmAdmin {
         : membership;
   }
 
-  /// A manager that does not tell may have one.
+  /// A manager that does not respond may have a quorum.
   private static boolean hasQuorum(RemoteHost manager) {
     try {
-      return isWritable(manager);
+      return ask(manager, SwarmReads::status).writable();
     } catch (HostException _) {
       return true;
     }
-  }
-
-  static boolean isWritable(RemoteHost manager) throws HostException {
-    return ask(manager, SwarmReads::status).writable();
   }
 
   /// Empty if the daemon is locked, is still joining, or is of a version before 0.8.0.
@@ -161,11 +159,33 @@ final class SwarmOverSsh implements SwarmAdmin {
     return answer(() -> ModelJson.readList(VolumeGeneration.class, read(host, path)));
   }
 
-  void chooseHome(RemoteHost manager, String volume, String nodeId) throws HostException {
-    post(
-        manager,
-        ApiPath.of("skep", "volumes", volume, "home"),
-        ModelJson.write(new HomeChoice(nodeId, "", false)));
+  /// Asks the kept side to raise the generations that the other side would exceed.
+  ///
+  /// @throws HostException if a repetition may succeed
+  /// @throws UserError if the swarm refuses, or does not know the request
+  void keepHomes(RemoteHost manager, KeptHomes.OtherSide other, boolean isDry)
+      throws HostException {
+    var path = ApiPath.of("skep", "volumes", "keep").with("dryRun", isDry ? "1" : "0");
+    answer(
+        () -> {
+          try {
+            return write(manager, path, ModelJson.write(other));
+          } catch (ApiException e) {
+            throw switch (e.status()) {
+              case 400 ->
+                  new UserError(
+                      Exit.CONFLICT,
+                      ApiException.reason(e) + "; no node was brought back",
+                      e.hint().orElse(""));
+              case 404 ->
+                  new UserError(
+                      Exit.CONFLICT,
+                      "the side that you keep runs an older skep, and cannot be upgraded while the swarm is split; no node was brought back",
+                      "run this command with skep 0.9.0 (hosts with that version have it in /opt/skep/current/skep.jar, for `java -jar`); then `skep bootstrap apply` upgrades all hosts");
+              default -> e;
+            };
+          }
+        });
   }
 
   @Override

@@ -323,6 +323,11 @@ final class TwoSidesTest extends NodesTest {
     recoverBothSides("w1");
     chooseHomeOnOtherSide("m2");
     bootKeptSide();
+    await(
+        "the new leader misses w1",
+        () ->
+            state("m1").nodes().values().stream()
+                .noneMatch(it -> it.name().equals("w1") && isIn("m1", it.id(), NodeState.READY)));
     var hosts = new LocalHosts(List.of("m1", "m2"), this::socket);
 
     var refusal = catchThrowableOfType(UserError.class, () -> hosts.apply("m1"));

@@ -35,7 +35,9 @@ public record LocalHosts(List<String> names, Function<String, Path> sockets) {
       reports.add(report(name, name.equals(starting) ? withoutLeader(member) : member));
     }
     var marked = LeftBehind.marked(reports, SideChoice.kept(reports, keep));
-    new KeptVolumes(marked, report -> host(report.name())).confirm();
+    var volumes = new KeptVolumes(marked, report -> host(report.name()));
+    volumes.check();
+    volumes.confirm();
     for (var report : marked) {
       if (report.member().orElseThrow().standing().lapse().isPresent()) {
         admin.rejoin(host(report.name()), host(keep));

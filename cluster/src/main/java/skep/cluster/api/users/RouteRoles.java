@@ -222,6 +222,7 @@ public final class RouteRoles {
         POST /skep/volume-backups/{id}/verify-plan
         POST /skep/web-authority
         POST /skep/volume-moves/install
+        POST /skep/volumes/keep
         POST /skep/volumes/{id}/cancel-move
         POST /skep/volumes/{id}/home
         POST /skep/volumes/{id}/move

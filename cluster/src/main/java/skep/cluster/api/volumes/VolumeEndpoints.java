@@ -24,6 +24,7 @@ import skep.cluster.api.Route.Answerer;
 import skep.cluster.api.view.VolumeView;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlRequest;
+import skep.core.requests.KeptHomes;
 import skep.core.requests.Lookup;
 import skep.core.volumes.LastNodes;
 import skep.core.volumes.VolumeFacts;
@@ -66,6 +67,7 @@ public final class VolumeEndpoints {
         MountSourceEndpoint.route(),
         Route.read("/skep/services/{id}/last-nodes", VolumeEndpoints::lastNodes),
         Route.write("POST", "/skep/volumes/create", VolumeEndpoints::create),
+        Route.write("POST", "/skep/volumes/keep", VolumeEndpoints::keep),
         Route.write("POST", "/skep/volumes/{id}/update", VolumeEndpoints::update),
         Route.write("POST", "/skep/volumes/{id}/home", VolumeEndpoints::setHome),
         Route.once(
@@ -194,6 +196,11 @@ public final class VolumeEndpoints {
     var request =
         new ControlRequest.SetVolumeHome(
             call.id(), given.node(), MoveEndpoints.ifGiven(given.service()), given.mayBeEmpty());
+    return writes.submit(call, request, _ -> ApiResponse.empty(200));
+  }
+
+  private static CompletableFuture<ApiResponse> keep(ClusterWrites writes, Call call) {
+    var request = new ControlRequest.KeepHomes(call.body(KeptHomes.OtherSide.class));
     return writes.submit(call, request, _ -> ApiResponse.empty(200));
   }
 }
