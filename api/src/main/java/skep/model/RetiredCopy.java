@@ -8,9 +8,9 @@ import skep.model.ClusterObject.Access;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
 
-/// A copy in a node's copy store that nothing updates: data that an installed copy has replaced, or
-/// a copy that is to be deleted. Nodes never delete a copy only because the log does not know it,
-/// since the log may have been restored from a backup.
+/// A copy in a node's copy store that nothing updates: data that an installed copy has replaced, a
+/// copy that only its node knows, or a copy that is to be deleted. Nodes never delete a copy only
+/// because the log does not know it, since the log may have been restored from a backup.
 ///
 /// @param id of the copy
 /// @param volumes names of the volumes whose replaced data it has

@@ -14,7 +14,8 @@ import java.util.SortedMap;
 /// @param services names of the services that mount it
 /// @param copies one for each node that has the volume or is its home, homes first
 /// @param move the running move, promotion or restore, or else the last one of the past day
-/// @param replaced earlier data that a move or restore has found on its target, oldest first
+/// @param replaced old data in the nodes' copy stores, also if the log does not name it, oldest
+///   first
 /// @param backup absent without a backup and without a plan
 /// @param pausedAt since when its standby copy and scheduled backups are paused, because the volume
 ///   was replaced

@@ -114,6 +114,20 @@ final class TwoRecoveriesTest {
     assertThat(hosts.sh(4, CONTAINER)).isEqualTo(container);
   }
 
+  @Test
+  @Order(4)
+  void the_standby_copy_of_the_other_side_is_listed_saved_and_deleted() {
+    var list = "skep volume inspect -f '{{range .Replaced}}{{.ID}}{{end}}' data | grep standby-";
+    hosts.await(1, list);
+
+    hosts.sh(1, "skep volume backup --copy %s data /root/standby.tar".formatted(hosts.sh(1, list)));
+    hosts.sh(1, "skep volume prune --yes --diverged data");
+
+    assertThat(hosts.sh(1, "tar -xOf /root/standby.tar --wildcards '*side'")).isEqualTo("other");
+    hosts.await(1, "! " + list);
+    assertThat(hosts.sh(4, "cat " + FILE)).isEqualTo("kept");
+  }
+
   private void deafen(List<Integer> side, List<Integer> from) {
     side.forEach(it -> hosts.host(it).deafen(from.stream().map(hosts::host).toList()));
   }

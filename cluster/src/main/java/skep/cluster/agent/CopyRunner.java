@@ -113,13 +113,18 @@ final class CopyRunner {
     if (job.action() == CopyAction.INSTALL) {
       // The leader has to see the new markers before it changes the homes.
       ended = ended.thenComposeAsync(outcome -> volumes.scan().handle((_, _) -> outcome), loop);
+    } else if (job.action() == CopyAction.DROP) {
+      // The leader forgets the copy with the outcome, and would list it if it were still reported.
+      ended =
+          ended.thenComposeAsync(
+              outcome -> volumes.reportCopyStore().handle((_, _) -> outcome), loop);
     }
     var _ = ended.thenAcceptAsync(outcome -> ended(job, outcome), loop);
   }
 
   private void ended(CopyJob job, CopyOutcome outcome) {
     running.remove(job.id());
-    if (job.action() == CopyAction.INSTALL || job.action() == CopyAction.DROP) {
+    if (job.action() == CopyAction.INSTALL) {
       volumes.readCopyStore();
     }
     if (listed.containsKey(job.id())) {

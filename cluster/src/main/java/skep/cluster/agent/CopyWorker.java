@@ -12,7 +12,7 @@ public interface CopyWorker {
   /// Returns at once.
   CopyAttempt start(CopyJob job);
 
-  /// The rounds of the whole copies that other nodes have sent to this one.
+  /// The rounds of the whole copies in this node's store, except those of backups and restores.
   default CompletableFuture<List<VolumeRound>> rounds() {
     return CompletableFuture.completedFuture(List.of());
   }

@@ -57,6 +57,7 @@ final class VolumeTracker {
   private Optional<AutoCloseable> watch = Optional.empty();
   private Optional<List<VolumeRound>> rounds = Optional.empty();
   private long storeReads;
+  private long newestEndedRead;
   private int storeFailures;
   private long reportsSent;
   private boolean isReporting;
@@ -98,21 +99,30 @@ final class VolumeTracker {
   /// Reports the rounds of this node's copies, at the start and after a change. Scans do not wait
   /// for this, because it needs the copier where the daemon cannot see the data root.
   void readCopyStore() {
+    var _ = readRounds();
+  }
+
+  /// Completes when the store was read again, and a scan has reported it.
+  CompletableFuture<?> reportCopyStore() {
+    return readRounds().thenComposeAsync(_ -> scan(), loop);
+  }
+
+  private CompletableFuture<?> readRounds() {
     long read = ++storeReads;
 
-    var _ =
-        copier
-            .rounds()
-            .whenCompleteAsync(
-                (found, error) -> {
-                  storeFailures = error == null ? 0 : storeFailures + 1;
-                  if (error == null && read == storeReads && !rounds.equals(Optional.of(found))) {
-                    rounds = Optional.of(found);
-                    reported = Optional.empty();
-                    scanSoon();
-                  }
-                },
-                loop);
+    return copier
+        .rounds()
+        .whenCompleteAsync(
+            (found, error) -> {
+              storeFailures = error == null ? 0 : storeFailures + 1;
+              newestEndedRead = Math.max(newestEndedRead, error == null ? read : 0);
+              if (read == newestEndedRead && !rounds.equals(Optional.of(found))) {
+                rounds = Optional.of(found);
+                reported = Optional.empty();
+                scanSoon();
+              }
+            },
+            loop);
   }
 
   /// Replaces all claims. One that was seen with its marker stays MARKED even if the leader has not

@@ -25,6 +25,8 @@ import skep.model.Node.NodeState;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.RetiredCopy;
 import skep.model.StandbyPolicy;
+import skep.model.Volume.Marker;
+import skep.model.VolumeRound;
 
 /// What the leader does about a copy on n1 that is newer than its home n2.
 class NewerCopiesTest {
@@ -303,6 +305,80 @@ class NewerCopiesTest {
     assertThat(nodes.facts().replaced("data"))
         .hasSize(isLost ? 1 : 0)
         .allMatch(it -> it.divergedAt().isEmpty());
+  }
+
+  /// Reports a copy on n3 that the other side of a recovery has made.
+  private void reportUnknownCopy(String volume) {
+    var round = new VolumeRound(UNKNOWN.id(), volume, new Marker("other", 1), 3, swarm.world.now());
+    swarm.stores.put("n3", List.of(round));
+    swarm.run();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"data", "unknown"})
+  void a_copy_that_the_log_does_not_name_is_listed_and_deleted_only_on_request(String volume) {
+    reportUnknownCopy(volume);
+    swarm.ask(new ControlRequest.RemoveVolume("unknown"));
+
+    assertThat(new VolumeView(swarm.world.state()).find(volume).replaced())
+        .singleElement()
+        .matches(it -> it.location().equals(UNKNOWN) && it.asOf().isPresent());
+    assertThatThrownBy(() -> swarm.ask(new ControlRequest.PruneCopy(UNKNOWN.id(), false)))
+        .hasMessageContaining("has diverged data");
+    assertThat(nodes.jobs()).noneMatch(job -> job.copy().equals(UNKNOWN));
+
+    swarm.ask(new ControlRequest.PruneCopy(UNKNOWN.id(), true));
+
+    assertThat(nodes.facts().replaced(volume)).isEmpty();
+    assertThat(nodes.jobs()).anyMatch(job -> job.copy().equals(UNKNOWN));
+  }
+
+  @Test
+  void an_unnamed_copy_whose_data_the_home_has_is_not_diverged() {
+    nodes.recordRound("n2", UNKNOWN, "data", "wal");
+
+    assertThat(nodes.facts().replaced("wal"))
+        .singleElement()
+        .matches(it -> it.divergedAt().isEmpty() && it.volumes().equals(GROUP));
+  }
+
+  @Test
+  void an_unnamed_copy_outlasts_its_failed_installation() {
+    reportUnknownCopy("unknown");
+    swarm.ask(
+        new ControlRequest.InstallVolumes(
+            List.of("unknown"), "n3", UNKNOWN.id(), Optional.empty()));
+    assertThat(nodes.facts().replaced("unknown")).isEmpty();
+
+    nodes.end(nodes.jobs().getFirst(), "no space left");
+    swarm.run();
+
+    assertThat(nodes.facts().replaced("unknown"))
+        .extracting(RetiredCopy::location)
+        .containsExactly(UNKNOWN);
+  }
+
+  @Test
+  void a_copy_that_is_in_use_is_neither_listed_nor_pruned() {
+    nodes.recordRound("n2", copy, "data", "wal");
+    swarm.ask(new ControlRequest.MoveVolume("wal", Optional.of("n3"), Optional.empty(), List.of()));
+    var target = nodes.facts().runningMove("wal").orElseThrow().target();
+    nodes.recordRound("n2", target, "data", "wal");
+
+    assertThat(nodes.facts().replaced("data")).isEmpty();
+    for (var used : List.of(copy, target)) {
+      assertThatThrownBy(() -> swarm.ask(new ControlRequest.PruneCopy(used.id(), true)))
+          .hasMessageContaining("not found");
+    }
+  }
+
+  @Test
+  void data_that_a_running_restore_sets_aside_is_not_listed_yet() {
+    swarm.ask(RESTORE);
+
+    reportUnknownCopy("data");
+
+    assertThat(nodes.facts().replaced("data")).isEmpty();
   }
 
   @Test

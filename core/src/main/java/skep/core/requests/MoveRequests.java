@@ -18,6 +18,7 @@ import skep.core.volumes.CopyFacts;
 import skep.core.volumes.CopyImages;
 import skep.core.volumes.MoveRules;
 import skep.core.volumes.SupersededCopies;
+import skep.core.volumes.UnnamedCopies;
 import skep.core.volumes.VolumeFacts;
 import skep.model.ClusterObject.Version;
 import skep.model.CopyLocation;
@@ -242,11 +243,9 @@ final class MoveRequests {
               ? new Marker(ids.get(), facts.volumes().nextGeneration(name))
               : home(name, Optional.of(node.id()).filter(_ -> homes.size() > 1)).marker());
     }
+    // A failed restore drops only the copy that was unpacked for it.
     boolean isKnown =
-        state.object(RetiredCopy.KIND, copy.id()).isPresent()
-            || facts.standbys().stream()
-                .flatMap(standby -> standby.copy().stream())
-                .anyMatch(whole -> whole.location().equals(copy));
+        facts.isKeptOrStandby(copy.id()) || new UnnamedCopies(facts).find(copy.id()).isPresent();
     var id = begin(created(MoveCause.RESTORE, markers, copy).withOwnsCopy(!isKnown));
     request.takenAt().ifPresent(at -> setOlderStandbysAside(facts.homes(markers), at));
     return id;
@@ -289,13 +288,14 @@ final class MoveRequests {
     return move.id();
   }
 
-  /// Makes the node delete data that an installed copy replaced.
+  /// Makes the node delete a copy of old data.
   ///
   /// @param mayBeDiverged whether the user has asked for diverged data to be deleted
   String prune(String copyId, boolean mayBeDiverged) {
     var copy =
         state
             .object(RetiredCopy.KIND, copyId)
+            .or(() -> new UnnamedCopies(facts).find(copyId))
             .orElseThrow(
                 () ->
                     new ControlException(

@@ -398,8 +398,10 @@ final class VolumeRequests {
     var facts = new VolumeFacts(draft.state());
     facts.volume(name).ifPresent(volume -> draft.remove(Volume.KIND, volume.id()));
     for (var copy : new CopyFacts(facts).replaced(name)) {
-      if (copy.volumes().stream()
-          .allMatch(each -> draft.state().object(Volume.KIND, each).isEmpty())) {
+      // A copy that the log does not name may be that of another volume with this name.
+      if (draft.state().object(RetiredCopy.KIND, copy.id()).isPresent()
+          && copy.volumes().stream()
+              .allMatch(each -> draft.state().object(Volume.KIND, each).isEmpty())) {
         draft.put(RetiredCopy.obsolete(copy.location(), now));
       }
     }

@@ -18,6 +18,7 @@ import skep.model.Node.NodeState;
 import skep.model.RetiredCopy;
 import skep.model.Service;
 import skep.model.Standby;
+import skep.model.Standby.StandbyCopy;
 import skep.model.Task;
 import skep.model.Volume.Home;
 import skep.model.Volume.HomeState;
@@ -280,9 +281,21 @@ public record CopyFacts(VolumeFacts volumes) {
         .findFirst();
   }
 
-  /// Earlier data of the volume that installed copies have replaced, oldest first.
+  /// Whether the log names the copy as replaced data, as obsolete, or as that of a standby.
+  public boolean isKeptOrStandby(String copyId) {
+    return state().object(RetiredCopy.KIND, copyId).isPresent()
+        || standbys().stream()
+            .flatMap(
+                it ->
+                    Stream.concat(
+                        it.target().stream(), it.copy().map(StandbyCopy::location).stream()))
+            .anyMatch(at -> at.id().equals(copyId));
+  }
+
+  /// The old data of the volume in all copy stores, including [UnnamedCopies], oldest first.
   public List<RetiredCopy> replaced(String name) {
-    return state().all(RetiredCopy.KIND).values().stream()
+    return Stream.concat(
+            state().all(RetiredCopy.KIND).values().stream(), new UnnamedCopies(this).of(name))
         .filter(copy -> !copy.isObsolete() && copy.volumes().contains(name))
         .sorted(Comparator.comparing(RetiredCopy::updatedAt))
         .toList();

@@ -32,11 +32,13 @@ public record NewerCopies(VolumeFacts facts) {
         .orElse(List.of());
   }
 
-  /// The rounds of the volume's copies on all nodes.
+  /// The rounds of all copies on all nodes.
+  Stream<VolumeRound> rounds() {
+    return facts.state().nodes().keySet().stream().flatMap(id -> roundsOn(id).stream());
+  }
+
   Stream<VolumeRound> roundsOf(String name) {
-    return facts.state().nodes().keySet().stream()
-        .flatMap(id -> roundsOn(id).stream())
-        .filter(round -> round.volume().equals(name));
+    return rounds().filter(round -> round.volume().equals(name));
   }
 
   List<VolumeRound> roundsIn(CopyLocation copy) {

@@ -124,7 +124,10 @@ public final class RoundRules {
   ///
   /// @param stored the rounds of all copies on the node
   public static Optional<String> dropRefusal(CopyJob job, List<VolumeRound> stored) {
-    var own = stored.stream().filter(round -> round.copyId().equals(job.copy().id())).toList();
+    var own =
+        stored.stream()
+            .filter(round -> round.copyId().equals(job.copy().id()) && round.number() > 0)
+            .toList();
     return job.checksRounds() && !job.knownRounds().containsAll(own)
         ? Optional.of(UNSEEN)
         : Optional.empty();

@@ -22,11 +22,11 @@ import skep.model.VolumeRound;
 /// Decides which copies a new generation of a volume may overwrite: only those whose data the
 /// previous home still has. Any other copy is kept as diverged data in the batch that raises the
 /// generation, because the home's record is about to be replaced, and nothing can be compared
-/// afterwards.
+/// afterwards. That applies in these cases:
 ///
 /// - The home lacks the copy's last round.
 /// - The copy's node reports its last round only after the generation has risen.
-/// - It is the standby copy of a home that is down or has lost its data.
+/// - The copy is the standby copy of a home that is down or has lost its data.
 ///
 /// The copy that a promotion or restore installs stays in its place, so that the command can be
 /// repeated after a failure.
@@ -51,6 +51,8 @@ public record SupersededCopies(CopyFacts before, CopyFacts after) {
     }
   }
 
+  /// Nothing overwrites or deletes a copy that the log does not name, and [UnnamedCopies] lists it.
+  /// Such a copy is stored only if it seemed newer, so that its home no longer waits for it.
   private boolean hasDiverged(VolumeRound round, String nodeId) {
     var name = round.volume();
     var earlier = before.volumes().newer();
@@ -62,7 +64,9 @@ public record SupersededCopies(CopyFacts before, CopyFacts after) {
       return false;
     }
     return earlier.seemsNewer(round)
-        || (isUnseen && isAtRisk(round.copyId()) && earlier.holders(round).findAny().isEmpty());
+        || (isUnseen
+            && after.isKeptOrStandby(round.copyId())
+            && earlier.holders(round).findAny().isEmpty());
   }
 
   /// A paused home protects its copies until the operator resumes them.
@@ -76,7 +80,7 @@ public record SupersededCopies(CopyFacts before, CopyFacts after) {
         && !CopyFacts.isPaused(after.homes(standby.volumes()).values());
   }
 
-  /// A move takes the data along, and one that is reverted leaves it in place.
+  /// A move takes the data along, and a reverted move leaves the data in place.
   private boolean keepsData(String name) {
     return after
         .runningMove(name)
@@ -124,17 +128,6 @@ public record SupersededCopies(CopyFacts before, CopyFacts after) {
       }
     }
     return installed(after, name).anyMatch(it -> RoundRules.isSuperseded(round, it, List.of()));
-  }
-
-  /// Nothing overwrites or deletes a copy that the log does not name.
-  private boolean isAtRisk(String copyId) {
-    return after.state().object(RetiredCopy.KIND, copyId).isPresent()
-        || after.standbys().stream()
-            .flatMap(
-                it ->
-                    Stream.concat(
-                        it.target().stream(), it.copy().map(StandbyCopy::location).stream()))
-            .anyMatch(at -> at.id().equals(copyId));
   }
 
   /// Keeps the standby copy of a home as replaced data, which a plain prune deletes.

@@ -120,11 +120,18 @@ public final class VolumeFacts {
     return volume(user.volume()).flatMap(volume -> volume.homeOf(user.service().name()));
   }
 
-  /// Names of all volumes that are stored, mounted by a service or reported by a node.
+  /// Names of all volumes that are stored, mounted by a service, reported by a node or contained in
+  /// [UnnamedCopies].
   public SortedSet<String> names() {
     var names = new TreeSet<>(state.all(Volume.KIND).keySet());
     index().keySet().stream().filter(name -> !name.contains("{{")).forEach(names::add);
     state.all(NodeVolumes.KIND).values().forEach(list -> names.addAll(list.copies().keySet()));
+    var unnamed = new UnnamedCopies(new CopyFacts(this));
+    newer()
+        .rounds()
+        .map(VolumeRound::volume)
+        .filter(name -> !names.contains(name) && unnamed.of(name).findAny().isPresent())
+        .forEach(names::add);
     return names;
   }
 

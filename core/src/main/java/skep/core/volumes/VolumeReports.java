@@ -39,7 +39,11 @@ public final class VolumeReports {
                         || !stored.rounds().equals(rounds(state, nodeId, rounds))
                         || !stored.engineId().equals(storable(state, engineId)))
             .orElseGet(
-                () -> (!copies.isEmpty() || areNeeded(state)) && new VolumeFacts(state).canStore());
+                () ->
+                    (!copies.isEmpty()
+                            || !rounds(state, nodeId, rounds).isEmpty()
+                            || areNeeded(state))
+                        && new VolumeFacts(state).canStore());
   }
 
   /// Ends the decision to set a node's copy aside if the node's first report after the log went

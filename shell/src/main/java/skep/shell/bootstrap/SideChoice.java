@@ -61,7 +61,7 @@ final class SideChoice {
     return Optional.of(names(notKept(marked)))
         .filter(names -> !names.isEmpty())
         .map(
-            "warning: the side of %s is given up: its changes are not merged, the services that only it has are stopped, and its standby copies are no longer listed. No volume is deleted"
+            "warning: the side of %s is given up: its changes are not merged, and the services that only it has are stopped. No volume is deleted"
                 ::formatted);
   }
 

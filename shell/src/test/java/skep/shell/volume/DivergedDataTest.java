@@ -1,5 +1,6 @@
 package skep.shell.volume;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -20,6 +22,7 @@ import skep.client.VolumeBackups.BackupManifest;
 import skep.client.VolumeChanges.InstallOrder;
 import skep.cluster.data.copier.InProcessCopier;
 import skep.cluster.sim.VirtualSwarm;
+import skep.core.volumes.CopyFacts;
 import skep.model.ModelJson;
 import skep.shell.Run;
 
@@ -249,6 +252,62 @@ final class DivergedDataTest {
       hosts.skep("volume home --yes orders node1").exits(0);
       awaitCopied(hosts);
     }
+  }
+
+  @Test
+  void copies_of_another_swarm_are_listed_saved_used_and_deleted(@TempDir Path directory)
+      throws Exception {
+    InProcessCopier.requirePrograms();
+    try (var other = new VirtualSwarm("manager", "manager");
+        var hosts = new VirtualSwarm("manager", "manager")) {
+      var archive = directory.resolve("orders.tar");
+      other.skep("node update --availability drain node3").exits(0);
+      other.skep("volume create --node node1 --label skep.standby=1h orders").exits(0);
+      other
+          .skep("service create --no-resolve-image --name db --mount src=orders,dst=/data db")
+          .exits(0);
+      Files.writeString(other.container("db").file("/data/rows"), "replaced rows");
+      other.skep("volume backup orders " + archive).exits(0);
+      other.skep("volume restore --yes orders " + archive).exits(0);
+      awaitCopied(other);
+      for (int node : List.of(1, 2)) {
+        hosts.killDaemon(node);
+        FileUtils.copyDirectory(copyStore(other, node).toFile(), copyStore(hosts, node).toFile());
+        hosts.startDaemon(node);
+      }
+      var list = "volume inspect -f '{{range .Replaced}}{{.ID}} {{end}}' orders";
+
+      hosts.await(
+          "both are listed", () -> hosts.skep(list).out().matches("(?s)(?=.*aside-).*standby-.*"));
+
+      var aside = hosts.skep(list).out().replaceAll("(?s).*(aside-\\S+).*", "$1");
+      assertThat(hosts.skep("volume ls").out())
+          .contains("orders", "node1 (diverged)", "node2 (diverged)");
+      hosts.skep("volume prune --yes").exits(0).prints("nothing to delete\n");
+      hosts
+          .skep(
+              "volume backup --copy %s orders %s".formatted(aside, directory.resolve("saved.tar")))
+          .exits(0);
+      assertThat(directory.resolve("saved.tar")).content(ISO_8859_1).contains("replaced rows");
+      hosts.skep("volume promote --yes orders --copy " + aside).exits(0);
+      hosts
+          .skep("service create --no-resolve-image --name db --mount src=orders,dst=/data db")
+          .exits(0);
+      assertThat(hosts.container("db").file("/data/rows")).hasContent("replaced rows");
+
+      assertThat(hosts.skep("volume prune --yes --diverged orders").exits(0).out())
+          .contains("standby-")
+          .doesNotContain("aside-");
+      for (int i = 0; i < 200; i++) {
+        assertThat(new CopyFacts(hosts.state()).replaced("orders")).isEmpty();
+        hosts.pass(Duration.ofMillis(5));
+      }
+      assertThat(copyStore(hosts, 2)).isEmptyDirectory();
+    }
+  }
+
+  private static Path copyStore(VirtualSwarm hosts, int node) {
+    return hosts.engine(node).data().orElseThrow().root().path().resolve("skep-copies/copies");
   }
 
   /// An archive has the real time, which is behind that of a virtual swarm.

@@ -32,6 +32,8 @@ public record WholeCopy(
   /// Starts the names of data that was set aside. No round may write to such a name.
   public static final String SET_ASIDE_PREFIX = "aside-";
 
+  private static final Marker NO_MARKER = new Marker("none", 0);
+
   public WholeCopy {
     name = Fields.need(name, "Name");
     id = Fields.need(id, "ID");
@@ -51,6 +53,20 @@ public record WholeCopy(
   /// The last round of each marked volume. It has the number 0 if its home has recorded none.
   public List<VolumeRound> rounds() {
     return volumes.stream().flatMap(volume -> volume.lastRound(name).stream()).toList();
+  }
+
+  /// The rounds that the node reports to the leader. A lasting copy without a counted round gets a
+  /// round 0 with a marker that no home has, so that it is listed but never compared. The temporary
+  /// copies of backups and restores get none.
+  public List<VolumeRound> reportedRounds() {
+    boolean isLasting = isSetAside || name.startsWith("standby-") || name.startsWith("move-");
+    return volumes.stream()
+        .map(
+            volume ->
+                RoundRules.last(volume.rounds(), name)
+                    .orElse(new VolumeRound(name, volume.name(), NO_MARKER, 0, instant)))
+        .filter(round -> isLasting || round.number() > 0)
+        .toList();
   }
 
   static String requireName(String name) throws IOException {

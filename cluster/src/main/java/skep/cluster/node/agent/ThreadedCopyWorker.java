@@ -3,6 +3,7 @@ package skep.cluster.node.agent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -64,10 +65,11 @@ record ThreadedCopyWorker(VolumeCopier copier, MountCalls images) implements Cop
         Thread::startVirtualThread);
   }
 
+  /// Counted rounds come first, because the leader stores only a limited number.
   private List<VolumeRound> storedRounds() throws IOException {
     return copier.copies().stream()
-        .flatMap(copy -> copy.rounds().stream())
-        .filter(round -> round.number() > 0)
+        .flatMap(copy -> copy.reportedRounds().stream())
+        .sorted(Comparator.comparing(round -> round.number() == 0))
         .toList();
   }
 
