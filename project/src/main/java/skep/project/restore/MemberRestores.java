@@ -34,14 +34,14 @@ import skep.view.SafeText;
 ///
 /// @param uses of the volumes that backups are to cover
 /// @param wanted names of the volumes that no node has, and that the user has not skipped
-/// @param isDeployed whether the project has services, so that members with data have a primary
+/// @param deployed full names of the project's services that exist
 /// @param snapshots that may be used
 /// @param describe formats a snapshot's time and swarm
 record MemberRestores(
     List<DataUse> uses,
     Set<String> wanted,
     RestoreOptions options,
-    boolean isDeployed,
+    Set<String> deployed,
     List<FoundSnapshot> snapshots,
     VolumeAliases aliases,
     UserInterface ui,
@@ -59,7 +59,8 @@ record MemberRestores(
     }
   }
 
-  /// The wanted volumes that start empty instead, by the name of their cluster.
+  /// Returns the wanted volumes that start empty instead of being restored, by the name of their
+  /// cluster.
   SortedMap<String, List<String>> startingEmpty(Collection<ServiceSpec> services) {
     var clusters = clusters(services);
     var all = clusters.values().stream().flatMap(List::stream).toList();
@@ -110,11 +111,7 @@ record MemberRestores(
           "name only the one that becomes the primary");
     }
     var best = best(open);
-    boolean isClear =
-        !isSeveral(open)
-            || (isDeployed
-                ? open.stream().anyMatch(this::hasData)
-                : open.stream().allMatch(this::hasData));
+    boolean isClear = !isSeveral(open) || open.stream().allMatch(this::hasData) || onlyGrows(open);
     if (best.isEmpty() || (given.isEmpty() && isClear)) {
       return best;
     }
@@ -141,6 +138,16 @@ record MemberRestores(
               .formatted(best.get().service(), name, backupText(best.get())));
     }
     return chosen;
+  }
+
+  /// Whether the cluster is deployed, and all members without data are new to it. A member that is
+  /// deployed or has a snapshot may be the primary, and would erase the others' data if it started
+  /// empty.
+  private boolean onlyGrows(List<Candidate> members) {
+    return members.stream().anyMatch(it -> hasData(it) && deployed.contains(it.fullName()))
+        && members.stream()
+            .filter(it -> !hasData(it))
+            .noneMatch(it -> deployed.contains(it.fullName()) || time(it).isAfter(Instant.MIN));
   }
 
   private List<Candidate> asked(String cluster, List<Candidate> members) {
@@ -204,7 +211,8 @@ record MemberRestores(
         .collect(Collectors.joining("; "));
   }
 
-  /// How new the oldest data is that a member would get; the minimum if a snapshot is missing.
+  /// Returns the time of the oldest snapshot that a member would get, or the minimum if one is
+  /// missing.
   private Instant time(Candidate member) {
     return member.volumes().stream()
         .filter(wanted::contains)

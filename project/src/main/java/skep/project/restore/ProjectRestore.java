@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import skep.base.Directories;
 import skep.client.ApiPath;
 import skep.client.VolumeBackups.BackupSnapshot;
@@ -191,7 +192,8 @@ public final class ProjectRestore {
     var located = SpecJson.read(files.specs()).values();
     var vacant = VacantFile.all(written, located, restore.data);
     restore.vacant.addAll(vacant);
-    restore.restore(files.newHomes(), request.variables(), !deployed.isEmpty());
+    var names = deployed.stream().map(Service::name).collect(Collectors.toSet());
+    restore.restore(files.newHomes(), request.variables(), names);
     // A restored directory may have brought back a link to a file that has snapshots of its own.
     if (!vacant.containsAll(VacantFile.all(written, located, restore.data))) {
       run(context, executor, request);
@@ -216,9 +218,9 @@ public final class ProjectRestore {
   }
 
   /// @param directories of hosts, each with the node that has it
-  /// @param isDeployed whether the project has services; it then keeps its variables
+  /// @param deployed names of the project's services; a project with any keeps its variables
   private void restore(
-      List<VolumeCreation> directories, SwarmVariables variables, boolean isDeployed) {
+      List<VolumeCreation> directories, SwarmVariables variables, Set<String> deployed) {
     var stack = specs.stack();
     var wanted = wantedVolumes();
     var tasks =
@@ -227,7 +229,7 @@ public final class ProjectRestore {
     var secrets = StoredNames.SECRETS.missing(context, specs);
     var configs = StoredNames.CONFIGS.missing(context, specs);
     boolean lacksFiles = !secrets.isEmpty() || !configs.isEmpty();
-    boolean takesVariables = !isDeployed && data.settings().isPresent();
+    boolean takesVariables = deployed.isEmpty() && data.settings().isPresent();
     var snapshots =
         wanted.isEmpty() && vacant.isEmpty() && !lacksFiles && !takesVariables
             ? List.<FoundSnapshot>of()
@@ -237,7 +239,7 @@ public final class ProjectRestore {
     var homes = homes();
     directories.forEach(directory -> homes.putIfAbsent(directory.name(), directory.node()));
     var aliases = VolumeAliases.ofLabels(history.at(Instant.MAX).keptAs());
-    leaveMembersEmpty(wanted, snapshots, aliases, isDeployed);
+    leaveMembersEmpty(wanted, snapshots, aliases, deployed);
     var point =
         new RestorePoint(
             options.at(), context.ui(), each -> BackupClient.holdOn(context, each), this::describe);
@@ -266,13 +268,13 @@ public final class ProjectRestore {
       Set<String> wanted,
       List<FoundSnapshot> snapshots,
       VolumeAliases aliases,
-      boolean isDeployed) {
+      Set<String> deployed) {
     var until = options.at().orElse(Instant.MAX);
     new MemberRestores(
             data.uses().stream().filter(use -> !data.isExcluded(use)).toList(),
             wanted,
             options,
-            isDeployed,
+            deployed,
             snapshots.stream().filter(it -> !it.snapshot().takenAt().isAfter(until)).toList(),
             aliases,
             context.ui(),

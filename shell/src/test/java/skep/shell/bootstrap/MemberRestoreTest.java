@@ -12,6 +12,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import skep.cluster.data.copier.InProcessCopier;
 import skep.cluster.engine.scripted.ScriptedContainer;
 import skep.shell.bootstrap.ClusterSwarm.Shape;
@@ -123,6 +125,59 @@ final class MemberRestoreTest {
     db.write(1, "idle", label, text -> text + settings);
     db.script("up --restore --restore-member pg1").exits(0);
     assertFilled("db_pg1");
+  }
+
+  /// The project stays deployed, and its replicas keep running unless they are stopped.
+  @ParameterizedTest
+  @ValueSource(strings = {"pg1", "pg1 pg2 pg3"})
+  void a_deployed_replica_with_data_is_not_taken_for_the_primary(String stopped) {
+    db.skep("stop " + stopped).exits(0);
+    deleteVolumeOf("db_pg1");
+
+    assertThat(db.script("up --restore --detach").exits(9).err())
+        .contains("has to become the primary", "pg3  has data");
+    assertThat(db.script("up --restore --restore-member pg1").exits(4).err())
+        .contains("of its cluster still has data");
+    assertThat(db.script("up --restore --restore-member pg3 --detach").out())
+        .contains("starting empty once that is healthy: db_pg1");
+  }
+
+  @Test
+  void a_removed_primary_does_not_start_empty_beside_its_running_replicas() {
+    db.skep("service rm db_pg1").exits(0);
+    db.swarm.await("its task has stopped", () -> db.members().size() == 2);
+    db.swarm.pass(Duration.ofSeconds(10));
+    db.skep("volume rm --yes db_pg1").exits(0);
+
+    assertThat(db.script("up --restore").exits(9).err()).contains("pg3  has data");
+    assertThat(db.members()).hasSize(2);
+  }
+
+  /// Deletes a member's volume through the Engine of its host.
+  private void deleteVolumeOf(String member) {
+    for (int node = 2; node <= 4; node++) {
+      var volumes = db.swarm.engine(node).volumes();
+      if (volumes.list().join().containsKey(member)) {
+        volumes.remove(member).join();
+      }
+    }
+    db.swarm.pass(Duration.ofSeconds(30));
+  }
+
+  @Test
+  void a_new_member_of_a_deployed_cluster_needs_no_choice() {
+    db.write(
+        1,
+        "idle",
+        "skep.cluster: pg",
+        text ->
+            text.replace(
+                    "volumes: {pg1: {},",
+                    "  pg4: {<<: *member, volumes: [\"pg4:/data\"]}\nvolumes: {pg4: {}, pg1: {},")
+                + settings);
+
+    assertThat(db.script("up --restore").exits(0).out())
+        .contains("starting empty once that is healthy: db_pg4");
   }
 
   @Test
