@@ -142,7 +142,7 @@ _skep() {
     choices='add ls rm'
     ;;
   volume)
-    choices='backup create home inspect ls mv promote prune restore rm snapshots update verify'
+    choices='backup create home inspect ls mv old-copies promote prune restore rm snapshots update verify'
     ;;
   'bootstrap add')
     flags='--cluster --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --role --label --verbose --dry-run --help'
@@ -797,6 +797,10 @@ _skep() {
   'volume mv')
     flags='--cancel --confirm --detach -d --dry-run --format --from --no-wait --timeout --yes -y --help'
     takes=' --confirm --format --from --timeout '
+    ;;
+  'volume old-copies')
+    flags='--format --help'
+    takes=' --format '
     ;;
   'volume promote')
     flags='--confirm --copy --detach -d --dry-run --format --from --no-wait --timeout --yes -y --help'

@@ -293,6 +293,8 @@ public record VolumeInfo(
   /// @param sizeBytes empty if it was not measured; likewise `changedAt`
   /// @param divergedAt when it ceased to be the home, with writes that the new home may lack
   /// @param setAsideAt when a decision replaced this copy; absent unless it is set aside
+  /// @param isRedundant whether this copy is set aside, and a move has taken all its writes to the
+  ///   home
   @Json
   public record CopyInfo(
       @Json.Property("NodeID") String nodeId,
@@ -306,7 +308,8 @@ public record VolumeInfo(
       @Json.Property("SizeBytes") Optional<Long> sizeBytes,
       @Json.Property("ChangedAt") Optional<Instant> changedAt,
       @Json.Property("DivergedAt") Optional<Instant> divergedAt,
-      @Json.Property("SetAsideAt") Optional<Instant> setAsideAt) {
+      @Json.Property("SetAsideAt") Optional<Instant> setAsideAt,
+      @Json.Property("Redundant") boolean isRedundant) {
     public static final String READY = "ready";
     public static final String REMOVED = "removed";
 
@@ -348,7 +351,8 @@ public record VolumeInfo(
           sizeBytes,
           changedAt,
           divergedAt,
-          Optional.empty());
+          Optional.empty(),
+          false);
     }
 
     /// A copy that has not diverged.
@@ -391,7 +395,8 @@ public record VolumeInfo(
           size.flatMap(CopySize::sizeBytes),
           size.flatMap(CopySize::changedAt),
           divergedAt,
-          setAsideAt);
+          setAsideAt,
+          isRedundant);
     }
   }
 

@@ -20,6 +20,7 @@ import skep.view.Remedy.Consent;
 /// @param id names the copy for `--copy`: the name of its node, or its id in the node's copy store
 /// @param isInStore whether the copy is in the node's copy store, and not a Docker volume there
 /// @param isReachable false if the copy's node is known to be away
+/// @param mayHoldOnlyWrites false only if skep knows that the home has all writes of the copy
 /// @param asOf the time of its data, if that is known
 /// @param since when the copy was set aside, if that is known
 /// @param isOfCluster whether the volume belongs to a member of a cluster
@@ -30,16 +31,17 @@ public record OldCopy(
     Kind kind,
     boolean isInStore,
     boolean isReachable,
+    boolean mayHoldOnlyWrites,
     Optional<Instant> asOf,
     Optional<Instant> since,
     Optional<Long> sizeBytes,
     boolean isOfCluster) {
 
-  /// What skep knows about the writes in an old copy.
+  /// How a copy became an old copy.
   public enum Kind {
-    /// A move or a user's decision has replaced the copy.
+    /// A user has replaced the copy, by a move, a restore or the choice of a home.
     SET_ASIDE,
-    /// The copy may have writes that the volume's home lacks.
+    /// The copy may have writes that nobody has chosen to give up.
     DIVERGED,
     /// skep has found the copy beside the home, and nobody has chosen between the two.
     LEFTOVER;
@@ -65,6 +67,7 @@ public record OldCopy(
                 copy.divergedAt().isPresent() ? Kind.DIVERGED : kind,
                 false,
                 isConnected(copy.nodeState()),
+                !copy.isRedundant() || copy.divergedAt().isPresent(),
                 copy.changedAt(),
                 copy.setAsideAt().or(copy::divergedAt),
                 copy.sizeBytes(),
@@ -78,6 +81,7 @@ public record OldCopy(
               copy.id(),
               copy.nodeName(),
               copy.divergedAt().isPresent() ? Kind.DIVERGED : Kind.SET_ASIDE,
+              true,
               true,
               true,
               copy.asOf(),
@@ -96,11 +100,6 @@ public record OldCopy(
   /// @param nodeState as in [CopyInfo]
   static boolean isConnected(String nodeState) {
     return List.of(CopyInfo.READY, "drained", "paused").contains(nodeState);
-  }
-
-  /// Whether the copy may hold writes that exist nowhere else.
-  public boolean mayHoldOnlyWrites() {
-    return kind != Kind.SET_ASIDE;
   }
 
   /// Returns the remedy that writes the copy to a file in the current directory.
@@ -168,9 +167,9 @@ public record OldCopy(
                 kind.word(),
                 volume,
                 node,
-                mayHoldOnlyWrites()
+                mayHoldOnlyWrites
                     ? "may have writes that exist nowhere else"
-                    : "was replaced by a move or by your choice",
+                    : "has no writes that its home lacks",
                 isReachable ? "" : " These commands work when that node is back."));
     lines.add("  save:   " + save().command());
     use().ifPresent(it -> lines.add("  use:    " + it.command()));
@@ -180,7 +179,7 @@ public record OldCopy(
 
   /// Returns what a command that has replaced the volume's data says about this copy.
   public String notice() {
-    if (!mayHoldOnlyWrites()) {
+    if (kind == Kind.SET_ASIDE) {
       return "The data on %s is set aside; `%s` deletes it.".formatted(node, delete().command());
     }
     return "The %s copy on %s may have writes that %s lacks, and is kept. %s`%s` saves it."

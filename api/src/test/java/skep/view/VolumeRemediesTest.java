@@ -158,8 +158,12 @@ final class VolumeRemediesTest {
 
   private static Node node(String name, String state) {
     var json =
-        "{'ID':'%1$s','Spec':{'Role':'worker','Availability':'active'},'Description':{'Hostname':'%1$s'},'Status':{'State':'%2$s'}}";
-    return ModelJson.read(Node.class, json.formatted(name, state).replace('\'', '"'));
+        """
+ {'ID':'%1$s','Spec':{'Role':'worker','Availability':'active'},
+  'Description':{'Hostname':'%1$s'},'Status':{'State':'%2$s'}}
+ """
+            .formatted(name, state);
+    return ModelJson.read(Node.class, json.replace('\'', '"'));
   }
 
   private static VolumeInfo read(String json) {

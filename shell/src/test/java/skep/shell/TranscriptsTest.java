@@ -165,6 +165,7 @@ class TranscriptsTest {
           "status",
           "version",
           "volume mv",
+          "volume old-copies",
           "volume promote",
           "volume snapshots",
           "why");

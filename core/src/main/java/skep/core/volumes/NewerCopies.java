@@ -132,6 +132,16 @@ public record NewerCopies(VolumeFacts facts) {
         .isPresent();
   }
 
+  /// Whether a home has all writes of the node's volume. Only a move takes a record along, and its
+  /// last round follows the stop of the services.
+  public boolean isInHome(String name, String nodeId) {
+    var homes = facts.homes(name).stream().map(Home::nodeId).toList();
+    return facts.copy(nodeId, name).stream()
+        .flatMap(copy -> copy.rounds().reversed().stream().limit(1))
+        .filter(last -> last.number() > 0)
+        .anyMatch(last -> holders(last).anyMatch(homes::contains));
+  }
+
   /// The nodes whose volume has the data of this round, as last reported.
   Stream<String> holders(VolumeRound round) {
     return facts.copies(round.volume()).entrySet().stream()

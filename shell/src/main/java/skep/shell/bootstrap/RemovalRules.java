@@ -199,7 +199,7 @@ final class RemovalRules {
                       .anyMatch(
                           it -> it.name().equals(homes.getFirst()) && it.cluster().isPresent())
                   ? "to remove the old node, and start its cluster members empty: skep bootstrap replace %2$s %3$s"
-                  : "continue from a copy with `skep volume promote %1$s` or `skep volume restore --node NODE %1$s`, and run this again; to remove the old node anyway, and give up its volumes: skep bootstrap replace %2$s %3$s")
+                  : "continue from a copy, as `skep volume inspect --pretty %1$s` advises, and run this again; to remove the old node anyway, and give up its volumes: skep bootstrap replace %2$s %3$s")
               .formatted(homes.getFirst(), host.name(), host.address()));
     }
   }

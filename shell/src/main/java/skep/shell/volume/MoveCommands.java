@@ -178,11 +178,11 @@ final class MoveCommands {
             ApiPath.of("skep", "volume-moves", "install").with("dryRun", "1"),
             ModelJson.write(order));
     context.warn(
-        "Volume %s goes back to the copy that was set aside on %s at %s. The current data is set aside, not deleted."
+        "Volume %s goes back to the old copy on %s, which has no writes after %s. The current data is set aside, not deleted."
             .formatted(
                 String.join(", ", copy.volumes()),
                 copy.nodeName(),
-                instant(copy.updatedAt(), context.pacer().now())));
+                instant(copy.asOf().orElse(copy.updatedAt()), context.pacer().now())));
     MigrationWarnings.print(context, volume.services(), copy.asOf().orElse(copy.updatedAt()));
     Confirmation.severe(context, arguments, "volume", volume.name());
     return finish(

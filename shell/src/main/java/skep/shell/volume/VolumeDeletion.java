@@ -11,6 +11,7 @@ import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.core.volumes.InPlaceVolumes;
+import skep.model.ClusterObject.Version;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
@@ -66,10 +67,14 @@ public final class VolumeDeletion {
           .standby()
           .filter(standby -> standby.asOf().isPresent())
           .ifPresent(standby -> context.warn("    %s: standby copy".formatted(standby.node())));
-      volume
-          .replaced()
-          .forEach(
-              copy -> context.warn("    " + StandbyText.replaced(copy, context.pacer().now())));
+      for (var copy : volume.replaced()) {
+        // The log does not name a copy without a version, which may be that of another volume.
+        var text = StandbyText.replaced(copy, context.pacer().now());
+        context.warn(
+            copy.version().equals(Version.NONE)
+                ? "This copy stays, see `skep volume old-copies`: " + text
+                : "    " + text);
+      }
     }
     if (copies.stream().anyMatch(copy -> copy.nodeState().equals(CopyInfo.REMOVED))) {
       context.warn("A removed node is only forgotten: its host keeps the data.");

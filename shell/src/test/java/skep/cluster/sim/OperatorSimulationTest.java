@@ -39,6 +39,7 @@ class OperatorSimulationTest {
           "OUTSIDE_OUTAGE",
           "OUTSIDE_FAILURE",
           "TAKEOVER",
+          "remedy rollback",
           "rollback",
           "start",
           "volume promote",

@@ -30,7 +30,7 @@ public final class OldCopyResource implements Resource {
   }
 
   private static Style style(OldCopy copy) {
-    return copy.mayHoldOnlyWrites() ? Style.WARN : Style.DIM;
+    return copy.kind() == OldCopy.Kind.SET_ASIDE ? Style.DIM : Style.WARN;
   }
 
   private static Cell size(OldCopy copy) {

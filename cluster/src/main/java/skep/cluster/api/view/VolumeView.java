@@ -273,7 +273,8 @@ public final class VolumeView {
                     volume.setAside().stream()
                         .filter(it -> it.nodeId().equals(id))
                         .map(SetAside::since)
-                        .findFirst())));
+                        .findFirst(),
+                    volume.isSetAsideOn(id) && facts.newer().isInHome(name, id))));
     copies.sort(
         Comparator.comparing(CopyInfo::role).thenComparing(CopyInfo::node, NaturalOrder.ORDER));
     return copies;
