@@ -243,7 +243,8 @@ record VolumeRemedies(
     return all;
   }
 
-  /// All volumes that are copied together get the same command.
+  /// All volumes that are copied together get the same command. The summary mentions a copy whose
+  /// node is away if it has the newest data, because waiting for that node loses less.
   Optional<Remedy> promotion() {
     if (!StandbyText.isPromotable(volume)) {
       return Optional.empty();
@@ -270,7 +271,11 @@ record VolumeRemedies(
                 "skep volume promote " + quoted(names.getFirst()),
                 isAway ? Consent.BY_HAND : Consent.ASKS)
             .withLoss(LOSS)
-            .withNote(backup.orElse("")));
+            .withNote(backup.orElse(""))
+            .withRank(
+                isAway && StandbyText.newerBackup(volume).isEmpty()
+                    ? Rank.MENTIONED
+                    : Rank.LISTED));
   }
 
   /// Returns the last backup, unless a standby copy that can be promoted now is at least as new.

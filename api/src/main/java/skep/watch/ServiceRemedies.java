@@ -38,7 +38,7 @@ record ServiceRemedies(ServiceHealth health, List<Node> nodes) {
     } else if (health.isHeld()) {
       all.addAll(ofVolumes.get());
       if (all.stream().noneMatch(remedy -> remedy.rank() == Rank.NEXT)) {
-        all.addFirst(explanation(health, ""));
+        all.addFirst(explanation(health, "see the copies of its data, and how to continue"));
       }
     } else if (failed.filter(OomText::isFatal).isPresent()) {
       all.add(moreMemory(failed.get()));
@@ -94,7 +94,7 @@ record ServiceRemedies(ServiceHealth health, List<Node> nodes) {
     return Remedy.byHand(
         health.trouble().filter(TaskHealth::isInterrupted).isPresent()
             ? "after a restart of its host or of Docker, it only has to start again"
-            : "fix the error that it logs, and deploy again",
+            : "read its log, fix the error, and deploy again",
         "skep service logs " + health.name());
   }
 

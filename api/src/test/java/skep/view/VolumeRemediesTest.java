@@ -32,7 +32,7 @@ final class VolumeRemediesTest {
           04 | /dir | ready   |     | promote db           | which is 2h old
           04 | s3:x | ready   | 0ld | restore --node n2 db | 60m old and may lack data
           01 | s3:x | drained |     | promote db           | which is 2h old
-          01 | s3:x | down    |     | restore --node n2 db | which is 4h old
+          01 | s3:x | down    |     | restore --node n2 db | 4h old. Later writes are lost. When n2 is back, promote
           """)
   void lost_data_continues_from_the_newest_copy_that_can_be_read(
       String hour,

@@ -193,20 +193,13 @@ public final class NoticeReconciler {
           case DISK, RESOURCE, PROXY -> "node ";
           case VOLUME, BACKUP, DATA, SWARM -> "";
         };
-    var text = noun + problem.text() + advice(problem);
+    var advice = problem.advice();
+    var text = noun + problem.text() + (advice.summary().isEmpty() ? ": " : ". ") + advice.text();
     event.ifPresentOrElse(word -> compare(about, word, text), () -> keep(about));
     if (DOWN.equals(troubles.get(about.key()))
         && !DOWN.equals(webhook.troubles().get(about.key()))) {
       expectRecovery(problem.services());
     }
-  }
-
-  /// The notice omits a command that only shows logs or details, because a chat has no use for it.
-  private static String advice(Problem problem) {
-    var advice = problem.advice();
-    boolean onlyReads =
-        advice.fix().matches("skep (service (logs|why)|\\w+ (inspect|ls|status))( .*)?");
-    return onlyReads ? "" : (advice.summary().isEmpty() ? ": " : ". ") + advice.text();
   }
 
   /// The notice of a dead node has named these services, so the receiver hears when they run again.

@@ -162,7 +162,9 @@ class NoticeReconcilerTest {
       world.run();
       notices += during(Duration.ofSeconds(1));
     }
-    assertThat(notices).isEqualTo("service web fails: exited 3 times (code 3) (0/2 tasks run)");
+    assertThat(notices)
+        .isEqualTo(
+            "service web fails: exited 3 times (code 3) (0/2 tasks run). Read its log, fix the error, and deploy again: `skep service logs web`.");
 
     assertThat(during(Duration.ofMinutes(5)))
         .isEqualTo("service web is well again (2/2 tasks run)");
@@ -397,7 +399,7 @@ class NoticeReconcilerTest {
     assertThat(during(Duration.ofMinutes(2))).isEmpty();
     world.put(certificate.withProblem("leads to 192.0.2.1").withFailures(3));
     assertThat(during(Duration.ofMinutes(2)))
-        .isEqualTo("certificate app.example.com is valid, not renewed: leads to 192.0.2.1");
+        .startsWith("certificate app.example.com is valid, not renewed: leads to 192.0.2.1. ");
     world.put(certificate);
     assertThat(during(Duration.ofMinutes(2))).isEqualTo("certificate app.example.com is valid");
   }

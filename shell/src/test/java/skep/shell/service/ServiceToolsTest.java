@@ -68,7 +68,7 @@ class ServiceToolsTest {
                 | no config
             node node2 takes no tasks: its availability is drain
             problem: web fails: exits with 3 (1/3 tasks run)
-                Fix the error that it logs, and deploy again.
+                Read its log, fix the error, and deploy again.
                 $ skep service logs web
             """);
   }
@@ -88,7 +88,7 @@ class ServiceToolsTest {
             2 tasks are not made yet; the leader makes them
             node node2 takes no tasks: its availability is drain
             problem: web fails: exit 1 (0/3 tasks run)
-                Fix the error that it logs, and deploy again.
+                Read its log, fix the error, and deploy again.
                 $ skep service logs web
             """);
   }
