@@ -86,9 +86,13 @@ final class DocsTest {
   private static List<String> commands(Path page) throws IOException {
     var commands = new ArrayList<String>();
     boolean isCode = false;
+    int indent = 0;
     for (var line : Files.readAllLines(page)) {
-      isCode ^= line.strip().startsWith("```");
-      var command = line.strip().replaceFirst("^\\$ ", "");
+      if (line.strip().startsWith("```")) {
+        isCode = !isCode;
+        indent = line.indexOf('`');
+      }
+      var command = line.replaceFirst("^ {%d}(\\$ )?".formatted(indent), "");
       if (isCode && command.startsWith("skep ") && !FOR_OTHER_HOSTS.matcher(command).matches()) {
         commands.add(command);
       }

@@ -53,7 +53,7 @@ final class RepairOffersTest {
   record ByHand(String whyNoKey, String advice) implements Remedy {}
 
   private static final ByHand BUG =
-      new ByHand("the fault is in the application", "fix the error that");
+      new ByHand("the fault is in the application", "read its log, fix");
   private static final ByHand HOST = new ByHand("the fault is in the host's own setup", "on n2");
   private static final ByHand ACME =
       new ByHand("only DNS or the CA can change it, and skep retries", "swarm's port 80");
