@@ -265,7 +265,7 @@ record IngressProblems(
             Advice.of(
                 isFailing
                     ? Remedy.byHand(
-                        "fix the error that the service logs",
+                        "read the service's log, and fix the error",
                         "skep service logs " + route.service())
                     : Remedy.byHand(
                         "correct the route's labels, or wait if it is new", inspection))));

@@ -108,8 +108,7 @@ final class TwoRecoveriesTest {
     var advice = "skep volume inspect --pretty data | grep -o 'skep volume backup --copy.*'";
     hosts.sh(1, "cd /root && " + hosts.sh(1, advice));
     assertThat(hosts.sh(1, "tar -xOf /root/data-*.tar --wildcards '*side'")).isEqualTo("other");
-    hosts.sh(1, "skep volume prune --yes");
-    assertThat(hosts.sh(2, "cat " + FILE)).isEqualTo("other");
+
     assertThat(hosts.sh(4, "cat " + FILE)).isEqualTo("kept");
     assertThat(hosts.sh(4, CONTAINER)).isEqualTo(container);
   }
@@ -117,14 +116,17 @@ final class TwoRecoveriesTest {
   @Test
   @Order(4)
   void the_standby_copy_of_the_other_side_is_listed_saved_and_deleted() {
-    var list = "skep volume inspect -f '{{range .Replaced}}{{.ID}}{{end}}' data | grep standby-";
-    hosts.await(1, list);
+    var save = "skep volume old-copies --format '{{.Save}}' | grep standby-";
+    hosts.await(1, save);
 
-    hosts.sh(1, "skep volume backup --copy %s data /root/standby.tar".formatted(hosts.sh(1, list)));
-    hosts.sh(1, "skep volume prune --yes --diverged data");
+    hosts.sh(1, "cd /root && " + hosts.sh(1, save));
+    // The leftover copy has all its writes, so the standby copy has not diverged.
+    hosts.sh(1, "skep volume prune --yes");
 
-    assertThat(hosts.sh(1, "tar -xOf /root/standby.tar --wildcards '*side'")).isEqualTo("other");
-    hosts.await(1, "! " + list);
+    assertThat(hosts.sh(1, "tar -xOf /root/data-standby-*.tar --wildcards '*side'"))
+        .isEqualTo("other");
+    hosts.await(1, "! " + save);
+    assertThat(hosts.sh(2, "cat " + FILE)).isEqualTo("other");
     assertThat(hosts.sh(4, "cat " + FILE)).isEqualTo("kept");
   }
 

@@ -52,8 +52,7 @@ final class RepairOffersTest {
   /// @param advice on the problem's line
   record ByHand(String whyNoKey, String advice) implements Remedy {}
 
-  private static final ByHand BUG =
-      new ByHand("the fault is in the application", "read its log, fix");
+  private static final ByHand BUG = new ByHand("the fault is in the application", "fix the error");
   private static final ByHand HOST = new ByHand("the fault is in the host's own setup", "on n2");
   private static final ByHand ACME =
       new ByHand("only DNS or the CA can change it, and skep retries", "swarm's port 80");
