@@ -20,10 +20,11 @@ final class DocsTest {
   private static final Pattern FOR_OTHER_HOSTS =
       Pattern.compile("skep (bootstrap|swarm (init|join|update --encrypt-ports)).*");
 
-  /// Pages that need a deployed project. `GuideTest`, `TeamTest`, `NightTest` and `MaintenanceTest`
-  /// cover their commands.
+  /// Pages that need a deployed project. `GuideTest`, `TeamTest`, `NightTest`, `MaintenanceTest`
+  /// and `WebApplicationPageTest` cover their commands.
   private static final List<String> WITH_PROJECT =
-      List.of("guide.md", "runbooks.md", "team.md", "stats.md", "maintenance.md");
+      List.of(
+          "guide.md", "runbooks.md", "team.md", "stats.md", "maintenance.md", "web-application.md");
 
   /// What the reader of a page has already.
   private static final Map<String, String> GIVEN =
