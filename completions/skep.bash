@@ -807,8 +807,8 @@ _skep() {
     takes=' --confirm --copy --format --from --timeout '
     ;;
   'volume prune')
-    flags='--diverged --dry-run --force -f --yes -y --help'
-    takes=' --filter '
+    flags='--copy --diverged --dry-run --force -f --yes -y --help'
+    takes=' --copy --filter '
     ;;
   'volume restore')
     flags='--confirm --from --known-hosts-secret --node --output -o --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --snapshot --ssh-key-secret --yes -y --help'

@@ -1897,6 +1897,7 @@ complete -c skep -n '__skep_typed volume promote' -l from -x -d 'Node of the old
 complete -c skep -n '__skep_typed volume promote' -l no-wait -d 'The same as --detach'
 complete -c skep -n '__skep_typed volume promote' -l timeout -x -d 'Longest wait; then exit code 5, the work goes on (default 24h)'
 complete -c skep -n '__skep_typed volume promote' -s y -l yes -d 'Do not ask for confirmation'
+complete -c skep -n '__skep_typed volume prune' -l copy -x -d 'Only this old copy of one volume; see `volume old-copies`'
 complete -c skep -n '__skep_typed volume prune' -l diverged -d 'Also the diverged data of the named volumes'
 complete -c skep -n '__skep_typed volume prune' -l dry-run -d 'Check and show what would change, and change nothing'
 complete -c skep -n '__skep_typed volume prune' -s f -l force -d 'The same as --yes'

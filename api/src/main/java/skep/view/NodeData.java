@@ -46,12 +46,18 @@ public record NodeData(String nodeId, String node, List<VolumeInfo> volumes, Lis
     var lines =
         effects(
             volume ->
-                "until the host joins again or `skep volume home %s NODE` chooses another home"
+                "until the host joins again or you follow `skep volume inspect --pretty %s`"
                     .formatted(volume.name()));
     if (volumes.stream().anyMatch(it -> home(it).isPresent() && StandbyText.isCutOff(it))) {
       lines.addFirst(node + " still runs behind a broken link; see `skep swarm status`");
     }
     for (var volume : volumes) {
+      if (StandbyText.isPromotable(volume)
+          && volume.standby().orElseThrow().nodeId().equals(nodeId)) {
+        lines.add(
+            "volume %s loses its standby copy on %s, which may be all that is left of its data"
+                .formatted(volume.name(), node));
+      }
       volume
           .copyOn(nodeId)
           .filter(copy -> home(volume).isEmpty() && copy.tasks().isEmpty())

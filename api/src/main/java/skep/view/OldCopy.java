@@ -125,7 +125,8 @@ public record OldCopy(
                 "skep volume promote --copy %s %s".formatted(quoted(id), quoted(volume)),
                 Consent.ASKS)
             : remedy(action, VolumeRemedies.homeCommand(volume, node), Consent.CONFIRM)
-                .withNote("If a service mounts other volumes too, stop it first.");
+                .withNote(
+                    "The volume's services restart. If one mounts other volumes too, stop it first.");
     var lacks =
         asOf.or(() -> since)
             .map(at -> "what was written elsewhere after " + at.truncatedTo(ChronoUnit.SECONDS))
@@ -134,23 +135,22 @@ public record OldCopy(
         remedy.withLoss("The volume then lacks %s. No other copy is deleted.".formatted(lacks)));
   }
 
-  /// Returns the remedy that deletes the copy. Its command lists all that it deletes, and asks.
+  /// Returns the remedy that deletes this copy and no other.
   public Remedy delete() {
     var command =
-        switch (kind) {
-          case SET_ASIDE -> "skep volume prune ";
-          case DIVERGED -> "skep volume prune --diverged ";
-          case LEFTOVER -> "skep volume rm --node %s ".formatted(quoted(node));
-        };
-    var others =
-        switch (kind) {
-          case SET_ASIDE -> ", and so are the volume's other set-aside copies";
-          case DIVERGED -> ", and so are the volume's other diverged and set-aside copies";
-          case LEFTOVER -> "";
-        };
+        kind == Kind.LEFTOVER
+            ? "skep volume rm --node %s %s".formatted(quoted(node), quoted(volume))
+            : "skep volume prune %s%s --copy %s"
+                .formatted(kind == Kind.DIVERGED ? "--diverged " : "", quoted(volume), quoted(id));
     var action = "delete the %s copy of %s on %s".formatted(kind.word(), volume, node);
-    return remedy(action, command + quoted(volume), Consent.ASKS)
-        .withLoss("The copy is deleted for good%s.".formatted(others));
+    return remedy(action, command, Consent.ASKS)
+        .withLoss("The copy is deleted for good. It " + writes() + ".");
+  }
+
+  private String writes() {
+    return mayHoldOnlyWrites
+        ? "may have writes that exist nowhere else"
+        : "has no writes that its home lacks";
   }
 
   /// Returns `3m ago`, or `unknown` if the time of the data is not known.
@@ -167,9 +167,7 @@ public record OldCopy(
                 kind.word(),
                 volume,
                 node,
-                mayHoldOnlyWrites
-                    ? "may have writes that exist nowhere else"
-                    : "has no writes that its home lacks",
+                writes(),
                 isReachable ? "" : " These commands work when that node is back."));
     lines.add("  save:   " + save().command());
     use().ifPresent(it -> lines.add("  use:    " + it.command()));

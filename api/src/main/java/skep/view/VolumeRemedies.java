@@ -39,8 +39,6 @@ record VolumeRemedies(
     Collection<Node> nodes,
     Instant now) {
 
-  private static final String LOSS = "Later writes are lost.";
-
   /// For callers that know nothing but the volume.
   VolumeRemedies(VolumeInfo volume, Instant now) {
     this(volume, List.of(volume), List.of(), List.of(), now);
@@ -81,15 +79,16 @@ record VolumeRemedies(
         : Stream.concat(forUndecidedCopies().stream(), forDivergedCopies(volume).stream()).toList();
   }
 
-  /// The chain saves only the copies that it can read, so that an old home that is away does not
-  /// stop it. The prune keeps that home's copy.
+  /// The chain takes only the copies that it can read, so that an old home that is away does not
+  /// stop it.
   static List<Remedy> forDivergedCopies(VolumeInfo volume) {
     var copies = OldCopy.reachable(volume, OldCopy.Kind.DIVERGED);
     if (copies.isEmpty()) {
       return List.of();
     }
     var chain =
-        Stream.concat(copies.stream().map(OldCopy::save), Stream.of(copies.getFirst().delete()))
+        copies.stream()
+            .flatMap(copy -> Stream.of(copy.save(), copy.delete()))
             .map(Remedy::command)
             .collect(joining(" && "));
     var all = new ArrayList<Remedy>();
@@ -99,7 +98,6 @@ record VolumeRemedies(
                 "save the diverged data to a file, then delete it",
                 chain,
                 Consent.CONFIRM)
-            .withLoss("The volume's set-aside copies are deleted too.")
             .withNote("The file is written to the current directory. The present data stays.")
             .withRank(Rank.NEXT));
     copies.forEach(copy -> copy.use().ifPresent(all::add));
@@ -270,7 +268,7 @@ record VolumeRemedies(
                 action,
                 "skep volume promote " + quoted(names.getFirst()),
                 isAway ? Consent.BY_HAND : Consent.ASKS)
-            .withLoss(LOSS)
+            .withLoss(loss())
             .withNote(backup.orElse(""))
             .withRank(
                 isAway && StandbyText.newerBackup(volume).isEmpty()
@@ -321,11 +319,19 @@ record VolumeRemedies(
                     Consent.PLACEHOLDER));
     var doubt = volume.backup().flatMap(BackupInfo::doubt);
     return remedy
-        .withLoss(LOSS)
+        .withLoss(loss())
         .withNote(
             doubt
                 .map("The command also offers an earlier backup, because %s."::formatted)
                 .orElse(""));
+  }
+
+  /// A home that is down may only be cut off, and skep cannot stop its services.
+  private String loss() {
+    boolean mayRun =
+        volume.copies(CopyRole.HOME).stream()
+            .anyMatch(it -> !it.nodeState().equals(CopyInfo.READY));
+    return (mayRun ? "Power the old host off first. " : "") + "Later writes are lost.";
   }
 
   private String age(BackupResult last) {

@@ -80,7 +80,7 @@ record HostRemedies(
   }
 
   static Remedy repair(Node node) {
-    var action = "repair %s over SSH if its host runs".formatted(node.name());
+    var action = "if the host of %s runs, repair it over SSH".formatted(node.name());
     return Remedy.of(
             StepKind.REPAIR_HOST.of(node.id()), action, Problem.repairOfHosts(), Consent.ASKS)
         .withNote("That keeps its volumes. The command shows its plan first.");

@@ -16,6 +16,7 @@ import skep.model.ModelJson;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopySize;
+import skep.view.OldCopy;
 
 /// Reads the volumes and pushed images for a [SwarmWatch]. A node walks a volume's files to measure
 /// it, so sizes are requested rarely and in the background. Used by one thread.
@@ -29,6 +30,7 @@ final class VolumePoller {
   private final boolean wantsSizes;
   private volatile List<CopySize> sizes = List.of();
   private Instant measuredAt = Instant.EPOCH;
+  private List<OldCopy> oldCopies = List.of();
 
   VolumePoller(ApiClient client, boolean wantsSizes) {
     this.wantsSizes = wantsSizes;
@@ -41,8 +43,15 @@ final class VolumePoller {
     var warnings = client.begin("/skep/data-warnings");
     var images = client.begin(PushedImages.PATH);
     try {
-      var volumes =
-          list(VolumeInfo.class, all).stream().map(volume -> volume.withSizes(sizes)).toList();
+      var read = list(VolumeInfo.class, all);
+      // A copy that has just become old was last measured while a service still wrote to it.
+      var found = new SwarmData(read, List.of()).oldCopies();
+      if (!found.equals(oldCopies)) {
+        oldCopies = found;
+        sizes = List.of();
+        measuredAt = Instant.EPOCH;
+      }
+      var volumes = read.stream().map(volume -> volume.withSizes(sizes)).toList();
       var interval = volumes.stream().allMatch(this::isMeasured) ? SIZE_INTERVAL : RETRY_INTERVAL;
       if (wantsSizes && !volumes.isEmpty() && Instant.now().isAfter(measuredAt.plus(interval))) {
         measuredAt = Instant.now();

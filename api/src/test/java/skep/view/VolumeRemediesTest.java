@@ -32,7 +32,7 @@ final class VolumeRemediesTest {
           04 | /dir | ready   |     | promote db           | which is 2h old
           04 | s3:x | ready   | 0ld | restore --node n2 db | 60m old and may lack data
           01 | s3:x | drained |     | promote db           | which is 2h old
-          01 | s3:x | down    |     | restore --node n2 db | 4h old. Later writes are lost. When n2 is back, promote
+          01 | s3:x | down    |     | restore --node n2 db | Later writes are lost. When n2 is back, promote
           """)
   void lost_data_continues_from_the_newest_copy_that_can_be_read(
       String hour,
@@ -110,7 +110,7 @@ final class VolumeRemediesTest {
 
     assertThat(advice.command())
         .isEqualTo(
-            "skep volume backup --copy aside-1 db db-aside-1.tar && skep volume prune --diverged db")
+            "skep volume backup --copy aside-1 db db-aside-1.tar && skep volume prune --diverged db --copy aside-1")
         .isEqualTo(DivergedText.fix(volume));
     assertThat(OldCopy.of(volume))
         .extracting(OldCopy::id, OldCopy::isReachable, OldCopy::mayHoldOnlyWrites)

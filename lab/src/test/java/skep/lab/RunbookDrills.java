@@ -95,9 +95,11 @@ final class RunbookDrills {
     kill(List.of(database, others.getFirst()));
     pointDnsAt(others.getLast());
     reader.awaits(steps.getFirst().text(), "NO QUORUM");
-    reader.follows(steps.subList(1, 3));
+    reader.follows(steps.get(1));
+    reader.awaits("skep volume ls", "UNAVAILABLE");
     assertThat(reader.follows(runbook("A dead host with data").get(2)))
         .contains("LOST: everything");
+    reader.follows(steps.get(2));
     reader.follows(steps.getLast());
     managers.addAll(List.of(lab.host(6), lab.host(7)));
 

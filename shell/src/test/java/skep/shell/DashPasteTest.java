@@ -28,8 +28,15 @@ import skep.tui.model.DashEvent;
 /// `two`.
 final class DashPasteTest {
   @TempDir Path home;
-  @AutoClose private FakeDaemon one;
-  @AutoClose private FakeDaemon two;
+
+  @SuppressWarnings("UnusedVariable") // JUnit closes it
+  @AutoClose
+  private FakeDaemon one;
+
+  @SuppressWarnings("UnusedVariable") // JUnit closes it
+  @AutoClose
+  private FakeDaemon two;
+
   private final ByteArrayOutputStream output = new ByteArrayOutputStream();
 
   @BeforeEach

@@ -164,7 +164,7 @@ final class RepairOffersTest {
                         + "'Role':'set-aside','DivergedAt':'2026-01-01T11:00:00Z'}]")),
         new ByKeys(
             "i1y",
-            "volume backup --copy n2 data data-n2.tar && volume prune --diverged data",
+            "volume backup --copy n2 data data-n2.tar && volume prune --diverged data --copy n2",
             "current directory"));
     add(
         "backup fails",

@@ -405,7 +405,7 @@ class NoticeReconcilerTest {
   }
 
   private static String advice(String node) {
-    return ". Start %1$s if you can, and wait for it: `skep node wait %1$s`. Repair %1$s over SSH if its host runs: `skep bootstrap apply`."
+    return ". Start %1$s if you can, and wait for it: `skep node wait %1$s`. If the host of %1$s runs, repair it over SSH: `skep bootstrap apply`."
         .formatted(node);
   }
 }

@@ -109,7 +109,7 @@ public record VolumeClient(ProjectContext context) {
     return new NodeData(
         id,
         name,
-        listIfFound(VolumeInfo.class, path().filter("node", id)),
+        listIfFound(VolumeInfo.class, path()),
         listIfFound(Task.class, ApiPath.of("tasks").filter("node", id)));
   }
 

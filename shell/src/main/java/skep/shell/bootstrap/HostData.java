@@ -94,7 +94,7 @@ final class HostData {
   }
 
   private static NodeData read(Function<ApiPath, String> get, String nodeId, String host) {
-    var volumes = get.apply(ApiPath.of("skep", "volumes").filter("node", nodeId));
+    var volumes = get.apply(ApiPath.of("skep", "volumes"));
     var tasks = get.apply(ApiPath.of("tasks").filter("node", nodeId));
     return new NodeData(
         nodeId,

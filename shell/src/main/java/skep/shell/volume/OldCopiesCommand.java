@@ -49,6 +49,7 @@ final class OldCopiesCommand {
             .column("Copy", OldCopy::id)
             .column("Node", OldCopy::node)
             .column("Kind", copy -> copy.kind().word())
+            .column("OnlyWrites", copy -> copy.mayHoldOnlyWrites() ? "possibly" : "no")
             .column("LastWrite", copy -> copy.lastWrite(now))
             .column("Size", copy -> copy.sizeBytes().map(ByteSize::format).orElse(""))
             .wide("Save", copy -> copy.save().command())

@@ -94,6 +94,10 @@ public final class VolumeCommands {
         Command.of("volume prune", "Delete the copies that were set aside; asks first")
             .takes(Positionals.any("[VOLUME...]"))
             .flags(
+                value(
+                    "--copy",
+                    "NODE|ID",
+                    "Only this old copy of one volume; see `volume old-copies`"),
                 flag("--diverged", "", "Also the diverged data of the named volumes"),
                 flag("--force", "-f", "The same as --yes"),
                 Confirmation.YES)

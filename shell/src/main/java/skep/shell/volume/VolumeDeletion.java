@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.common.Exit;
@@ -22,6 +23,7 @@ import skep.shell.command.CommandContext;
 import skep.shell.command.Confirmation;
 import skep.shell.names.ForEachName;
 import skep.view.DivergedText;
+import skep.view.OldCopy;
 import skep.view.StandbyText;
 import skep.view.VolumeText;
 
@@ -119,12 +121,16 @@ public final class VolumeDeletion {
         arguments.positionals().isEmpty()
             ? client.all()
             : arguments.positionals().stream().map(client::get).toList();
+    Predicate<String> isChosen = chosenCopies(arguments, named);
     var volumes =
         named.stream().filter(volume -> !volume.copies(CopyRole.SET_ASIDE).isEmpty()).toList();
     var now = context.pacer().now();
     var deletions = new LinkedHashMap<String, ApiPath>();
     for (var volume : client.withSizes(volumes)) {
       for (var copy : volume.copies(CopyRole.SET_ASIDE)) {
+        if (!isChosen.test(copy.node())) {
+          continue;
+        }
         var text = volume.name() + " on " + VolumeText.copy(copy, context.pacer().now());
         var path =
             VolumeClient.path(volume.name()).with("node", copy.nodeId()).with("setAside", "1");
@@ -132,7 +138,8 @@ public final class VolumeDeletion {
             DivergedText.isReadable(copy) && copy.tasks().isEmpty() && volume.problem().isEmpty();
         if (copy.divergedAt().isPresent() && !takesDiverged) {
           keepDiverged(context, volume, text);
-        } else if (copy.divergedAt().isPresent() && (isUsable || !hasDivergedCopy(volume))) {
+        } else if (copy.divergedAt().isPresent()
+            && (isUsable || arguments.has("--copy") || !hasDivergedCopy(volume))) {
           path.with("diverged", "1");
           // A refusal comes before the question. Any request would end a dry run before its list.
           if (!isUsable || !arguments.isOn("--dry-run")) {
@@ -149,6 +156,9 @@ public final class VolumeDeletion {
     }
     for (var volume : named) {
       for (var copy : volume.replaced()) {
+        if (!isChosen.test(copy.id())) {
+          continue;
+        }
         var text = String.join(", ", copy.volumes()) + " on " + StandbyText.replaced(copy, now);
         var path = ApiPath.of("skep", "replaced-data", copy.id());
         if (copy.divergedAt().isPresent() && !takesDiverged) {
@@ -178,6 +188,26 @@ public final class VolumeDeletion {
           boolean wasKnown = deleteIfKnown(context, Objects.requireNonNull(deletions.get(text)));
           context.line((wasKnown ? "deleted " : "the swarm no longer has ") + text);
         });
+  }
+
+  /// Returns a test for the id of an [OldCopy], which passes all copies unless `--copy` names one.
+  private static Predicate<String> chosenCopies(Arguments arguments, List<VolumeInfo> named) {
+    if (!arguments.has("--copy")) {
+      return _ -> true;
+    }
+    var id = arguments.text("--copy");
+    if (arguments.positionals().size() != 1) {
+      throw UserError.usage("--copy needs the name of one volume", "see `skep volume old-copies`");
+    }
+    var volume = named.getFirst();
+    if (OldCopy.of(volume).stream()
+        .noneMatch(it -> it.id().equals(id) && it.kind() != OldCopy.Kind.LEFTOVER)) {
+      throw new UserError(
+          Exit.NOT_FOUND,
+          "volume %s has no set-aside or diverged copy \"%s\"".formatted(volume.name(), id),
+          "see `skep volume old-copies %s`".formatted(volume.name()));
+    }
+    return id::equals;
   }
 
   /// A diverged copy in a copy store can be deleted even while the old home is away.
@@ -219,6 +249,8 @@ public final class VolumeDeletion {
   private static void confirm(CommandContext context, Collection<String> copies) {
     context.warn("This deletes for good:");
     copies.forEach(text -> context.warn("    " + text));
+    context.warn(
+        "`skep volume old-copies` says which of these may have writes that exist nowhere else.");
     var keyboard = context.console().keyboard();
     if (!keyboard.isAttended() || !keyboard.line("Type \"delete\" to go on: ").equals("delete")) {
       throw new UserError(

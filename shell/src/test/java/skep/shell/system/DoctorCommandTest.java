@@ -252,7 +252,7 @@ class DoctorCommandTest {
 
             3 problems, 4 notes, 5 not checked
              X nodes: n4 is down: heartbeat failure
-                 Start n4 if you can, and wait for it. Repair n4 over SSH if its host runs: `skep bootstrap apply`.
+                 Start n4 if you can, and wait for it. If the host of n4 runs, repair it over SSH: `skep bootstrap apply`.
                  skep node wait n4
              X manager: m3 does not take part
                  Start its host if that is off, or else ask its daemon.

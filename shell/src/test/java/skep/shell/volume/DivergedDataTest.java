@@ -206,7 +206,9 @@ final class DivergedDataTest {
 
       var restore = hosts.skep("volume restore --yes --node node3 orders " + archive).exits(0);
 
-      assertThat(restore.err()).doesNotContain("standby");
+      assertThat(restore.err())
+          .doesNotContain("standby copy", "diverged copy on node1")
+          .contains("The data on node1 is set aside");
       assertThat(hosts.skep("volume ls").out()).contains("node1 (replaced)");
     }
   }

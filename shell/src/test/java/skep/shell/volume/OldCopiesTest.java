@@ -87,6 +87,47 @@ final class OldCopiesTest {
   }
 
   @Test
+  void the_printed_deletion_spares_the_other_copies() throws IOException {
+    var archive = directory.resolve("orders.tar");
+    swarm.skep("volume backup orders " + archive).exits(0);
+    swarm.skep("volume restore --yes orders " + archive).exits(0);
+    swarm.skep("volume mv orders node1").exits(0);
+    awaitList("node2 set-aside false\nnode2 set-aside true");
+
+    swarm.skep("volume prune --yes --copy node2").exits(2);
+    swarm.skep("volume prune --yes orders --copy node1").exits(3);
+    swarm.skep(command("Delete").lines().findFirst().orElseThrow() + " --yes").exits(0);
+
+    awaitList("node2 set-aside true");
+  }
+
+  @Test
+  void removing_the_last_standby_copy_of_lost_data_warns() throws IOException {
+    try (var three = new VirtualSwarm("worker", "worker")) {
+      var manager = three.client(1);
+      three.skep(manager, "volume create --node node2 orders").exits(0);
+      three
+          .skep(
+              "service create --no-resolve-image --name db --constraint node.role==worker --mount src=orders,dst=/data db")
+          .exits(0);
+      three.skep(manager, "volume update --standby 1h orders").exits(0);
+      three.await(
+          "a standby copy",
+          () -> three.skep(manager, "volume ls").out().matches("(?s).*node3, \\w+ old.*"));
+      three.killHost(2);
+      three.killHost(3);
+      three.await(
+          "both are down",
+          () -> !three.skep(manager, "node ls").out().matches("(?s).*node[23] +Ready.*"));
+      three.await(
+          "the data is lost", () -> three.skep(manager, "volume ls").out().contains("UNAVAILABLE"));
+
+      assertThat(three.skep(manager, "node rm --force node3").exits(0).err())
+          .contains("volume orders loses its standby copy on node3");
+    }
+  }
+
+  @Test
   void a_leftover_copy_is_deleted_alone() throws IOException {
     swarm.engine(1).data().orElseThrow().create("orders", new TreeMap<>());
     awaitList("node1 leftover true");

@@ -23,6 +23,8 @@ public final class OldCopyResource implements Resource {
             Column.text("VOLUME", 8, 0, row -> Cell.of(row.volume())),
             Column.text("NODE", 6, 0, row -> Cell.of(row.node())),
             Column.text("KIND", 9, 0, row -> new Cell(row.kind().word(), style(row))),
+            Column.text(
+                "ONLY WRITES", 11, 0, row -> Cell.of(row.mayHoldOnlyWrites() ? "possibly" : "no")),
             Column.text("LAST WRITE", 10, 0, row -> Cell.of(row.lastWrite(rows.now()))),
             Column.number("SIZE", 6, 1, OldCopyResource::size, row -> row.sizeBytes().orElse(-1L))),
         rows.swarm().data().oldCopies(),

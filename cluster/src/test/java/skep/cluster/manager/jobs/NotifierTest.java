@@ -29,7 +29,7 @@ import skep.watch.SwarmReports;
 /// Notices reach their receiver, whatever happens to it and to the leader.
 final class NotifierTest {
   private static final String DOWN =
-      "node gamma is down: no heartbeat. Start gamma if you can, and wait for it: `skep node wait gamma`. Repair gamma over SSH if its host runs: `skep bootstrap apply`.";
+      "node gamma is down: no heartbeat. Start gamma if you can, and wait for it: `skep node wait gamma`. If the host of gamma runs, repair it over SSH: `skep bootstrap apply`.";
   private static final Duration MOMENT = Duration.ofSeconds(30);
 
   private final SimScheduler world = new SimScheduler(1);
