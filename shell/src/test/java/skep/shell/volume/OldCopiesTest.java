@@ -103,26 +103,23 @@ final class OldCopiesTest {
 
   @Test
   void removing_the_last_standby_copy_of_lost_data_warns() throws IOException {
-    try (var three = new VirtualSwarm("worker", "worker")) {
-      var manager = three.client(1);
-      three.skep(manager, "volume create --node node2 orders").exits(0);
-      three
+    try (var hosts = new VirtualSwarm("worker", "worker", "manager")) {
+
+      hosts.skep("volume create --node node2 orders").exits(0);
+      hosts
           .skep(
               "service create --no-resolve-image --name db --constraint node.role==worker --mount src=orders,dst=/data db")
           .exits(0);
-      three.skep(manager, "volume update --standby 1h orders").exits(0);
-      three.await(
-          "a standby copy",
-          () -> three.skep(manager, "volume ls").out().matches("(?s).*node3, \\w+ old.*"));
-      three.killHost(2);
-      three.killHost(3);
-      three.await(
-          "both are down",
-          () -> !three.skep(manager, "node ls").out().matches("(?s).*node[23] +Ready.*"));
-      three.await(
-          "the data is lost", () -> three.skep(manager, "volume ls").out().contains("UNAVAILABLE"));
+      hosts.skep("volume update --standby 1h orders").exits(0);
+      hosts.await(
+          "a standby copy", () -> hosts.skep("volume ls").out().matches("(?s).*node3, \\w+ old.*"));
+      hosts.killHost(2);
+      hosts.killHost(3);
+      hosts.await(
+          "both are down", () -> !hosts.skep("node ls").out().matches("(?s).*node[23] +Ready.*"));
+      hosts.await("the data is lost", () -> hosts.skep("volume ls").out().contains("UNAVAILABLE"));
 
-      assertThat(three.skep(manager, "node rm --force node3").exits(0).err())
+      assertThat(hosts.skep("node rm --force node3").exits(0).err())
           .contains("volume orders loses its standby copy on node3");
     }
   }
