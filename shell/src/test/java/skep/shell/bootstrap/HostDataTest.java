@@ -30,13 +30,13 @@ final class HostDataTest {
 
   @Test
   void a_host_that_leaves_has_its_homes_bind_mounts_and_copies_named() {
-    var until = " until the host joins again or `skep volume home ";
+    var until = " until the host joins again or you follow `skep volume inspect --pretty ";
 
     assertThat(String.join("\n", HostData.lines(api::get, "n2", "two", NodeData::removalEffects)))
         .hasLineCount(4)
         .containsSubsequence(
-            "volume pgdata stays on two: db.1 cannot run" + until + "pgdata NODE`",
-            "volume planned stays on two: no service can use it" + until + "planned NODE`",
+            "volume pgdata stays on two: db.1 cannot run" + until + "pgdata`",
+            "volume planned stays on two: no service can use it" + until + "planned`",
             "bind mount /srv stays on two",
             "a copy of volume old stays on two");
   }
