@@ -247,9 +247,11 @@ final class SimNetwork {
       return SessionCodec.decode(SessionCodec.encode(message).getBytes(StandardCharsets.UTF_8));
     }
 
+    /// As on a real stream, the close follows the messages that this end has sent.
     @Override
     public void close() {
-      world.schedule(latency(), () -> connection().breakOff());
+      long delay = Math.max(latency().toNanos(), other().lastArrivalNanos - world.nanoTime() + 1);
+      world.schedule(Duration.ofNanos(delay), () -> connection().breakOff());
     }
 
     private End other() {
