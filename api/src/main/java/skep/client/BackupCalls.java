@@ -10,6 +10,8 @@ import skep.model.BackupRetention;
 import skep.model.Fields;
 import skep.model.MountedPart;
 import skep.model.ProjectSecrets;
+import skep.model.StoredFile.FileSpec;
+import skep.model.Task;
 import skep.model.VolumeBackup.BackupRun;
 
 /// The leader's calls about backups, in a node's session.
@@ -45,12 +47,32 @@ public final class BackupCalls {
     }
   }
 
+  /// A task that is not stored, from which a node makes isolated containers.
+  ///
+  /// @param files the data of its secrets and configs, by version id
+  @Json
+  public record ScratchModel(
+      @Json.Property("Task") Task task, @Json.Property("Files") SortedMap<String, FileSpec> files) {
+    public ScratchModel {
+      task = Fields.need(task, "Task");
+      files = Fields.map(files);
+    }
+
+    /// Without the secrets.
+    @Override
+    public String toString() {
+      return task.serviceName();
+    }
+  }
+
   /// @param volume whose plan or command the run is for
   /// @param swarm the swarm's id; retention leaves the snapshots of other swarms alone
   /// @param mayCreate whether a missing repository is to be created
   /// @param previous what a scheduled backup is compared with before retention
   /// @param secrets to store before the volume
   /// @param parts of the run's volumes
+  /// @param swarmName for people who have to choose among snapshots
+  /// @param model what the containers of a verification are made from
   @Json
   public record BackupOrder(
       @Json.Property("Volume") String volume,
@@ -60,12 +82,29 @@ public final class BackupCalls {
       @Json.Property("MayCreate") boolean mayCreate,
       @Json.Property("Previous") Optional<BackupRetention> previous,
       @Json.Property("Secrets") Optional<ProjectSecrets> secrets,
-      @Json.Property("Parts") List<MountedPart> parts) {
+      @Json.Property("Parts") List<MountedPart> parts,
+      @Json.Property("SwarmName") String swarmName,
+      @Json.Property("Model") Optional<ScratchModel> model) {
     @Json.Creator
     public BackupOrder {
       previous = Fields.option(previous);
       secrets = Fields.option(secrets);
       parts = Fields.list(parts);
+      swarmName = Fields.text(swarmName);
+      model = Fields.option(model);
+    }
+
+    /// Without the swarm's name, and without a model.
+    public BackupOrder(
+        String volume,
+        BackupRun run,
+        RepositoryAccess access,
+        String swarm,
+        boolean mayCreate,
+        Optional<BackupRetention> previous,
+        Optional<ProjectSecrets> secrets,
+        List<MountedPart> parts) {
+      this(volume, run, access, swarm, mayCreate, previous, secrets, parts, "", Optional.empty());
     }
 
     /// Without mounted parts.

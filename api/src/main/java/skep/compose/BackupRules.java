@@ -11,6 +11,7 @@ import skep.compose.ComposeNode.Mapping;
 import skep.model.ClusterInfo;
 import skep.model.StandbyPolicy;
 import skep.model.Volume;
+import skep.spec.BackupOptions;
 import skep.spec.ProjectBackup;
 
 /// Turns the project's backup settings into labels of its services and volumes.
@@ -30,20 +31,20 @@ record BackupRules(ComposeProject project) {
     }
     var place = settings.get().place();
     var labels = labels(file, settings.get());
-    if (List.copyOf(file.fields(ProjectBackup.KEY).keySet())
-        .equals(List.of(ProjectBackup.EXCLUDE))) {
+    var commands = commands(file, settings.get());
+    var keys = file.fields(ProjectBackup.KEY).keySet();
+    if (!keys.isEmpty() && ProjectBackup.OF_VOLUMES.containsAll(keys)) {
       var excluded = String.join("\n", ProjectBackup.exclusions(labels));
       var own = new TreeMap<String, String>();
       own.put(ProjectBackup.NO_BACKUP_LABEL, excluded);
       return ComposeProject.eachService(
           file, (_, service) -> labelled(service, own, settings.get()));
     }
-    var commands = commands(file, settings.get());
     try {
       ProjectBackup.of(labels).orElseThrow().options().plan();
       commands.forEach(
-          (name, command) ->
-              ProjectBackup.of(withCommand(labels, name, command)).orElseThrow().options().plan());
+          (name, own) ->
+              ProjectBackup.of(withCommands(labels, name, own)).orElseThrow().options().plan());
     } catch (IllegalArgumentException e) {
       project.faults().fault(place, "", e);
     }
@@ -52,7 +53,7 @@ record BackupRules(ComposeProject project) {
         (name, service) -> {
           var own =
               Optional.ofNullable(commands.get(name))
-                  .map(command -> withCommand(labels, name, command))
+                  .map(given -> withCommands(labels, name, given))
                   .orElse(labels);
           return labelled(service, own, settings.get());
         });
@@ -109,33 +110,57 @@ record BackupRules(ComposeProject project) {
     return file.with("volumes", new Mapping(volumes, file.place()));
   }
 
-  /// The commands of verifications, by service.
-  private Map<String, String> commands(Mapping file, ComposeNode settings) {
-    var commands = new TreeMap<String, String>();
+  /// By service, its [ProjectBackup#OF_RELEASE] settings, if it has any.
+  private Map<String, Map<String, String>> commands(Mapping file, ComposeNode settings) {
+    var checks = new TreeMap<String, String>();
     if (settings.mapping(ProjectBackup.VERIFY_COMMAND).isEmpty()) {
       var command = settings.text(ProjectBackup.VERIFY_COMMAND);
-      file.fields("services").keySet().forEach(name -> commands.put(name, command));
+      file.fields("services").keySet().forEach(name -> checks.put(name, command));
     }
-    for (var entry : settings.fields(ProjectBackup.VERIFY_COMMAND).entrySet()) {
-      commands.put(entry.getKey(), entry.getValue().toValue().text());
-      if (!project.complete().fields("services").containsKey(entry.getKey())) {
-        project
-            .faults()
-            .fault(
-                entry.getValue().place(),
-                ProjectBackup.KEY + "." + ProjectBackup.VERIFY_COMMAND,
-                "'%s' is not a key under services".formatted(entry.getKey()));
-      }
-    }
-    commands.values().removeIf(String::isEmpty);
+    byService(settings, ProjectBackup.VERIFY_COMMAND)
+        .forEach((name, command) -> checks.put(name, command.toValue().text()));
+    checks.values().removeIf(String::isEmpty);
+    var commands = new TreeMap<String, Map<String, String>>();
+    byService(settings, ProjectBackup.DUMP)
+        .forEach((name, dump) -> commands.put(name, dump(file, name, dump)));
+    checks.forEach(
+        (name, command) ->
+            commands
+                .computeIfAbsent(name, _ -> new TreeMap<>())
+                .put(ProjectBackup.VERIFY_COMMAND, command));
     return commands;
   }
 
-  /// The command runs in this service's image, also where others mount its volumes.
-  private SortedMap<String, String> withCommand(
-      SortedMap<String, String> labels, String service, String command) {
+  private Map<String, ComposeNode> byService(ComposeNode settings, String key) {
+    settings
+        .fields(key)
+        .forEach(
+            (name, value) -> {
+              if (!project.complete().fields("services").containsKey(name)) {
+                fault(value, key, "'%s' is not a key under services".formatted(name));
+              }
+            });
+    return settings.fields(key);
+  }
+
+  private Map<String, String> dump(Mapping file, String service, ComposeNode dump) {
+    var key = ProjectBackup.DUMP + "." + service;
+    var own = new TreeMap<String, String>();
+    if (Stream.of("volume", "command", "load").anyMatch(name -> dump.text(name).isBlank())) {
+      fault(dump, key, "a dump needs the keys volume, command and load");
+      return own;
+    }
+    own.put(ProjectBackup.DUMP, dataName(file, dump.get("volume").orElseThrow(), key + ".volume"));
+    own.put("command", dump.text("command"));
+    own.put("load-command", dump.text("load"));
+    return own;
+  }
+
+  /// The commands run in this service's image, also where others mount its volumes.
+  private SortedMap<String, String> withCommands(
+      SortedMap<String, String> labels, String service, Map<String, String> commands) {
     var own = new TreeMap<>(labels);
-    own.put(ProjectBackup.LABEL_PREFIX + ProjectBackup.VERIFY_COMMAND, command);
+    commands.forEach((name, value) -> own.put(ProjectBackup.LABEL_PREFIX + name, value));
     own.put(
         ProjectBackup.LABEL_PREFIX + "service",
         StackSpecs.serviceName(project.location().name(), service));
@@ -153,16 +178,17 @@ record BackupRules(ComposeProject project) {
             ProjectBackup.LABEL_PREFIX + name, isOfFile ? scoped(file, "secrets", value) : value);
       }
     }
-    var excluded =
-        settings.items(ProjectBackup.EXCLUDE).stream().map(item -> excluded(file, item)).toList();
-    if (!excluded.isEmpty()) {
-      labels.put(ProjectBackup.LABEL_PREFIX + ProjectBackup.EXCLUDE, String.join("\n", excluded));
+    for (var key : List.of(ProjectBackup.EXCLUDE, BackupOptions.LIVE)) {
+      var names = settings.items(key).stream().map(item -> dataName(file, item, key)).toList();
+      if (!names.isEmpty()) {
+        labels.put(ProjectBackup.LABEL_PREFIX + key, String.join("\n", names));
+      }
     }
     return labels;
   }
 
   /// One of {@link ProjectBackup#namesOf}.
-  private String excluded(Mapping file, ComposeNode item) {
+  private String dataName(Mapping file, ComposeNode item, String key) {
     var text = item.toValue().text();
     if (file.fields("volumes").containsKey(text)) {
       return scoped(file, "volumes", text);
@@ -175,14 +201,16 @@ record BackupRules(ComposeProject project) {
       var service = StackSpecs.serviceName(project.location().name(), parts[0]);
       return UpRules.anonymousVolume(service, parts[1]);
     }
-    project
-        .faults()
-        .fault(
-            item.place(),
-            ProjectBackup.KEY + "." + ProjectBackup.EXCLUDE,
-            "'%s' is not a key under volumes, a path such as ./cache, or SERVICE:/PATH"
-                .formatted(text));
+    fault(
+        item,
+        key,
+        "'%s' is not a key under volumes, a path such as ./cache, or SERVICE:/PATH"
+            .formatted(text));
     return text;
+  }
+
+  private void fault(ComposeNode node, String key, String text) {
+    project.faults().fault(node.place(), ProjectBackup.KEY + "." + key, text);
   }
 
   private String scoped(Mapping file, String kind, String key) {

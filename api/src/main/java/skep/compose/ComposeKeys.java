@@ -23,6 +23,7 @@ import skep.compose.Shape.KnownKey;
 import skep.model.CanaryRule;
 import skep.model.ContainerOption;
 import skep.model.RoutePage;
+import skep.spec.BackupOptions;
 import skep.spec.ProjectBackup;
 
 /// The table of all keys that Docker's schema 3.13 and today's Compose Specification have: what
@@ -384,6 +385,10 @@ final class ComposeKeys {
                 ProjectBackup.NAMES.stream().map(name -> key(name, TEXT)),
                 Stream.of(
                     key(ProjectBackup.EXCLUDE, TEXTS),
+                    key(BackupOptions.LIVE, TEXTS),
+                    key(
+                        ProjectBackup.DUMP,
+                        map(struct(key("volume", TEXT), key("command", TEXT), key("load", TEXT)))),
                     key(ProjectBackup.STANDBY, TEXT),
                     key(ProjectBackup.VERIFY_COMMAND, map(TEXT).or(TEXT))))
             .toArray(KnownKey[]::new));

@@ -16,6 +16,8 @@ import skep.model.BackupVerification.VerifyPlan;
 /// @param command a shell command in the task, whose output is the backup; empty: the files are
 /// @param service whose data and task are meant; empty: the only one
 /// @param verify absent: on request, without a command
+/// @param loadCommand a shell command that reads the output of `command` into an empty service
+/// @param live present if the files are read in place, without a freeze
 @Json
 @RecordBuilder
 public record BackupPlan(
@@ -26,7 +28,9 @@ public record BackupPlan(
     @Json.Property("TimeoutMillis") long timeoutMillis,
     @Json.Property("Command") String command,
     @Json.Property("Service") String service,
-    @Json.Property("Verify") Optional<VerifyPlan> verify)
+    @Json.Property("Verify") Optional<VerifyPlan> verify,
+    @Json.Property("LoadCommand") Optional<String> loadCommand,
+    @Json.Property("Live") Optional<Boolean> live)
     implements BackupPlanBuilder.With {
 
   @Json.Creator
@@ -37,6 +41,31 @@ public record BackupPlan(
     command = Fields.text(command);
     service = Fields.text(service);
     verify = Fields.option(verify);
+    loadCommand = Fields.option(loadCommand);
+    live = Fields.option(live).filter(isLive -> isLive);
+  }
+
+  /// Without a load command, and not live.
+  public BackupPlan(
+      BackupRepository repository,
+      Optional<JobSchedule> schedule,
+      SortedMap<String, String> keep,
+      long maxPauseMillis,
+      long timeoutMillis,
+      String command,
+      String service,
+      Optional<VerifyPlan> verify) {
+    this(
+        repository,
+        schedule,
+        keep,
+        maxPauseMillis,
+        timeoutMillis,
+        command,
+        service,
+        verify,
+        Optional.empty(),
+        Optional.empty());
   }
 
   public BackupPlan(
@@ -56,6 +85,30 @@ public record BackupPlan(
         command,
         service,
         Optional.empty());
+  }
+
+  /// How the data gets into a snapshot.
+  public enum BackupMethod {
+    /// The output of a command. The snapshot holds one volume.
+    DUMP,
+    /// A copy of all volumes that the same tasks write, for which those are frozen.
+    FROZEN,
+    /// The files of one volume, while they change.
+    LIVE
+  }
+
+  public BackupMethod method() {
+    if (!command.isEmpty()) {
+      return BackupMethod.DUMP;
+    }
+    return live.isPresent() ? BackupMethod.LIVE : BackupMethod.FROZEN;
+  }
+
+  /// What the managers and the volume's node have to know.
+  public Feature feature() {
+    return loadCommand.isPresent() || live.isPresent()
+        ? Feature.BACKUP_METHODS
+        : Feature.VOLUME_BACKUPS;
   }
 
   public Duration maxPause() {

@@ -16,6 +16,9 @@ import java.util.Optional;
 /// @param sizeBytes of the data, before deduplication
 /// @param isDump whether it is a command's output
 /// @param error why it failed or, beside `takenAt`, why old snapshots were not removed
+/// @param misfit present if it failed because the data is too large for a frozen copy
+/// @param unsaved present if the project's variables and secrets were stored with it: those that
+///   the repository lacks nevertheless, for people
 @Json
 @RecordBuilder
 public record BackupResult(
@@ -27,9 +30,12 @@ public record BackupResult(
     @Json.Property("Snapshot") String snapshot,
     @Json.Property("SizeBytes") long sizeBytes,
     @Json.Property("Dump") boolean isDump,
-    @Json.Property("Error") String error)
+    @Json.Property("Error") String error,
+    @Json.Property("Misfit") Optional<BackupMisfit> misfit,
+    @Json.Property("Unsaved") Optional<List<String>> unsaved)
     implements BackupResultBuilder.With {
 
+  @Json.Creator
   public BackupResult {
     runId = Fields.text(runId);
     destination = Fields.text(destination);
@@ -38,7 +44,38 @@ public record BackupResult(
     takenAt = Fields.option(takenAt);
     snapshot = Fields.text(snapshot);
     error = Fields.text(error);
+    misfit = Fields.option(misfit);
+    unsaved = Fields.option(unsaved);
   }
+
+  /// Without a misfit, and without a project's values.
+  public BackupResult(
+      String runId,
+      String destination,
+      String node,
+      List<String> volumes,
+      Optional<Instant> takenAt,
+      String snapshot,
+      long sizeBytes,
+      boolean isDump,
+      String error) {
+    this(
+        runId,
+        destination,
+        node,
+        volumes,
+        takenAt,
+        snapshot,
+        sizeBytes,
+        isDump,
+        error,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /// @param pauseMillis the freeze that the copy would need at least; 0 if the disk is too small
+  @Json
+  public record BackupMisfit(@Json.Property("PauseMillis") long pauseMillis) {}
 
   /// Whether the backup is in a directory of {@link #node}, and may be lost with it.
   public boolean isOnNode() {

@@ -153,6 +153,9 @@ public record Feature(String name, int level) {
   public static final Feature DATABASE_PORTS = new Feature("a database's closed port", 49);
   public static final Feature STACK_BUILDS = new Feature("a stack's own name for a build", 49);
   public static final Feature COPY_TIMES = new Feature("the time of a kept copy's data", 49);
+  public static final Feature BACKUP_METHODS = new Feature("a live backup or a load command", 49);
+  public static final Feature RESTIC_RUNS = new Feature("running restic by hand", 49);
+  public static final Feature PROJECT_VALUES = new Feature("a project's restored values", 49);
 
   /// The feature level of this version. The first format change after a release raises it by one.
   public static final int LEVEL = 49;

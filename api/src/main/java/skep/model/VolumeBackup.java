@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import skep.model.BackupVerification.VerifyJob;
 import skep.model.ClusterObject.Access;
 import skep.model.ClusterObject.ObjectKind;
@@ -118,6 +119,12 @@ public record VolumeBackup(
 
   @Override
   public Feature feature() {
+    return Stream.concat(
+            plan.stream().map(BackupPlan::feature), run.stream().map(BackupRun::feature))
+        .reduce(featureOfRecord(), Feature::and);
+  }
+
+  private Feature featureOfRecord() {
     if (id.equals(OF_SWARM)) {
       return Feature.STATE_BACKUPS;
     }
@@ -165,6 +172,7 @@ public record VolumeBackup(
   ///   retention
   /// @param step what the node is doing, for people
   /// @param verify present if it makes no backup, but verifies the newest one
+  /// @param restic present if it makes no backup, but runs restic with these arguments for a client
   @Json
   @RecordBuilder
   public record BackupRun(
@@ -174,7 +182,8 @@ public record VolumeBackup(
       @Json.Property("Source") BackupSource source,
       @Json.Property("StartedAt") Instant startedAt,
       @Json.Property("Step") String step,
-      @Json.Property("Verify") Optional<VerifyJob> verify)
+      @Json.Property("Verify") Optional<VerifyJob> verify,
+      @Json.Property("Restic") Optional<List<String>> restic)
       implements BackupRunBuilder.With {
     @Json.Creator
     public BackupRun {
@@ -184,6 +193,19 @@ public record VolumeBackup(
       startedAt = Fields.or(startedAt, Instant.EPOCH);
       step = Fields.text(step);
       verify = Fields.option(verify);
+      restic = Fields.option(restic);
+    }
+
+    /// A backup or a verification.
+    public BackupRun(
+        String id,
+        BackupPlan plan,
+        boolean isPlanned,
+        BackupSource source,
+        Instant startedAt,
+        String step,
+        Optional<VerifyJob> verify) {
+      this(id, plan, isPlanned, source, startedAt, step, verify, Optional.empty());
     }
 
     public BackupRun(
@@ -194,6 +216,20 @@ public record VolumeBackup(
         Instant startedAt,
         String step) {
       this(id, plan, isPlanned, source, startedAt, step, Optional.empty());
+    }
+
+    /// What the managers and the run's node have to know.
+    public Feature feature() {
+      return restic.isPresent() ? Feature.RESTIC_RUNS : plan.feature();
+    }
+
+    public boolean isBackup() {
+      return verify.isEmpty() && restic.isEmpty();
+    }
+
+    /// `backup`, `verification` or `restic command`.
+    public String noun() {
+      return isBackup() ? "backup" : verify.isPresent() ? "verification" : "restic command";
     }
 
     /// Whether the schedule began it, so that retention applies to its snapshot.

@@ -42,8 +42,21 @@ public record BackupOptions(String prefix, SortedMap<String, String> values) {
       Stream.concat(
               REPOSITORY_NAMES.stream(),
               Stream.of(
-                  "schedule", "timezone", "keep", "max-pause", "timeout", "command", "service"))
+                  "schedule",
+                  "timezone",
+                  "keep",
+                  "max-pause",
+                  "timeout",
+                  "command",
+                  "load-command",
+                  "service"))
           .toList();
+
+  /// An option without a flag: `true` reads the files in place.
+  public static final String LIVE = "live";
+
+  /// The value that ends a schedule.
+  public static final String OFF = "off";
 
   /// The flags of `skep volume verify` lack the prefix `verify-`.
   public static final List<String> VERIFY_NAMES =
@@ -82,17 +95,32 @@ public record BackupOptions(String prefix, SortedMap<String, String> values) {
         throw invalid("%s%s needs %sschedule".formatted(prefix, name, prefix));
       }
     }
+    if (values.containsKey("load-command")
+        && (text("load-command").isEmpty() || command().isEmpty())) {
+      throw invalid("%1$sload-command needs a value, and a dump by %1$scommand".formatted(prefix));
+    }
+    if (values.containsKey(LIVE) && (!text(LIVE).equals("true") || !command().isEmpty())) {
+      throw invalid("%1$slive takes only true, and no %1$scommand".formatted(prefix));
+    }
     return new BackupPlan(
         repository,
-        Optional.ofNullable(values.get("schedule"))
-            .map(cron -> new JobSchedule(cron, text("timezone"))),
+        schedule("schedule"),
         keep(),
         maxPause().toMillis(),
         duration("timeout", DEFAULT_TIMEOUT, Duration.ofDays(30)).toMillis(),
         command(),
         text("service"),
         Optional.of(verifyPlan())
-            .filter(_ -> VERIFY_NAMES.stream().anyMatch(name -> values.containsKey(name))));
+            .filter(_ -> VERIFY_NAMES.stream().anyMatch(name -> values.containsKey(name))),
+        Optional.of(text("load-command")).filter(command -> !command.isEmpty()),
+        Optional.of(values.containsKey(LIVE)));
+  }
+
+  /// The end of the backups is also that of their verifications.
+  private Optional<JobSchedule> schedule(String name) {
+    return Optional.ofNullable(values.get(name))
+        .filter(_ -> !text(name).equals(OFF) && !text("schedule").equals(OFF))
+        .map(cron -> new JobSchedule(cron, text("timezone")));
   }
 
   public VerifyPlan verifyPlan() {
@@ -101,8 +129,7 @@ public record BackupOptions(String prefix, SortedMap<String, String> values) {
       throw invalid(shown("verify-command") + " is empty; leave it out to check only the files");
     }
     return new VerifyPlan(
-        Optional.ofNullable(values.get("verify-schedule"))
-            .map(cron -> new JobSchedule(cron, text("timezone"))),
+        schedule("verify-schedule"),
         text("verify-command"),
         duration("verify-timeout", DEFAULT_VERIFY_TIMEOUT, Duration.ofDays(30)).toMillis());
   }
@@ -160,7 +187,7 @@ public record BackupOptions(String prefix, SortedMap<String, String> values) {
   }
 
   private void checkOption(String name, String value) {
-    if (!NAMES.contains(name) && !VERIFY_NAMES.contains(name)) {
+    if (!NAMES.contains(name) && !VERIFY_NAMES.contains(name) && !name.equals(LIVE)) {
       throw invalid(
           "unknown option %s%s (valid: %s, %s)"
               .formatted(

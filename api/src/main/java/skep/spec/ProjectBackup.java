@@ -5,9 +5,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import skep.model.BackupPlan.BackupMethod;
 import skep.model.BackupPlan.BackupRepository;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
+import skep.model.Fields;
 import skep.model.ProjectMount;
 import skep.text.JsonText;
 import skep.text.Value;
@@ -16,14 +18,27 @@ import skep.text.Value;
 /// project's services, where a change replaces no task.
 ///
 /// @param excluded sources of mounts, and paths of writable directories as in `./cache`
+/// @param live the names of those that are read in place, in the form of `excluded`
+/// @param dumped the name of the one that the commands in `options` dump and load; empty: none
 /// @deprecated This type is internal to skep.
 @Deprecated(since = "0.6.0")
-public record ProjectBackup(BackupOptions options, List<String> excluded) {
+public record ProjectBackup(
+    BackupOptions options, List<String> excluded, List<String> live, String dumped) {
   /// The top-level key of a Compose file.
   public static final String KEY = "x-skep-backup";
 
   public static final String LABEL_PREFIX = ComposeLabels.MARK + ".backup.";
   public static final String EXCLUDE = "exclude";
+
+  /// In a Compose file, the dumps by service. As a label, the volume that the service dumps.
+  public static final String DUMP = "dump";
+
+  /// The keys that need no repository beside them, so that `skep backup --setup` can heed them.
+  public static final List<String> OF_VOLUMES = List.of(EXCLUDE, BackupOptions.LIVE, DUMP);
+
+  /// The settings that one service has for itself. They fit its image, so they belong to a release.
+  public static final List<String> OF_RELEASE =
+      List.of("verify-command", DUMP, "command", "load-command", "service");
 
   /// Has the excluded names of a project whose key has nothing else. It lacks [#LABEL_PREFIX],
   /// because managers refuse such labels without a repository.
@@ -56,6 +71,11 @@ public record ProjectBackup(BackupOptions options, List<String> excluded) {
                   "verify-timeout"))
           .toList();
 
+  /// Settings under which all data is copied frozen.
+  public ProjectBackup(BackupOptions options, List<String> excluded) {
+    this(options, excluded, List.of(), "");
+  }
+
   /// @param labels of a service
   public static Optional<ProjectBackup> of(Map<String, String> labels) {
     var values = new TreeMap<String, String>();
@@ -68,11 +88,11 @@ public record ProjectBackup(BackupOptions options, List<String> excluded) {
     if (values.isEmpty()) {
       return Optional.empty();
     }
-    var excluded = Optional.ofNullable(values.remove(EXCLUDE));
+    var excluded = Fields.text(values.remove(EXCLUDE)).lines().toList();
+    var live = Fields.text(values.remove(BackupOptions.LIVE)).lines().toList();
+    var dumped = Fields.text(values.remove(DUMP));
     return Optional.of(
-        new ProjectBackup(
-            new BackupOptions(KEY + ".", values),
-            excluded.map(text -> text.lines().toList()).orElse(List.of())));
+        new ProjectBackup(new BackupOptions(KEY + ".", values), excluded, live, dumped));
   }
 
   /// The names that need no backup, with or without a repository. Beside a repository, only its own
@@ -116,6 +136,28 @@ public record ProjectBackup(BackupOptions options, List<String> excluded) {
 
   public boolean excludes(Mount mount) {
     return namesOf(mount).stream().anyMatch(excluded::contains);
+  }
+
+  /// @param mount of the service that has these settings
+  public BackupMethod methodOf(Mount mount) {
+    if (namesOf(mount).contains(dumped)) {
+      return BackupMethod.DUMP;
+    }
+    return namesOf(mount).stream().anyMatch(live::contains)
+        ? BackupMethod.LIVE
+        : BackupMethod.FROZEN;
+  }
+
+  /// The options for a volume that is backed up by this method.
+  public BackupOptions optionsFor(BackupMethod method) {
+    var values = new TreeMap<>(options.values());
+    if (method != BackupMethod.DUMP) {
+      values.keySet().removeAll(List.of("command", "load-command"));
+    }
+    if (method == BackupMethod.LIVE) {
+      values.put(BackupOptions.LIVE, "true");
+    }
+    return new BackupOptions(options.prefix(), values);
   }
 
   /// The secret in which `skep backup --setup` stores a credential. If that is taken, a number

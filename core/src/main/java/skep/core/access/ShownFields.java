@@ -226,7 +226,8 @@ public final class ShownFields {
                               ? each
                               : each.replaceFirst("(?s)=.*", "="))
                   .toList());
-      case Value.Text _ when name.equals("Command") && value.isTrue() -> Value.of("***");
+      case Value.Text _ when List.of("Command", "LoadCommand").contains(name) && value.isTrue() ->
+          Value.of("***");
       case Value.Text(var text)
           when List.of("Message", "SkepUnhealthy").contains(name)
               && audience == Audience.CONTAINER ->

@@ -22,7 +22,7 @@ import skep.core.store.ClusterState;
 import skep.core.volumes.BackupRuns;
 import skep.core.volumes.BackupSources.BackupObstacle;
 import skep.core.volumes.MountedParts;
-import skep.core.volumes.ProjectPlans;
+import skep.core.volumes.ProjectValues;
 import skep.core.volumes.RetentionGuard;
 import skep.core.volumes.VerifyRuns;
 import skep.core.volumes.VolumeFacts;
@@ -115,7 +115,7 @@ public final class BackupScheduler {
               state.cluster().map(Cluster::id).orElseThrow(),
               BackupRuns.mayCreateRepository(backup, run),
               RetentionGuard.forOrder(backup),
-              new ProjectPlans(new VolumeFacts(state)).secrets(run),
+              new ProjectValues(new VolumeFacts(state)).secrets(run),
               MountedParts.of(new VolumeFacts(state), run.source()));
     } catch (BackupObstacle e) {
       record(backup.id(), run, Optional.of(failure(run, String.valueOf(e.getMessage()))));
