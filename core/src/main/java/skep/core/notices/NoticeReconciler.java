@@ -13,15 +13,20 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import skep.core.deployments.Deployments;
 import skep.core.store.ClusterState;
+import skep.core.volumes.BackupSources;
+import skep.core.volumes.VolumeFacts;
 import skep.model.Certificate;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
+import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Service;
 import skep.model.Service.UpdateStatus;
+import skep.model.Standby;
+import skep.model.VolumeBackup;
 import skep.model.Webhook;
 import skep.model.Webhook.Notice;
 import skep.text.ImageName;
@@ -39,6 +44,14 @@ public final class NoticeReconciler {
   private static final Duration LOST_NODE = Duration.ofSeconds(10);
   private static final Duration FAILURE = Duration.ofSeconds(30);
   private static final Duration OTHER = Duration.ofMinutes(1);
+
+  /// Covers the time between the removal of a renamed service and the deployment of the new one.
+  private static final Duration HAND_OVER = Duration.ofMinutes(5);
+
+  /// In [Webhook#troubles], a schedule or standby copy whose end the receiver is to hear of.
+  private static final String PROTECTED = "protected";
+
+  private static final String ENDED = "protection-ended";
 
   /// The event when there is no problem.
   private static final String NONE = "";
@@ -110,12 +123,18 @@ public final class NoticeReconciler {
         begin(about, problem);
       }
     }
+    noteProtections();
     for (var key : webhook.troubles().keySet()) {
       if (open.contains(key)) {
         continue;
       }
       var about = About.ofKey(key);
-      if (covered.contains(key)) {
+      if (PROTECTED.equals(webhook.troubles().get(key))) {
+        if (!troubles.containsKey(key)) {
+          var what = about.kind().replace('-', ' ');
+          compare(about, ENDED, "the %s of volume %s has ended".formatted(what, about.id()));
+        }
+      } else if (covered.contains(key)) {
         keep(about);
       } else {
         end(about);
@@ -151,6 +170,25 @@ public final class NoticeReconciler {
     }
     return new NoticePlan(
         webhook.withMore(notices).withTroubles(troubles).withRevision(notifiedRevision), changes);
+  }
+
+  /// Whether the receiver knows of a problem.
+  public static boolean hasTroubles(Webhook webhook) {
+    return !webhook.troubles().values().stream().allMatch(PROTECTED::equals);
+  }
+
+  /// A volume has a schedule also through another volume of its task. An older leader would take
+  /// these entries for problems that have ended.
+  private void noteProtections() {
+    if (state.managersWithout(Feature.BACKUP_METHODS).isEmpty()) {
+      var plans = new BackupSources(new VolumeFacts(state)).plans();
+      plans.remove(VolumeBackup.OF_SWARM);
+      plans.values().removeIf(all -> all.stream().allMatch(plan -> plan.schedule().isEmpty()));
+      plans.keySet().forEach(name -> troubles.put("backup-schedule/" + name, PROTECTED));
+      for (var standby : state.all(Standby.KIND).values()) {
+        standby.volumes().keySet().forEach(name -> troubles.put("standby-copy/" + name, PROTECTED));
+      }
+    }
   }
 
   private ServiceHealth health(Service service) {
@@ -354,7 +392,7 @@ public final class NoticeReconciler {
       return;
     }
     add(object, event.equals(NONE) ? "recovered" : event, text);
-    if (!event.equals(NONE)) {
+    if (!event.equals(NONE) && !event.equals(ENDED)) {
       troubles.put(subject, event);
     }
   }
@@ -363,7 +401,7 @@ public final class NoticeReconciler {
     if (object.kind().equals("node")) {
       return LOST_NODE;
     }
-    return event.equals(FAILING) ? FAILURE : OTHER;
+    return event.equals(ENDED) ? HAND_OVER : event.equals(FAILING) ? FAILURE : OTHER;
   }
 
   private void keep(About object) {

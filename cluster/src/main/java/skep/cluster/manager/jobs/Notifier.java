@@ -154,7 +154,7 @@ public final class Notifier implements Store.Listener {
     }
     var next = webhook.without(received).withProblem(problem);
     // Some problems end with time alone.
-    if (isDirty || !changes.isEmpty() || !webhook.troubles().isEmpty()) {
+    if (isDirty || !changes.isEmpty() || NoticeReconciler.hasTroubles(webhook)) {
       isDirty = false;
       var known = RouteOnsets.added(changes, reports.routes(), loop.now());
       var plan = NoticeReconciler.plan(store.state(), next, known, loop.now(), ids, this::problems);
