@@ -22,9 +22,12 @@ public final class ComposeLabels {
   /// replaced all members. The leader sets and removes it.
   public static final String LEAVES_CLUSTER = MARK + ".leaves-cluster";
 
+  /// The spec has a backup schedule that was kept, and whose repository its files do not name.
+  public static final String OMITS_BACKUPS = MARK + ".omits-backups";
+
   /// Labels that describe a spec. A change of only these is no update and no revision.
   public static final List<String> NOTES =
-      List.of(SOURCE, HIDES_TEXTS, RolloutLabels.OPEN_PARALLELISM, LEAVES_CLUSTER);
+      List.of(SOURCE, HIDES_TEXTS, RolloutLabels.OPEN_PARALLELISM, LEAVES_CLUSTER, OMITS_BACKUPS);
 
   /// Of a volume: the project that mounts it.
   public static final String VOLUME_PROJECT = MARK + ".project";

@@ -264,6 +264,12 @@ public record ContainerSpec(
       return new Mount("bind", source, target, true, none, none, none, none);
     }
 
+    public Mount withVolumeLabels(Map<String, Value> labels) {
+      var volume = volumeOptions.with("Labels", new Value.Fields(labels));
+      return new Mount(
+          type, source, target, readOnly, volume, bindOptions, tmpfsOptions, imageOptions);
+    }
+
     /// The options for each type of mount, absent ones too.
     public Stream<Value> options() {
       return Stream.of(volumeOptions, bindOptions, tmpfsOptions, imageOptions);

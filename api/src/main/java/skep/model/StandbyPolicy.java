@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import skep.model.ContainerSpec.Mount;
 import skep.text.GoDuration;
-import skep.text.Value;
 
 /// How a standby copy is kept. Users set it with labels of the volume or of its mounts.
 ///
@@ -56,18 +55,8 @@ public record StandbyPolicy(
   /// task, so a change of them needs no new container.
   static Mount removedFrom(Mount mount) {
     var labels = new TreeMap<>(mount.volumeOptions().get("Labels").fields());
-    if (!labels.keySet().removeAll(List.of(INTERVAL_LABEL, MAX_PAUSE_LABEL))) {
-      return mount;
-    }
-    return new Mount(
-        mount.type(),
-        mount.source(),
-        mount.target(),
-        mount.readOnly(),
-        mount.volumeOptions().with("Labels", new Value.Fields(labels)),
-        mount.bindOptions(),
-        mount.tmpfsOptions(),
-        mount.imageOptions());
+    boolean hadPolicy = labels.keySet().removeAll(List.of(INTERVAL_LABEL, MAX_PAUSE_LABEL));
+    return hadPolicy ? mount.withVolumeLabels(labels) : mount;
   }
 
   private static Optional<Duration> parse(String text, Duration min, Duration max) {

@@ -75,16 +75,16 @@ public record BackupOptions(String prefix, SortedMap<String, String> values) {
 
   /// Empty if none of the labels is about backups.
   public static Optional<BackupOptions> ofLabels(Map<String, String> labels) {
+    return Optional.of(under(LABEL_PREFIX, labels)).filter(it -> !it.values.isEmpty());
+  }
+
+  /// The labels with this prefix, in a new map.
+  static BackupOptions under(String prefix, Map<String, String> labels) {
     var values = new TreeMap<String, String>();
-    labels.forEach(
-        (label, value) -> {
-          if (label.startsWith(LABEL_PREFIX)) {
-            values.put(label.substring(LABEL_PREFIX.length()), value);
-          }
-        });
-    return values.isEmpty()
-        ? Optional.empty()
-        : Optional.of(new BackupOptions(LABEL_PREFIX, values));
+    labels.entrySet().stream()
+        .filter(label -> label.getKey().startsWith(prefix))
+        .forEach(label -> values.put(label.getKey().substring(prefix.length()), label.getValue()));
+    return new BackupOptions(prefix, values);
   }
 
   /// The cron line is not checked here: only managers load its parser.
@@ -114,6 +114,10 @@ public record BackupOptions(String prefix, SortedMap<String, String> values) {
             .filter(_ -> VERIFY_NAMES.stream().anyMatch(name -> values.containsKey(name))),
         Optional.of(text("load-command")).filter(command -> !command.isEmpty()),
         Optional.of(values.containsKey(LIVE)));
+  }
+
+  public boolean hasSchedule() {
+    return !text("schedule").isEmpty() && !text("schedule").equals(OFF);
   }
 
   /// The end of the backups is also that of their verifications.

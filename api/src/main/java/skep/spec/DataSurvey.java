@@ -203,7 +203,7 @@ final class DataSurvey {
   }
 
   private boolean hasProjectSchedule() {
-    return settings.filter(it -> it.options().values().containsKey("schedule")).isPresent();
+    return settings.filter(it -> it.options().hasSchedule()).isPresent();
   }
 
   private static String shown(String name, ServiceMount found) {
@@ -308,7 +308,7 @@ final class DataSurvey {
     var written = uses.stream().filter(use -> !use.mount().readOnly()).toList();
     for (var use : written) {
       var options = optionsOf(use).map(BackupOptions::values).orElseGet(TreeMap::new);
-      if (options.containsKey("schedule")) {
+      if (optionsOf(use).filter(BackupOptions::hasSchedule).isPresent()) {
         scheduled.add(use.volume());
         written.stream()
             .filter(other -> !options.containsKey("command") && other.isInTaskOf(use))

@@ -78,13 +78,7 @@ public record ProjectBackup(
 
   /// @param labels of a service
   public static Optional<ProjectBackup> of(Map<String, String> labels) {
-    var values = new TreeMap<String, String>();
-    labels.forEach(
-        (label, value) -> {
-          if (label.startsWith(LABEL_PREFIX)) {
-            values.put(label.substring(LABEL_PREFIX.length()), value);
-          }
-        });
+    var values = BackupOptions.under(LABEL_PREFIX, labels).values();
     if (values.isEmpty()) {
       return Optional.empty();
     }

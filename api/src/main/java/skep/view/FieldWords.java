@@ -210,6 +210,7 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       compose.leaves-cluster  cluster that it leaves  NOTE
       compose.source  record of its Compose files  NOTE
       compose.open-parallelism  automatic parallelism  NOTE
+      compose.omits-backups  record of kept backups  NOTE
       compose.hides-texts  record of its variables  NOTE
       compose.real-paths  record of its linked files  NOTE
       compose.earlier-files  earlier form of its files  NOTE

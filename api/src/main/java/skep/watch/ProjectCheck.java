@@ -15,6 +15,7 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 import skep.client.RevisionInfo;
 import skep.client.SwarmStatus;
+import skep.model.ComposeLabels;
 import skep.model.Deployment;
 import skep.model.Node;
 import skep.model.Service;
@@ -296,6 +297,10 @@ public final class ProjectCheck {
       }
     }
     lines.forEach(sheet::add);
+    if (services.stream().anyMatch(it -> it.labels().containsKey(ComposeLabels.OMITS_BACKUPS))) {
+      var text = "the deployed files omit the backup settings, so they cannot restore the project";
+      sheet.add(StatusTopic.DATA, "", GAP, text, "skep up");
+    }
     if (known.isEmpty()
         && services.stream().anyMatch(service -> !DataMounts.volumes(service, 1).isEmpty())) {
       sheet.unknown(StatusTopic.DATA, "the volumes could not be read", "skep volume ls");

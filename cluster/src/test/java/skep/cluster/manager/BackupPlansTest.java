@@ -628,6 +628,8 @@ class BackupPlansTest {
     swarm.deploy(inProject(on("n2", spec("pg", 1, "added", "rows", "rowslog")), ""));
     assertThat(scheduled()).contains("rows @hourly").doesNotContain("added @hourly");
     swarm.deploy(inStack(on("n2", spec("pg", 1, "rows", "rowslog"))));
+    assertThat(scheduled()).contains("rows @hourly");
+    swarm.deploy(inProject(on("n2", spec("pg", 1, "rows", "rowslog")), "rows\nrowslog"));
     assertThat(scheduled()).doesNotContain("rows @hourly");
   }
 

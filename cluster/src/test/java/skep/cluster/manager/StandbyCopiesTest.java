@@ -390,7 +390,7 @@ class StandbyCopiesTest {
   }
 
   @Test
-  void labels_of_mounts_keep_a_copy_until_they_are_taken_off_or_the_volume_is_removed() {
+  void labels_of_mounts_keep_a_copy_until_they_say_off_or_the_volume_is_removed() {
     var mount =
         """
         {"Type":"volume","Source":"data","Target":"/d","VolumeOptions":{"Labels":{"skep.standby":"1h","skep.max-pause":"2s"}}}
@@ -400,6 +400,8 @@ class StandbyCopiesTest {
     assertThat(standby().policy())
         .isEqualTo(new StandbyPolicy(Duration.ofHours(1), Duration.ofSeconds(2)));
     swarm.deploy(spec("db", 1, "data"));
+    assertThat(standby().policy().maxPause()).isEqualTo(Duration.ofSeconds(2));
+    swarm.deploy(spec("db", 1, mount.replace("1h", "off")));
     assertThat(nodes.facts().standbys()).isEmpty();
 
     swarm.deploy(spec("db", 1, mount));

@@ -65,6 +65,7 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
           new KnownLabel("skep.compose.devices-not-on", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.leaves-cluster", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.source", HARMLESS, SetBy.SKEP),
+          new KnownLabel("skep.compose.omits-backups", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.hides-texts", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.earlier-files", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.replaces-image", HARMLESS, SetBy.SKEP),

@@ -22,6 +22,7 @@ import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec.RestartCondition;
+import skep.spec.KeptBackups;
 import skep.spec.StartTimeout;
 
 /// Tracks the update of a service's template, and handles failing tasks: pause, rollback or
@@ -295,6 +296,7 @@ final class UpdateProgress {
                     service.stack().isEmpty()
                         ? spec
                         : Revisions.withReplicasOf(spec, service.spec()))
+            .map(spec -> KeptBackups.rolledBack(spec, service.spec()))
             .filter(spec -> !spec.equals(service.spec()));
     boolean isTakenBack =
         rollsBack

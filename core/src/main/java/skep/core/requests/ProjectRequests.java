@@ -1,6 +1,8 @@
 package skep.core.requests;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static skep.model.ComposeLabels.HIDES_TEXTS;
+import static skep.model.ComposeLabels.OMITS_BACKUPS;
 
 import java.time.Instant;
 import java.util.Comparator;
@@ -180,7 +182,7 @@ final class ProjectRequests {
       var spec = labelled(service.spec());
       var given = deployed.stream().filter(it -> it.name().equals(service.name())).findFirst();
       if (given.isPresent()) {
-        for (var note : List.of(ComposeLabels.HIDES_TEXTS, RolloutLabels.OPEN_PARALLELISM)) {
+        for (var note : List.of(HIDES_TEXTS, OMITS_BACKUPS, RolloutLabels.OPEN_PARALLELISM)) {
           spec = withLabel(spec, note, given.get().labels().getOrDefault(note, ""));
         }
       }

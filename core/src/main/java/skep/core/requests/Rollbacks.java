@@ -16,6 +16,7 @@ import skep.model.DatabasePorts;
 import skep.model.Service;
 import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;
+import skep.spec.KeptBackups;
 
 /// Returns a service, or all services of a stack, to a kept revision.
 public final class Rollbacks {
@@ -61,12 +62,13 @@ public final class Rollbacks {
               .at(member, request.number())
               .map(ServiceRevision::spec)
               .map(it -> request.isStack() ? Revisions.withReplicasOf(it, service.spec()) : it);
+      var kept = target.map(it -> KeptBackups.rolledBack(it, service.spec()));
       target.ifPresent(_ -> returned.add(service.name()));
       if (target.isEmpty()) {
         warnings.add(
             "%1$s was created after revision %2$d and stays; `skep service rm %1$s` removes it"
                 .formatted(service.name(), request.number()));
-      } else if (!Revisions.difference(before, service.spec(), target.get()).isEmpty()
+      } else if (!Revisions.difference(before, service.spec(), kept.orElseThrow()).isEmpty()
           || service.replacedImage(target.get().taskTemplate()).isPresent()) {
         ReplacedImages.warning(service, target.get()).ifPresent(warnings::add);
         warnings.addAll(DatabasePorts.rollbackWarnings(service.spec(), target.get()));

@@ -36,6 +36,7 @@ import skep.model.ServiceSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.spec.CommandChanges;
+import skep.spec.KeptBackups;
 import skep.text.ImageName;
 
 /// Carries out requests that create and change services or restart their tasks.
@@ -92,10 +93,12 @@ final class ServiceRequests {
   String updateService(ControlRequest.UpdateService update) {
     var service = Lookup.service(draft.state(), update.service());
     inSequence(update.version(), service.version());
+    var returned = KeptBackups.rolledBack(update.spec(), service.spec());
+    var completed = KeptBackups.of(service.spec()).completed(update.spec());
     var given =
         update.isRollback()
-            ? replacing(service, update.spec(), VersionChoice.UNCHANGED)
-            : recorded(service, replacing(service, update.spec()));
+            ? replacing(service, returned, VersionChoice.UNCHANGED)
+            : recorded(service, replacing(service, completed));
     ServiceSpecCheck.check(given);
     if (!given.name().equals(service.spec().name())) {
       throw ControlException.rpc(Kind.UNIMPLEMENTED, "renaming services is not supported");

@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import skep.base.Failures;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
@@ -39,6 +40,7 @@ import skep.model.StoredFile.Config;
 import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.Secret;
+import skep.spec.KeptBackups;
 
 /// Compares the objects that a stack is to have with those that it has, and changes the draft by
 /// the same requests that users send for single objects. Objects without a difference are not
@@ -76,10 +78,15 @@ final class StackDeployment {
     refuse();
     // A renamed service needs the ports and routes that it had under its old name.
     var names = wanted.services().stream().map(ServiceSpec::name).toList();
+    var old = Revisions.servicesOf(before, wanted.stack()).stream().map(Service::spec).toList();
+    var kept =
+        new KeptBackups(old, Stream.concat(names.stream(), wanted.spared().stream()).toList());
+    var specs = wanted.services().stream().map(kept::completed).toList();
+    warnings.addAll(kept.warnings(wanted.services()));
     prune(Service.KIND, names);
     // A port or route that moves is free only when its earlier service has been changed.
     var refused = new ArrayList<ServiceSpec>();
-    for (var given : wanted.services()) {
+    for (var given : specs) {
       var spec = project.map(it -> it.labelled(given)).orElse(given);
       if (!isAccepted(spec)) {
         refused.add(spec);
@@ -88,7 +95,7 @@ final class StackDeployment {
     refusals.clear();
     refused.forEach(this::service);
     refuse();
-    project.ifPresent(it -> it.relabel(wanted.services()));
+    project.ifPresent(it -> it.relabel(specs));
     new DeployOrder(before, draft, handler)
         .deployed(wanted.stack(), new TreeSet<>(ordered(names)), wanted.editsVersions())
         .forEach(this::restarted);

@@ -17,6 +17,7 @@ import skep.model.Service;
 import skep.model.ServiceMode;
 import skep.model.ServiceRevision;
 import skep.model.ServiceSpec;
+import skep.spec.KeptBackups;
 import skep.spec.ServiceSetting;
 import skep.spec.ServiceSetting.SettingKind;
 import skep.text.Value;
@@ -98,7 +99,8 @@ public final class Revisions {
 
   /// Whether a stack's rollback from one spec to the other would change nothing.
   static boolean isSameVersion(ClusterState state, ServiceSpec one, ServiceSpec other) {
-    return difference(state, withReplicasOf(one, other), other).isEmpty();
+    var returned = KeptBackups.rolledBack(withReplicasOf(one, other), other);
+    return difference(state, returned, other).isEmpty();
   }
 
   /// The version of `spec` with the replicas of `current`, which are the operator's setting.

@@ -130,13 +130,13 @@ final class DueBackupsTest extends DeployerFixture {
   }
 
   @Test
-  void a_rollback_stays_among_the_releases_with_backups() {
+  void a_rollback_to_a_release_without_backups_keeps_them() {
     deployed(spec("shop_db", DATA));
     deployed(spec("shop_db", PROJECT, DATA, "C.Env=['A=1']"));
     ask(DEPLOYER, deploy(spec("shop_db", PROJECT, DATA, "C.Env=['A=2']")));
 
-    refused(DEPLOYER, new RollBack("shop", true, 1, Duration.ZERO, 0), LOST);
-    ask(DEPLOYER, new RollBack("shop", true, 2, Duration.ZERO, 0));
+    ask(DEPLOYER, new RollBack("shop", true, 1, Duration.ZERO, 0));
+    assertThat(plan().flatMap(BackupPlan::schedule)).isPresent();
   }
 
   @Test
@@ -149,7 +149,8 @@ final class DueBackupsTest extends DeployerFixture {
     ask(DEPLOYER, update(db));
     ask(DEPLOYER, update(db.withMode(ServiceMode.replicated(0))));
 
-    refused(DEPLOYER, update(spec("shop_db", slots)), "volume shop_data1 without");
+    ask(DEPLOYER, new Remove(Service.KIND, "shop_db"));
+    refused(DEPLOYER, deploy(spec("shop_db", slots)), "volume shop_data1 without");
   }
 
   @Test

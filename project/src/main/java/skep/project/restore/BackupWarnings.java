@@ -70,9 +70,9 @@ public final class BackupWarnings {
     if (settings.isEmpty()) {
       return "the top-level key %s backs up all of a project's data".formatted(ProjectBackup.KEY);
     }
-    return settings.get().options().values().containsKey("schedule")
+    return settings.get().options().hasSchedule()
         ? "back it up another way, and list it under %s.exclude".formatted(ProjectBackup.KEY)
-        : "add %s.schedule".formatted(ProjectBackup.KEY);
+        : "set %s.schedule".formatted(ProjectBackup.KEY);
   }
 
   private static List<String> obstacles(

@@ -174,6 +174,16 @@ public final class SpecJson {
     return spec.with(LABELS, new Value.Fields(labels));
   }
 
+  /// With the labels that `other`, which has the same mounts, gives to the service and its volumes.
+  public static Value withLabelsOf(Value spec, ServiceSpec other) {
+    var labels = JsonText.read(ModelJson.write(other)).get(LABELS);
+    return withItems(
+        spec.with(LABELS, labels),
+        MOUNTS,
+        other.taskTemplate().containerSpec().mounts(),
+        (mount, json) -> json.withFilled(VOLUME_LABELS, mount.volumeOptions().get(LABELS)));
+  }
+
   public static Value withoutLabels(Value spec, Predicate<String> which) {
     return withoutKeys(spec, LABELS, which);
   }

@@ -38,7 +38,7 @@ final class UpOmissions {
           Exit.CONFLICT,
           "%s has backups, and --no-backups would end them; nothing was changed"
               .formatted(specs.stack()),
-          "name a copy with -p; to end the backups, an administrator removes %s and the volumes' backup labels from the files"
+          "name a copy with -p; to end the backups, an administrator deploys `schedule: off` in %s and in the volumes' backup labels, and then removes them from the files"
               .formatted(ProjectBackup.KEY));
     }
     if (specs.services().values().stream().anyMatch(SpecBackups::areIn)) {

@@ -1,10 +1,12 @@
 package skep.project.up;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
@@ -38,6 +40,7 @@ import skep.project.stack.StackBasis;
 import skep.project.stack.StackBasis.OutdatedPlan;
 import skep.project.stack.StackWrite;
 import skep.project.stack.Stacks;
+import skep.spec.KeptBackups;
 
 /// Turns a project, facts and options into steps, and changes nothing. It ends with a [UserError]
 /// for a refusal, and with an open question if it needs an answer. Its constructor runs the guards
@@ -182,8 +185,19 @@ final class UpPlanner {
   private ComposeApp withOmissions(ComposeApp whole) {
     var specs =
         UpOmissions.withoutTakenAliases(context, AddressFamilies.fitted(context, whole.specs()));
-    return whole.withSpecs(
-        options.omitsBackups() ? UpOmissions.withoutBackups(context, specs, deployed) : specs);
+    specs = options.omitsBackups() ? UpOmissions.withoutBackups(context, specs, deployed) : specs;
+    return whole.withSpecs(withKeptBackups(specs, whole.omitted()));
+  }
+
+  /// The leader would keep them too, but a renamed service is removed before the new one comes.
+  private StackSpecs withKeptBackups(StackSpecs specs, Collection<String> omitted) {
+    deployed.forEach(service -> facts.seen().put(service.name(), service.spec()));
+    var listed = Stream.concat(specs.services().keySet().stream(), omitted.stream()).toList();
+    var kept = new KeptBackups(facts.seen().values(), listed);
+    kept.warnings(SpecJson.read(specs).values()).forEach(line -> context.warn("warning: " + line));
+    var services = new TreeMap<>(specs.services());
+    services.replaceAll((_, it) -> SpecJson.withLabelsOf(it, kept.completed(SpecJson.read(it))));
+    return specs.withServices(services);
   }
 
   /// A plan ends early at a step whose result the rest depends on. A dry run goes on with the

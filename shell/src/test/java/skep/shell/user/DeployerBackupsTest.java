@@ -38,17 +38,19 @@ final class DeployerBackupsTest {
 
   /// For each route that a deployer may write, the attempts on the project `shop`, in order: the
   /// route, whether the attempt is carried out, and its command or its path and body. `plain.yaml`
-  /// is the project without its backups, which was also its first release.
+  /// is the project without its backups, which was also its first release. What omits them is
+  /// carried out as long as a service has settings to keep.
   private static final String ATTEMPTS =
       """
-      POST /skep/services/{id}/rollback    | no  | service rollback -d --to 1 shop_db
-      POST /services/{id}/update           | no  | service update -d --label-rm skep.compose.backup.schedule shop_db
+      POST /skep/services/{id}/rollback    | yes | service rollback -d --to 1 shop_db
+      POST /services/{id}/update           | yes | service update -d --label-rm skep.compose.backup.schedule shop_db
+      POST /services/{id}/update           | no  | service update -d --label-add skep.compose.backup.schedule=off shop_db
       POST /services/{id}/update           | no  | service update -d --label-add skep.compose.backup.exclude=shop_data shop_db
       POST /services/{id}/update           | no  | service update -d --mount-add src=shop_data,dst=/data,volume-label=skep.scratch=true shop_db
       POST /services/{id}/update           | yes | service scale -d shop_db=0
       POST /services/{id}/update           | yes | service scale -d shop_db=1
-      POST /skep/stacks/{id}/rollback      | no  | stack rollback -d --to 1 shop
-      POST /skep/stacks/{id}               | no  | up --no-wait -p shop -f plain.yaml
+      POST /skep/stacks/{id}/rollback      | yes | stack rollback -d --to 1 shop
+      POST /skep/stacks/{id}               | yes | up --no-wait -p shop -f plain.yaml
       POST /skep/stacks/{id}               | no  | up --no-wait -p shop --no-backups
       POST /skep/stacks/{id}               | yes | up --no-wait -p shop
       POST /skep/stacks/{id}/access        | yes | /skep/stacks/shop/access {}

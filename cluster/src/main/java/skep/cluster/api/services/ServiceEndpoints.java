@@ -37,6 +37,7 @@ import skep.model.ServiceMode.JobMode;
 import skep.model.ServiceSpec;
 import skep.model.Task;
 import skep.model.Task.TaskState;
+import skep.spec.KeptBackups;
 import skep.view.ServiceHealth;
 import skep.view.TaskHealth;
 
@@ -91,6 +92,7 @@ public final class ServiceEndpoints {
             : withCredentials(call, call.body(ServiceSpec.class, Optional.of(service.spec())));
     var warnings = new ArrayList<>(RouteRules.warnings(writes.manager().state(), spec));
     if (!isRollback) {
+      warnings.addAll(KeptBackups.of(service.spec()).warnings(List.of(spec)));
       return update(
           writes,
           call,

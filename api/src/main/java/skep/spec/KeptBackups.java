@@ -1,0 +1,229 @@
+package skep.spec;
+
+import static skep.model.StandbyPolicy.INTERVAL_LABEL;
+import static skep.model.StandbyPolicy.MAX_PAUSE_LABEL;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import skep.model.ComposeLabels;
+import skep.model.ContainerSpec.Mount;
+import skep.model.ServiceSpec;
+import skep.model.StandbyPolicy;
+import skep.model.Volume.Storage;
+import skep.text.Value;
+
+/// Completes a new spec with the backup schedules and standby copies that it omits, so that only
+/// `off` or a new exclusion ends them. A complete spec stays as it is, so both `up` and the leader
+/// can apply this rule. Pure.
+///
+/// @param deployed the services of the stack
+/// @param listed the names of the services in the files. Any other one may have been renamed
+/// @deprecated This type is internal to skep.
+@Deprecated(since = "0.6.0")
+public record KeptBackups(Collection<ServiceSpec> deployed, Collection<String> listed) {
+  private static final String OF_PROJECT = ProjectBackup.LABEL_PREFIX;
+  private static final String OF_VOLUME = BackupOptions.LABEL_PREFIX;
+
+  private static final List<String> OF_STANDBY = List.of(INTERVAL_LABEL, MAX_PAUSE_LABEL);
+  private static final String REPO = OF_PROJECT + "repo";
+  private static final String WARNING = "%s keeps its %s, which was omitted; the %s `%s` ends it";
+
+  /// The options that cannot stand without a schedule.
+  private static final List<String> OF_SCHEDULE =
+      List.of("schedule", "timezone", "keep", "verify-schedule");
+
+  /// For the update of one service.
+  public static KeptBackups of(ServiceSpec deployed) {
+    return new KeptBackups(List.of(deployed), List.of(deployed.name()));
+  }
+
+  public ServiceSpec completed(ServiceSpec spec) {
+    var labels = new TreeMap<>(spec.labels());
+    sources(spec)
+        .filter(old -> old.labels().containsKey(REPO))
+        .filter(old -> old.name().equals(spec.name()) || !written(spec).isEmpty())
+        .findFirst()
+        .ifPresent(old -> fill(OF_PROJECT, labels, old.labels(), old, spec));
+    if (labels.containsKey(REPO) && !spec.labels().containsKey(REPO)) {
+      var excluded = new LinkedHashSet<>(ProjectBackup.exclusions(labels));
+      excluded.addAll(ProjectBackup.exclusions(spec.labels()));
+      labels.remove(ProjectBackup.NO_BACKUP_LABEL);
+      labels.put(OF_PROJECT + ProjectBackup.EXCLUDE, String.join("\n", excluded));
+      labels.remove(OF_PROJECT + ProjectBackup.EXCLUDE, "");
+    }
+    return relabelled(spec, labels, mount -> completed(mount, spec));
+  }
+
+  private Map<String, String> completed(Mount mount, ServiceSpec spec) {
+    var labels = labels(mount);
+    var old = sources(spec).filter(it -> labelsIn(it, mount).isPresent()).findFirst();
+    if (old.isEmpty()
+        || DataMounts.spec(mount).storage() == Storage.SCRATCH
+        || (excludes(spec, mount) && !excludes(old.get(), mount))) {
+      return labels;
+    }
+    var before = labelsIn(old.get(), mount).orElseThrow();
+    fill(OF_VOLUME, labels, before, old.get(), spec);
+    if (hasStandby(before) && !labels.containsKey(INTERVAL_LABEL)) {
+      OF_STANDBY.forEach(label -> labels.computeIfAbsent(label, before::get));
+    }
+    return labels;
+  }
+
+  /// The service of the same name comes first, and then those that write the same data.
+  private Stream<ServiceSpec> sources(ServiceSpec spec) {
+    boolean isNew = deployed.stream().noneMatch(old -> old.name().equals(spec.name()));
+    return deployed.stream()
+        .filter(old -> isNew || old.name().equals(spec.name()) || sharesData(old, spec))
+        .sorted(
+            Comparator.comparing((ServiceSpec old) -> !old.name().equals(spec.name()))
+                .thenComparing(old -> !sharesData(old, spec))
+                .thenComparing(old -> listed.contains(old.name())));
+  }
+
+  /// Labels without a repository get all that they lack, and others only the schedule. The commands
+  /// of a project fit one service's image, so they pass only to that service under a new name.
+  private void fill(
+      String prefix,
+      Map<String, String> labels,
+      Map<String, String> before,
+      ServiceSpec old,
+      ServiceSpec spec) {
+    var given = BackupOptions.under(prefix, labels).values();
+    var kept = BackupOptions.under(prefix, before).values();
+    if (!hasSchedule(prefix, before) && (given.isEmpty() || given.containsKey("repo"))) {
+      return;
+    }
+    if (given.containsKey("repo")) {
+      kept.keySet().retainAll(given.containsKey("schedule") ? List.of() : OF_SCHEDULE);
+    } else if (!listed.contains(old.name()) && sharesData(old, spec)) {
+      kept.replace("service", old.name(), spec.name());
+    } else if (prefix.equals(OF_PROJECT) && !old.name().equals(spec.name())) {
+      kept.keySet().removeAll(ProjectBackup.OF_RELEASE);
+    }
+    kept.forEach((name, value) -> labels.putIfAbsent(prefix + name, value));
+  }
+
+  /// The spec of an earlier release with the settings of `current`, apart from its own commands.
+  public static ServiceSpec rolledBack(ServiceSpec target, ServiceSpec current) {
+    return relabelled(
+        target,
+        rolledBack(OF_PROJECT, target.labels(), current.labels()),
+        mount -> labelsIn(current, mount).map(now -> rolledBack(mount, now)).orElse(labels(mount)));
+  }
+
+  private static Map<String, String> rolledBack(Mount mount, Map<String, String> current) {
+    var labels = rolledBack(OF_VOLUME, labels(mount), current);
+    OF_STANDBY.forEach(label -> labels.compute(label, (_, _) -> current.get(label)));
+    return labels;
+  }
+
+  private static Map<String, String> rolledBack(
+      String prefix, Map<String, String> target, Map<String, String> current) {
+    var kept = BackupOptions.under(prefix, current).values();
+    if (!kept.isEmpty()) {
+      ProjectBackup.OF_RELEASE.forEach(it -> kept.compute(it, (_, _) -> target.get(prefix + it)));
+    }
+    var labels = new TreeMap<>(target);
+    labels.keySet().removeIf(label -> label.startsWith(prefix));
+    kept.forEach((name, value) -> labels.put(prefix + name, value));
+    return labels;
+  }
+
+  /// What [#completed] keeps, each with the line that would end it.
+  public List<String> warnings(Collection<ServiceSpec> specs) {
+    var lines = new LinkedHashSet<String>();
+    for (var spec : specs) {
+      var kept = completed(spec);
+      if (hasSchedule(OF_PROJECT, kept.labels()) && !hasSchedule(OF_PROJECT, spec.labels())) {
+        var off = spec.labels().containsKey(REPO) ? "schedule: off" : keyThatEnds(kept);
+        lines.add(WARNING.formatted("the project", "backup schedule", "setting", off));
+      }
+      for (var mount : mounts(spec)) {
+        var labels = labelsIn(kept, mount).orElse(labels(mount));
+        var name = "volume " + mount.source();
+        if (hasSchedule(OF_VOLUME, labels) && !hasSchedule(OF_VOLUME, labels(mount))) {
+          lines.add(
+              WARNING.formatted(name, "backup schedule", "label", OF_VOLUME + "schedule: off"));
+        }
+        if (hasStandby(labels) && !hasStandby(labels(mount))) {
+          lines.add(WARNING.formatted(name, "standby copy", "label", INTERVAL_LABEL + ": off"));
+        }
+      }
+    }
+    return List.copyOf(lines);
+  }
+
+  private static String keyThatEnds(ServiceSpec spec) {
+    return BackupOptions.under(OF_PROJECT, spec.labels()).values().entrySet().stream()
+        .filter(option -> BackupOptions.REPOSITORY_NAMES.contains(option.getKey()))
+        .map(option -> "%s: \"%s\", ".formatted(option.getKey(), option.getValue()))
+        .collect(Collectors.joining("", ProjectBackup.KEY + ": {", "schedule: off}"));
+  }
+
+  /// Also notes a schedule whose repository a project's files do not name.
+  private static ServiceSpec relabelled(
+      ServiceSpec spec, Map<String, String> labels, Function<Mount, Map<String, String>> ofMount) {
+    boolean isOmitted = hasSchedule(OF_PROJECT, labels) && !spec.labels().containsKey(REPO);
+    var mounts = new ArrayList<Mount>();
+    for (var mount : mounts(spec)) {
+      var own = ofMount.apply(mount);
+      isOmitted |= hasSchedule(OF_VOLUME, own) && !labels(mount).containsKey(OF_VOLUME + "repo");
+      var fields = new TreeMap<String, Value>();
+      own.forEach((label, value) -> fields.put(label, Value.of(value)));
+      mounts.add(own.equals(labels(mount)) ? mount : mount.withVolumeLabels(fields));
+    }
+    if (isOmitted && spec.rules().usesProjectFiles()) {
+      labels.put(ComposeLabels.OMITS_BACKUPS, "true");
+    }
+    var task = spec.taskTemplate();
+    return spec.withLabels(new TreeMap<>(labels))
+        .withTaskTemplate(task.withContainerSpec(task.containerSpec().withMounts(mounts)));
+  }
+
+  private static boolean hasSchedule(String prefix, Map<String, String> labels) {
+    return BackupOptions.under(prefix, labels).hasSchedule();
+  }
+
+  private static boolean hasStandby(Map<String, String> labels) {
+    return StandbyPolicy.parseInterval(labels.getOrDefault(INTERVAL_LABEL, "")).isPresent();
+  }
+
+  private static boolean excludes(ServiceSpec spec, Mount mount) {
+    return ProjectBackup.exclusions(spec.labels()).contains(mount.source());
+  }
+
+  private static boolean sharesData(ServiceSpec one, ServiceSpec other) {
+    return !Collections.disjoint(written(one), written(other));
+  }
+
+  private static List<String> written(ServiceSpec spec) {
+    return mounts(spec).stream().filter(it -> !it.readOnly()).map(Mount::source).toList();
+  }
+
+  /// The labels with which a service mounts the same volume, at the same path if it does.
+  private static Optional<Map<String, String>> labelsIn(ServiceSpec spec, Mount mount) {
+    return mounts(spec).stream()
+        .filter(it -> DataMounts.isNamedVolume(it) && it.source().equals(mount.source()))
+        .min(Comparator.comparing(it -> !it.target().equals(mount.target())))
+        .map(KeptBackups::labels);
+  }
+
+  private static Map<String, String> labels(Mount mount) {
+    return new TreeMap<>(DataMounts.spec(mount).labels());
+  }
+
+  private static List<Mount> mounts(ServiceSpec spec) {
+    return spec.taskTemplate().containerSpec().mounts();
+  }
+}
