@@ -6,17 +6,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.model.StoredFile.FileSpec;
 
-/// The secrets, configs and variables of a project that exist only in the swarm, as its repository
-/// has them.
+/// The secrets, configs and variables of a project, as its repository has them.
 ///
 /// @param keptAs the label {@link ComposeLabels#KEPT_AS} of each volume that has it
+/// @param authors see [ProjectVariables#authors]
+/// @param sources of its services, newest first, without their own ids and times
 @Json
 public record ProjectSecrets(
     @Json.Property("Project") String project,
     @Json.Property("Secrets") List<FileSpec> secrets,
     @Json.Property("Configs") List<FileSpec> configs,
     @Json.Property("Variables") SortedMap<String, String> variables,
-    @Json.Property("KeptAs") SortedMap<String, String> keptAs) {
+    @Json.Property("KeptAs") SortedMap<String, String> keptAs,
+    @Json.Property("Authors") SortedMap<String, String> authors,
+    @Json.Property("Sources") List<ProjectSource> sources) {
 
   @Json.Creator
   public ProjectSecrets {
@@ -25,6 +28,17 @@ public record ProjectSecrets(
     configs = Fields.list(configs);
     variables = Fields.map(variables);
     keptAs = Fields.map(keptAs);
+    authors = Fields.map(authors);
+    sources = Fields.list(sources);
+  }
+
+  public ProjectSecrets(
+      String project,
+      List<FileSpec> secrets,
+      List<FileSpec> configs,
+      SortedMap<String, String> variables,
+      SortedMap<String, String> keptAs) {
+    this(project, secrets, configs, variables, keptAs, new TreeMap<>(), List.of());
   }
 
   public ProjectSecrets(
@@ -36,7 +50,11 @@ public record ProjectSecrets(
   }
 
   public boolean isEmpty() {
-    return secrets.isEmpty() && configs.isEmpty() && variables.isEmpty() && keptAs.isEmpty();
+    return secrets.isEmpty()
+        && configs.isEmpty()
+        && variables.isEmpty()
+        && keptAs.isEmpty()
+        && sources.isEmpty();
   }
 
   @Override

@@ -2,6 +2,7 @@ package skep.model;
 
 import io.avaje.jsonb.Json;
 import java.time.Instant;
+import java.util.Comparator;
 import skep.model.ClusterObject.Access;
 import skep.model.ClusterObject.ObjectKind;
 import skep.model.ClusterObject.Version;
@@ -25,6 +26,9 @@ public record ProjectSource(
 
   /// Limit of `data`.
   public static final int DATA_MAX = 512 << 10;
+
+  public static final Comparator<ProjectSource> NEWEST_FIRST =
+      Comparator.comparing(ProjectSource::updatedAt).reversed();
 
   public ProjectSource {
     id = Fields.need(id, "ID");

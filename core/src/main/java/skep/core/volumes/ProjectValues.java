@@ -1,19 +1,28 @@
 package skep.core.volumes;
 
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import skep.core.revisions.Revisions;
 import skep.core.volumes.InPlaceFiles.FileWriter;
 import skep.model.BackupPlan.BackupRepository;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
+import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec;
 import skep.model.Feature;
+import skep.model.ProjectMount;
 import skep.model.ProjectSecrets;
+import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
 import skep.model.Service;
 import skep.model.StoredFile;
@@ -27,42 +36,40 @@ import skep.spec.ProjectBackup;
 
 /// Finds the variables, secrets and configs that go into a project's repository.
 public record ProjectValues(VolumeFacts facts) {
-  /// What goes into the project's own repository with each of its backups: the secrets and configs
-  /// that its services use and its files do not define, except the repository's credentials, and
-  /// its stored variables and the names under which it has kept renamed volumes.
+  /// The order of a backup is sent about once a second, with all of this.
+  private static final int BYTES_MAX = 2 << 20;
+
+  private static final String SOURCE =
+      "the values of .env and env_file (deploy all services with `skep up`, from files of at most 384 KiB when compressed)";
+  private static final String BOUND =
+      "files in /run/secrets (`skep up` stores those of 1 byte to 500 KiB; mount others elsewhere)";
+  private static final String MOUNT =
+      " (too large, or a directory: keep a copy, and mount it with :ro instead)";
+
+  /// What goes into the project's own repository with each of its backups: its secrets and configs
+  /// except the repository's credentials, its stored variables, the sources of its services, and
+  /// the names under which it has kept renamed volumes.
   public Optional<ProjectSecrets> secrets(BackupRun run) {
-    var repository = run.plan().repository();
+    return project(run).map(it -> values(it, run, new Room())).filter(it -> !it.isEmpty());
+  }
+
+  /// See [skep.model.BackupResult#unsaved].
+  public Optional<List<String>> unsaved(BackupRun run) {
+    var room = new Room();
+    return project(run).map(it -> values(it, run, room)).map(_ -> List.copyOf(room.unsaved));
+  }
+
+  /// Empty unless the run writes to a project's own repository.
+  private Optional<String> project(BackupRun run) {
     return run.source().volumes().stream()
         .flatMap(
             volume ->
                 Stream.concat(
                     facts.usersIncludingStopped(volume).stream(),
                     InPlaceFiles.writers(facts.state(), volume).stream().map(FileWriter::service)))
-        .filter(service -> isOwn(service, repository))
+        .filter(service -> isOwn(service, run.plan().repository()))
         .map(Service::stack)
-        .findFirst()
-        .map(
-            project ->
-                new ProjectSecrets(
-                    project,
-                    external(project, Secret.KIND, ContainerSpec::secrets).stream()
-                        .filter(spec -> !repository.secretNames().contains(spec.name()))
-                        .toList(),
-                    external(project, Config.KIND, ContainerSpec::configs),
-                    variables(project, run.source().nodeId()),
-                    keptAs(project)))
-        .filter(found -> !found.isEmpty());
-  }
-
-  /// None for a node that would drop them.
-  private SortedMap<String, String> variables(String project, String nodeId) {
-    int level = facts.state().node(nodeId).map(node -> node.description().level()).orElse(0);
-    return facts
-        .state()
-        .object(ProjectVariables.KIND, project)
-        .filter(_ -> level >= Feature.PROJECT_VARIABLES.level())
-        .map(ProjectVariables::values)
-        .orElseGet(TreeMap::new);
+        .findFirst();
   }
 
   private SortedMap<String, String> keptAs(String project) {
@@ -93,22 +100,110 @@ public record ProjectValues(VolumeFacts facts) {
     }
   }
 
-  private List<FileSpec> external(
+  private ProjectSecrets values(String project, BackupRun run, Room room) {
+    var state = facts.state();
+    var services = Revisions.servicesOf(state, project);
+    int level = state.node(run.source().nodeId()).map(it -> it.description().level()).orElse(0);
+    room.isClosed = level < Feature.PROJECT_VALUES.level();
+    var stored =
+        state
+            .object(ProjectVariables.KIND, project)
+            .filter(_ -> level >= Feature.PROJECT_VARIABLES.level())
+            .orElse(ProjectVariables.none(project));
+    var sources = sources(project, services, room);
+    var secrets = files(project, Secret.KIND, ContainerSpec::secrets);
+    secrets.removeIf(it -> run.plan().repository().secretNames().contains(it.name()));
+    noteUnstored(services, secrets.stream().filter(it -> isOf(project, it)).count(), room);
+    var configs = files(project, Config.KIND, ContainerSpec::configs);
+    secrets.removeIf(
+        it -> isOf(project, it) && !room.takes(it.data(), "secret " + it.name() + MOUNT));
+    configs.removeIf(
+        it -> isOf(project, it) && !room.takes(it.data(), "config " + it.name() + MOUNT));
+    return new ProjectSecrets(
+        project, secrets, configs, stored.values(), keptAs(project), stored.authors(), sources);
+  }
+
+  /// Without their ids and times, whose changes would each cost a snapshot.
+  private List<ProjectSource> sources(String project, List<Service> services, Room room) {
+    var sources = new ArrayList<ProjectSource>();
+    for (var service : services) {
+      var id = service.labels().getOrDefault(ComposeLabels.SOURCE, "");
+      var source = facts.state().object(ProjectSource.KIND, id);
+      source.filter(it -> it.stack().equals(project)).ifPresent(sources::add);
+      if (source.isEmpty() && ProjectBackup.of(service.labels()).isPresent()) {
+        room.unsaved.add(SOURCE);
+      }
+    }
+    return sources.stream()
+        .sorted(ProjectSource.NEWEST_FIRST)
+        .map(
+            it ->
+                new ProjectSource(
+                    "-", Version.NONE, Instant.EPOCH, project, it.data(), it.author()))
+        .distinct()
+        .filter(it -> room.takes(it.data(), SOURCE))
+        .toList();
+  }
+
+  /// Smallest first. In place, services bind the files of the stack's own objects, and name none.
+  private List<FileSpec> files(
       String project,
       ObjectKind<? extends StoredFile> kind,
       Function<ContainerSpec, List<? extends FileReference>> references) {
+    var state = facts.state();
     var specs = new TreeMap<String, FileSpec>();
-    for (var service : facts.state().services().values()) {
-      if (service.stack().equals(project)) {
-        for (var reference : references.apply(service.taskSpec().containerSpec())) {
-          facts
-              .state()
-              .object(kind, reference.id())
-              .filter(file -> !project.equals(file.labels().get(ClusterObject.STACK_LABEL)))
-              .ifPresent(file -> specs.put(file.name(), file.spec()));
+    for (var service : Revisions.servicesOf(state, project)) {
+      for (var use : references.apply(service.taskSpec().containerSpec())) {
+        var newest = state.object(kind, use.id()).map(StoredFile::spec);
+        var running = state.fileData(use).filter(it -> isOf(project, it));
+        running.or(() -> newest).ifPresent(it -> specs.put(it.name(), it));
+      }
+      if (service.rules().bindsDirectory()) {
+        var own = state.all(kind).values().stream().filter(it -> isOf(project, it.spec()));
+        own.forEach(it -> specs.putIfAbsent(it.name(), it.spec()));
+      }
+    }
+    var files = new ArrayList<>(specs.values());
+    files.sort(Comparator.comparing(it -> it.data().length()));
+    return files;
+  }
+
+  /// Notes the secrets that services mount and the swarm does not store. In place, only their
+  /// number tells.
+  private static void noteUnstored(List<Service> services, long stored, Room room) {
+    var bound = new TreeSet<String>();
+    for (var service : services) {
+      for (var mount : service.taskSpec().containerSpec().mounts()) {
+        if (ProjectMount.isSecret(mount)) {
+          room.unsaved.add("secret " + mount.target() + MOUNT);
+        } else if (service.rules().bindsDirectory() && mount.target().startsWith("/run/secrets/")) {
+          bound.add(mount.source());
         }
       }
     }
-    return List.copyOf(specs.values());
+    if (bound.size() > stored) {
+      room.unsaved.add(BOUND);
+    }
+  }
+
+  private static boolean isOf(String project, FileSpec file) {
+    return project.equals(file.labels().get(ClusterObject.STACK_LABEL));
+  }
+
+  /// The room of one order for what comes from the project's files, and what did not get any.
+  private static final class Room {
+    final SortedSet<String> unsaved = new TreeSet<>();
+    boolean isClosed;
+    private long bytes;
+
+    /// @param what for people, with the cure
+    boolean takes(String data, String what) {
+      if (isClosed || bytes + data.length() > BYTES_MAX) {
+        unsaved.add(isClosed ? "the values of its files (upgrade the volume's node)" : what);
+        return false;
+      }
+      bytes += data.length();
+      return true;
+    }
   }
 }

@@ -272,10 +272,15 @@ record InPlaceMounts(
     }
   }
 
-  /// The stack without the secrets and configs that are bound now, so the swarm stores no copy.
+  /// The stack without the secrets and configs that are bound now, so the swarm stores no copy. A
+  /// project with backups keeps them, because its backups take them from the swarm.
   ///
   /// @param before the stack as the files have it
   static StackSpecs withoutBoundFiles(StackSpecs before, StackSpecs after) {
+    if (SpecJson.read(after).values().stream()
+        .anyMatch(it -> ProjectBackup.of(it.labels()).isPresent())) {
+      return after;
+    }
     var unused = used(before);
     unused.removeAll(used(after));
     var secrets = new TreeMap<>(after.secrets());
