@@ -159,8 +159,10 @@ public final class BackupScheduler {
   }
 
   private VolumeBackup with(ClusterState state, VolumeBackup backup, BackupProgress progress) {
+    var unsaved = backup.run().flatMap(new ProjectValues(new VolumeFacts(state))::unsaved);
     return progress
         .result()
+        .map(result -> result.takenAt().isEmpty() ? result : result.withUnsaved(unsaved))
         .map(result -> runs(state).ended(backup, result, progress.retention()))
         .orElseGet(() -> backup.withRun(backup.run().map(run -> run.withStep(progress.step()))));
   }
