@@ -1,0 +1,67 @@
+package skep.watch;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import skep.model.BackupInfo;
+import skep.model.ComposeLabels;
+import skep.model.Feature;
+import skep.model.Service;
+import skep.spec.ProjectData;
+import skep.view.ProjectStatus.StatusEntry;
+import skep.view.ProjectStatus.StatusState;
+import skep.view.ProjectStatus.StatusTopic;
+
+/// The part of [ProjectCheck] about the variables and secrets in a project's backups.
+record ValueProtection(String project, List<Service> services, ProjectData data) {
+  private static final String ALL = "the project's variables and secrets";
+
+  /// Empty also without any planned backup, which is a gap of each volume.
+  Optional<StatusEntry> gap(SwarmView swarm) {
+    var backups =
+        data.items().stream()
+            .filter(ProjectData.DataItem::needsBackup)
+            .flatMap(item -> item.volume().flatMap(it -> it.backup()).stream())
+            .filter(backup -> backup.plan().isPresent())
+            .toList();
+    var made =
+        backups.stream()
+            .flatMap(backup -> backup.last().filter(it -> it.takenAt().isPresent()).stream())
+            .sorted(Comparator.comparing(it -> it.takenAt().orElseThrow()))
+            .toList();
+    var unsaved = made.reversed().stream().flatMap(it -> it.unsaved().stream()).findFirst();
+    if (made.isEmpty() || unsaved.filter(List::isEmpty).isPresent()) {
+      return Optional.empty();
+    }
+    if (backups.stream().anyMatch(this::isInProjectRepository)) {
+      int level = Feature.PROJECT_VALUES.level();
+      var nodes = swarm.objects().nodes().values().stream();
+      boolean isOld = nodes.anyMatch(node -> node.description().level() < level);
+      var next = isOld ? "skep bootstrap apply" : "skep backup -p " + project;
+      return gap(unsaved.map(it -> String.join("; ", it)).orElse(ALL), next);
+    }
+    var next =
+        data.settings().isEmpty()
+            ? "skep backup --setup --write -p " + project
+            : "skep volume backup %s --schedule off".formatted(backups.getFirst().volume());
+    return gap(ALL + ": a volume must follow x-skep-backup, not flags or labels of its own", next)
+        .filter(_ -> services.stream().anyMatch(ValueProtection::hasValues));
+  }
+
+  private boolean isInProjectRepository(BackupInfo backup) {
+    var location = backup.plan().orElseThrow().repository().location();
+    return data.settings().stream().anyMatch(it -> it.options().values().containsValue(location));
+  }
+
+  /// A spec does not tell which of its variables the Compose file spells out.
+  private static boolean hasValues(Service service) {
+    var container = service.taskSpec().containerSpec();
+    return service.labels().containsKey(ComposeLabels.SOURCE)
+        && !(container.env().isEmpty() && container.files().isEmpty());
+  }
+
+  private static Optional<StatusEntry> gap(String what, String next) {
+    return Optional.of(
+        new StatusEntry(StatusTopic.DATA, "", StatusState.GAP, "the backups lack " + what, next));
+  }
+}
