@@ -4,6 +4,7 @@ import io.avaje.jsonb.Json;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import skep.model.ClusterObject.Version;
 import skep.model.Fields;
 
@@ -15,20 +16,35 @@ import skep.model.Fields;
 /// @param servicesRead for a change of variables: the versions of all the stack's services, by name
 /// @param set variables to store
 /// @param removed names of variables to remove
+/// @param authors the deployers who had set variables of `set` that come from a backup, by name.
+///   Only an administrator's request can name them
 @Json
 public record ProjectChange(
     @Json.Property("VariablesRead") Optional<Version> variablesRead,
     @Json.Property("ServicesRead") SortedMap<String, Version> servicesRead,
     @Json.Property("Set") SortedMap<String, String> set,
     @Json.Property("Removed") List<String> removed,
-    @Json.Property("Sources") List<ServicesSource> sources) {
+    @Json.Property("Sources") List<ServicesSource> sources,
+    @Json.Property("Authors") SortedMap<String, String> authors) {
 
+  @Json.Creator
   public ProjectChange {
     variablesRead = Fields.option(variablesRead);
     servicesRead = Fields.map(servicesRead);
     set = Fields.map(set);
     removed = Fields.list(removed);
     sources = Fields.list(sources);
+    authors = Fields.map(authors);
+  }
+
+  /// The caller is the author of all that it sets.
+  public ProjectChange(
+      Optional<Version> variablesRead,
+      SortedMap<String, Version> servicesRead,
+      SortedMap<String, String> set,
+      List<String> removed,
+      List<ServicesSource> sources) {
+    this(variablesRead, servicesRead, set, removed, sources, new TreeMap<>());
   }
 
   public boolean changesVariables() {

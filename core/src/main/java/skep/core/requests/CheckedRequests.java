@@ -257,7 +257,7 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
     }
   }
 
-  /// An administrator vouches for a value by setting it again.
+  /// An administrator vouches for a value by setting it again, unless the request names its author.
   private void variables(Draft own, String stack, ProjectChange change) {
     var old = before.object(ProjectVariables.KIND, stack).orElse(ProjectVariables.none(stack));
     var authors = new TreeMap<>(old.authors());
@@ -266,7 +266,7 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
         .forEach(
             (name, value) -> {
               if (caller.isAdmin()) {
-                authors.remove(name);
+                authors.compute(name, (_, _) -> change.authors().get(name));
               } else if (!value.equals(old.values().get(name))) {
                 authors.put(name, caller.limited().orElseThrow().name());
               }
