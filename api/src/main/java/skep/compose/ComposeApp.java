@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeFaults.Fault;
 import skep.spec.ProjectBackup;
@@ -104,12 +105,17 @@ public record ComposeApp(
   /// Reads only the project's backup settings and their credentials, for which other variables may
   /// be missing. They are the labels and secrets of one made-up service.
   ///
-  /// @return empty if the project has no such settings, or uses no variables
+  /// @return empty if the project has no such settings, or neither variables nor files of secrets
+  ///   or configs
   /// @throws ComposeException if something in the settings is wrong
   public static Optional<StackSpecs> backupOfVariables(ProjectOptions options)
       throws ComposeException {
     var project = ComposeProject.open(options, Dialect.COMPOSE, path -> !isOfBackup(path));
-    if (!project.tree().has(ProjectBackup.KEY) || project.log().isEmpty()) {
+    boolean hasFiles =
+        Stream.of("secrets", "configs")
+            .flatMap(kind -> project.tree().fields(kind).values().stream())
+            .anyMatch(object -> object.has("file"));
+    if (!project.tree().has(ProjectBackup.KEY) || (project.log().isEmpty() && !hasFiles)) {
       return Optional.empty();
     }
     var place = project.tree().place();

@@ -103,6 +103,13 @@ record ComposePaths(String directory, String project, String home, Dialect diale
         volume, "source", staysRelative ? path -> inProject(resolved.apply(path)) : resolved);
   }
 
+  /// An absolute path in a form that is the same in each checkout of the project: `a` or `../a`,
+  /// and as it is if it lies further away.
+  static String portable(String project, String path) {
+    var relative = new ComposePaths(project, project, "", Dialect.COMPOSE).inProject(path);
+    return relative.startsWith("../../") ? path : relative.replaceFirst("^\\./", "");
+  }
+
   /// An absolute path as `.`, `./a` or `../a`.
   private String inProject(String path) {
     var up = new StringBuilder();

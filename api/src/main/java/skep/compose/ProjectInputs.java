@@ -92,10 +92,8 @@ public final class ProjectInputs {
                 files.put(
                     path,
                     new String(whole.contains(path) ? bytes : only(needed, bytes), ISO_8859_1)));
-    // The swarm has stood in for it, and may lose its last variable.
-    if (!project.log().takingAll.isEmpty()) {
-      files.putIfAbsent(project.location().dotEnv(), "");
-    }
+    // The swarm has stood in for a missing one, and may lose its last variable.
+    project.log().envFiles.forEach(path -> files.putIfAbsent(path, ""));
     return fields(files);
   }
 
@@ -171,6 +169,17 @@ public final class ProjectInputs {
   ///
   /// @throws ComposeException with everything that is wrong
   public ComposeApp read(String project) throws ComposeException {
+    return ComposeApp.of(
+        ComposeProject.open(options(project), Dialect.COMPOSE, OF_BUILD.or("name"::equals)),
+        document.get("Dependencies").isTrue());
+  }
+
+  /// The variables that the first reading got from its machine, as far as it needs them.
+  public SortedMap<String, GivenValue> given(String project) {
+    return GivenValue.all(options(project));
+  }
+
+  private ProjectOptions options(String project) {
     var stored = stored();
     var environment = texts("Environment");
     var winning = new TreeMap<>(stored);
@@ -185,17 +194,13 @@ public final class ProjectInputs {
             environment,
             document.get("Profiles").texts(),
             new KeptFiles(texts("Files"), document.get("Unstorable").texts()));
-    var options =
-        new ProjectOptions(
-            source,
-            project,
-            document.get("Directory").text(),
-            document.get("EnvFiles").texts(),
-            document.get("Services").texts(),
-            _ -> stored);
-    return ComposeApp.of(
-        ComposeProject.open(options, Dialect.COMPOSE, OF_BUILD.or("name"::equals)),
-        document.get("Dependencies").isTrue());
+    return new ProjectOptions(
+        source,
+        project,
+        document.get("Directory").text(),
+        document.get("EnvFiles").texts(),
+        document.get("Services").texts(),
+        _ -> stored);
   }
 
   private record KeptFiles(SortedMap<String, String> texts, List<String> unstorable)

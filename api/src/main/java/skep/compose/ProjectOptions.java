@@ -27,6 +27,14 @@ public record ProjectOptions(
     StoredVariables NONE = _ -> new TreeMap<>();
 
     SortedMap<String, String> of(String project);
+
+    /// Whether the project has its own secret or config of this name, which then stands in for a
+    /// missing file.
+    ///
+    /// @param kind `secrets` or `configs`
+    default boolean hasFile(String project, String kind, String name) {
+      return false;
+    }
   }
 
   public ProjectOptions {

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import skep.compose.ComposeNode.Mapping;
 
 /// Puts the contents of `env_file` and `label_file` into a service.
@@ -65,9 +66,15 @@ record ServiceEnvironment(
       var shown = files.shown(path);
       var bytes = files.bytes(path, file.place(), key);
       boolean isDotEnv = path.equals(location.dotEnv());
-      var stored = isDotEnv ? location.stored() : new TreeMap<String, String>();
+      var scope = isDotEnv ? "" : ComposePaths.portable(location.directory(), path) + ":";
+      var stored = stored(scope);
+      Consumer<String> uses =
+          name -> files.log.add("services." + serviceName + ".environment." + name, scope + name);
+      files.log.envFiles.add(path);
       if (isDotEnv) {
         files.log.takingAll.add(serviceName);
+      } else {
+        stored.keySet().forEach(uses);
       }
       if (bytes.isEmpty()) {
         stored.forEach((name, value) -> values.put(name, ComposeNode.text(value, file.place())));
@@ -87,16 +94,31 @@ record ServiceEnvironment(
                   ? EnvFile.forStack(shown, bytes.get(), variables, faults)
                   : EnvFile.read(shown, bytes.get(), known, texts(values), faults);
       files.log.serviceFile(serviceName, "environment", path, bytes.get());
-      stored.forEach(
+      read.forEach(
           (name, value) -> {
-            if (!value.equals(read.getOrDefault(name, value))) {
-              files.log.overridden.add(name);
+            files.log.given.putIfAbsent(scope + name, new GivenValue(value, path));
+            if (!isDotEnv) {
+              uses.accept(name);
+            }
+            if (!value.equals(stored.getOrDefault(name, value))) {
+              files.log.overridden.add(scope + name);
             }
           });
       read.putAll(stored);
       read.forEach((name, value) -> values.put(name, ComposeNode.text(value, file.place())));
     }
     return values;
+  }
+
+  /// The stored variables whose names have this scope, without it.
+  private SortedMap<String, String> stored(String scope) {
+    var found = new TreeMap<String, String>();
+    for (var each : location.stored().entrySet()) {
+      if (each.getKey().lastIndexOf(':') + 1 == scope.length() && each.getKey().startsWith(scope)) {
+        found.put(each.getKey().substring(scope.length()), each.getValue());
+      }
+    }
+    return found;
   }
 
   private Map<String, ComposeNode> fromLabelFiles(

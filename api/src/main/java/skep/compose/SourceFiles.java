@@ -120,15 +120,19 @@ final class SourceFiles {
   /// @param lowest variables below those of the files
   Variables withEnvFiles(Variables outer, List<String> paths, SortedMap<String, String> lowest) {
     var values = new TreeMap<>(lowest);
+    var given = new TreeMap<String, GivenValue>();
     for (var path : paths) {
       var bytes = bytes(path, ComposeNode.Place.NOWHERE, "");
       if (bytes.isEmpty()) {
         faults.fault(ComposeNode.Place.NOWHERE, "", shown(path) + ": there is no such file");
       } else {
         log.definitions(bytes.get());
-        values.putAll(EnvFile.read(shown(path), bytes.get(), outer, values, faults));
+        var read = EnvFile.read(shown(path), bytes.get(), outer, values, faults);
+        read.forEach((name, value) -> given.put(name, new GivenValue(value, path)));
+        values.putAll(read);
       }
     }
+    given.forEach(log.given::putIfAbsent);
     return outer.over(values);
   }
 

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -19,6 +20,7 @@ import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.Network;
 import skep.model.ServiceRules;
+import skep.spec.ProjectBackup;
 import skep.text.Value;
 
 /// The documents of Docker's API that a stack is made of, as `docker stack deploy` sends them. A
@@ -88,6 +90,9 @@ public record StackSpecs(
     private final ComposeProject project;
     private final ComposeNode file;
     private final ComposeFaults faults;
+
+    /// The paths of the secrets and configs that the swarm has in place of their files.
+    private final Set<String> lost = new TreeSet<>();
 
     Converter(String stack, ComposeProject project) {
       this.stack = stack;
@@ -256,7 +261,10 @@ public record StackSpecs(
               (name, object) -> {
                 if (!isExternal(object)) {
                   var scoped = scoped(stack, file, kind, name);
-                  all.put(scoped, stored(scoped, kind + "." + name, object, max));
+                  var spec = stored(scoped, kind + "." + name, object, max);
+                  if (!lost.contains(kind + "." + name)) {
+                    all.put(scoped, spec);
+                  }
                 }
               });
       return all;
@@ -273,7 +281,7 @@ public record StackSpecs(
                 .with("Options", texts(object, "driver_opts"))
                 .value());
       } else {
-        var data = data(path, object);
+        var data = data(name, path, object);
         if (data.length > max) {
           faults.fault(
               object.place(), path, "%d bytes; at most %d fit".formatted(data.length, max));
@@ -288,7 +296,7 @@ public record StackSpecs(
     }
 
     /// The data of a secret or config. A fault names only its place, never any data.
-    private byte[] data(String path, ComposeNode object) {
+    private byte[] data(String name, String path, ComposeNode object) {
       if (object.has("content")) {
         return object.text("content").getBytes(UTF_8);
       }
@@ -312,7 +320,7 @@ public record StackSpecs(
       try {
         var read = project.files().data(object.text("file"));
         if (read.isEmpty()) {
-          faults.fault(object.place(), path, "there is no file %s".formatted(object.text("file")));
+          missingFile(name, path, object);
         } else if (read.get().length == 0) {
           faults.fault(object.place(), path, "the file %s is empty".formatted(object.text("file")));
         }
@@ -320,6 +328,19 @@ public record StackSpecs(
       } catch (IllegalArgumentException e) {
         faults.fault(object.place(), path, "%s: %s".formatted(object.text("file"), e.getMessage()));
         return new byte[0];
+      }
+    }
+
+    private void missingFile(String name, String path, ComposeNode object) {
+      var text = "there is no file " + object.text("file");
+      boolean isUp = project.location().variables().dialect() == Dialect.COMPOSE;
+      if (isUp && project.options().stored().hasFile(stack, path.split("\\.", 2)[0], name)) {
+        lost.add(path);
+        faults.warn(object.place(), path, text + ", so the swarm's " + name + " is used");
+      } else {
+        var hint = "; if a backup has it, `skep up --restore` takes that";
+        faults.fault(
+            object.place(), path, isUp && file.has(ProjectBackup.KEY) ? text + hint : text);
       }
     }
   }

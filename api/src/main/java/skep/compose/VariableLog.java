@@ -35,6 +35,12 @@ final class VariableLog {
   /// The services that have the project's `.env` as an `env_file`.
   final SortedSet<String> takingAll = new TreeSet<>();
 
+  /// The paths of all services' `env_file`, also of missing ones.
+  final SortedSet<String> envFiles = new TreeSet<>();
+
+  /// What the files of variables say, by the names under which the swarm would store it.
+  final SortedMap<String, GivenValue> given = new TreeMap<>();
+
   /// Names to which the swarm gives another value than `.env`.
   final SortedSet<String> overridden = new TreeSet<>();
 
@@ -113,7 +119,7 @@ final class VariableLog {
   }
 
   boolean isEmpty() {
-    return fields.isEmpty() && takingAll.isEmpty();
+    return fields.isEmpty() && envFiles.isEmpty();
   }
 
   private static SortedSet<String> mentioned(String text) {

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import skep.compose.ComposeNode.Mapping;
 import skep.compose.VariableUse.VariableEffect;
 import skep.model.ComposeLabels;
+import skep.model.ProjectVariables;
 import skep.spec.ProjectBackup;
 
 /// Which fields of a project's chosen services depend on which variables, and which of these have
@@ -91,6 +92,9 @@ public final class VariableUses {
   public List<VariableUse> of(String variable) {
     var found =
         new ArrayList<>(uses.stream().filter(it -> it.variable().equals(variable)).toList());
+    if (ProjectVariables.isScoped(variable)) {
+      return found;
+    }
     takingAll.forEach(
         (name, key) ->
             found.add(

@@ -26,8 +26,10 @@ public record ProjectVariables(
       new ObjectKind<>(
           "ProjectVariables", "PROJECT_VARIABLES", ProjectVariables.class, Access.NONE);
 
-  /// As in `.env`. A container takes names that `${...}` does not, such as `node.name`.
-  private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_.\\-\\[\\]]{1,255}");
+  /// As in `.env`. A container takes names that `${...}` does not, such as `node.name`. A path and
+  /// a colon may come first; see [#isScoped].
+  private static final Pattern NAME =
+      Pattern.compile("(?:[^=\\p{Cntrl}]{1,255}:)?[\\p{L}\\p{N}_.\\-\\[\\]]{1,255}");
 
   @Json.Creator
   public ProjectVariables {
@@ -55,6 +57,12 @@ public record ProjectVariables(
 
   public static boolean isName(String name) {
     return NAME.matcher(name).matches();
+  }
+
+  /// Whether the variable stands in for a line of an `env_file` other than `.env`, as
+  /// `config/db.env:PASSWORD` does.
+  public static boolean isScoped(String name) {
+    return name.contains(":");
   }
 
   /// Whether the variable steers Compose itself. The swarm stores no such variable.
