@@ -113,7 +113,7 @@ public record DeployedProject(
     return new ApiPath[] {sources, SwarmVariables.path(stack)};
   }
 
-  private static ApiPath sourcesOf(String stack) {
+  public static ApiPath sourcesOf(String stack) {
     return ApiPath.of("skep", "stacks", stack, "sources");
   }
 

@@ -15,7 +15,7 @@ import skep.model.ProjectSource;
 import skep.text.JsonText;
 
 /// The form of [ProjectInputs] in a [ProjectSource].
-final class SourceCodec {
+public final class SourceCodec {
   private static final int INFLATED_MAX = 16 << 20;
 
   private SourceCodec() {}
@@ -34,7 +34,7 @@ final class SourceCodec {
   }
 
   /// @return empty if no client of skep wrote the data
-  static Optional<ProjectInputs> decode(String data) {
+  public static Optional<ProjectInputs> decode(String data) {
     try (var in = new GZIPInputStream(new ByteArrayInputStream(Base64.getDecoder().decode(data)))) {
       return Optional.of(
           new ProjectInputs(JsonText.read(new String(in.readNBytes(INFLATED_MAX), UTF_8))));

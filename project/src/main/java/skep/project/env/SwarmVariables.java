@@ -9,9 +9,12 @@ import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.ProjectChange;
 import skep.client.ProjectChange.ServicesSource;
+import skep.client.UnreachableException;
 import skep.common.PlanContext;
 import skep.compose.ComposeApp;
 import skep.compose.ProjectOptions.StoredVariables;
+import skep.model.ClusterObject;
+import skep.model.ProjectSecrets;
 import skep.model.ProjectVariables;
 
 /// The stored variables as one command sees them. Those of a project are read once, so all its
@@ -20,8 +23,8 @@ public final class SwarmVariables implements StoredVariables {
   private final PlanContext context;
   private final SortedMap<String, ProjectVariables> known = new TreeMap<>();
 
-  /// By project: variables from a backup that only this command sees.
-  private final SortedMap<String, SortedMap<String, String>> assumed = new TreeMap<>();
+  /// By project: values from a backup that only this command sees.
+  private final SortedMap<String, ProjectSecrets> assumed = new TreeMap<>();
 
   public SwarmVariables(PlanContext context) {
     this.context = context;
@@ -33,9 +36,38 @@ public final class SwarmVariables implements StoredVariables {
 
   @Override
   public SortedMap<String, String> of(String project) {
-    var values = new TreeMap<>(assumed.getOrDefault(project, new TreeMap<>()));
-    values.putAll(known.computeIfAbsent(project, this::read).values());
+    var values = new TreeMap<>(assumed(project).variables());
+    values.putAll(stored(project).values());
     return values;
+  }
+
+  @Override
+  public boolean hasFile(String project, String kind, String name) {
+    var backedUp = kind.equals("secrets") ? assumed(project).secrets() : assumed(project).configs();
+    var own = ApiPath.of(kind).filter("label", ClusterObject.STACK_LABEL + "=" + project);
+    try {
+      return backedUp.stream().anyMatch(file -> file.name().equals(name))
+          || context.get(own).items().stream()
+              .anyMatch(it -> it.at("Spec.Name").text().equals(name));
+    } catch (ApiException | UnreachableException _) {
+      return false; // Faults of the files are reported also without a swarm.
+    }
+  }
+
+  private ProjectSecrets assumed(String project) {
+    return assumed.getOrDefault(
+        project, new ProjectSecrets(project, List.of(), List.of(), new TreeMap<>()));
+  }
+
+  /// Lets this command read the project's files with values from a backup.
+  public void assume(ProjectSecrets backedUp) {
+    assumed.put(backedUp.project(), backedUp);
+  }
+
+  /// Ends [#assume], once the swarm has the values.
+  public void assumeNothing() {
+    assumed.clear();
+    forget();
   }
 
   /// The next reading asks the swarm again.
@@ -51,7 +83,12 @@ public final class SwarmVariables implements StoredVariables {
 
   /// The deployer who has set a variable that this command has read.
   Optional<String> author(String project, String name) {
-    return Optional.ofNullable(known.get(project)).map(stored -> stored.authors().get(name));
+    var authors = isStored(project, name) ? stored(project).authors() : assumed(project).authors();
+    return Optional.ofNullable(authors.get(name));
+  }
+
+  private ProjectVariables stored(String project) {
+    return known.computeIfAbsent(project, this::read);
   }
 
   private ProjectVariables read(String project) {
@@ -65,22 +102,9 @@ public final class SwarmVariables implements StoredVariables {
     }
   }
 
-  /// Lets this command read the project's files with variables from a backup, until [#lacking].
-  public void assume(String project, SortedMap<String, String> backedUp) {
-    assumed.put(project, backedUp);
-  }
-
   /// Whether the swarm has a variable.
   public boolean isStored(String project, String name) {
-    return known.computeIfAbsent(project, this::read).values().containsKey(name);
-  }
-
-  /// Ends [#assume], and returns the variables of a backup that the project lacks.
-  public SortedMap<String, String> lacking(String project, SortedMap<String, String> backedUp) {
-    assumed.clear();
-    var lacking = new TreeMap<>(backedUp);
-    lacking.keySet().removeAll(of(project).keySet());
-    return lacking;
+    return stored(project).values().containsKey(name);
   }
 
   /// Says where stored variables and local ones disagree.

@@ -18,11 +18,11 @@ import skep.tree.Utf8Paths;
 ///
 /// @param paths relative to it, with their directories, in composed Unicode
 /// @param problem why git cannot tell; `paths` is empty then
-record GitFiles(Set<String> paths, Optional<String> problem) {
+public record GitFiles(Set<String> paths, Optional<String> problem) {
   static final GitFiles NONE = new GitFiles(Set.of(), Optional.empty());
 
   /// On macOS git reports names in composed Unicode, and the disk has them as they were written.
-  boolean tracks(String path) {
+  public boolean tracks(String path) {
     return paths.contains(composed(path));
   }
 
@@ -31,7 +31,7 @@ record GitFiles(Set<String> paths, Optional<String> problem) {
   }
 
   /// @param directory need not exist
-  static GitFiles in(Path directory) {
+  public static GitFiles in(Path directory) {
     // A process gets its directory in the locale's charset, so git starts where that cannot fail.
     var start = directory;
     while (!Files.isDirectory(start)

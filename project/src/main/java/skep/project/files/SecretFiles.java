@@ -57,6 +57,11 @@ final class SecretFiles {
       if (!use.isStored()) {
         throw new UserError(Exit.FAILED, "cannot read " + use.source(), "nothing was changed");
       }
+      // The swarm's object stands in for a lost file, whose owner and mode the service still has.
+      deployed(service, use)
+          .filter(old -> !local.exists(Utf8Paths.of(use.source())) && use.uid().isEmpty())
+          .filter(old -> use.gid().isEmpty() && use.mode().orElse(old.mode()) == old.mode())
+          .ifPresent(old -> service.correctFile(use.isSecret(), target(use), Optional.of(old)));
       return;
     }
     var file = found.get();

@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import skep.base.Directories;
 import skep.client.ApiPath;
 import skep.client.VolumeBackups.BackupSnapshot;
@@ -37,7 +38,6 @@ import skep.model.Node;
 import skep.model.ProjectMount;
 import skep.model.ProjectSecrets;
 import skep.model.Service;
-import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
@@ -48,9 +48,7 @@ import skep.project.data.ProjectName;
 import skep.project.data.VolumeAliases;
 import skep.project.data.VolumeCensus;
 import skep.project.env.DeployRights;
-import skep.project.env.DeployedProject;
 import skep.project.env.SwarmVariables;
-import skep.project.env.VariablePlan;
 import skep.project.files.FileHandling;
 import skep.project.files.GuardedPaths;
 import skep.project.files.NodeReader;
@@ -82,7 +80,7 @@ import skep.view.ScheduleText;
 public final class ProjectRestore {
   /// @param swarm the beginning of the ID of the swarm that made the backups
   /// @param at snapshots after this time are not used
-  /// @param skipped volumes that start as they are, or empty
+  /// @param skipped volumes that start as they are, or empty, and values that stay this machine's
   /// @param members the services to fill, one for each cluster of named services
   @RecordBuilder
   public record RestoreOptions(
@@ -131,7 +129,7 @@ public final class ProjectRestore {
     }
   }
 
-  /// Lets the files of a project that is not deployed be read with variables from its backups, for
+  /// Lets the files of a project be read with values from its backups or its deployed release, for
   /// they may require them. [#run] stores those that belong to the data, once it knows the volumes.
   ///
   /// @return `options` with the swarm that was chosen, whose volumes belong to these variables
@@ -146,7 +144,12 @@ public final class ProjectRestore {
     name.followQuietly(VolumeCensus.read(context));
     var stack = name.stack();
     var specs = ComposeApp.backupOfVariables(name.options());
-    if (specs.isEmpty() || !context.list(Service.class, Stacks.servicesOf(stack)).isEmpty()) {
+    if (specs.isEmpty()) {
+      return options;
+    }
+    var values = new ValueRestore(context, options, variables, name.options(), stack);
+    if (!context.list(Service.class, Stacks.servicesOf(stack)).isEmpty()) {
+      variables.assume(values.missing(new SavedValues(stack)));
       return options;
     }
     var restore = new ProjectRestore(context, executor, options, specs.get());
@@ -155,7 +158,7 @@ public final class ProjectRestore {
         restore.snapshots(
             Set.of(), volume -> volume.equals(secrets) || volume.startsWith(stack + "_"));
     variables.assume(
-        stack, restore.history(snapshots).at(options.at().orElse(Instant.MAX)).variables());
+        values.missing(restore.history(snapshots).at(options.at().orElse(Instant.MAX))));
     if (snapshots.isEmpty()) {
       return options;
     }
@@ -187,13 +190,17 @@ public final class ProjectRestore {
             deployed,
             request.handling(),
             request.options().isDry());
-    var restore = new ProjectRestore(context, executor, request.options(), files.specs());
+    var project = request.guard().options();
+    var stack = request.specs().stack();
+    var values = new ValueRestore(context, request.options(), request.variables(), project, stack);
+    values.readFiles(request.guard().app());
+    var restore = new ProjectRestore(context, executor, values.ofVolumes(), files.specs());
     var written = SpecJson.read(request.specs());
     var located = SpecJson.read(files.specs()).values();
     var vacant = VacantFile.all(written, located, restore.data);
     restore.vacant.addAll(vacant);
     var names = deployed.stream().map(Service::name).collect(Collectors.toSet());
-    restore.restore(files.newHomes(), request.variables(), names);
+    restore.restore(files.newHomes(), values, names);
     // A restored directory may have brought back a link to a file that has snapshots of its own.
     if (!vacant.containsAll(VacantFile.all(written, located, restore.data))) {
       run(context, executor, request);
@@ -220,15 +227,14 @@ public final class ProjectRestore {
   /// @param directories of hosts, each with the node that has it
   /// @param deployed names of the project's services; a project with any keeps its variables
   private void restore(
-      List<VolumeCreation> directories, SwarmVariables variables, Set<String> deployed) {
+      List<VolumeCreation> directories, ValueRestore values, Set<String> deployed) {
     var stack = specs.stack();
     var wanted = wantedVolumes();
     var tasks =
         vacant.isEmpty() ? List.<Task>of() : context.list(Task.class, Stacks.tasksOf(stack));
     vacant.removeIf(file -> !isWanted(file, wanted, tasks));
-    var secrets = StoredNames.SECRETS.missing(context, specs);
-    var configs = StoredNames.CONFIGS.missing(context, specs);
-    boolean lacksFiles = !secrets.isEmpty() || !configs.isEmpty();
+    boolean lacksFiles =
+        Stream.of(StoredNames.values()).anyMatch(kind -> !kind.missing(context, specs).isEmpty());
     boolean takesVariables = deployed.isEmpty() && data.settings().isPresent();
     var snapshots =
         wanted.isEmpty() && vacant.isEmpty() && !lacksFiles && !takesVariables
@@ -238,7 +244,7 @@ public final class ProjectRestore {
     var history = history(snapshots);
     var homes = homes();
     directories.forEach(directory -> homes.putIfAbsent(directory.name(), directory.node()));
-    var aliases = VolumeAliases.ofLabels(history.at(Instant.MAX).keptAs());
+    var aliases = VolumeAliases.ofLabels(history.at(Instant.MAX).keptAs);
     leaveMembersEmpty(wanted, snapshots, aliases, deployed);
     var point =
         new RestorePoint(
@@ -247,18 +253,11 @@ public final class ProjectRestore {
         point.plan(snapshots, usable -> RestorePlan.of(uses, wanted, homes, usable, aliases));
     requireNoObstacle(plan);
     plan.steps().forEach(this::requireGuardedPaths);
-    Predicate<String> lacksVariable = name -> takesVariables && !variables.isStored(stack, name);
-    var stored =
-        history.at(
-            point.timeOfSecrets(
-                plan, history, time -> lacking(history.at(time), secrets, configs, lacksVariable)));
-    restoreVariables(variables, takesVariables ? stored.variables() : new TreeMap<>());
-    if (lacksFiles) {
-      var files = new LinkedHashMap<StoredNames, List<FileSpec>>();
-      files.put(StoredNames.SECRETS, among(stored.secrets(), StoredNames.SECRETS, secrets));
-      files.put(StoredNames.CONFIGS, among(stored.configs(), StoredNames.CONFIGS, configs));
-      files.forEach((kind, found) -> found.forEach(file -> create(kind, file)));
-    } else if (plan.steps().isEmpty()) {
+    var time = point.timeOfSecrets(plan, history, it -> values.relevant(history.at(it), specs));
+    boolean hasRestored = values.restore(history.at(time), specs, executor);
+    if (!plan.steps().isEmpty()) {
+      values.provideFiles(specs, executor);
+    } else if (!hasRestored) {
       context.line("nothing to restore");
     }
     plan.steps().forEach(this::restore);
@@ -343,25 +342,6 @@ public final class ProjectRestore {
       }
     }
     return uses;
-  }
-
-  /// The values that the swarm lacks, by their names for people.
-  private static SortedMap<String, Object> lacking(
-      ProjectSecrets stored,
-      Set<String> secrets,
-      Set<String> configs,
-      Predicate<String> lacksVariable) {
-    var values = new TreeMap<String, Object>();
-    stored.secrets().stream()
-        .filter(it -> secrets.contains(it.name()))
-        .forEach(it -> values.put("secret " + it.name(), it));
-    stored.configs().stream()
-        .filter(it -> configs.contains(it.name()))
-        .forEach(it -> values.put("config " + it.name(), it));
-    stored.variables().entrySet().stream()
-        .filter(it -> lacksVariable.test(it.getKey()))
-        .forEach(it -> values.put("variable " + it.getKey(), it.getValue()));
-    return values;
   }
 
   /// A restore creates the host directories that it fills, with their parents.
@@ -511,24 +491,6 @@ public final class ProjectRestore {
     return found.stream().filter(it -> swarm.equals(Optional.of(it.snapshot().swarm()))).toList();
   }
 
-  /// After a dry run, only this command sees them.
-  private void restoreVariables(SwarmVariables variables, SortedMap<String, String> backedUp) {
-    var lacking = variables.lacking(specs.stack(), backedUp);
-    if (lacking.isEmpty()) {
-      return;
-    }
-    if (isDry) {
-      variables.assume(specs.stack(), lacking);
-    } else {
-      var deployed = DeployedProject.read(context, specs.stack());
-      executor.accept(new VariablePlan(deployed, lacking, List.of()).write());
-      variables.forget();
-    }
-    context.line(
-        "%s the variables %s"
-            .formatted(isDry ? "would restore" : "restored", String.join(", ", lacking.keySet())));
-  }
-
   private static SortedMap<String, String> repository(BackupOptions options) {
     var values = new TreeMap<>(options.values());
     values.keySet().retainAll(BackupOptions.REPOSITORY_NAMES);
@@ -634,28 +596,5 @@ public final class ProjectRestore {
               .formatted(BackupSnapshot.shortId(found.snapshot().id())));
       return Optional.empty();
     }
-  }
-
-  /// Leaves out what was created as a credential meanwhile.
-  private List<FileSpec> among(List<FileSpec> stored, StoredNames kind, Set<String> wanted) {
-    var missing = new TreeSet<>(wanted);
-    missing.removeAll(kind.inSwarm(context));
-    var found = stored.stream().filter(file -> missing.remove(file.name())).toList();
-    if (!missing.isEmpty()) {
-      throw new UserError(
-          Exit.NOT_FOUND,
-          "the backups have no %s %s; nothing was restored or started"
-              .formatted(kind.word, String.join(", ", missing)),
-          "run " + kind.howToCreate(missing));
-    }
-    return found;
-  }
-
-  private void create(StoredNames kind, FileSpec file) {
-    if (!isDry) {
-      context.api().post(ApiPath.of(kind.word + "s", "create"), ModelJson.write(file));
-    }
-    context.line(
-        "%s %s %s".formatted(isDry ? "would restore" : "restored", kind.word, file.name()));
   }
 }

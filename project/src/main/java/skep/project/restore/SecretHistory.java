@@ -6,12 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import skep.model.ProjectSecrets;
-import skep.model.StoredFile.FileSpec;
 import skep.project.restore.RestorePlan.FoundSnapshot;
 import skep.spec.ProjectBackup;
 
@@ -37,24 +34,14 @@ final class SecretHistory {
 
   /// The values that were current at `time`. Today's files may need names that did not exist yet,
   /// so those come from later snapshots. The names of kept volumes are always the newest.
-  ProjectSecrets at(Instant time) {
+  SavedValues at(Instant time) {
     var earlier = snapshots.stream().filter(it -> !storedAt(it).isAfter(time)).toList();
     var later = snapshots.subList(earlier.size(), snapshots.size());
-    var secrets = new TreeMap<String, FileSpec>();
-    var configs = new TreeMap<String, FileSpec>();
-    var variables = new TreeMap<String, String>();
-    SortedMap<String, String> keptAs = new TreeMap<>();
-    for (var source :
-        Stream.of(earlier.reversed(), later, later.reversed())
-            .flatMap(it -> firstWhole(it).stream())
-            .toList()) {
-      source.secrets().forEach(file -> secrets.putIfAbsent(file.name(), file));
-      source.configs().forEach(file -> configs.putIfAbsent(file.name(), file));
-      source.variables().forEach(variables::putIfAbsent);
-      keptAs = source.keptAs();
-    }
-    return new ProjectSecrets(
-        stack, List.copyOf(secrets.values()), List.copyOf(configs.values()), variables, keptAs);
+    var values = new SavedValues(stack);
+    Stream.of(earlier.reversed(), later, later.reversed())
+        .flatMap(it -> firstWhole(it).stream())
+        .forEach(values::add);
+    return values;
   }
 
   /// The latest point in time that has the same values as `time`; empty if they never changed

@@ -2,12 +2,15 @@ package skep.project.restore;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import skep.common.ProjectContext;
 import skep.compose.StackSpecs;
+import skep.model.StoredFile.FileSpec;
 import skep.project.stack.SpecJson;
+import skep.text.Value;
 
 /// The names of secrets or of configs, in the swarm and in a project.
 enum StoredNames {
@@ -24,6 +27,14 @@ enum StoredNames {
     return context.get(word + "s").items().stream().map(it -> it.at("Spec.Name").text()).toList();
   }
 
+  SortedMap<String, Value> inFiles(StackSpecs specs) {
+    return this == SECRETS ? specs.secrets() : specs.configs();
+  }
+
+  SortedMap<String, FileSpec> in(SavedValues saved) {
+    return this == SECRETS ? saved.secrets : saved.configs;
+  }
+
   /// Those that services use, and that neither the files nor the swarm have.
   SortedSet<String> missing(ProjectContext context, StackSpecs specs) {
     var names = new TreeSet<String>();
@@ -32,7 +43,7 @@ enum StoredNames {
       (this == SECRETS ? container.secrets() : container.configs())
           .forEach(file -> names.add(file.name()));
     }
-    names.removeAll((this == SECRETS ? specs.secrets() : specs.configs()).keySet());
+    names.removeAll(inFiles(specs).keySet());
     names.removeAll(inSwarm(context));
     return names;
   }

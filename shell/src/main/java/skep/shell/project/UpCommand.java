@@ -100,7 +100,7 @@ public final class UpCommand {
             Option.many(
                 "--restore-member",
                 "With --restore: fill this service of a cluster; it must become the primary"),
-            Option.many("--restore-skip", "With --restore: start this volume as it is, or empty"))
+            Option.many("--restore-skip", "With --restore: leave this volume or value as it is"))
         .group(
             "Other options",
             flag("--build", "", "Build images (the default)"),

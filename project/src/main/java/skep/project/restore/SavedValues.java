@@ -1,0 +1,52 @@
+package skep.project.restore;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import skep.compose.GivenValue;
+import skep.model.ProjectSecrets;
+import skep.model.ProjectSource;
+import skep.model.StoredFile.FileSpec;
+import skep.project.env.SourceCodec;
+
+/// A project's values by name, from snapshots or sources. The first that has a name decides.
+final class SavedValues {
+  final SortedMap<String, FileSpec> secrets = new TreeMap<>();
+  final SortedMap<String, FileSpec> configs = new TreeMap<>();
+  final SortedMap<String, SavedVariable> variables = new TreeMap<>();
+
+  /// That of the last snapshot that was added.
+  SortedMap<String, String> keptAs = new TreeMap<>();
+
+  private final String stack;
+
+  /// @param author empty: an administrator
+  /// @param isStored whether the swarm had it, and not only the machine that deployed
+  record SavedVariable(GivenValue given, String author, boolean isStored) {}
+
+  SavedValues(String stack) {
+    this.stack = stack;
+  }
+
+  void add(ProjectSecrets snapshot) {
+    snapshot.secrets().forEach(file -> secrets.putIfAbsent(file.name(), file));
+    snapshot.configs().forEach(file -> configs.putIfAbsent(file.name(), file));
+    for (var each : snapshot.variables().entrySet()) {
+      var author = snapshot.authors().getOrDefault(each.getKey(), "");
+      variables.putIfAbsent(
+          each.getKey(), new SavedVariable(new GivenValue(each.getValue(), ""), author, true));
+    }
+    add(snapshot.sources());
+    keptAs = snapshot.keptAs();
+  }
+
+  void add(List<ProjectSource> sources) {
+    for (var source : sources.stream().sorted(ProjectSource.NEWEST_FIRST).toList()) {
+      var given = SourceCodec.decode(source.data()).map(inputs -> inputs.given(stack));
+      for (var it : given.orElseGet(TreeMap::new).entrySet()) {
+        variables.putIfAbsent(
+            it.getKey(), new SavedVariable(it.getValue(), source.author(), false));
+      }
+    }
+  }
+}

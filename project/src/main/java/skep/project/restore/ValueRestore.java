@@ -1,0 +1,241 @@
+package skep.project.restore;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import skep.client.ApiPath;
+import skep.client.ProjectChange;
+import skep.common.Exit;
+import skep.common.ProjectContext;
+import skep.common.UserError;
+import skep.compose.ComposeApp;
+import skep.compose.GivenValue;
+import skep.compose.ProjectOptions;
+import skep.compose.StackSpecs;
+import skep.model.ModelJson;
+import skep.model.ProjectSecrets;
+import skep.model.ProjectSource;
+import skep.model.Service;
+import skep.model.StoredFile.FileSpec;
+import skep.model.StoredFile.SecretReference;
+import skep.project.env.DeployedProject;
+import skep.project.env.SwarmVariables;
+import skep.project.files.GitFiles;
+import skep.project.restore.ProjectRestore.RestoreOptions;
+import skep.project.restore.SavedValues.SavedVariable;
+import skep.project.stack.SpecJson;
+import skep.project.stack.StackWrite;
+import skep.project.stack.Stacks;
+import skep.text.ShellWords;
+import skep.text.Value;
+import skep.tree.Utf8Paths;
+import skep.view.SafeText;
+
+/// The part of [ProjectRestore] about variables, secrets and configs. It stores those that neither
+/// the swarm nor this machine has, and writes no file. No message has a value. Used for one run.
+final class ValueRestore {
+  private final ProjectContext context;
+  private final RestoreOptions options;
+  private final SwarmVariables variables;
+  private final String stack;
+  private final SortedMap<String, GivenValue> local;
+  private final GitFiles git;
+
+  /// Present for a deployed project, whose variables are newer than those of any backup.
+  private final Optional<SavedValues> running;
+
+  /// The data in base64 of this machine's secrets and configs, by their names for people.
+  private final SortedMap<String, GivenValue> localFiles = new TreeMap<>();
+
+  ValueRestore(
+      ProjectContext context,
+      RestoreOptions options,
+      SwarmVariables variables,
+      ProjectOptions project,
+      String stack) {
+    this.context = context;
+    this.options = options;
+    this.variables = variables;
+    this.stack = stack;
+    this.local = GivenValue.all(project);
+    this.git = GitFiles.in(Utf8Paths.of(ComposeApp.directory(project).orElse("/")));
+    boolean isDeployed = !context.list(Service.class, Stacks.servicesOf(stack)).isEmpty();
+    this.running = isDeployed ? Optional.of(new SavedValues(stack)) : Optional.empty();
+    running.ifPresent(
+        it -> it.add(context.list(ProjectSource.class, DeployedProject.sourcesOf(stack))));
+  }
+
+  /// Notes the files of secrets and configs that this machine has.
+  void readFiles(ComposeApp app) {
+    for (var use : app.mounts().files()) {
+      var kind = use.isSecret() ? StoredNames.SECRETS : StoredNames.CONFIGS;
+      var file = Utf8Paths.of(app.directory()).relativize(Utf8Paths.of(use.source()));
+      var spec = app.specs().services().getOrDefault(use.service(), Value.nothing());
+      for (var reference : SpecJson.container(spec).files()) {
+        var own = kind.inFiles(app.specs()).get(reference.name());
+        if (own != null
+            && (reference instanceof SecretReference) == use.isSecret()
+            && Utf8Paths.of(reference.path()).normalize().equals(Utf8Paths.of(use.target()))) {
+          localFiles.put(
+              kind.word + " " + reference.name(),
+              new GivenValue(own.get("Data").text(), Utf8Paths.text(file)));
+        }
+      }
+    }
+  }
+
+  /// The options without the skipped names that mean a value of this machine.
+  RestoreOptions ofVolumes() {
+    var skipped = new ArrayList<>(options.skipped());
+    skipped.removeAll(local.keySet());
+    localFiles.values().forEach(it -> skipped.removeIf(it.file()::equals));
+    return options.withSkipped(skipped);
+  }
+
+  /// The variables to store, with their authors, and all secrets and configs of `saved`.
+  ProjectSecrets missing(SavedValues saved) {
+    var values = new TreeMap<String, String>();
+    var authors = new TreeMap<String, String>();
+    for (var each : candidates(saved).entrySet()) {
+      if (each.getValue().isStored() || isMissing(each.getKey(), each.getValue().given())) {
+        values.put(each.getKey(), each.getValue().given().value());
+        authors.put(each.getKey(), each.getValue().author());
+      }
+    }
+    authors.values().removeIf(String::isEmpty);
+    var secrets = List.copyOf(saved.secrets.values());
+    var configs = List.copyOf(saved.configs.values());
+    return new ProjectSecrets(stack, secrets, configs, values, saved.keptAs, authors, List.of());
+  }
+
+  /// Without those that the swarm, the checkout or the user has decided.
+  private SortedMap<String, SavedVariable> candidates(SavedValues saved) {
+    var skipped = options.skipped();
+    var found = new TreeMap<>(running.orElse(saved).variables);
+    found.keySet().removeIf(name -> variables.isStored(stack, name));
+    found.values().removeIf(variable -> git.tracks(variable.given().file()));
+    found.entrySet().removeIf(it -> !it.getValue().isStored() && skipped.contains(it.getKey()));
+    return found;
+  }
+
+  /// A tracked file has only a default for a value that came from elsewhere, and the environment
+  /// does not replace a line of `.env` for the services that take all of it.
+  private boolean isMissing(String name, GivenValue saved) {
+    var own = local.get(name);
+    return own == null
+        || git.tracks(own.file())
+        || (own.file().isEmpty() && !saved.file().isEmpty());
+  }
+
+  /// The values that a restore would take, by their names for people.
+  SortedMap<String, Object> relevant(SavedValues saved, StackSpecs specs) {
+    var values = new TreeMap<String, Object>();
+    for (var kind : StoredNames.values()) {
+      var files = new TreeMap<>(kind.in(saved));
+      files.keySet().retainAll(kind.missing(context, specs));
+      files.forEach((name, file) -> values.put(kind.word + " " + name, file));
+    }
+    missing(saved).variables().forEach((name, value) -> values.put("variable " + name, value));
+    return values;
+  }
+
+  /// Refuses before it stores anything.
+  ///
+  /// @return whether anything was missing
+  boolean restore(SavedValues saved, StackSpecs specs, Consumer<StackWrite> executor) {
+    requireSame(saved);
+    var secrets = among(saved, StoredNames.SECRETS, specs);
+    var configs = among(saved, StoredNames.CONFIGS, specs);
+    var missing = missing(saved);
+    var values = missing.variables();
+    if (!values.isEmpty()) {
+      if (!options.isDry()) {
+        var project = DeployedProject.read(context, stack);
+        var read = Optional.of(project.variables().version());
+        var change =
+            new ProjectChange(
+                read, project.versions(), values, List.of(), List.of(), missing.authors());
+        executor.accept(new StackWrite(stack, Value.noFields()).with(change));
+      }
+      say("the variables " + SafeText.line(String.join(", ", values.keySet())));
+    }
+    secrets.forEach(file -> create(StoredNames.SECRETS, file));
+    configs.forEach(file -> create(StoredNames.CONFIGS, file));
+    if (!options.isDry()) {
+      variables.assumeNothing();
+    }
+    return !values.isEmpty() || !secrets.isEmpty() || !configs.isEmpty();
+  }
+
+  /// Stores the files' secrets and configs that the swarm lacks, for the containers that load
+  /// dumps.
+  void provideFiles(StackSpecs specs, Consumer<StackWrite> executor) {
+    for (var kind : StoredNames.values()) {
+      var defined = new TreeMap<>(kind.inFiles(specs));
+      kind.inSwarm(context).forEach(defined::remove);
+      if (!defined.isEmpty() && !options.isDry()) {
+        var document = Value.noFields().with(kind.word + "s", new Value.Fields(defined));
+        executor.accept(new StackWrite(stack, document));
+      }
+    }
+  }
+
+  private void requireSame(SavedValues saved) {
+    var given = candidates(saved);
+    given.values().removeIf(SavedVariable::isStored);
+    given
+        .entrySet()
+        .removeIf(it -> !differs(local.get(it.getKey()), it.getValue().given().value()));
+    var names = new TreeSet<>(given.keySet());
+    for (var kind : StoredNames.values()) {
+      for (var file : kind.in(saved).values()) {
+        var own = localFiles.get(kind.word + " " + file.name());
+        if (own != null && differs(own, file.data()) && !options.skipped().contains(own.file())) {
+          names.add(own.file());
+        }
+      }
+    }
+    if (!names.isEmpty()) {
+      var words = names.stream().map(name -> ShellWords.quoted(SafeText.line(name))).toList();
+      throw new UserError(
+          Exit.CONFLICT,
+          "this machine's values differ from the saved ones; nothing was restored or started: "
+              + String.join(", ", words),
+          "delete the line or file, or unset the variable, to take the saved value; to keep this machine's, add --restore-skip "
+              + String.join(" --restore-skip ", words));
+    }
+  }
+
+  private boolean differs(@Nullable GivenValue own, String saved) {
+    return own != null && !own.value().equals(saved) && !git.tracks(own.file());
+  }
+
+  private List<FileSpec> among(SavedValues saved, StoredNames kind, StackSpecs specs) {
+    var missing = kind.missing(context, specs);
+    var found = kind.in(saved).values().stream().filter(it -> missing.remove(it.name())).toList();
+    if (!missing.isEmpty()) {
+      throw new UserError(
+          Exit.NOT_FOUND,
+          "the backups have no %s %s; nothing was restored or started"
+              .formatted(kind.word, String.join(", ", missing)),
+          "run " + kind.howToCreate(missing));
+    }
+    return found;
+  }
+
+  private void create(StoredNames kind, FileSpec file) {
+    if (!options.isDry()) {
+      context.api().post(ApiPath.of(kind.word + "s", "create"), ModelJson.write(file));
+    }
+    say(kind.word + " " + file.name());
+  }
+
+  private void say(String what) {
+    context.line((options.isDry() ? "would restore " : "restored ") + what);
+  }
+}
