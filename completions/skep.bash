@@ -142,7 +142,7 @@ _skep() {
     choices='add ls rm'
     ;;
   volume)
-    choices='backup create home inspect ls mv old-copies promote prune restore rm snapshots update verify'
+    choices='backup create home inspect ls mv old-copies promote prune restic restore rm snapshots update verify'
     ;;
   'bootstrap add')
     flags='--cluster --swarm --ssh-config --identity -i --host-keys --password-stdin --allow-even --install-docker --open-firewall --yes -y --jar --runtime --format --role --label --verbose --dry-run --help'
@@ -775,8 +775,8 @@ _skep() {
     takes=' --key '
     ;;
   'volume backup')
-    flags='--cancel --command --confirm --copy --keep --known-hosts-secret --max-pause --password-secret --repo --resume-retention --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone --yes -y --help'
-    takes=' --command --confirm --copy --keep --known-hosts-secret --max-pause --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone '
+    flags='--cancel --command --confirm --copy --keep --known-hosts-secret --load-command --max-pause --password-secret --repo --resume-retention --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone --yes -y --help'
+    takes=' --command --confirm --copy --keep --known-hosts-secret --load-command --max-pause --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout --timezone '
     ;;
   'volume create')
     flags='--driver -d --dry-run --label --node --opt -o --scratch --help'
@@ -810,6 +810,11 @@ _skep() {
     flags='--copy --diverged --dry-run --force -f --yes -y --help'
     takes=' --copy --filter '
     ;;
+  'volume restic')
+    flags='--confirm --known-hosts-secret --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --ssh-key-secret --yes -y --help'
+    takes=' --confirm --known-hosts-secret --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --ssh-key-secret '
+    stops='1'
+    ;;
   'volume restore')
     flags='--confirm --from --known-hosts-secret --node --output -o --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --snapshot --ssh-key-secret --yes -y --help'
     takes=' --confirm --from --known-hosts-secret --node --output -o --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --snapshot --ssh-key-secret '
@@ -831,8 +836,8 @@ _skep() {
     takes=' --command --confirm --known-hosts-secret --password-secret --repo --s3-key-id-secret --s3-key-secret --s3-region --schedule --service --ssh-key-secret --timeout '
     ;;
   'backup')
-    flags='--confirm --file -f --format --keep --known-hosts-file --no-wait --password-file --project-directory --project-name -p --repo --s3-key-file --s3-key-id-file --s3-region --schedule --setup --ssh-key-file --verify --write --yes -y --help'
-    takes=' --confirm --file -f --format --keep --known-hosts-file --password-file --project-directory --project-name -p --repo --s3-key-file --s3-key-id-file --s3-region --schedule --ssh-key-file '
+    flags='--confirm --file -f --format --keep --known-hosts-file --max-pause --no-wait --password-file --project-directory --project-name -p --repo --s3-key-file --s3-key-id-file --s3-region --schedule --setup --ssh-key-file --verify --write --yes -y --help'
+    takes=' --confirm --file -f --format --keep --known-hosts-file --max-pause --password-file --project-directory --project-name -p --repo --s3-key-file --s3-key-id-file --s3-region --schedule --ssh-key-file '
     ;;
   'changes')
     flags='--format --project-name -p --since --tail -n --help'

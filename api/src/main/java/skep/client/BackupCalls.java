@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import skep.model.BackupPlan.BackupRepository;
 import skep.model.BackupResult;
 import skep.model.BackupRetention;
+import skep.model.BackupVerification.RestoredMount;
 import skep.model.Fields;
 import skep.model.MountedPart;
 import skep.model.ProjectSecrets;
@@ -31,13 +32,22 @@ public final class BackupCalls {
   /// A repository with its credentials.
   ///
   /// @param secrets the data of each secret that the repository names
+  /// @param model for the containers that load or check its data
   @Json
   public record RepositoryAccess(
       @Json.Property("Repository") BackupRepository repository,
-      @Json.Property("Secrets") SortedMap<String, String> secrets) {
+      @Json.Property("Secrets") SortedMap<String, String> secrets,
+      @Json.Property("Model") Optional<ScratchModel> model) {
+    @Json.Creator
     public RepositoryAccess {
       repository = Fields.need(repository, "Repository");
       secrets = Fields.map(secrets);
+      model = Fields.option(model);
+    }
+
+    /// Without a model.
+    public RepositoryAccess(BackupRepository repository, SortedMap<String, String> secrets) {
+      this(repository, secrets, Optional.empty());
     }
 
     /// Without the secrets.
@@ -50,12 +60,22 @@ public final class BackupCalls {
   /// A task that is not stored, from which a node makes isolated containers.
   ///
   /// @param files the data of its secrets and configs, by version id
+  /// @param mounts where the service has its named volumes
+  /// @param volume the one that is checked or loaded, as the service names it
+  /// @param loadCommand empty if it cannot load a dump
   @Json
   public record ScratchModel(
-      @Json.Property("Task") Task task, @Json.Property("Files") SortedMap<String, FileSpec> files) {
+      @Json.Property("Task") Task task,
+      @Json.Property("Files") SortedMap<String, FileSpec> files,
+      @Json.Property("Mounts") List<RestoredMount> mounts,
+      @Json.Property("Volume") String volume,
+      @Json.Property("LoadCommand") String loadCommand) {
     public ScratchModel {
       task = Fields.need(task, "Task");
       files = Fields.map(files);
+      mounts = Fields.list(mounts);
+      volume = Fields.text(volume);
+      loadCommand = Fields.text(loadCommand);
     }
 
     /// Without the secrets.
@@ -71,8 +91,6 @@ public final class BackupCalls {
   /// @param previous what a scheduled backup is compared with before retention
   /// @param secrets to store before the volume
   /// @param parts of the run's volumes
-  /// @param swarmName for people who have to choose among snapshots
-  /// @param model what the containers of a verification are made from
   @Json
   public record BackupOrder(
       @Json.Property("Volume") String volume,
@@ -82,29 +100,12 @@ public final class BackupCalls {
       @Json.Property("MayCreate") boolean mayCreate,
       @Json.Property("Previous") Optional<BackupRetention> previous,
       @Json.Property("Secrets") Optional<ProjectSecrets> secrets,
-      @Json.Property("Parts") List<MountedPart> parts,
-      @Json.Property("SwarmName") String swarmName,
-      @Json.Property("Model") Optional<ScratchModel> model) {
+      @Json.Property("Parts") List<MountedPart> parts) {
     @Json.Creator
     public BackupOrder {
       previous = Fields.option(previous);
       secrets = Fields.option(secrets);
       parts = Fields.list(parts);
-      swarmName = Fields.text(swarmName);
-      model = Fields.option(model);
-    }
-
-    /// Without the swarm's name, and without a model.
-    public BackupOrder(
-        String volume,
-        BackupRun run,
-        RepositoryAccess access,
-        String swarm,
-        boolean mayCreate,
-        Optional<BackupRetention> previous,
-        Optional<ProjectSecrets> secrets,
-        List<MountedPart> parts) {
-      this(volume, run, access, swarm, mayCreate, previous, secrets, parts, "", Optional.empty());
     }
 
     /// Without mounted parts.

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import skep.client.VolumeChanges.VolumeCreation;
 import skep.model.Fields;
+import skep.model.ServiceSpec;
 import skep.model.VolumeBackup.BackupSource;
 
 /// Transfers and API bodies of volume backups. docs/design/backups.md has the protocol.
@@ -40,6 +41,14 @@ public final class VolumeBackups {
   /// [skep.model.Feature#FILE_BACKUPS].
   public static final String RESTORE_FILE = "backup.restore-file";
 
+  /// The client sends restic's input as text. The node sends restic's output in pieces, each after
+  /// its length in four bytes and the last one empty, and then its exit code and its stderr as
+  /// texts. Needs [skep.model.Feature#RESTIC_RUNS].
+  public static final String RESTIC = "backup.restic";
+
+  /// Parameter of [#RESTIC]: [BackupStarted#runId].
+  public static final String RUN = "run";
+
   public static final String COPY = "copy";
 
   /// Parameter of the transfers that read a repository: {@link RepositoryTicket#id}.
@@ -51,13 +60,41 @@ public final class VolumeBackups {
   ///
   /// @param options as the flags of `skep volume backup`, without dashes; empty: the stored plan
   /// @param node for a ticket: the node that is to read the repository
+  /// @param load for a ticket: how that node loads a dump
+  /// @param arguments for `.../restic`: those of restic
   @Json
   public record BackupRequest(
       @Json.Property("Options") SortedMap<String, String> options,
-      @Json.Property("Node") String node) {
+      @Json.Property("Node") String node,
+      @Json.Property("Load") Optional<DumpLoad> load,
+      @Json.Property("Arguments") List<String> arguments) {
+    @Json.Creator
     public BackupRequest {
       options = Fields.map(options);
       node = Fields.text(node);
+      load = Fields.option(load);
+      arguments = Fields.list(arguments);
+    }
+
+    /// Without a load, and without arguments.
+    public BackupRequest(SortedMap<String, String> options, String node) {
+      this(options, node, Optional.empty(), List.of());
+    }
+  }
+
+  /// How a dump becomes the files of a volume.
+  ///
+  /// @param service need not be deployed, but its secrets and configs must exist
+  /// @param volume as the service names it
+  @Json
+  public record DumpLoad(
+      @Json.Property("Service") ServiceSpec service,
+      @Json.Property("Volume") String volume,
+      @Json.Property("Command") String command) {
+    public DumpLoad {
+      service = Fields.need(service, "Service");
+      volume = Fields.text(volume);
+      command = Fields.text(command);
     }
   }
 
@@ -137,6 +174,7 @@ public final class VolumeBackups {
   /// @param lastGood present if retention was stopped when it was made: the short ID of the last
   ///   snapshot before the change
   /// @param isIncomplete whether it lacks data of a file that is mounted by itself
+  /// @param node the name of the one that made it; empty for an earlier version of skep
   @Json
   public record BackupSnapshot(
       @Json.Property("ID") String id,
@@ -147,7 +185,8 @@ public final class VolumeBackups {
       @Json.Property("Swarm") String swarm,
       @Json.Property("SizeBytes") Optional<Long> sizeBytes,
       @Json.Property("LastGood") Optional<String> lastGood,
-      @Json.Property("Incomplete") boolean isIncomplete) {
+      @Json.Property("Incomplete") boolean isIncomplete,
+      @Json.Property("Node") String node) {
     /// The beginning of the restic tag that holds [#lastGood].
     public static final String LAST_GOOD_TAG = "last-good=";
 
@@ -158,6 +197,25 @@ public final class VolumeBackups {
       volumes = Fields.list(volumes);
       sizeBytes = Fields.option(sizeBytes);
       lastGood = Fields.option(lastGood);
+      node = Fields.text(node);
+    }
+
+    public BackupSnapshot(
+        String id,
+        Instant takenAt,
+        List<String> volumes,
+        boolean isDump,
+        boolean isPlanned,
+        String swarm,
+        Optional<Long> sizeBytes,
+        Optional<String> lastGood,
+        boolean isIncomplete) {
+      this(id, takenAt, volumes, isDump, isPlanned, swarm, sizeBytes, lastGood, isIncomplete, "");
+    }
+
+    /// `1a2b3c4d with node db1`. A swarm has no name of its own.
+    public String shownSwarm() {
+      return shortId(swarm) + (node.isEmpty() ? "" : " with node " + node);
     }
 
     public BackupSnapshot(
@@ -203,7 +261,8 @@ public final class VolumeBackups {
           swarm,
           Optional.of(bytes),
           lastGood,
-          isIncomplete);
+          isIncomplete,
+          node);
     }
 
     /// Reads [#lastGood] from restic's tags.

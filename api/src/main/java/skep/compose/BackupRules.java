@@ -32,8 +32,8 @@ record BackupRules(ComposeProject project) {
     var place = settings.get().place();
     var labels = labels(file, settings.get());
     var commands = commands(file, settings.get());
-    var keys = file.fields(ProjectBackup.KEY).keySet();
-    if (!keys.isEmpty() && ProjectBackup.OF_VOLUMES.containsAll(keys)) {
+    if (List.copyOf(file.fields(ProjectBackup.KEY).keySet())
+        .equals(List.of(ProjectBackup.EXCLUDE))) {
       var excluded = String.join("\n", ProjectBackup.exclusions(labels));
       var own = new TreeMap<String, String>();
       own.put(ProjectBackup.NO_BACKUP_LABEL, excluded);

@@ -132,7 +132,7 @@ final class SourceFiles {
         values.putAll(read);
       }
     }
-    given.forEach(log.given::putIfAbsent);
+    given.forEach((name, value) -> log.given.putIfAbsent(name, value));
     return outer.over(values);
   }
 

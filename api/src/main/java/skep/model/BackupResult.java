@@ -16,7 +16,8 @@ import java.util.Optional;
 /// @param sizeBytes of the data, before deduplication
 /// @param isDump whether it is a command's output
 /// @param error why it failed or, beside `takenAt`, why old snapshots were not removed
-/// @param misfit present if it failed because the data is too large for a frozen copy
+/// @param misfitMillis present if it failed because the data is too large for a frozen copy: the
+///   freeze that it needs at least, or 0 if the disk is too small
 /// @param unsaved present if the project's variables and secrets were stored with it: those that
 ///   the repository lacks nevertheless, for people
 @Json
@@ -31,7 +32,7 @@ public record BackupResult(
     @Json.Property("SizeBytes") long sizeBytes,
     @Json.Property("Dump") boolean isDump,
     @Json.Property("Error") String error,
-    @Json.Property("Misfit") Optional<BackupMisfit> misfit,
+    @Json.Property("MisfitMillis") Optional<Long> misfitMillis,
     @Json.Property("Unsaved") Optional<List<String>> unsaved)
     implements BackupResultBuilder.With {
 
@@ -44,7 +45,7 @@ public record BackupResult(
     takenAt = Fields.option(takenAt);
     snapshot = Fields.text(snapshot);
     error = Fields.text(error);
-    misfit = Fields.option(misfit);
+    misfitMillis = Fields.option(misfitMillis);
     unsaved = Fields.option(unsaved);
   }
 
@@ -73,13 +74,14 @@ public record BackupResult(
         Optional.empty());
   }
 
-  /// @param pauseMillis the freeze that the copy would need at least; 0 if the disk is too small
-  @Json
-  public record BackupMisfit(@Json.Property("PauseMillis") long pauseMillis) {}
-
   /// Whether the backup is in a directory of {@link #node}, and may be lost with it.
   public boolean isOnNode() {
     return !snapshot.isEmpty() && destination.startsWith("/");
+  }
+
+  /// Whether a restore can install it, which for a dump takes the plan's load command.
+  public boolean isRestorableWith(Optional<BackupPlan> plan) {
+    return withIsDump(isDump && plan.flatMap(BackupPlan::loadCommand).isEmpty()).isRestorable();
   }
 
   /// Whether it is a snapshot of files in a repository, which `skep volume restore` can install.

@@ -25,9 +25,22 @@ public final class ComposeLabels {
   /// The spec has a backup schedule that was kept, and whose repository its files do not name.
   public static final String OMITS_BACKUPS = MARK + ".omits-backups";
 
+  /// With backup settings: the service's read-only mounts that git does not track, one on each
+  /// line.
+  public static final String UNTRACKED = MARK + ".untracked";
+
+  /// Of a secret or config: it is the copy of a host's file for backups, and so for administrators.
+  public static final String HOST_COPY = MARK + ".host-copy";
+
   /// Labels that describe a spec. A change of only these is no update and no revision.
   public static final List<String> NOTES =
-      List.of(SOURCE, HIDES_TEXTS, RolloutLabels.OPEN_PARALLELISM, LEAVES_CLUSTER, OMITS_BACKUPS);
+      List.of(
+          SOURCE,
+          HIDES_TEXTS,
+          RolloutLabels.OPEN_PARALLELISM,
+          LEAVES_CLUSTER,
+          OMITS_BACKUPS,
+          UNTRACKED);
 
   /// Of a volume: the project that mounts it.
   public static final String VOLUME_PROJECT = MARK + ".project";

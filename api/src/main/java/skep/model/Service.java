@@ -296,6 +296,17 @@ public record Service(
     return spec.mode().isJob() ? JobSchedule.of(spec.labels()) : Optional.empty();
   }
 
+  private boolean usesBackupMethods() {
+    var ofMounts =
+        taskSpec().containerSpec().mounts().stream()
+            .flatMap(mount -> mount.volumeOptions().get("Labels").fields().keySet().stream());
+    return Stream.concat(labels().keySet().stream(), ofMounts)
+        .anyMatch(
+            label ->
+                label.startsWith("skep.")
+                    && (label.endsWith(".backup.live") || label.endsWith(".backup.load-command")));
+  }
+
   private boolean usesTimeLimit() {
     return (schedule().isPresent() && labels().containsKey(JobSchedule.TIME_LIMIT_LABEL))
         || scheduleStatus.flatMap(ScheduleStatus::exceededLimit).isPresent();
@@ -484,6 +495,7 @@ public record Service(
         .and(usesTimeLimit() ? Feature.TIME_LIMITS : Feature.NONE)
         .and(spec.dependsOn().isEmpty() ? Feature.NONE : Feature.DEPENDS_ON)
         .and(labels().containsKey(ClusterInfo.LABEL) ? Feature.CLUSTERS : Feature.NONE)
+        .and(usesBackupMethods() ? Feature.BACKUP_METHODS : Feature.NONE)
         .and(hold.isEmpty() ? Feature.NONE : Feature.ORDERED_DEPLOYS)
         .and(confinedAuthServers.isEmpty() ? Feature.NONE : Feature.CONFINED_AUTH)
         .and(replacedImages.isEmpty() ? Feature.NONE : Feature.REPLACED_IMAGES)

@@ -108,28 +108,30 @@ public final class DataMounts {
   /// @param storage as the mount's own options say
   public record VolumeUse(String name, Scope scope, Storage storage, boolean isWritable) {}
 
+  /// A task of this slot that is not stored, and has no node.
+  public static Task newTask(Service service, int slot) {
+    return new Task(
+        "task",
+        Version.NONE,
+        Instant.EPOCH,
+        Instant.EPOCH,
+        service.id(),
+        service.name(),
+        slot,
+        Optional.empty(),
+        service.taskSpec(),
+        EndpointSpec.NONE,
+        Version.NONE,
+        TaskStatus.of(Instant.EPOCH, TaskState.NEW, ""),
+        TaskState.RUNNING,
+        Optional.empty(),
+        0);
+  }
+
   /// The named volumes of a new task in this slot, each once.
   public static List<VolumeUse> volumes(Service service, int slot) {
-    var spec = service.spec();
-    return hasVolumes(spec.taskTemplate())
-        ? volumes(
-            new Task(
-                "task",
-                Version.NONE,
-                Instant.EPOCH,
-                Instant.EPOCH,
-                service.id(),
-                spec.name(),
-                slot,
-                Optional.empty(),
-                spec.taskTemplate(),
-                EndpointSpec.NONE,
-                Version.NONE,
-                TaskStatus.of(Instant.EPOCH, TaskState.NEW, ""),
-                TaskState.RUNNING,
-                Optional.empty(),
-                0),
-            Optional.of(service))
+    return hasVolumes(service.taskSpec())
+        ? volumes(newTask(service, slot), Optional.of(service))
         : List.of();
   }
 

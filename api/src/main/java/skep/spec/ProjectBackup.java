@@ -33,9 +33,6 @@ public record ProjectBackup(
   /// In a Compose file, the dumps by service. As a label, the volume that the service dumps.
   public static final String DUMP = "dump";
 
-  /// The keys that need no repository beside them, so that `skep backup --setup` can heed them.
-  public static final List<String> OF_VOLUMES = List.of(EXCLUDE, BackupOptions.LIVE, DUMP);
-
   /// The settings that one service has for itself. They fit its image, so they belong to a release.
   public static final List<String> OF_RELEASE =
       List.of("verify-command", DUMP, "command", "load-command", "service");

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ServiceSpec;
 import skep.model.VolumeInfo;
@@ -126,9 +127,13 @@ public record ProjectData(
   /// The excluded names that no mount has.
   public static List<String> idleExclusions(Collection<ServiceSpec> services) {
     var names = mounts(services).flatMap(mount -> ProjectBackup.namesOf(mount).stream()).toList();
+    var untracked =
+        services.stream()
+            .flatMap(it -> it.labels().getOrDefault(ComposeLabels.UNTRACKED, "").lines())
+            .toList();
     return services.stream()
         .flatMap(spec -> ProjectBackup.exclusions(spec.labels()).stream())
-        .filter(name -> !names.contains(name))
+        .filter(name -> !names.contains(name) && !untracked.contains(name))
         .distinct()
         .toList();
   }

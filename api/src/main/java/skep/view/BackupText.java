@@ -117,7 +117,9 @@ public final class BackupText {
             "remove the cause, then back up now and verify that backup",
             command,
             Consent.CONFIRM)
-        .withNote("That restores the new snapshot into scratch space, and checks it.");
+        .withNote(
+            "That restores the new snapshot into scratch space, and checks it. New snapshots reuse damaged data, which `skep volume restic %s check --read-data` finds; repair that first."
+                .formatted(quoted(name)));
   }
 
   private static Remedy resume(String name) {

@@ -211,6 +211,8 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       compose.source  record of its Compose files  NOTE
       compose.open-parallelism  automatic parallelism  NOTE
       compose.omits-backups  record of kept backups  NOTE
+      compose.host-copy  record of a copy for backups  NOTE
+      compose.untracked  record of untracked files  NOTE
       compose.hides-texts  record of its variables  NOTE
       compose.real-paths  record of its linked files  NOTE
       compose.earlier-files  earlier form of its files  NOTE

@@ -135,7 +135,8 @@ public final class StandbyText {
     return volume
         .backup()
         .flatMap(BackupInfo::last)
-        .filter(last -> needsOlderData(volume) && last.isRestorable())
+        .filter(last -> needsOlderData(volume))
+        .filter(last -> last.isRestorableWith(volume.backup().flatMap(BackupInfo::plan)))
         .filter(
             last ->
                 !last.isOnNode()

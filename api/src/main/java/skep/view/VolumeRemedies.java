@@ -384,6 +384,7 @@ record VolumeRemedies(
       return "";
     }
     return last.get().isDump()
+            && !last.get().isRestorableWith(volume.backup().flatMap(BackupInfo::plan))
         ? " Its backup is a dump, for the application to load afterwards."
         : " Restore it by hand from %s if you can reach that."
             .formatted(BackupText.destination(last.get()));

@@ -192,6 +192,11 @@ public interface Engine {
     return Optional.empty();
   }
 
+  /// Empty for an engine whose containers run no programs.
+  default Optional<ScratchContainers> scratch() {
+    return Optional.empty();
+  }
+
   /// Logs, commands and usage of the containers.
   default TaskStreams streams() {
     return TaskStreams.NONE;

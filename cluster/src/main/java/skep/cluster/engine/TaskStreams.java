@@ -74,11 +74,6 @@ public interface TaskStreams {
     return CompletableFuture.failedFuture(EngineException.refused("this engine lists nothing"));
   }
 
-  /// Empty for an engine whose containers have no files.
-  default Optional<ScratchContainers> scratch() {
-    return Optional.empty();
-  }
-
   /// A line of a container's log, or a part of one above [LineJoiner#LINE_BYTES_MAX].
   ///
   /// @param time when the engine received it, by the node's clock

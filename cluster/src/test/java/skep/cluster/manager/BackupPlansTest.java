@@ -19,10 +19,13 @@ import skep.cluster.api.volumes.DataWarnings;
 import skep.core.reconcile.World;
 import skep.core.requests.BackupRequests.BackupChange;
 import skep.core.requests.ControlRequest;
+import skep.core.requests.NewEpoch;
+import skep.core.store.Draft;
 import skep.core.volumes.BackupRuns;
 import skep.core.volumes.BackupSources;
 import skep.core.volumes.BackupSources.BackupObstacle;
 import skep.core.volumes.RetentionGuard;
+import skep.model.BackupPlan.BackupMethod;
 import skep.model.BackupRetention;
 import skep.model.BackupRetention.BackedUpVolume;
 import skep.model.BackupVerification.RestoredMount;
@@ -283,17 +286,19 @@ class BackupPlansTest {
         spec("web", 3, "cache"));
     var sources = new BackupSources(swarm.facts());
 
-    assertThat(sources.find("data", "", false).volumes()).containsExactly("data", "wal");
-    assertThat(sources.find("a2", "", false).volumes()).containsExactly("a2", "b2");
-    assertThat(sources.find("data", "db", true).taskId())
+    assertThat(sources.find("data", "", BackupMethod.FROZEN).volumes())
+        .containsExactly("data", "wal");
+    assertThat(sources.find("a2", "", BackupMethod.FROZEN).volumes()).containsExactly("a2", "b2");
+    assertThat(sources.find("data", "db", BackupMethod.DUMP).taskId())
         .isEqualTo(swarm.live("db").getFirst().id());
-    assertThatThrownBy(() -> sources.find("data", "", true))
+    assertThatThrownBy(() -> sources.find("data", "", BackupMethod.DUMP))
         .hasMessageContaining("db, export mount");
-    assertThatThrownBy(() -> sources.find("data", "web", true))
+    assertThatThrownBy(() -> sources.find("data", "web", BackupMethod.DUMP))
         .hasMessageContaining("does not mount");
-    assertThatThrownBy(() -> sources.find("cache", "", false)).hasMessageContaining("has no home");
+    assertThatThrownBy(() -> sources.find("cache", "", BackupMethod.FROZEN))
+        .hasMessageContaining("has no home");
     swarm.level(Feature.VOLUME_BACKUPS.level() - 1, "n2");
-    assertThatThrownBy(() -> new BackupSources(swarm.facts()).find("data", "", false))
+    assertThatThrownBy(() -> new BackupSources(swarm.facts()).find("data", "", BackupMethod.FROZEN))
         .hasMessage("node n2 needs a newer version of skep");
   }
 
@@ -373,7 +378,7 @@ class BackupPlansTest {
         RetentionGuard.previous(stored("data"))
             .flatMap(previous -> RetentionGuard.objection(previous, now));
     var tag =
-        RetentionGuard.forOrder(stored("data"))
+        RetentionGuard.forOrder(swarm.facts(), stored("data"))
             .flatMap(previous -> RetentionGuard.lastGood(run, previous, now));
     var result =
         run.failed("")
@@ -388,6 +393,55 @@ class BackupPlansTest {
   }
 
   @Test
+  void a_change_between_files_and_dumps_starts_a_new_baseline_for_retention() {
+    scheduleWithRetention();
+    assertThat(night(9000, 100)).isTrue();
+    var dumps = new TreeMap<>(HOURLY);
+    dumps.putAll(Map.of("keep", "last=2", "command", "dump", "load-command", "load"));
+
+    ask("data", new BackupChange.StorePlan(dumps));
+
+    assertThat(List.of(night(900, 0), night(800, 0), night(100, 0)))
+        .containsExactly(true, true, false);
+    scheduleWithRetention();
+    assertThat(night(9000, 100)).as("the hold outlasts the change").isFalse();
+  }
+
+  @Test
+  void a_restic_command_takes_the_turn_and_leaves_no_result() {
+    schedule("data");
+    schedule("keys");
+    ask("keys", new BackupChange.StartRestic(new TreeMap<>(), List.of("prune")));
+
+    passUntil(next("data"));
+    assertThat(stored("data").run()).isEmpty();
+    world.put(runs().ended(stored("keys"), run("keys").failed("its client did not come")));
+    tick();
+
+    assertThat(stored("keys").lastResult()).isEmpty();
+    assertThat(problems()).isEmpty();
+    assertThatThrownBy(
+            () -> ask("keys", new BackupChange.StartRestic(new TreeMap<>(), List.of("prune"))))
+        .hasMessageContaining("a backup of volume data is running");
+  }
+
+  @Test
+  void a_restored_swarm_does_not_fail_the_backup_that_has_saved_it() {
+    schedule("data");
+    passUntil(next("data"));
+    world.put(VolumeBackup.of(VolumeBackup.OF_SWARM).withRun(stored("data").run()));
+    var self = world.state().nodes().values().iterator().next();
+    var draft = new Draft(world.state());
+
+    NewEpoch.fromBackup(world.state(), self, world.now(), world.now())
+        .actions()
+        .forEach(draft::add);
+
+    assertThat(draft.state().object(VolumeBackup.KIND, VolumeBackup.OF_SWARM).orElseThrow().run())
+        .isEmpty();
+  }
+
+  @Test
   void retention_stops_when_one_volume_shrinks_and_stays_stopped_until_it_is_resumed() {
     scheduleWithRetention();
     assertThat(List.of(night(9000, 100), night(6000, 100))).containsOnly(true);
@@ -399,11 +453,14 @@ class BackupPlansTest {
         .asString()
         .endsWith("volume wal has shrunk from 100B to 10B since snapshot " + good);
     assertThat(shown("data")).endsWith("RETENTION STOPPED");
-    assertThat(RetentionGuard.forOrder(stored("data")).flatMap(BackupRetention::lastGood))
+    assertThat(
+            RetentionGuard.forOrder(swarm.facts(), stored("data"))
+                .flatMap(BackupRetention::lastGood))
         .contains(good);
     var keepsAll =
         stored("data").withPlan(stored("data").plan().map(it -> it.withKeep(new TreeMap<>())));
-    assertThat(RetentionGuard.forOrder(keepsAll).flatMap(BackupRetention::lastGood)).isEmpty();
+    assertThat(RetentionGuard.forOrder(swarm.facts(), keepsAll).flatMap(BackupRetention::lastGood))
+        .isEmpty();
 
     ask("data", new BackupChange.ResumeRetention());
     assertThat(problems()).isEmpty();

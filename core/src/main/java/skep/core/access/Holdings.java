@@ -14,11 +14,14 @@ import skep.core.routing.PageConfigs;
 import skep.core.store.ClusterState;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
+import skep.model.ComposeLabels;
 import skep.model.ProjectVariables;
 import skep.model.PushedImage;
 import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.model.StackOrigin;
+import skep.model.StoredFile.Config;
+import skep.model.StoredFile.Secret;
 import skep.model.User;
 import skep.model.User.UserRole;
 import skep.model.Volume;
@@ -153,6 +156,9 @@ final class Holdings {
     return others()
             .flatMap(other -> other.spec().taskTemplate().containerSpec().files().stream())
             .anyMatch(use -> use.name().equals(file))
+        || Stream.of(find(Secret.KIND, file), find(Config.KIND, file))
+            .flatMap(Optional::stream)
+            .anyMatch(it -> it.labels().containsKey(ComposeLabels.HOST_COPY))
         || others().anyMatch(other -> PageConfigs.named(other).containsValue(file))
         || before.all(VolumeBackup.KIND).values().stream()
             .flatMap(backup -> backup.plan().stream())

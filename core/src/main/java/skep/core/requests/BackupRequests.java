@@ -1,6 +1,7 @@
 package skep.core.requests;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -57,6 +58,12 @@ public final class BackupRequests {
     /// @param options in place of those of the stored plan
     record StartVerification(SortedMap<String, String> options) implements BackupChange {}
 
+    /// Takes the repository's turn for a client's restic command. The result is the run's id.
+    ///
+    /// @param options of the repository; empty: the stored plan's
+    record StartRestic(SortedMap<String, String> options, List<String> arguments)
+        implements BackupChange {}
+
     /// Sets how the stored plan's backups are verified.
     ///
     /// @param options empty: ends the schedule and forgets the command
@@ -93,6 +100,11 @@ public final class BackupRequests {
             case BackupChange.EndSchedule() -> unscheduled(before);
             case BackupChange.StartRun(var options) -> started(before, options);
             case BackupChange.StartVerification(var options) -> verifying(before, options);
+            case BackupChange.StartRestic(var options, var arguments) ->
+                withRun(
+                    before,
+                    runs.resticRun(
+                        volume, planOf(before, options), ResticArguments.checked(arguments)));
             case BackupChange.PlanVerification(var options) -> withVerifyPlan(before, options);
             case BackupChange.ResumeRetention() -> resumed(before);
             case BackupChange.CancelRun() -> cancelled(before);
@@ -100,6 +112,10 @@ public final class BackupRequests {
           };
       if (after.feature().equals(Feature.BACKUP_CHECKS) && !runs.isChecking()) {
         throw new BackupObstacle("verifying backups needs a newer version of skep on all managers");
+      }
+      if (!draft.state().managersWithout(after.feature()).isEmpty()) {
+        throw new BackupObstacle(
+            after.feature().name() + " needs a newer version of skep on all managers");
       }
       draft.put(after.withUpdatedAt(now));
       return after.run().or(before::run).map(BackupRun::id).orElse(volume);
@@ -184,17 +200,7 @@ public final class BackupRequests {
   private VolumeBackup verifying(VolumeBackup backup, SortedMap<String, String> options)
       throws BackupObstacle {
     boolean isPlanned = !options.containsKey("repo");
-    var plan =
-        isPlanned
-            ? backup
-                .plan()
-                .orElseThrow(
-                    () ->
-                        new ControlException(
-                            Kind.INVALID,
-                            "volume %s has no backup plan".formatted(backup.id()),
-                            "name the repository with --repo and --password-secret"))
-            : plan(options);
+    var plan = planOf(backup, options);
     var given = verifyPlan(options);
     var stored = plan.verify().orElse(given);
     var verify =
@@ -206,6 +212,20 @@ public final class BackupRequests {
     return withRun(
         backup,
         new VerifyRuns(runs).run(backup.id(), plan.withService(service), verify, isPlanned));
+  }
+
+  /// The stored plan, unless the options name a repository.
+  private static BackupPlan planOf(VolumeBackup backup, SortedMap<String, String> options) {
+    return options.containsKey("repo")
+        ? plan(options)
+        : backup
+            .plan()
+            .orElseThrow(
+                () ->
+                    new ControlException(
+                        Kind.INVALID,
+                        "volume %s has no backup plan".formatted(backup.id()),
+                        "name the repository with --repo and --password-secret"));
   }
 
   private static VolumeBackup resumed(VolumeBackup backup) throws BackupObstacle {
@@ -318,10 +338,7 @@ public final class BackupRequests {
           .isPresent()) {
         throw new ControlException(
             Kind.PRECONDITION,
-            "a %s of volume %s is running"
-                .formatted(
-                    other.run().flatMap(BackupRun::verify).isPresent() ? "verification" : "backup",
-                    other.id()),
+            "a %s of volume %s is running".formatted(other.run().orElseThrow().noun(), other.id()),
             "try again when it has ended, or end it: `skep volume backup --cancel %s`"
                 .formatted(other.id()));
       }

@@ -283,6 +283,8 @@ public sealed interface ControlRequest {
         case BackupRequests.BackupChange.CancelRun _ -> "cancel backup";
         case BackupRequests.BackupChange.NoteFile _ -> "back up to a file";
         case BackupRequests.BackupChange.StartVerification _ -> "verify backup";
+        case BackupRequests.BackupChange.StartRestic(_, var arguments) ->
+            "run restic " + ResticArguments.command(arguments);
         case BackupRequests.BackupChange.PlanVerification _ -> "plan verification";
         case BackupRequests.BackupChange.ResumeRetention _ -> "resume retention";
       };

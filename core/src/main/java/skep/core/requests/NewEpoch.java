@@ -12,6 +12,7 @@ import skep.model.Node.NodeRole;
 import skep.model.Node.NodeSpec;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
+import skep.model.VolumeBackup;
 
 /// Changes of the state at the start of a new epoch with one manager: the other managers become
 /// workers and are marked as outdated, and the state of every node and its volumes is unknown.
@@ -47,6 +48,11 @@ public final class NewEpoch {
   /// @param asOf when `state` was last known to be up to date
   public static Batch fromBackup(ClusterState state, Node self, Instant asOf, Instant now) {
     var draft = draft(state, self, new NodeStatus(NodeState.DOWN, ELSEWHERE, ""), now);
+    // The backup of the swarm has saved its own run, which did not fail.
+    state
+        .object(VolumeBackup.KIND, VolumeBackup.OF_SWARM)
+        .filter(backup -> backup.run().isPresent())
+        .ifPresent(backup -> draft.put(backup.withRun(Optional.empty())));
     QuorumHistory.restored(draft, asOf, now);
     return draft.batch();
   }

@@ -182,7 +182,12 @@ final class ProjectRequests {
       var spec = labelled(service.spec());
       var given = deployed.stream().filter(it -> it.name().equals(service.name())).findFirst();
       if (given.isPresent()) {
-        for (var note : List.of(HIDES_TEXTS, OMITS_BACKUPS, RolloutLabels.OPEN_PARALLELISM)) {
+        for (var note :
+            List.of(
+                HIDES_TEXTS,
+                OMITS_BACKUPS,
+                ComposeLabels.UNTRACKED,
+                RolloutLabels.OPEN_PARALLELISM)) {
           spec = withLabel(spec, note, given.get().labels().getOrDefault(note, ""));
         }
       }

@@ -23,7 +23,6 @@ import skep.model.Node.NodeState;
 import skep.model.StoredFile.Secret;
 import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupRun;
-import skep.model.VolumeBackup.BackupSource;
 import skep.spec.BackupOptions;
 
 /// Decides when backups begin and what their results change.
@@ -150,14 +149,24 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
   /// A new run.
   public BackupRun run(String volume, BackupPlan plan, boolean isPlanned) throws BackupObstacle {
     requireSecrets(facts.state(), plan.repository());
-    BackupSource source =
-        new BackupSources(facts).find(volume, plan.service(), !plan.command().isEmpty());
+    var source = new BackupSources(facts).find(volume, plan, true);
     var behind = memberBehind(volume);
     if (behind.isPresent()) {
       throw new BackupObstacle(
           behind.get().trouble().text() + ", so its data may be behind; back up another member");
     }
     return new BackupRun(ids.get(), plan, isPlanned, source, now, "");
+  }
+
+  /// A run in which a client uses restic with the plan's repository.
+  public BackupRun resticRun(String volume, BackupPlan plan, List<String> arguments)
+      throws BackupObstacle {
+    requireSecrets(facts.state(), plan.repository());
+    var sources = new BackupSources(facts);
+    var source = sources.find(volume, plan, false);
+    sources.require(source.nodeId(), Feature.RESTIC_RUNS);
+    return new BackupRun(
+        ids.get(), plan, false, source, now, "", Optional.empty(), Optional.of(arguments));
   }
 
   /// The volume's member of a cluster, if another one may have newer data. It gets no backup,
@@ -183,6 +192,9 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
   /// With another plan. A failure stays until a backup succeeds, or the schedule ends.
   public VolumeBackup planned(VolumeBackup backup, BackupPlan plan) {
     var changed = withEarlierBackup(backup, plan).withPlan(Optional.of(plan));
+    if (backup.plan().filter(old -> old.method() != plan.method()).isPresent()) {
+      changed = RetentionGuard.withNewBaseline(changed);
+    }
     if (plan.schedule().isEmpty()) {
       return unscheduled(changed);
     }
@@ -198,8 +210,8 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
   private static VolumeBackup withEarlierBackup(VolumeBackup backup, BackupPlan plan) {
     Predicate<BackupResult> fits =
         result ->
-            result.isRestorable()
-                && plan.command().isEmpty()
+            result.isRestorableWith(Optional.of(plan))
+                && result.isDump() == !plan.command().isEmpty()
                 && result.destination().equals(plan.repository().location());
     return backup.lastBackup().filter(fits).isPresent()
             && backup.lastPlanned().filter(fits).isEmpty()
@@ -234,6 +246,9 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
 
   /// With the result of its run.
   public VolumeBackup ended(VolumeBackup backup, BackupResult result) {
+    if (backup.run().flatMap(BackupRun::restic).isPresent()) {
+      return backup.withRun(Optional.empty());
+    }
     if (backup.run().flatMap(BackupRun::verify).isPresent()) {
       return new VerifyRuns(this).ended(backup, result);
     }

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import skep.core.volumes.InPlaceFiles.FileWriter;
 import skep.model.BackupPlan;
+import skep.model.BackupPlan.BackupMethod;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Service;
@@ -36,9 +37,41 @@ public record BackupSources(VolumeFacts facts) {
     }
   }
 
+  /// The source of a run, on a node that knows the plan.
+  ///
+  /// @param isBackup false if the run only reads the repository
+  BackupSource find(String name, BackupPlan plan, boolean isBackup) throws BackupObstacle {
+    var method =
+        plan.method() == BackupMethod.DUMP && !isBackup ? BackupMethod.LIVE : plan.method();
+    var source = find(name, plan.service(), method);
+    require(source.nodeId(), plan.feature());
+    if (plan.loadCommand().isPresent()) {
+      requireWhole(name);
+    }
+    return source;
+  }
+
+  /// A load replaces the whole volume, also the parts that the dump does not cover.
+  private void requireWhole(String name) throws BackupObstacle {
+    if (facts.usersIncludingStopped(name).stream()
+        .flatMap(user -> user.taskSpec().containerSpec().mounts().stream())
+        .anyMatch(mount -> mount.source().equals(name) && !MountedParts.subpath(mount).isEmpty())) {
+      throw new BackupObstacle(
+          "services mount parts of volume %s, and a dump has to stand for all of it; give the database a volume of its own"
+              .formatted(name));
+    }
+  }
+
+  public void require(String nodeId, Feature feature) throws BackupObstacle {
+    var node = facts.state().node(nodeId).orElseThrow();
+    if (node.description().level() < feature.level()) {
+      throw new BackupObstacle("node %s needs a newer version of skep".formatted(node.name()));
+    }
+  }
+
   /// @param service whose data is meant; empty: the only data
-  /// @param isDump whether a running task is needed
-  public BackupSource find(String name, String service, boolean isDump) throws BackupObstacle {
+  public BackupSource find(String name, String service, BackupMethod method) throws BackupObstacle {
+    boolean isDump = method == BackupMethod.DUMP;
     if (name.equals(VolumeBackup.OF_SWARM)) {
       return manager();
     }
@@ -50,7 +83,7 @@ public record BackupSources(VolumeFacts facts) {
       throw new BackupObstacle("service %s does not mount volume %s".formatted(service, name));
     }
     var node = node(name, service);
-    var volumes = isDump ? List.of(name) : group(name, users, isOn(node));
+    var volumes = method == BackupMethod.FROZEN ? group(name, users, isOn(node)) : List.of(name);
     var markers = new TreeMap<String, Marker>();
     for (var volume : volumes) {
       facts
@@ -150,9 +183,7 @@ public record BackupSources(VolumeFacts facts) {
       var state = node.map(known -> known.status().state().wire()).orElse("removed");
       throw new BackupObstacle("node %s is %s".formatted(nodeName, state));
     }
-    if (node.get().description().level() < Feature.VOLUME_BACKUPS.level()) {
-      throw new BackupObstacle("node %s needs a newer version of skep".formatted(nodeName));
-    }
+    require(nodeId, Feature.VOLUME_BACKUPS);
     return node.get();
   }
 
@@ -178,7 +209,10 @@ public record BackupSources(VolumeFacts facts) {
           var users = users(name, plan.service());
           if (plan.service().isEmpty() || !users.isEmpty()) {
             for (var each :
-                group(name, plan.command().isEmpty() ? users : List.of(), (_, _) -> true)) {
+                group(
+                    name,
+                    plan.method() == BackupMethod.FROZEN ? users : List.of(),
+                    (_, _) -> true)) {
               var all = plans.computeIfAbsent(each, _ -> new ArrayList<>());
               all.add(each.equals(name) ? 0 : all.size(), plan);
             }
@@ -202,7 +236,11 @@ public record BackupSources(VolumeFacts facts) {
         var written =
             facts.mounts(service, slot).stream()
                 .filter(user -> user.use().isWritable() && facts.storage(user) == Storage.LOCAL)
-                .filter(user -> user.volume().equals(name) || !ProjectPlans.isExcluded(user))
+                .filter(
+                    user ->
+                        user.volume().equals(name)
+                            || !(ProjectPlans.isExcluded(user)
+                                || new ProjectPlans(facts).isApart(user.volume())))
                 .map(VolumeUser::volume)
                 .filter(volume -> isReached.test(volume, service))
                 .toList();
@@ -226,7 +264,7 @@ public record BackupSources(VolumeFacts facts) {
   }
 
   /// A stopped service has no slots, but would have those that the name contains.
-  private static TreeSet<Integer> slots(String name, Service service) {
+  public static TreeSet<Integer> slots(String name, Service service) {
     var slots = new TreeSet<>(List.of(1));
     if (service.spec().mode().isReplicated()) {
       slots.addAll(VolumeFacts.numbersIn(name));

@@ -1,5 +1,6 @@
 package skep.core.volumes;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -8,8 +9,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import skep.core.volumes.InPlaceFiles.FileWriter;
-import skep.model.ContainerSpec;
+import skep.model.BackupPlan.BackupMethod;
+import skep.model.ContainerSpec.Mount;
 import skep.model.Service;
 import skep.model.Volume.Storage;
 import skep.model.VolumeBackup;
@@ -25,12 +28,22 @@ public record ProjectPlans(VolumeFacts facts) {
   SortedMap<String, BackupOptions> all(Set<String> labelled) {
     var plans = new TreeMap<String, BackupOptions>();
     var covered = new TreeSet<>(labelled);
+    var checked = new ArrayList<VolumeUser>();
     for (var user : candidates()) {
       if (covered.add(user.volume())) {
-        plans.put(user.volume(), settings(user.service()).orElseThrow().options());
-        facts.mounts(user.service(), user.slot()).stream()
+        var method = method(user);
+        var options = settings(user.service()).orElseThrow().optionsFor(method);
+        var beside = facts.mounts(user.service(), user.slot());
+        // A command sees only one snapshot, so it checks the first plan of its task.
+        if (beside.stream().anyMatch(checked::contains) && isSplit(beside)) {
+          options = withoutCommand(options);
+        }
+        checked.add(user);
+        plans.put(user.volume(), options);
+        beside.stream()
             .filter(other -> facts.needsHome(user) && facts.needsHome(other))
             .filter(other -> other.use().isWritable())
+            .filter(other -> method == BackupMethod.FROZEN && !isApart(other.volume()))
             .forEach(other -> covered.add(other.volume()));
       }
     }
@@ -52,19 +65,39 @@ public record ProjectPlans(VolumeFacts facts) {
 
   /// A file's snapshot holds nothing else, so a command that may check other data cannot run on it.
   private static Optional<BackupOptions> optionsOf(FileWriter writer) {
-    var labels = new TreeMap<>(writer.service().labels());
-    if (!writer.isOnlyData()) {
-      labels.remove(ProjectBackup.LABEL_PREFIX + ProjectBackup.VERIFY_COMMAND);
-    }
-    return ProjectBackup.of(labels).map(ProjectBackup::options);
+    return settings(writer.service())
+        .map(settings -> settings.optionsFor(BackupMethod.FROZEN))
+        .map(options -> writer.isOnlyData() ? options : withoutCommand(options));
+  }
+
+  private static BackupOptions withoutCommand(BackupOptions options) {
+    var values = new TreeMap<>(options.values());
+    values.remove(ProjectBackup.VERIFY_COMMAND);
+    return new BackupOptions(options.prefix(), values);
+  }
+
+  private boolean isSplit(List<VolumeUser> ofTask) {
+    return ofTask.stream().map(VolumeUser::volume).anyMatch(this::isApart);
+  }
+
+  /// Whether the volume is dumped or read live, and so is in no other volume's snapshot.
+  boolean isApart(String volume) {
+    return facts.usersOf(volume).stream().anyMatch(it -> method(it) != BackupMethod.FROZEN);
+  }
+
+  private static BackupMethod method(VolumeUser user) {
+    return settings(user.service())
+        .flatMap(settings -> mounts(user).map(settings::methodOf).findFirst())
+        .orElse(BackupMethod.FROZEN);
   }
 
   private boolean hasOwnSchedule(String name) {
     return has(name, plan -> plan.schedule().isPresent() && !plan.isFromLabels());
   }
 
-  /// Services with a command to verify with come first, or it would never run. Then volumes that
-  /// have the plan: retention applies only to a plan's own snapshots.
+  /// Dumps come first, and live volumes last. Among equals, services with a command to verify with
+  /// come first, or it would never run. Then volumes that have the plan: retention applies only to
+  /// a plan's own snapshots.
   private List<VolumeUser> candidates() {
     return facts.state().services().values().stream()
         .filter(service -> settings(service).isPresent())
@@ -73,7 +106,8 @@ public record ProjectPlans(VolumeFacts facts) {
         .filter(user -> !user.volume().contains("{{") && !isExcluded(user))
         .filter(user -> !hasOwnSchedule(user.volume()))
         .sorted(
-            Comparator.comparing((VolumeUser user) -> !hasCommand(user.service()))
+            Comparator.comparing(ProjectPlans::method)
+                .thenComparing(user -> !hasCommand(user.service()))
                 .thenComparing(user -> !has(user.volume(), VolumeBackup::isFromLabels))
                 .thenComparing(VolumeUser::volume)
                 .thenComparing(user -> user.service().name()))
@@ -93,13 +127,12 @@ public record ProjectPlans(VolumeFacts facts) {
   }
 
   static boolean isExcluded(VolumeUser user) {
-    var slot = String.valueOf(user.slot());
-    return settings(user.service()).stream()
-        .flatMap(settings -> container(user.service()).mounts().stream().filter(settings::excludes))
-        .anyMatch(mount -> mount.source().replace(BackupLabels.SLOT, slot).equals(user.volume()));
+    return settings(user.service()).filter(it -> mounts(user).anyMatch(it::excludes)).isPresent();
   }
 
-  private static ContainerSpec container(Service service) {
-    return service.spec().taskTemplate().containerSpec();
+  private static Stream<Mount> mounts(VolumeUser user) {
+    var slot = String.valueOf(user.slot());
+    return user.service().taskSpec().containerSpec().mounts().stream()
+        .filter(mount -> mount.source().replace(BackupLabels.SLOT, slot).equals(user.volume()));
   }
 }

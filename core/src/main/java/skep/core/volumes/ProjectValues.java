@@ -44,7 +44,9 @@ public record ProjectValues(VolumeFacts facts) {
   private static final String BOUND =
       "files in /run/secrets (`skep up` stores those of 1 byte to 500 KiB; mount others elsewhere)";
   private static final String MOUNT =
-      " (too large, or a directory: keep a copy, and mount it with :ro instead)";
+      " (too large, or a directory: keep a copy, mount it with :ro instead, and list it under exclude)";
+  private static final String UNTRACKED =
+      " (git does not track it: commit it, make it a secret, or list it under exclude; then `skep up`)";
 
   /// What goes into the project's own repository with each of its backups: its secrets and configs
   /// except the repository's credentials, its stored variables, the sources of its services, and
@@ -164,7 +166,7 @@ public record ProjectValues(VolumeFacts facts) {
       }
     }
     var files = new ArrayList<>(specs.values());
-    files.sort(Comparator.comparing(it -> it.data().length()));
+    files.sort(Comparator.comparingInt(it -> it.data().length()));
     return files;
   }
 
@@ -173,6 +175,12 @@ public record ProjectValues(VolumeFacts facts) {
   private static void noteUnstored(List<Service> services, long stored, Room room) {
     var bound = new TreeSet<String>();
     for (var service : services) {
+      service
+          .labels()
+          .getOrDefault(ComposeLabels.UNTRACKED, "")
+          .lines()
+          .filter(path -> !ProjectBackup.exclusions(service.labels()).contains(path))
+          .forEach(path -> room.unsaved.add(path + UNTRACKED));
       for (var mount : service.taskSpec().containerSpec().mounts()) {
         if (ProjectMount.isSecret(mount)) {
           room.unsaved.add("secret " + mount.target() + MOUNT);

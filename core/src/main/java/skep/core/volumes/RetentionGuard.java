@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import skep.model.BackupRetention;
+import skep.model.BackupRetention.BackedUpVolume;
 import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupRun;
 import skep.text.ByteSize;
@@ -31,9 +32,23 @@ public final class RetentionGuard {
                                 List.of())));
   }
 
-  /// [#previous] for the node, with a hold only if restores are to heed it.
-  public static Optional<BackupRetention> forOrder(VolumeBackup backup) {
-    return previous(backup).map(it -> it.isHeldUnder(backup.plan()) ? it : it.withHold(""));
+  /// [#previous] for the node, with a hold only if restores are to heed it. A volume that is now
+  /// dumped or read live is not missed.
+  public static Optional<BackupRetention> forOrder(VolumeFacts facts, VolumeBackup backup) {
+    return previous(backup)
+        .map(
+            it -> {
+              var volumes = new TreeMap<>(it.volumes());
+              boolean hasLeft =
+                  volumes
+                      .keySet()
+                      .removeIf(
+                          name ->
+                              !name.equals(backup.id()) && new ProjectPlans(facts).isApart(name));
+              var hold = it.isHeldUnder(backup.plan()) ? it.hold() : "";
+              return new BackupRetention(
+                  it.snapshot(), hasLeft ? 0 : it.sizeBytes(), volumes, hold, it.removed());
+            });
   }
 
   /// The last good snapshot, if the one that `run` is about to make of `next` may lack data.
@@ -89,6 +104,22 @@ public final class RetentionGuard {
     var held = backup.retention().filter(BackupRetention::isHeld);
     return backup.withRetention(
         Optional.of(held.map(it -> report.withHold(it.hold())).orElse(report)));
+  }
+
+  /// After a change of the plan's method, whose snapshots have other sizes and volumes. A hold
+  /// stays, and so does the identity of the volume's data.
+  static VolumeBackup withNewBaseline(VolumeBackup backup) {
+    return previous(backup)
+        .map(
+            old -> {
+              var own = new TreeMap<>(old.volumes());
+              own.keySet().retainAll(List.of(backup.id()));
+              own.replaceAll((_, volume) -> new BackedUpVolume(volume.markerId(), 0));
+              return backup.withRetention(
+                  Optional.of(
+                      new BackupRetention(old.snapshot(), 0, own, old.hold(), old.removed())));
+            })
+        .orElse(backup);
   }
 
   /// The retention of a plan after a user has given up a volume's data; empty if that does not

@@ -20,6 +20,7 @@ import skep.model.BackupVerification.VerifyPlan;
 import skep.model.Feature;
 import skep.model.JobSchedule;
 import skep.model.ProjectMount;
+import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.VolumeBackup;
@@ -39,14 +40,12 @@ public record VerifyRuns(BackupRuns runs) {
       throws BackupObstacle {
     var facts = runs.facts();
     BackupRuns.requireSecrets(facts.state(), plan.repository());
-    var source = new BackupSources(facts).find(volume, plan.service(), false);
+    var sources = new BackupSources(facts);
+    var source = sources.find(volume, plan, false);
     // An older node would make a backup instead.
-    if (facts.state().node(source.nodeId()).orElseThrow().description().level()
-        < Feature.BACKUP_CHECKS.level()) {
-      throw new BackupObstacle("node %s needs a newer version of skep".formatted(source.node()));
-    }
+    sources.require(source.nodeId(), Feature.BACKUP_CHECKS);
     var job =
-        verify.command().isEmpty()
+        verify.command().isEmpty() && plan.loadCommand().isEmpty()
             ? new VerifyJob(verify, "", "", List.of(), List.of())
             : job(verify, volume, task(volume, source.nodeId(), plan.service()));
     var once = plan.withSchedule(Optional.empty()).withKeep(new TreeMap<>());
@@ -88,23 +87,27 @@ public record VerifyRuns(BackupRuns runs) {
 
   private VerifyJob job(VerifyPlan verify, String volume, Task task) {
     var container = task.spec().containerSpec();
-    var service = runs.facts().state().service(task.serviceId());
-    var mounts = new ArrayList<RestoredMount>();
     var kept = new ArrayList<String>();
     container.files().forEach(file -> kept.add(file.path()));
-    for (var mount : container.mounts()) {
+    container.mounts().stream()
+        .filter(mount -> ProjectMount.shippedTree(mount).isPresent())
+        .forEach(mount -> kept.add(mount.target()));
+    var mounts = mounts(volume, task, runs.facts().state().service(task.serviceId()));
+    return new VerifyJob(verify, task.id(), task.serviceId(), mounts, kept);
+  }
+
+  /// Where the task has its named volumes, and `volume` if that is a single file.
+  public static List<RestoredMount> mounts(String volume, Task task, Optional<Service> service) {
+    var mounts = new ArrayList<RestoredMount>();
+    for (var mount : task.spec().containerSpec().mounts()) {
       if (DataMounts.isNamedVolume(mount)) {
-        var subpath = MountedParts.subpath(mount);
-        mounts.add(
-            new RestoredMount(
-                DataMounts.use(mount, task, service).name(), subpath, mount.target()));
+        var name = DataMounts.use(mount, task, service).name();
+        mounts.add(new RestoredMount(name, MountedParts.subpath(mount), mount.target()));
       } else if (ProjectVolume.hostFile(volume).equals(Optional.of(mount.source()))) {
         mounts.add(new RestoredMount(volume, "", mount.target()));
-      } else if (ProjectMount.shippedTree(mount).isPresent()) {
-        kept.add(mount.target());
       }
     }
-    return new VerifyJob(verify, task.id(), task.serviceId(), mounts, kept);
+    return mounts;
   }
 
   /// When the next scheduled verification is due. It waits for the plan's first backup.

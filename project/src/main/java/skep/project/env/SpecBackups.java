@@ -2,7 +2,9 @@ package skep.project.env;
 
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import skep.compose.StackSpecs;
+import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
 import skep.model.Service;
 import skep.model.ServiceSpec;
@@ -45,6 +47,31 @@ public final class SpecBackups {
           return names.isEmpty()
               ? spec
               : SpecJson.withLabel(spec, ProjectBackup.NO_BACKUP_LABEL, names);
+        });
+    return specs.withServices(services);
+  }
+
+  /// Notes the read-only mounts that neither a fresh clone nor a backup would have.
+  public static StackSpecs withUntracked(StackSpecs specs, Predicate<String> isUntracked) {
+    var saved = SpecJson.read(specs).values().stream().flatMap(it -> written(it).stream()).toList();
+    var services = new TreeMap<>(specs.services());
+    services.replaceAll(
+        (_, spec) -> {
+          var parsed = SpecJson.read(spec);
+          var paths =
+              parsed.taskTemplate().containerSpec().mounts().stream()
+                  .filter(
+                      it ->
+                          it.readOnly()
+                              && it.source().startsWith("./")
+                              && ProjectBackup.of(parsed.labels()).isPresent())
+                  .map(Mount::source)
+                  .filter(path -> saved.stream().noneMatch(it -> DataMounts.isWithin(path, it)))
+                  .filter(path -> isUntracked.test(path.substring(2)))
+                  .toList();
+          return paths.isEmpty()
+              ? spec
+              : SpecJson.withLabel(spec, ComposeLabels.UNTRACKED, String.join("\n", paths));
         });
     return specs.withServices(services);
   }

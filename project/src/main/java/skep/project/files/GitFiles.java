@@ -4,11 +4,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.Normalizer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import skep.common.ReadingProgram;
 import skep.common.UserError;
 import skep.tree.FileTree;
@@ -24,6 +26,17 @@ public record GitFiles(Set<String> paths, Optional<String> problem) {
   /// On macOS git reports names in composed Unicode, and the disk has them as they were written.
   public boolean tracks(String path) {
     return paths.contains(composed(path));
+  }
+
+  /// Tests paths in a directory, and asks git only then. Without a repository, none counts.
+  public static Predicate<String> untrackedIn(Path directory) {
+    var known = new ArrayList<GitFiles>();
+    return path -> {
+      if (known.isEmpty()) {
+        known.add(in(directory));
+      }
+      return known.getFirst().problem.isEmpty() && !known.getFirst().tracks(path);
+    };
   }
 
   private static String composed(String text) {

@@ -273,20 +273,29 @@ record InPlaceMounts(
   }
 
   /// The stack without the secrets and configs that are bound now, so the swarm stores no copy. A
-  /// project with backups keeps them, because its backups take them from the swarm.
+  /// project with backups keeps them, for administrators only, because its backups take them from
+  /// the swarm.
   ///
   /// @param before the stack as the files have it
   static StackSpecs withoutBoundFiles(StackSpecs before, StackSpecs after) {
-    if (SpecJson.read(after).values().stream()
-        .anyMatch(it -> ProjectBackup.of(it.labels()).isPresent())) {
-      return after;
-    }
+
     var unused = used(before);
     unused.removeAll(used(after));
     var secrets = new TreeMap<>(after.secrets());
     var configs = new TreeMap<>(after.configs());
-    secrets.keySet().removeAll(unused);
-    configs.keySet().removeAll(unused);
+    boolean hasBackups =
+        SpecJson.read(after).values().stream()
+            .anyMatch(it -> ProjectBackup.of(it.labels()).isPresent());
+    for (var files : List.of(secrets, configs)) {
+      unused.forEach(
+          name ->
+              files.computeIfPresent(
+                  name,
+                  (_, file) ->
+                      hasBackups
+                          ? SpecJson.withLabel(file, ComposeLabels.HOST_COPY, "true")
+                          : null));
+    }
     return new StackSpecs(
         after.stack(), after.networks(), secrets, configs, after.services(), after.warnings());
   }

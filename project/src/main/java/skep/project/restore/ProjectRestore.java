@@ -32,12 +32,15 @@ import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
 import skep.core.volumes.InPlaceVolumes;
+import skep.model.BackupInfo;
+import skep.model.BackupResult;
 import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.ProjectMount;
 import skep.model.ProjectSecrets;
 import skep.model.Service;
+import skep.model.StandbyInfo;
 import skep.model.Task;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
@@ -74,6 +77,7 @@ import skep.tree.Utf8Paths;
 import skep.view.BackupText;
 import skep.view.SafeText;
 import skep.view.ScheduleText;
+import skep.view.StandbyText;
 
 /// The step of `skep up --restore` before the deployment: it restores the volumes and secrets that
 /// the swarm lacks. Each run looks at what exists, so it can be repeated. Used for one run.
@@ -104,6 +108,9 @@ public final class ProjectRestore {
 
   /// The paths in place that a single file's snapshot may fill.
   private final List<VacantFile> vacant = new ArrayList<>();
+
+  /// Sends the project's files, which a service may need while it loads a dump.
+  private Runnable sendFiles = () -> {};
 
   /// @param specs with their final mounts
   private ProjectRestore(
@@ -199,6 +206,7 @@ public final class ProjectRestore {
     var located = SpecJson.read(files.specs()).values();
     var vacant = VacantFile.all(written, located, restore.data);
     restore.vacant.addAll(vacant);
+    restore.sendFiles = () -> files.upload().ifPresent(upload -> upload.send(context));
     var names = deployed.stream().map(Service::name).collect(Collectors.toSet());
     restore.restore(files.newHomes(), values, names);
     // A restored directory may have brought back a link to a file that has snapshots of its own.
@@ -246,11 +254,13 @@ public final class ProjectRestore {
     directories.forEach(directory -> homes.putIfAbsent(directory.name(), directory.node()));
     var aliases = VolumeAliases.ofLabels(history.at(Instant.MAX).keptAs);
     leaveMembersEmpty(wanted, snapshots, aliases, deployed);
+    var project = new RestoredProject(context, SpecJson.read(specs), uses);
     var point =
         new RestorePoint(
             options.at(), context.ui(), each -> BackupClient.holdOn(context, each), this::describe);
     var plan =
-        point.plan(snapshots, usable -> RestorePlan.of(uses, wanted, homes, usable, aliases));
+        point.plan(
+            snapshots, usable -> RestorePlan.of(uses, wanted, homes, usable, aliases, project));
     requireNoObstacle(plan);
     plan.steps().forEach(this::requireGuardedPaths);
     var time = point.timeOfSecrets(plan, history, it -> values.relevant(history.at(it), specs));
@@ -260,7 +270,7 @@ public final class ProjectRestore {
     } else if (!hasRestored) {
       context.line("nothing to restore");
     }
-    plan.steps().forEach(this::restore);
+    plan.steps().forEach(step -> restore(step, project));
   }
 
   private void leaveMembersEmpty(
@@ -353,7 +363,7 @@ public final class ProjectRestore {
         .forEach(path -> GuardedPaths.requireOn(context, step.node(), path));
   }
 
-  private void restore(RestoreStep step) {
+  private void restore(RestoreStep step, RestoredProject project) {
     var snapshot = step.source().snapshot();
     var repository = new RepositoryClient(context, step.source().repository());
     context.line(
@@ -376,7 +386,10 @@ public final class ProjectRestore {
       repository.restoreFile(snapshot, step.spec(), step.node());
       context.line("restored %s on %s".formatted(file.get(), step.node().name()));
     } else {
-      repository.restore(snapshot, step.spec(), step.node());
+      var load = project.load(step.names().firstKey()).filter(_ -> snapshot.isDump());
+      // Managers keep unused files only briefly, so these are sent right before the load.
+      load.ifPresent(_ -> sendFiles.run());
+      repository.restore(snapshot, step.spec(), step.node(), load);
     }
   }
 
@@ -398,6 +411,11 @@ public final class ProjectRestore {
           volume.copies().stream()
               .filter(copy -> copy.exists() && copy.role() != CopyRole.SET_ASIDE)
               .toList();
+      if (StandbyText.isLost(volume) && byName.containsKey(volume.name())) {
+        lossObstacle(volume).ifPresent(why -> obstacles.put(volume.name(), why));
+        byName.keySet().removeAll(obstacles.keySet());
+        continue;
+      }
       if (copies.isEmpty() || isEmptiedDirectory(volume) || byName.remove(volume.name()) == null) {
         continue;
       }
@@ -414,6 +432,29 @@ public final class ProjectRestore {
       }
     }
     return new TreeSet<>(byName.keySet());
+  }
+
+  /// Why a backup must not yet stand in for the data of a lost host: there may be newer data.
+  private static Optional<String> lossObstacle(VolumeInfo volume) {
+    var backedUp =
+        volume
+            .backup()
+            .flatMap(BackupInfo::last)
+            .flatMap(BackupResult::takenAt)
+            .orElse(Instant.MIN);
+    if (StandbyText.isPromotable(volume)
+        && volume.standby().flatMap(StandbyInfo::asOf).filter(backedUp::isAfter).isEmpty()) {
+      return Optional.of(
+          "its host is lost, and its standby copy is newer than its backup; run `%s` first"
+              .formatted(StandbyText.promoteCommand(volume)));
+    }
+    return volume.copies(CopyRole.HOME).stream()
+        .filter(home -> !List.of(CopyInfo.READY, CopyInfo.REMOVED).contains(home.nodeState()))
+        .findFirst()
+        .map(
+            home ->
+                "its data is on %1$s, which is %2$s; if that host is lost for good, power it off and run `skep node rm --force %1$s` first"
+                    .formatted(home.node(), home.nodeState()));
   }
 
   private boolean isFile(String name) {
@@ -444,7 +485,7 @@ public final class ProjectRestore {
     var homes = new TreeMap<String, String>();
     for (var volume : known) {
       volume.copies(CopyRole.HOME).stream()
-          .filter(CopyInfo::exists)
+          .filter(home -> home.exists() && !home.nodeState().equals(CopyInfo.REMOVED))
           .forEach(home -> homes.put(volume.name(), home.nodeId()));
     }
     return homes;
@@ -556,7 +597,7 @@ public final class ProjectRestore {
     boolean isOwn = context.get(Cluster.class, ApiPath.of("swarm")).id().equals(snapshot.swarm());
     return "swarm %s%s, %s (%s)"
         .formatted(
-            SafeText.line(BackupSnapshot.shortId(snapshot.swarm())),
+            SafeText.line(snapshot.shownSwarm()),
             isOwn ? " (this one)" : "",
             ScheduleText.time(context.pacer().zone().getId(), snapshot.takenAt()),
             BackupText.ago(snapshot.takenAt(), context.pacer().now()));

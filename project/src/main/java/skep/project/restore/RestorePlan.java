@@ -1,6 +1,8 @@
 package skep.project.restore;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +12,10 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import skep.client.VolumeBackups.BackupSnapshot;
+import skep.client.VolumeBackups.DumpLoad;
 import skep.client.VolumeBackups.RestoreSpec;
 import skep.client.VolumeChanges.VolumeCreation;
 import skep.model.Constraint;
@@ -47,6 +52,19 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
     }
   }
 
+  /// What the project's services and the swarm allow.
+  interface RestoreAbilities {
+    /// How a dump of the volume is loaded, if it can be.
+    default Optional<DumpLoad> load(String volume) {
+      return Optional.empty();
+    }
+
+    /// Why the scheduler would not put all these services on the node.
+    default Optional<String> refusal(Node node, Set<String> services) {
+      return Optional.empty();
+    }
+  }
+
   /// @param wanted the volumes without data
   /// @param homes node ids by volume name
   /// @param snapshots of one swarm, oldest first
@@ -56,7 +74,8 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
       SortedSet<String> wanted,
       Map<String, String> homes,
       List<FoundSnapshot> snapshots,
-      VolumeAliases aliases) {
+      VolumeAliases aliases,
+      RestoreAbilities abilities) {
     var obstacles = new TreeMap<String, String>();
     var sources = new TreeMap<String, FoundSnapshot>();
     var names = new TreeMap<String, String>();
@@ -72,7 +91,7 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
               .findFirst();
       if (newest.isPresent()) {
         names.put(name, newest.get().snapshot().volumes().contains(meant) ? meant : name);
-        obstacle(own.getFirst(), newest.get().snapshot())
+        obstacle(own.getFirst(), newest.get().snapshot(), abilities)
             .ifPresentOrElse(
                 why -> obstacles.put(name, why), () -> sources.put(name, newest.get()));
       } else if (own.stream().anyMatch(use -> !use.mount().readOnly())) {
@@ -81,6 +100,7 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
     }
     var steps = new ArrayList<RestoreStep>();
     var open = new TreeSet<>(sources.keySet());
+    var placed = new TreeMap<>(homes);
     while (!open.isEmpty()) {
       var tied = tiedTo(open.first(), uses);
       var bySource = new LinkedHashMap<FoundSnapshot, List<String>>();
@@ -91,11 +111,22 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
               .add(use.volume());
         }
       }
-      var node = node(tied, homes, bySource.keySet());
+      var refusals = new ArrayList<String>();
+      Predicate<Node> takes =
+          it -> {
+            var refusal = abilities.refusal(it, services(uses, tied, placed, it));
+            refusal.ifPresent(refusals::add);
+            return refusal.isEmpty();
+          };
+      var node = node(tied, homes, bySource.keySet(), takes);
+      node.ifPresent(it -> tied.forEach(use -> placed.put(use.volume(), it.id())));
       bySource.forEach(
           (source, volumes) -> {
             if (node.isEmpty()) {
-              volumes.forEach(name -> obstacles.put(name, noNode(tied)));
+              volumes.forEach(
+                  name ->
+                      obstacles.put(
+                          name, refusals.isEmpty() ? noNode(tied) : String.join("; ", refusals)));
               return;
             }
             var own = new TreeMap<>(names);
@@ -122,10 +153,11 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
     return new RestorePlan(nested.ordered(), obstacles);
   }
 
-  private static Optional<String> obstacle(DataUse use, BackupSnapshot snapshot) {
-    if (snapshot.isDump()) {
+  private static Optional<String> obstacle(
+      DataUse use, BackupSnapshot snapshot, RestoreAbilities abilities) {
+    if (snapshot.isDump() && abilities.load(use.volume()).isEmpty()) {
       return Optional.of(
-          "its newest snapshot is a dump; start it empty, and load what `skep volume restore --snapshot %s --output FILE %s` writes"
+          "its newest snapshot is a dump, which x-skep-backup.dump would load; or start it empty, and load what `skep volume restore --snapshot %s --output FILE %s` writes"
               .formatted(BackupSnapshot.shortId(snapshot.id()), use.volume()));
     }
     // A restore would create a plain volume, which the Engine then uses in place of this one.
@@ -173,9 +205,21 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
     return tied;
   }
 
+  /// The services that `node` would have to run: those of `tied`, and those whose data it has.
+  private static Set<String> services(
+      List<DataUse> uses, List<DataUse> tied, Map<String, String> homes, Node node) {
+    return uses.stream()
+        .filter(use -> tied.contains(use) || node.id().equals(homes.get(use.volume())))
+        .map(DataUse::service)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
   /// A project stays on one node where it can, but the data of replicas is spread.
   private static Optional<Node> node(
-      List<DataUse> tied, Map<String, String> homes, Set<FoundSnapshot> sources) {
+      List<DataUse> tied,
+      Map<String, String> homes,
+      Set<FoundSnapshot> sources,
+      Predicate<Node> takes) {
     var nodes = new ArrayList<>(sources.iterator().next().nodes());
     sources.forEach(source -> nodes.retainAll(source.nodes()));
     nodes.removeIf(node -> node.spec().availability() != Availability.ACTIVE);
@@ -186,6 +230,10 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
                   || !homes.getOrDefault(use.volume(), node.id()).equals(node.id()));
     }
     int slot = tied.stream().mapToInt(use -> Math.max(use.slot(), 1)).min().orElse(1);
-    return nodes.isEmpty() ? Optional.empty() : Optional.of(nodes.get((slot - 1) % nodes.size()));
+    Collections.rotate(nodes, 1 - slot);
+    if (tied.stream().allMatch(use -> use.slot() == 0)) {
+      nodes.sort(Comparator.comparing(node -> !homes.containsValue(node.id())));
+    }
+    return nodes.stream().filter(takes).findFirst();
   }
 }

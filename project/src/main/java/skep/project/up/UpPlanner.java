@@ -26,6 +26,7 @@ import skep.project.env.DeployRights;
 import skep.project.env.SpecBackups;
 import skep.project.env.SwarmVariables;
 import skep.project.files.FileHandling;
+import skep.project.files.GitFiles;
 import skep.project.files.ProjectFiles;
 import skep.project.image.ProjectImages.ImagePlan;
 import skep.project.origin.OriginGuard;
@@ -41,6 +42,7 @@ import skep.project.stack.StackBasis.OutdatedPlan;
 import skep.project.stack.StackWrite;
 import skep.project.stack.Stacks;
 import skep.spec.KeptBackups;
+import skep.tree.Utf8Paths;
 
 /// Turns a project, facts and options into steps, and changes nothing. It ends with a [UserError]
 /// for a refusal, and with an open question if it needs an answer. Its constructor runs the guards
@@ -186,7 +188,9 @@ final class UpPlanner {
     var specs =
         UpOmissions.withoutTakenAliases(context, AddressFamilies.fitted(context, whole.specs()));
     specs = options.omitsBackups() ? UpOmissions.withoutBackups(context, specs, deployed) : specs;
-    return whole.withSpecs(withKeptBackups(specs, whole.omitted()));
+    var untracked = GitFiles.untrackedIn(Utf8Paths.of(whole.directory()));
+    return whole.withSpecs(
+        SpecBackups.withUntracked(withKeptBackups(specs, whole.omitted()), untracked));
   }
 
   /// The leader would keep them too, but a renamed service is removed before the new one comes.

@@ -14,11 +14,14 @@ import skep.client.TransferStream;
 import skep.client.VolumeBackups;
 import skep.client.VolumeBackups.BackupRequest;
 import skep.client.VolumeBackups.BackupSnapshot;
+import skep.client.VolumeBackups.DumpLoad;
 import skep.client.VolumeBackups.RepositoryTicket;
+import skep.client.VolumeBackups.RestoreSpec;
 import skep.common.Exit;
 import skep.common.NewerManagers;
 import skep.common.ProjectContext;
 import skep.common.UserError;
+import skep.model.BackupPlan;
 import skep.model.BackupResult;
 import skep.model.BackupRetention;
 import skep.model.Cluster;
@@ -26,6 +29,7 @@ import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeState;
+import skep.model.Service;
 import skep.model.VolumeBackup;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
@@ -61,6 +65,11 @@ public record BackupClient(ProjectContext context, String volume) {
         .map(name -> new BackupClient(context, name).stored())
         .flatMap(backup -> backup.retention().filter(it -> it.isHeldUnder(backup.plan())).stream())
         .findFirst();
+  }
+
+  /// Whether the last backup has failed because the data is too large for a frozen copy.
+  public boolean hasMisfit() {
+    return stored().lastResult().flatMap(BackupResult::misfitMillis).isPresent();
   }
 
   public Optional<VolumeInfo> info() {
@@ -112,13 +121,46 @@ public record BackupClient(ProjectContext context, String volume) {
 
   /// Opens a transfer for which the leader has given the node the repository's credentials.
   public TransferStream open(String kind, Node node, SortedMap<String, String> options) {
-    return open(kind, node, options, Map.of());
+    return open(kind, node, new BackupRequest(options, node.id()), Map.of());
+  }
+
+  /// Has the node unpack a snapshot, or load a dump, and returns the name of the resulting copy.
+  public String restore(
+      RestoreSpec spec, Node node, SortedMap<String, String> options, Optional<DumpLoad> load)
+      throws IOException {
+    var request = new BackupRequest(options, node.id(), load, List.of());
+    try (var stream = open(VolumeBackups.RESTORE, node, request, Map.of())) {
+      stream.writeText(ModelJson.write(spec));
+      return stream.readText();
+    }
+  }
+
+  /// How the volume's plan loads a dump; empty if it cannot, or if its service is not deployed.
+  public Optional<DumpLoad> load() {
+    var plan = stored().plan();
+    var users = info().map(VolumeInfo::services).orElse(List.of());
+    return plan.flatMap(BackupPlan::loadCommand)
+        .flatMap(
+            command ->
+                users.stream()
+                    .filter(
+                        name ->
+                            plan.get().service().isEmpty()
+                                ? users.size() == 1
+                                : name.equals(plan.get().service()))
+                    .map(
+                        name ->
+                            new DumpLoad(
+                                context.get(Service.class, ApiPath.of("services", name)).spec(),
+                                volume,
+                                command))
+                    .findFirst());
   }
 
   private TransferStream open(
-      String kind, Node node, SortedMap<String, String> options, Map<String, String> params) {
-    var owner = options.isEmpty() ? planOwner() : this;
-    var request = ModelJson.write(new BackupRequest(options, node.id()));
+      String kind, Node node, BackupRequest asked, Map<String, String> params) {
+    var owner = asked.options().isEmpty() ? planOwner() : this;
+    var request = ModelJson.write(asked);
     var ticket =
         ModelJson.read(RepositoryTicket.class, context.api().post(owner.path("ticket"), request));
     var all = new TreeMap<>(params);
@@ -146,7 +188,8 @@ public record BackupClient(ProjectContext context, String volume) {
 
   private List<BackupSnapshot> list(
       Node node, SortedMap<String, String> options, Map<String, String> params) {
-    try (var stream = open(VolumeBackups.LIST, node, options, params)) {
+    try (var stream =
+        open(VolumeBackups.LIST, node, new BackupRequest(options, node.id()), params)) {
       return ModelJson.readList(BackupSnapshot.class, stream.readText());
     } catch (IOException e) {
       throw failed("cannot list the snapshots on " + node.name(), e, "");

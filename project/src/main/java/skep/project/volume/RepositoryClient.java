@@ -12,6 +12,7 @@ import skep.client.ApiPath;
 import skep.client.TransferRequest;
 import skep.client.VolumeBackups;
 import skep.client.VolumeBackups.BackupSnapshot;
+import skep.client.VolumeBackups.DumpLoad;
 import skep.client.VolumeBackups.RestoreSpec;
 import skep.client.VolumeChanges.InstallOrder;
 import skep.common.Exit;
@@ -46,11 +47,11 @@ public record RepositoryClient(ProjectContext context, SortedMap<String, String>
   }
 
   /// Makes part of a snapshot the data of volumes, and waits for that.
-  public void restore(BackupSnapshot snapshot, RestoreSpec spec, Node node) {
+  public void restore(
+      BackupSnapshot snapshot, RestoreSpec spec, Node node, Optional<DumpLoad> load) {
     String copy;
-    try (var stream = client().open(VolumeBackups.RESTORE, node, options)) {
-      stream.writeText(ModelJson.write(spec));
-      copy = stream.readText();
+    try {
+      copy = client().restore(spec, node, options, load);
     } catch (IOException e) {
       throw failed(snapshot, e);
     }

@@ -67,7 +67,13 @@ class RestorePlanTest {
     var uses = data(file).uses();
     var wanted = new TreeSet<>(uses.stream().map(ProjectData.DataUse::volume).toList());
     wanted.removeAll(homes.keySet());
-    return RestorePlan.of(uses, wanted, homes, snapshots, VolumeAliases.ofLabels(keptAs));
+    return RestorePlan.of(
+        uses,
+        wanted,
+        homes,
+        snapshots,
+        VolumeAliases.ofLabels(keptAs),
+        new RestorePlan.RestoreAbilities() {});
   }
 
   private static List<String> steps(RestorePlan plan) {

@@ -12,6 +12,7 @@ import skep.core.volumes.BackupLabels;
 import skep.model.BackupInfo;
 import skep.model.Node;
 import skep.model.VolumeInfo;
+import skep.project.volume.BackupClient;
 import skep.shell.backup.SetupAnswers.RepositoryCredential;
 import skep.shell.command.Arguments;
 import skep.shell.command.CommandContext;
@@ -20,20 +21,30 @@ import skep.shell.volume.BackupFlags;
 import skep.shell.volume.BackupRound;
 import skep.spec.BackupOptions;
 import skep.spec.ProjectBackup;
+import skep.text.Value;
 
 /// `skep backup --setup`. It stores no plan: the Compose file is to be the only place that has one.
-/// That file's lines are written or printed only once a backup has worked, and nothing else goes to
-/// stdout.
+/// That file's lines are written or printed only once the repository has worked, and nothing else
+/// goes to stdout.
 record BackupSetup(CommandContext context, ProjectVolumes project, SetupFile file) {
-  /// @param isInFiles whether the project's files have backup settings
-  Exit run(Arguments arguments, boolean isInFiles) {
-    var volumes = unscheduled(isInFiles);
+  private static final String MAX_PAUSE = "max-pause";
+
+  /// @param inFiles the backup settings that the project's files have
+  Exit run(Arguments arguments, Value inFiles) {
+    boolean isRepeated = inFiles.get("repo").isPresent() && !project.hasSettings() && hasMisfit();
+    var volumes = unscheduled(ProjectBackupCommand.hasSettings(inFiles) && !isRepeated);
     boolean isWrite = arguments.isOn("--write");
-    if (isWrite) {
+    if (isWrite && !isRepeated) {
       file.check();
     }
     var answers = new SetupAnswers(context, arguments);
     var settings = settings(arguments, answers.repository());
+    if (isRepeated && !inFiles.get("repo").text().equals(settings.get("repo"))) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "the Compose file names another repository; nothing was changed",
+          "name that one, or remove %s from the file".formatted(ProjectBackup.KEY));
+    }
     var needed = RepositoryCredential.of(settings.firstEntry().getValue());
     answers.check(needed);
     var values = new LinkedHashMap<RepositoryCredential, String>();
@@ -50,14 +61,20 @@ record BackupSetup(CommandContext context, ProjectVolumes project, SetupFile fil
               settings.put(credential.option(), secrets.store(secretName(credential), value)));
       round = backUp(volumes, settings, secrets);
     }
-    if (!round.hasBackup()) {
+    if (!round.hasRepository()) {
       throw new UserError(
           Exit.FAILED,
           "no backup was made, so nothing is set up",
           "correct the cause and repeat the command; a repository that exists needs its own password");
     }
     round.verify();
+    settings.keySet().removeIf(key -> inFiles.get(key).isPresent() && !key.equals(MAX_PAUSE));
     return conclude(BackupSnippet.of(settings), isWrite, round.exit() == Exit.OK);
+  }
+
+  private boolean hasMisfit() {
+    return project.volumes().stream()
+        .anyMatch(it -> new BackupClient(context, it.name()).hasMisfit());
   }
 
   /// A volume with a schedule of its own keeps it also under the project's settings.
@@ -68,7 +85,7 @@ record BackupSetup(CommandContext context, ProjectVolumes project, SetupFile fil
           "project %s has %s already; nothing was changed"
               .formatted(project.stack(), ProjectBackup.KEY),
           (project.hasSettings() ? "`skep backup --verify` tries it" : "`skep up` applies it")
-              + "; to start again, remove the key from the Compose file and run `skep up`");
+              + "; to change it, edit the key in the Compose file and run `skep up`");
     }
     var names =
         project.volumes().stream()
@@ -99,7 +116,7 @@ record BackupSetup(CommandContext context, ProjectVolumes project, SetupFile fil
     settings.putAll(BackupFlags.given(arguments, List.of("s3-region")));
     settings.put("schedule", "0 3 * * *");
     settings.put("keep", "daily=7,weekly=4");
-    settings.putAll(BackupFlags.given(arguments, List.of("schedule", "keep")));
+    settings.putAll(BackupFlags.given(arguments, List.of("schedule", "keep", MAX_PAUSE)));
     settings.put("verify-schedule", "@weekly");
     BackupFlags.read(new TreeMap<>(settings), BackupLabels::checked);
     settings.compute(
@@ -127,7 +144,9 @@ record BackupSetup(CommandContext context, ProjectVolumes project, SetupFile fil
   private BackupRound backUp(
       List<String> volumes, SequencedMap<String, String> settings, SetupSecrets secrets) {
     var options = new TreeMap<>(settings);
-    options.keySet().retainAll(BackupOptions.REPOSITORY_NAMES);
+    options
+        .keySet()
+        .removeIf(key -> !BackupOptions.REPOSITORY_NAMES.contains(key) && !key.equals(MAX_PAUSE));
     var console = context.console();
     var toStderr =
         new Console(console.err(), console.err(), false, console.environment(), console.keyboard());
@@ -135,9 +154,9 @@ record BackupSetup(CommandContext context, ProjectVolumes project, SetupFile fil
     for (var volume : volumes) {
       if (!round.holds(volume)) {
         secrets.tryOn(volume);
-        round.backUp(volume, round.hasBackup());
+        round.backUp(volume, round.hasRepository());
       }
-      if (round.hasBackup()) {
+      if (round.hasRepository()) {
         secrets.keep();
       }
     }
@@ -173,7 +192,8 @@ record BackupSetup(CommandContext context, ProjectVolumes project, SetupFile fil
           "the first backup is made; add the printed lines to the Compose file, then run `skep up`");
     }
     context.warn(
-        "Added %s to %s. Run `skep up` to apply it.".formatted(ProjectBackup.KEY, file.name()));
+        "Added %s to %s. Commit it, and run `skep up` to apply it."
+            .formatted(ProjectBackup.KEY, file.name()));
   }
 
   private void print(String lines) {

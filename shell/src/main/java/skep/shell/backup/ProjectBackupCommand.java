@@ -103,7 +103,7 @@ public final class ProjectBackupCommand {
                 context, Confirmation.ofOrigin(arguments), project.stack(), project.given());
       }
       var file = new SetupFile(project.name().options());
-      return new BackupSetup(context, volumes, file).run(arguments, isInFiles(project));
+      return new BackupSetup(context, volumes, file).run(arguments, inFiles(project));
     }
     var planned = withPlans(context, volumes);
     if (!planned.hasPlan()) {
@@ -112,7 +112,7 @@ public final class ProjectBackupCommand {
           "project %s has no backup repository; %s"
               .formatted(
                   project.stack(),
-                  isInFiles(project)
+                  hasSettings(inFiles(project))
                       ? "`skep up` applies its " + ProjectBackup.KEY
                       : "`skep backup --setup --write` sets one up"),
           "");
@@ -145,11 +145,13 @@ public final class ProjectBackupCommand {
     }
   }
 
+  private static Value inFiles(CommandProject project) {
+    return ComposeConfig.readLeniently(project.name().options()).complete().get(ProjectBackup.KEY);
+  }
+
   /// A key that only excludes paths has no settings.
-  private static boolean isInFiles(CommandProject project) {
-    var file = ComposeConfig.readLeniently(project.name().options()).complete();
-    return !Set.of(ProjectBackup.EXCLUDE)
-        .containsAll(file.get(ProjectBackup.KEY).fields().keySet());
+  static boolean hasSettings(Value key) {
+    return !Set.of(ProjectBackup.EXCLUDE).containsAll(key.fields().keySet());
   }
 
   private static ProjectVolumes withPlans(CommandContext context, ProjectVolumes first) {

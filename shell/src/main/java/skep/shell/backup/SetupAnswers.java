@@ -21,6 +21,7 @@ record SetupAnswers(CommandContext context, Arguments arguments) {
       List.of(
           value("--keep", "RULES", "Setup: backups to keep (default daily=7,weekly=4)"),
           value("--known-hosts-file", "FILE", "Setup: the SFTP server's known_hosts line"),
+          value("--max-pause", "duration", "Setup: longest freeze of the services (default 5s)"),
           value("--password-file", "FILE", "Setup: the repository's password"),
           value(
               "--repo",

@@ -108,7 +108,12 @@ record SetupFile(ProjectOptions options) {
       throw refused("it is JSON, or YAML in flow style");
     }
     var before = layout.text().getBytes(UTF_8);
-    for (var text : layout.with(lines)) {
+    // A repeated setup replaces the limit that was too low.
+    var kept =
+        lines.contains("max-pause:")
+            ? layout.text().replaceFirst("(?m)^ +max-pause:.*\\R?", "")
+            : layout.text();
+    for (var text : YamlLayout.of(kept).with(lines)) {
       if (addsOnlyTheKey(before, text.getBytes(UTF_8))) {
         return text.getBytes(UTF_8);
       }

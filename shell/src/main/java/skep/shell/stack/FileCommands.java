@@ -188,6 +188,21 @@ public record FileCommands(String noun) {
     update.send(context, spec, path -> isRolled ? path.with("roll", "1") : path);
     context.line(name);
     StoredFile file = context.get(type(), ApiPath.of(noun + "s", name));
+    if (file instanceof StoredFile.Secret && arguments.positionals().size() == 2) {
+      var volumes =
+          context.get("skep", "file-users").items().stream()
+              .filter(
+                  it ->
+                      it.get("ID").text().equals(file.id())
+                          && it.get("Kind").text().equals("backup"))
+              .map(it -> it.get("Name").text())
+              .toList();
+      if (!volumes.isEmpty()) {
+        context.warn(
+            "warning: the backups of %s now use the new %s. If it is their password, each repository needs a key for it; keep the old one until `skep volume restic VOLUME key list` works"
+                .formatted(String.join(", ", volumes), name));
+      }
+    }
     var users = new TreeMap<String, String>();
     var behind = new TreeSet<String>();
     for (var service : context.api().swarm().services()) {

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import skep.base.Failures;
 import skep.client.ApiException;
+import skep.client.ApiPath;
 import skep.client.TransferRequest;
 import skep.client.UnreachableException;
 import skep.client.VolumeBackups;
@@ -24,9 +25,11 @@ import skep.common.ProjectContext;
 import skep.common.UserError;
 import skep.model.BackupResult;
 import skep.model.ModelJson;
+import skep.model.Service;
 import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupSource;
 import skep.project.volume.BackupClient;
+import skep.project.volume.VolumeClient;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
@@ -62,6 +65,10 @@ public final class VolumeBackupCommands {
                         "--keep",
                         "RULES",
                         "Scheduled backups to keep, such as daily=7,weekly=4 (default: all)"),
+                    value(
+                        "--load-command",
+                        "string",
+                        "Shell command that loads that output from stdin, in a restore"),
                     value(
                         "--max-pause",
                         "duration",
@@ -107,6 +114,7 @@ public final class VolumeBackupCommands {
             .changesProject()
             .runs((context, arguments) -> new VolumeRestore(context, arguments).run()),
         VolumeVerify.command(),
+        ResticCommand.command(),
         Command.of("volume snapshots", "List the backups in a restic repository")
             .takes(Positionals.one("VOLUME"))
             .flags(
@@ -215,7 +223,7 @@ public final class VolumeBackupCommands {
           Exit.FAILED,
           "the backup of volume %s failed: %s"
               .formatted(client.volume(), SafeText.line(result.error())),
-          "");
+          result.misfitMillis().map(_ -> advice(wait, result)).orElse(""));
     }
     context.line(BackupText.summary(result));
     warnOfDirectory(context, result.isOnNode() && !options.isEmpty());
@@ -223,6 +231,24 @@ public final class VolumeBackupCommands {
       throw new UserError(Exit.PARTLY_FAILED, SafeText.line(result.error()), "");
     }
     return result;
+  }
+
+  private static String advice(BackupWait wait, BackupResult failed) {
+    var client = wait.client();
+    var users =
+        new VolumeClient(client.context())
+            .all().stream()
+                .filter(it -> failed.volumes().contains(it.name()))
+                .flatMap(it -> it.services().stream())
+                .toList();
+    var services =
+        client.context().list(Service.class, ApiPath.of("services")).stream()
+            .map(Service::spec)
+            .filter(it -> users.contains(it.name()) && it.rules().usesProjectFiles())
+            .toList();
+    var stored = client.stored();
+    boolean hasFlags = stored.schedule().isPresent() && !stored.isFromLabels();
+    return new MisfitAdvice(failed, services).text(!services.isEmpty() && !hasFlags);
   }
 
   private static Exit toFile(

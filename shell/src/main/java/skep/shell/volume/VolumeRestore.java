@@ -22,6 +22,7 @@ import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.client.VolumeBackups;
 import skep.client.VolumeBackups.BackupSnapshot;
+import skep.client.VolumeBackups.DumpLoad;
 import skep.client.VolumeBackups.RestoreSpec;
 import skep.common.Exit;
 import skep.common.TakenTerminal;
@@ -45,6 +46,7 @@ import skep.spec.DataMounts;
 import skep.spec.ProjectVolume;
 import skep.text.ByteSize;
 import skep.view.BackupText;
+import skep.view.SafeText;
 import skep.view.ScheduleText;
 import skep.view.StandbyText;
 import skep.view.VolumeText;
@@ -60,11 +62,15 @@ final class VolumeRestore {
   private final BackupClient client;
   private final String volume;
 
+  /// The volume whose plan names the repository.
+  private BackupClient holder;
+
   VolumeRestore(CommandContext context, Arguments arguments) {
     this.context = context;
     this.arguments = arguments;
     this.volume = arguments.positional(0);
     this.client = new BackupClient(context, volume);
+    this.holder = client;
   }
 
   /// Returns the checked flags of the repository. Without any, the backup plan's repository is
@@ -117,6 +123,9 @@ final class VolumeRestore {
     }
     var options = repository(arguments);
     client.stored();
+    // Without a plan for the source, the target's repository may have it under an earlier name.
+    var ofSource = new BackupClient(context, source()).planOwner();
+    holder = ofSource.stored().plan().isPresent() ? ofSource : client;
     return arguments.has("--output") ? dump(options) : fromRepository(options);
   }
 
@@ -180,19 +189,24 @@ final class VolumeRestore {
     var node = target(options, true);
     var snapshot = snapshot(node, options);
     var id = BackupSnapshot.shortId(snapshot.id());
-    if (snapshot.isDump()) {
+    var load = snapshot.isDump() ? holder.load() : Optional.<DumpLoad>empty();
+    if (snapshot.isDump() && load.isEmpty()) {
       throw new UserError(
           Exit.CONFLICT,
-          "snapshot %s is a dump, which only the application can load; %s".formatted(id, UNCHANGED),
-          "write it to a file or a pipe with --output FILE|-");
+          "snapshot %s is a dump, and no deployed service has a command to load it; %s"
+              .formatted(id, UNCHANGED),
+          "give it one under x-skep-backup.dump, or write the dump to a file or a pipe with --output FILE|-");
     }
     var sources = sources(snapshot.volumes());
     var takenAt = Optional.of(snapshot.takenAt());
     confirm(node, sources, Optional.of(describe(snapshot, node, options)), takenAt);
     String copy;
-    try (var stream = client.open(VolumeBackups.RESTORE, node, options)) {
-      stream.writeText(ModelJson.write(new RestoreSpec(snapshot.id(), sources)));
-      copy = stream.readText();
+    try {
+      load.ifPresent(
+          it ->
+              context.warn(
+                  "Loading the dump with an isolated container of " + it.service().name()));
+      copy = holder.restore(new RestoreSpec(snapshot.id(), sources), node, options, load);
     } catch (IOException e) {
       throw BackupClient.failed("cannot restore snapshot " + id, e, UNCHANGED);
     }
@@ -201,7 +215,7 @@ final class VolumeRestore {
 
   private Exit dump(SortedMap<String, String> options) {
     var download = new BackupDownload(context, arguments.text("--output"));
-    var node = reader(client, arguments, options);
+    var node = reader(holder, arguments, options);
     var snapshot = snapshot(node, options);
     var id = BackupSnapshot.shortId(snapshot.id());
     var files = new TreeMap<String, String>();
@@ -211,11 +225,11 @@ final class VolumeRestore {
       throw new UserError(
           Exit.CONFLICT,
           "snapshot %s holds files, and --output is for dumps".formatted(id),
-          "restore it into a new volume: skep volume restore --from %s NEW --repo ..."
+          "`skep volume restic` gets single files; `skep volume restore --from %s NEW` fills a new volume"
               .formatted(source()));
     }
     var origin = describe(snapshot, node, options);
-    try (var stream = client.open(VolumeBackups.DUMP, node, options)) {
+    try (var stream = holder.open(VolumeBackups.DUMP, node, options)) {
       stream.writeText(ModelJson.write(new RestoreSpec(snapshot.id(), files)));
       download.write(stream::in, false);
     } catch (IOException e) {
@@ -237,7 +251,7 @@ final class VolumeRestore {
             context.console(),
             each -> describe(each, node, options),
             each -> BackupClient.holdOn(context, each))
-        .among(client.snapshots(node, options), wanted);
+        .among(holder.snapshots(node, options), wanted);
   }
 
   private String describe(BackupSnapshot snapshot, Node node, SortedMap<String, String> options) {
@@ -245,10 +259,10 @@ final class VolumeRestore {
     return "%s, %s, made by %s"
         .formatted(
             time(snapshot.takenAt()),
-            client.sizeBytes(snapshot, node, options).map(ByteSize::format).orElse("size unknown"),
+            holder.sizeBytes(snapshot, node, options).map(ByteSize::format).orElse("size unknown"),
             isOwn
                 ? "this swarm"
-                : "another swarm (%s)".formatted(BackupSnapshot.shortId(snapshot.swarm())));
+                : "another swarm (%s)".formatted(SafeText.line(snapshot.shownSwarm())));
   }
 
   /// Maps the name of each volume to restore to its name in the backup.

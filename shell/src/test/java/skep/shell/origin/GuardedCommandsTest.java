@@ -117,6 +117,7 @@ final class GuardedCommandsTest {
       volume promote --yes data
       volume restore --confirm app_data data compose.yaml
       volume update --scratch data
+      volume restic data snapshots
       volume verify data
       """;
 

@@ -1,5 +1,6 @@
 package skep.shell.rules;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -280,6 +282,36 @@ final class RestoredValuesTest {
   private void addUser(VirtualSwarm swarm, int key, String name, String role) throws IOException {
     var file = Files.writeString(directory.resolve(name + ".pub"), SampleKeys.line(key));
     skep(swarm, "user add %s --role %s --stack shop --key %s".formatted(name, role, file)).exits(0);
+  }
+
+  @Test
+  void a_deployer_cannot_read_the_copies_of_files_in_place() throws IOException {
+    try (var swarm = new VirtualSwarm()) {
+      swarm.shareFiles(1);
+      deployAndBackUp(swarm, "--in-place");
+      addUser(swarm, 1, "ann", "deploy");
+
+      assertThat(as(swarm, 1, "config inspect shop_site").out())
+          .doesNotContain(Base64.getEncoder().encodeToString("s3cr3t-site".getBytes(UTF_8)));
+      for (var flags : List.of("--secret shop_master", "--config shop_site")) {
+        for (var label : List.of("", " -l com.docker.stack.namespace=shop")) {
+          assertThat(
+                  as(
+                          swarm,
+                          1,
+                          "service create -d --name shop_x %s%s registry.test/app"
+                              .formatted(flags, label))
+                      .exit())
+              .isNotZero();
+        }
+        assertThat(
+                as(swarm, 1, "service update -d %s shop_db".formatted(flags.replace(" ", "-add ")))
+                    .exit())
+            .isNotZero();
+        assertThat(as(swarm, 1, "run %s registry.test/app true".formatted(flags)).exit())
+            .isNotZero();
+      }
+    }
   }
 
   @Test

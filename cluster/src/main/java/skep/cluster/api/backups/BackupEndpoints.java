@@ -24,15 +24,19 @@ import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
 import skep.core.requests.ControlRequest;
 import skep.core.requests.Lookup;
+import skep.core.requests.RestoreModels;
 import skep.core.store.ClusterState;
 import skep.core.volumes.BackupSources;
 import skep.core.volumes.BackupSources.BackupObstacle;
 import skep.core.volumes.VolumeFacts;
 import skep.model.BackupPlan;
+import skep.model.BackupPlan.BackupMethod;
 import skep.model.BackupPlan.BackupRepository;
 import skep.model.BackupResult;
 import skep.model.ClusterSpec.WorkerAccess;
+import skep.model.Feature;
 import skep.model.ModelJson;
+import skep.model.ServiceSpec;
 import skep.model.VolumeBackup;
 import skep.spec.BackupOptions;
 
@@ -70,6 +74,20 @@ public final class BackupEndpoints {
             (writes, call) ->
                 change(writes, call, new BackupChange.PlanVerification(options(call)))),
         Route.write(
+            "POST",
+            PATH + "/restic",
+            (writes, call) ->
+                start(
+                    writes,
+                    call,
+                    new BackupChange.StartRestic(
+                        options(call), call.body(BackupRequest.class).arguments()))),
+        Route.of(
+            "POST",
+            "/skep/restore-nodes/{id}",
+            WorkerAccess.FULL,
+            new Answerer.Leader(BackupEndpoints::refusal)),
+        Route.write(
             "DELETE",
             PATH + "/hold",
             (writes, call) -> change(writes, call, new BackupChange.ResumeRetention())),
@@ -97,7 +115,9 @@ public final class BackupEndpoints {
     var service = call.request().query("service").orElse("");
     try {
       var sources = new BackupSources(new VolumeFacts(reads.state()));
-      return ApiResponse.json(200, sources.find(name, service, call.flag("dump")));
+      return ApiResponse.json(
+          200,
+          sources.find(name, service, call.flag("dump") ? BackupMethod.DUMP : BackupMethod.FROZEN));
     } catch (BackupObstacle e) {
       throw refused(e);
     }
@@ -145,13 +165,24 @@ public final class BackupEndpoints {
     var node = Lookup.connectedNode(state, given.node());
     String access;
     try {
-      new BackupSources(new VolumeFacts(state)).able(node.id(), node.name());
-      access = ModelJson.write(RepositorySecrets.access(state, repository));
+      var sources = new BackupSources(new VolumeFacts(state));
+      sources.able(node.id(), node.name());
+      sources.require(node.id(), given.load().isPresent() ? Feature.BACKUP_METHODS : Feature.NONE);
+      var model = given.load().map(load -> new RestoreModels(state).of(load, node.id()));
+      access = ModelJson.write(RepositorySecrets.access(state, repository, model));
     } catch (BackupObstacle e) {
       throw refused(e);
     }
     var request = NodeRequests.post(BackupCalls.TICKET_PATH, new TreeMap<>(), access);
     return manager.nodeCalls().call(node.id(), request, NODE_TIMEOUT);
+  }
+
+  /// Responds with the reasons why the node would not take the services in the body: none, or one.
+  private static CompletableFuture<ApiResponse> refusal(ManagerAccess manager, Call call) {
+    var state = manager.state();
+    var specs = ModelJson.readList(ServiceSpec.class, call.request().body());
+    var refusal = new RestoreModels(state).refusal(specs, Lookup.node(state, call.id()));
+    return CompletableFuture.completedFuture(ApiResponse.json(200, refusal.stream().toList()));
   }
 
   private static BackupRepository repository(

@@ -13,11 +13,13 @@ import skep.client.ApiException.ErrorBody;
 import skep.client.BackupCalls;
 import skep.client.BackupCalls.BackupOrder;
 import skep.client.BackupCalls.BackupProgress;
+import skep.client.BackupCalls.ScratchModel;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.NodeRequests;
 import skep.cluster.loop.EventLoop;
 import skep.core.requests.ControlRequest;
+import skep.core.requests.RestoreModels;
 import skep.core.store.ClusterState;
 import skep.core.volumes.BackupRuns;
 import skep.core.volumes.BackupSources.BackupObstacle;
@@ -27,6 +29,7 @@ import skep.core.volumes.RetentionGuard;
 import skep.core.volumes.VerifyRuns;
 import skep.core.volumes.VolumeFacts;
 import skep.model.Cluster;
+import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupRun;
@@ -111,10 +114,11 @@ public final class BackupScheduler {
           new BackupOrder(
               backup.id(),
               run,
-              RepositorySecrets.access(state, run.plan().repository()),
+              RepositorySecrets.access(
+                  state, run.plan().repository(), model(state, backup.id(), run)),
               state.cluster().map(Cluster::id).orElseThrow(),
               BackupRuns.mayCreateRepository(backup, run),
-              RetentionGuard.forOrder(backup),
+              RetentionGuard.forOrder(new VolumeFacts(state), backup),
               new ProjectValues(new VolumeFacts(state)).secrets(run),
               MountedParts.of(new VolumeFacts(state), run.source()));
     } catch (BackupObstacle e) {
@@ -130,6 +134,14 @@ public final class BackupScheduler {
             // A node that stays away goes Down, which ends the run.
             .exceptionally(_ -> Optional.empty())
             .thenAccept(progress -> loop.execute(() -> record(backup.id(), run, progress)));
+  }
+
+  /// An older node copies the settings of a container instead.
+  private static Optional<ScratchModel> model(ClusterState state, String volume, BackupRun run) {
+    return state
+        .node(run.source().nodeId())
+        .filter(node -> node.description().level() >= Feature.BACKUP_METHODS.level())
+        .flatMap(_ -> new RestoreModels(state).of(volume, run));
   }
 
   private static BackupProgress progress(BackupRun run, ApiResponse response) {

@@ -2,8 +2,10 @@ package skep.cluster.api.backups;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Optional;
 import java.util.TreeMap;
 import skep.client.BackupCalls.RepositoryAccess;
+import skep.client.BackupCalls.ScratchModel;
 import skep.core.store.ClusterState;
 import skep.core.volumes.BackupRuns;
 import skep.core.volumes.BackupSources.BackupObstacle;
@@ -17,7 +19,8 @@ final class RepositorySecrets {
 
   private RepositorySecrets() {}
 
-  static RepositoryAccess access(ClusterState state, BackupRepository repository)
+  static RepositoryAccess access(
+      ClusterState state, BackupRepository repository, Optional<ScratchModel> model)
       throws BackupObstacle {
     BackupRuns.requireSecrets(state, repository);
     var secrets = new TreeMap<String, String>();
@@ -31,6 +34,6 @@ final class RepositorySecrets {
       }
       secrets.put(name, text);
     }
-    return new RepositoryAccess(repository, secrets);
+    return new RepositoryAccess(repository, secrets, model);
   }
 }

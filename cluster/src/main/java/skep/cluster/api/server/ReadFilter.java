@@ -17,6 +17,7 @@ import skep.core.history.FailureCause;
 import skep.core.store.ClusterState;
 import skep.model.ClusterObject;
 import skep.model.ClusterSpec.WorkerAccess;
+import skep.model.ComposeLabels;
 import skep.model.User.UserRole;
 import skep.text.JsonText;
 import skep.text.Value;
@@ -81,7 +82,11 @@ record ReadFilter(Caller caller, Audience audience) {
   /// @param kind as in events
   /// @return nothing for a kind that is not listed
   private Value object(String kind, Value object) {
-    if (audience == Audience.USER && caller.has(UserRole.DEPLOY, stackOf(kind, object))) {
+    boolean isClosed =
+        kind.equals("config") && object.at("Spec.Labels").get(ComposeLabels.HOST_COPY).isPresent();
+    if (audience == Audience.USER
+        && !isClosed
+        && caller.has(UserRole.DEPLOY, stackOf(kind, object))) {
       return object;
     }
     return switch (kind) {

@@ -209,6 +209,7 @@ public final class RouteRoles {
         POST /skep/transfer-leader
         POST /skep/users
         DELETE /skep/users/{id}
+        POST /skep/restore-nodes/{id}
         GET /skep/volume-backups/{id}
         POST /skep/volume-backups/{id}/file
         DELETE /skep/volume-backups/{id}/hold
@@ -216,6 +217,7 @@ public final class RouteRoles {
         DELETE /skep/volume-backups/{id}/plan
         POST /skep/volume-backups/{id}/run
         DELETE /skep/volume-backups/{id}/run
+        POST /skep/volume-backups/{id}/restic
         GET /skep/volume-backups/{id}/source
         POST /skep/volume-backups/{id}/ticket
         POST /skep/volume-backups/{id}/verify

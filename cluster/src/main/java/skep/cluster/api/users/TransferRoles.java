@@ -70,6 +70,7 @@ public final class TransferRoles {
         VolumeBackups.RESTORE,
         VolumeBackups.RESTORE_FILE,
         VolumeBackups.DUMP,
+        VolumeBackups.RESTIC,
         VolumeBackups.DISCARD);
   }
 

@@ -47,7 +47,7 @@ final class BackupView {
             shown.id(),
             shown.plan(),
             shown.nextRun(),
-            shown.run().filter(run -> run.verify().isEmpty()).map(BackupRun::startedAt),
+            shown.run().filter(BackupRun::isBackup).map(BackupRun::startedAt),
             shown.failure(),
             shown.retention(),
             shown.verification());

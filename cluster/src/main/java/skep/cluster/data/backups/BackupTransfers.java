@@ -33,7 +33,11 @@ import skep.spec.ProjectVolume;
 /// Serves the kinds of transfers in {@link VolumeBackups}. A restore ends with a verified copy in
 /// the node's store; the leader makes it the data.
 record BackupTransfers(
-    VolumeCopier copier, TemporaryCopies copies, TaskStreams streams, InstantSource clock) {
+    VolumeCopier copier,
+    TemporaryCopies copies,
+    TaskStreams streams,
+    IsolatedContainers containers,
+    InstantSource clock) {
   private static final int BUFFER_BYTES = 256 << 10;
 
   /// ACLs and capabilities are extended attributes.
@@ -147,12 +151,16 @@ record BackupTransfers(
   void restore(RepositoryAccess access, TransferStream stream) throws IOException {
     var spec = checked(stream.readText());
     var restic = restic(access);
-    var snapshot = snapshot(restic, spec, false);
+    var snapshot = snapshot(restic, spec, access.model().isPresent());
     var name = copies.newRestoreName();
     try (var incoming = copier.create(name, 0)) {
       var directories = new HostDirectories(copier, spec.bound());
       directories.createEmpty();
-      restic.restore(snapshot.id(), incoming);
+      if (snapshot.isDump()) {
+        containers.load(access.model().orElseThrow(), restic, snapshot, incoming);
+      } else {
+        restic.restore(snapshot, incoming);
+      }
       HostDirectories.empty(incoming, spec.emptied());
       directories.bind();
       commit(incoming, spec, snapshot.volumes(), snapshot.takenAt());
@@ -168,7 +176,11 @@ record BackupTransfers(
         spec.sources().keySet().stream()
             .filter(it -> ProjectVolume.hostFile(it).isPresent())
             .findFirst();
-    restic.dump(snapshot(restic, spec, file.isEmpty()).id(), file.orElse(Restic.DUMP_FILE), out);
+    restic.dump(
+        copier::run,
+        snapshot(restic, spec, file.isEmpty()).id(),
+        file.orElse(Restic.DUMP_FILE),
+        out);
     out.flush();
   }
 
@@ -179,7 +191,7 @@ record BackupTransfers(
         ProjectVolume.hostFile(name)
             .orElseThrow(() -> new IOException(name + " is not a single file"));
     var restic = restic(access);
-    new HostFileRestore(copier, name, path).run(restic, snapshot(restic, spec, false).id());
+    new HostFileRestore(copier, name, path).run(restic, snapshot(restic, spec, false));
     stream.writeText("");
   }
 

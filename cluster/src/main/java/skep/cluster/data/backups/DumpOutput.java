@@ -2,11 +2,14 @@ package skep.cluster.data.backups;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -22,7 +25,7 @@ import skep.cluster.engine.TaskStreams.ExecRequest;
 /// something and exited with 0.
 final class DumpOutput extends InputStream {
   /// Without `pipefail`, `pg_dump | gzip` succeeds when `pg_dump` fails. Debian's `sh` lacks it.
-  static final String SHELL =
+  private static final String SHELL =
       """
       if command -v bash >/dev/null 2>&1; then exec bash -o pipefail -c "$1"; fi
       if (set -o pipefail) 2>/dev/null; then set -o pipefail; fi
@@ -40,18 +43,41 @@ final class DumpOutput extends InputStream {
   private boolean hasOutput;
   private volatile boolean isComplete;
 
-  private DumpOutput(ExecProcess process) {
+  /// @param needsOutput false for a command that loads a dump
+  DumpOutput(ExecProcess process, boolean needsOutput) {
+    this.hasOutput = !needsOutput;
     this.process = process;
     process.start();
     this.feed = process.events();
   }
 
+  static List<String> inShell(String command) {
+    return List.of("sh", "-c", SHELL, "sh", command);
+  }
+
+  static ExecRequest request(String command, boolean hasInput) {
+    return new ExecRequest(inShell(command), false, hasInput, List.of(), "", "", false);
+  }
+
+  /// The command's input, for arrays only. A write throws [EngineException] once the command has
+  /// ended.
+  OutputStream input() {
+    return new FilterOutputStream(OutputStream.nullOutputStream()) {
+      @Override
+      public void write(byte[] bytes, int offset, int length) throws IOException {
+        try {
+          process.write(Arrays.copyOfRange(bytes, offset, offset + length));
+        } catch (InterruptedException e) {
+          throw Failures.interrupted("the command was cancelled");
+        }
+      }
+    };
+  }
+
   static DumpOutput start(TaskStreams streams, String taskId, String command) throws IOException {
-    var request =
-        new ExecRequest(
-            List.of("sh", "-c", SHELL, "sh", command), false, false, List.of(), "", "", false);
+
     try {
-      return new DumpOutput(streams.exec(taskId, request).get());
+      return new DumpOutput(streams.exec(taskId, request(command, false)).get(), true);
     } catch (ExecutionException | EngineException e) {
       var cause = Objects.requireNonNullElse(e.getCause(), e);
       throw new IOException("cannot start the command: " + Failures.message(cause), e);

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.UUID;
+import skep.client.VolumeBackups.BackupSnapshot;
 import skep.cluster.data.copier.CopierProgram.Tool;
 import skep.cluster.data.copier.VolumeCopier;
 import skep.cluster.data.copier.VolumeCopier.CopyDirectory;
@@ -37,7 +38,7 @@ record HostFileRestore(VolumeCopier copier, String name, String path) {
       sync -- "$directory"
       """;
 
-  void run(Restic restic, String snapshot) throws IOException {
+  void run(Restic restic, BackupSnapshot snapshot) throws IOException {
     try (var scratch = copier.create("file-" + UUID.randomUUID(), 0)) {
       restic.restore(snapshot, scratch);
       copier.requireUnmounted(path);

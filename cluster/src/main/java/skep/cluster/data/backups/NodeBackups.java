@@ -46,6 +46,7 @@ public final class NodeBackups implements AutoCloseable {
   private final TemporaryCopies copies;
   private final RepositoryBackup backups;
   private final TrialRestore trials;
+  private final ResticSessions sessions;
   private final BackgroundJob cleanup =
       new BackgroundJob("removing temporary copies of volumes", this::sweep);
   private final Map<String, RepositoryAccess> tickets = new ConcurrentHashMap<>();
@@ -66,14 +67,22 @@ public final class NodeBackups implements AutoCloseable {
   public NodeBackups(
       VolumeCopier copier,
       TaskStreams streams,
+      ScratchStarter scratch,
       InstantSource clock,
       BiConsumer<String, TransferHandler> transfers,
       Supplier<CompletableFuture<Backup>> state) {
     this.copies = new TemporaryCopies(copier, clock);
     this.backups = new RepositoryBackup(copier, copies, streams, clock, state);
-    this.trials = new TrialRestore(copier, streams.scratch(), clock);
+    var containers = new IsolatedContainers(scratch, clock);
+    this.trials = new TrialRestore(copier, containers);
+    this.sessions = new ResticSessions(copier);
     timer.setRemoveOnCancelPolicy(true);
-    var served = new BackupTransfers(copier, copies, streams, clock);
+    var served = new BackupTransfers(copier, copies, streams, containers, clock);
+    transfers.accept(
+        VolumeBackups.RESTIC,
+        watched(
+            (grant, stream) ->
+                sessions.serve(grant.param(VolumeBackups.RUN), stream, this::cancel)));
     transfers.accept(VolumeBackups.EXPORT, watched((_, stream) -> served.export(stream)));
     transfers.accept(VolumeBackups.IMPORT, watched((_, stream) -> served.importArchive(stream)));
     transfers.accept(
@@ -107,7 +116,7 @@ public final class NodeBackups implements AutoCloseable {
   /// The containers go first: they may still write to their scratch space.
   private void removeTrials() {
     try {
-      trials.containers().ifPresent(ScratchContainers::removeLeftovers);
+      trials.containers().starter().containers().ifPresent(ScratchContainers::removeLeftovers);
       trials.copier().removeLeftovers();
     } catch (IOException | EngineException e) {
       LOG.log(
@@ -221,14 +230,7 @@ public final class NodeBackups implements AutoCloseable {
           if (before.isPresent()) {
             before.get().join();
           }
-          Consumer<String> steps = text -> step = text;
-          end(
-              order,
-              order
-                  .run()
-                  .verify()
-                  .map(job -> BackupProgress.of(trials.run(order, job, steps)))
-                  .orElseGet(() -> backups.run(order, steps)));
+          end(order, perform(order, text -> step = text));
         } finally {
           limit.cancel(false);
         }
@@ -238,6 +240,17 @@ public final class NodeBackups implements AutoCloseable {
         LOG.log(timer.isShutdown() ? Level.DEBUG : Level.ERROR, "a backup has failed", e);
         end(order, BackupProgress.of(order.run().failed("internal error: " + e)));
       }
+    }
+
+    private BackupProgress perform(BackupOrder order, Consumer<String> steps)
+        throws InterruptedException {
+      var run = order.run();
+      if (run.restic().isPresent()) {
+        return BackupProgress.of(sessions.run(order, run.restic().get()));
+      }
+      return run.verify()
+          .map(job -> BackupProgress.of(trials.run(order, job, steps)))
+          .orElseGet(() -> backups.run(order, steps));
     }
 
     private void expire() {
@@ -260,9 +273,13 @@ public final class NodeBackups implements AutoCloseable {
           () ->
               "%s of volume %s: %s"
                   .formatted(
-                      order.run().verify().isPresent() ? "verification" : "backup",
+                      order.run().noun(),
                       order.volume(),
-                      ended.error().isEmpty() ? "snapshot " + ended.snapshot() : ended.error()));
+                      ended.snapshot().isEmpty() && ended.error().isEmpty()
+                          ? "ended"
+                          : ended.error().isEmpty()
+                              ? "snapshot " + ended.snapshot()
+                              : ended.error()));
       result.complete(new BackupProgress("", Optional.of(ended), progress.retention()));
     }
   }

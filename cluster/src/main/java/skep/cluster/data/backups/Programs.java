@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -31,9 +32,12 @@ final class Programs {
 
   /// @param script a constant
   /// @return its output
-  static String shell(ProgramSite runner, String script, InputStream in) throws IOException {
+  static String shell(ProgramSite runner, String script, InputStream in, String... arguments)
+      throws IOException {
+    var words = new ArrayList<>(List.of("-c", script, "sh"));
+    words.addAll(List.of(arguments));
     var output = new BoundedOutput();
-    var exit = runner.run(program(Tool.SH, List.of("-c", script)), in, output);
+    var exit = runner.run(program(Tool.SH, words), in, output);
     if (exit.code() != 0) {
       throw new IOException(reason(exit));
     }

@@ -2,7 +2,6 @@ package skep.cluster.data.backups;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
@@ -22,8 +21,11 @@ import skep.base.Failures;
 import skep.client.BackupCalls.BackupOrder;
 import skep.client.BackupCalls.BackupProgress;
 import skep.client.VolumeBackups.BackupSnapshot;
+import skep.cluster.data.backups.Programs.ProgramSite;
+import skep.cluster.data.backups.Restic.ResticSummary;
 import skep.cluster.data.copier.VolumeCopier;
 import skep.cluster.data.copier.VolumeCopier.CopyDirectory;
+import skep.cluster.data.copier.VolumeCopier.PauseExceededException;
 import skep.cluster.data.copier.WholeCopy.CopiedVolume;
 import skep.cluster.engine.TaskStreams;
 import skep.core.volumes.RetentionGuard;
@@ -44,8 +46,6 @@ record RepositoryBackup(
     Supplier<CompletableFuture<Backup>> state) {
   private static final System.Logger LOG = System.getLogger(RepositoryBackup.class.getName());
   private static final int REMOVED_NAMED_MAX = 20;
-  private static final String SPOOL =
-      "umask 077 && cat >%1$s && wc -c <%1$s".formatted(Restic.DUMP_FILE);
 
   /// Blocks; an interrupt cancels it.
   ///
@@ -60,12 +60,21 @@ record RepositoryBackup(
       restic.prepare(order.mayCreate());
       if (order.secrets().isPresent()) {
         steps.accept("storing the project's secrets");
-        new SecretSnapshots(restic).store(order.secrets().get(), order.swarm());
+        new SecretSnapshots(restic).store(order.secrets().get(), order);
       }
       uploaded =
-          run.plan().command().isEmpty() ? files(order, restic, steps) : dump(order, restic, steps);
+          switch (run.plan().method()) {
+            case FROZEN -> files(order, restic, steps);
+            case LIVE -> live(order, restic, steps);
+            case DUMP -> dump(order, restic, steps);
+          };
+    } catch (PauseExceededException e) {
+      return BackupProgress.of(
+          run.failed(e.reason()).withMisfitMillis(Optional.of(e.needed().toMillis())));
     } catch (IOException e) {
-      return BackupProgress.of(run.failed(Failures.message(e)));
+      var message = Failures.message(e);
+      var misfit = Optional.of(0L).filter(_ -> message.contains(VolumeCopier.NO_ROOM));
+      return BackupProgress.of(run.failed(message).withMisfitMillis(misfit));
     }
     return run.hasSchedule()
         ? retain(order, restic, uploaded, steps)
@@ -137,37 +146,94 @@ record RepositoryBackup(
         });
   }
 
-  /// The output goes to a file first: restic would take any end of its input, even by a crash, for
-  /// the end of the dump. `--stdin-from-command` needs restic 0.17, and Debian 12 has 0.14.
+  /// restic reads only the files that have changed since the volume's last snapshot.
+  private Uploaded live(BackupOrder order, Restic restic, Consumer<String> steps)
+      throws IOException {
+    steps.accept("uploading");
+    var markers = order.run().source().markers();
+    var site = LiveBackup.site(copier, order.volume(), copier.files(order.volume(), markers));
+    var parent =
+        restic.snapshots().reversed().stream()
+            .filter(it -> it.swarm().equals(order.swarm()) && it.volumes().contains(order.volume()))
+            .limit(1)
+            .map(it -> "--parent=" + it.id())
+            .toList();
+    var takenAt = clock.instant();
+    ResticSummary draft;
+    try {
+      draft = restic.draft(site, parent, order.swarm(), takenAt);
+    } catch (IOException e) {
+      if (parent.isEmpty() || e instanceof InterruptedIOException) {
+        throw e;
+      }
+      // A damaged parent would fail every later backup.
+      draft = restic.draft(site, List.of(), order.swarm(), takenAt);
+    }
+    // A restore or a move may have replaced the files meanwhile.
+    var _ = copier.files(order.volume(), markers);
+    return published(order, restic, draft, takenAt);
+  }
+
+  /// restic takes any end of its input, even by a crash, for the end of the dump, so its snapshot
+  /// is a draft. `--stdin-from-command` needs restic 0.17, and Debian 12 has 0.14.
   private Uploaded dump(BackupOrder order, Restic restic, Consumer<String> steps)
       throws IOException {
     var run = order.run();
     steps.accept("running the command");
-    try (var spool = copier.create(TemporaryCopies.BACKUP + UUID.randomUUID(), 0)) {
-      var takenAt = clock.instant();
-      if (order.volume().equals(VolumeBackup.OF_SWARM)) {
-        var sealed = SealedState.of(state, order.access());
-        long bytes = spool(spool, new ByteArrayInputStream(sealed.bytes()));
-        var uploaded = upload(order, restic, spool, takenAt, _ -> bytes, steps);
-        return new Uploaded(uploaded.result().withError(sealed.warning()), uploaded.volumes());
-      }
-      long bytes;
-      try (var output = DumpOutput.start(streams, run.source().taskId(), run.plan().command())) {
-        bytes = spool(spool, output);
-        output.requireComplete();
-      }
-      return upload(order, restic, spool, takenAt, _ -> bytes, steps);
-    }
+    var takenAt = clock.instant();
+    var sealed =
+        order.volume().equals(VolumeBackup.OF_SWARM)
+            ? Optional.of(SealedState.of(state, order.access()))
+            : Optional.<SealedState>empty();
+    ProgramSite fed =
+        (program, _, out) -> {
+          if (sealed.isPresent()) {
+            return copier.run(program, new ByteArrayInputStream(sealed.get().bytes()), out);
+          }
+          try (var output =
+              DumpOutput.start(streams, run.source().taskId(), run.plan().command())) {
+            var exit = copier.run(program, output, out);
+            if (exit.code() == 0) {
+              output.requireComplete();
+            }
+            return exit;
+          }
+        };
+    var draft = restic.draft(fed, Restic.FROM_STDIN, order.swarm(), takenAt);
+    var uploaded = published(order, restic, draft, takenAt);
+    var warning = sealed.map(SealedState::warning).orElse("");
+    return new Uploaded(uploaded.result().withError(warning), uploaded.volumes());
   }
 
-  /// @return the dump's length
-  private static long spool(CopyDirectory directory, InputStream dump) throws IOException {
-    return Long.parseLong(Programs.shell(directory::run, SPOOL, dump).strip());
+  private static Uploaded published(
+      BackupOrder order, Restic restic, ResticSummary draft, Instant takenAt) throws IOException {
+    var volumes = volumes(order, _ -> draft.bytes());
+    var id = restic.publish(draft, Restic.tags(order, lastGood(order, volumes), false));
+    return uploaded(order, takenAt, new ResticSummary(id, draft.bytes()), volumes);
+  }
+
+  /// @param diskBytes by volume: of its copy, or of what restic has read
+  private static SortedMap<String, BackedUpVolume> volumes(
+      BackupOrder order, ToLongFunction<String> diskBytes) {
+    var source = order.run().source();
+    var volumes = new TreeMap<String, BackedUpVolume>();
+    for (var name : source.volumes()) {
+      var marker = Optional.ofNullable(source.markers().get(name)).map(Marker::id).orElse("");
+      volumes.put(name, new BackedUpVolume(marker, diskBytes.applyAsLong(name)));
+    }
+    return volumes;
   }
 
   /// A snapshot that may lack data gets a tag, for a restore that no longer has this swarm to ask.
-  ///
-  /// @param diskBytes by volume: of its copy, or of the dump
+  private static Optional<String> lastGood(
+      BackupOrder order, SortedMap<String, BackedUpVolume> volumes) {
+    // Only restic knows the total size, and only after the upload.
+    var expected = new BackupRetention("", Long.MAX_VALUE, volumes, "", List.of());
+    return order
+        .previous()
+        .flatMap(previous -> RetentionGuard.lastGood(order.run(), previous, expected));
+  }
+
   private static Uploaded upload(
       BackupOrder order,
       Restic restic,
@@ -177,16 +243,7 @@ record RepositoryBackup(
       Consumer<String> steps)
       throws IOException {
     steps.accept("uploading");
-    var run = order.run();
-    var volumes = new TreeMap<String, BackedUpVolume>();
-    for (var name : run.source().volumes()) {
-      var marker = Optional.ofNullable(run.source().markers().get(name)).map(Marker::id).orElse("");
-      volumes.put(name, new BackedUpVolume(marker, diskBytes.applyAsLong(name)));
-    }
-    // Only restic knows the total size, and only after the upload.
-    var expected = new BackupRetention("", Long.MAX_VALUE, volumes, "", List.of());
-    var lastGood =
-        order.previous().flatMap(previous -> RetentionGuard.lastGood(run, previous, expected));
+    var volumes = volumes(order, diskBytes);
     var gap = Optional.<IOException>empty();
     try {
       MountedFiles.requireWhole(directory, order);
@@ -196,12 +253,23 @@ record RepositoryBackup(
       gap = Optional.of(e);
     }
     // One incomplete file does not cost the other data its backup.
-    var summary = restic.backUp(directory, order, takenAt, lastGood, gap.isPresent());
+    var tags = Restic.tags(order, lastGood(order, volumes), gap.isPresent());
+    var summary = restic.backUp(directory::run, List.of("."), order.swarm(), takenAt, tags);
     if (gap.isPresent()) {
       throw gap.get();
     }
+    return uploaded(order, takenAt, summary, volumes);
+  }
+
+  private static Uploaded uploaded(
+      BackupOrder order,
+      Instant takenAt,
+      ResticSummary summary,
+      SortedMap<String, BackedUpVolume> volumes) {
     var result =
-        run.failed("")
+        order
+            .run()
+            .failed("")
             .withTakenAt(Optional.of(takenAt))
             .withSnapshot(BackupSnapshot.shortId(summary.snapshot()))
             .withSizeBytes(summary.bytes());

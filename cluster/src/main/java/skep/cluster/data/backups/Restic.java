@@ -35,11 +35,17 @@ final class Restic {
   /// The name of a command's output in its snapshot.
   static final String DUMP_FILE = "dump";
 
+  static final List<String> FROM_STDIN = List.of("--stdin", "--stdin-filename=" + DUMP_FILE);
+
   private static final String OWN_TAG = "skep";
   private static final String DUMP_TAG = "dump";
   private static final String INCOMPLETE_TAG = "incomplete";
   private static final String VOLUME_TAG = "volume=";
   private static final String PLAN_TAG = "plan=";
+  private static final String NODE_TAG = "node=";
+
+  /// The only tag of a snapshot that may be cut short. No restore and no retention sees it.
+  private static final String DRAFT_TAG = "skep-draft";
 
   /// restic takes a lock for stale 30 minutes after its last refresh.
   private static final Duration LOCK_WAIT = Duration.ofMinutes(35);
@@ -85,12 +91,19 @@ final class Restic {
   /// An item of `restic snapshots --json`.
   ///
   /// @param summary since restic 0.17
+  /// @param original its id before its tags were changed
   @Json
   record ResticSnapshot(
-      String id, String time, String hostname, List<String> tags, Optional<ResticSummary> summary) {
+      String id,
+      String time,
+      String hostname,
+      List<String> tags,
+      Optional<ResticSummary> summary,
+      String original) {
     ResticSnapshot {
       summary = Fields.option(summary);
       hostname = Fields.text(hostname);
+      original = Fields.text(original);
       tags = Fields.list(tags);
     }
   }
@@ -178,35 +191,40 @@ final class Restic {
         && Pattern.compile(MISSING).matcher(text).find();
   }
 
-  /// Makes a snapshot of everything in `directory`.
+  /// The tags of a run's snapshot.
   ///
-  /// @param lastGood present if this snapshot may lack data
-  ResticSummary backUp(
-      CopyDirectory directory,
-      BackupOrder order,
-      Instant takenAt,
-      Optional<String> lastGood,
-      boolean isIncomplete)
-      throws IOException {
+  /// @param lastGood present if the snapshot may lack data
+  static List<String> tags(BackupOrder order, Optional<String> lastGood, boolean isIncomplete) {
     var run = order.run();
-    var words = new ArrayList<>(List.of("backup", "--json", "--quiet", "--tag=" + OWN_TAG));
-    words.add("--host=" + order.swarm());
-    words.add("--time=" + TIME.format(takenAt));
-    run.source().volumes().forEach(name -> words.add("--tag=" + VOLUME_TAG + name));
+    var tags = new ArrayList<>(List.of(OWN_TAG));
+    run.source().volumes().forEach(name -> tags.add(VOLUME_TAG + name));
     if (!run.plan().command().isEmpty()) {
-      words.add("--tag=" + DUMP_TAG);
+      tags.add(DUMP_TAG);
     }
     // Retention keeps the last snapshot of a day. One on request must not take that place.
     if (run.hasSchedule()) {
-      words.add("--tag=" + PLAN_TAG + order.volume());
+      tags.add(PLAN_TAG + order.volume());
     }
-    lastGood.ifPresent(id -> words.add("--tag=" + BackupSnapshot.LAST_GOOD_TAG + id));
+    lastGood.ifPresent(id -> tags.add(BackupSnapshot.LAST_GOOD_TAG + id));
     if (isIncomplete) {
-      words.add("--tag=" + INCOMPLETE_TAG);
+      tags.add(INCOMPLETE_TAG);
     }
-    words.add(".");
+    tags.add(NODE_TAG + run.source().node());
+    return tags;
+  }
+
+  /// Makes a snapshot.
+  ///
+  /// @param source restic's arguments that name the data
+  ResticSummary backUp(
+      ProgramSite site, List<String> source, String swarm, Instant takenAt, List<String> tags)
+      throws IOException {
+    var words = new ArrayList<>(List.of("backup", "--json", "--quiet", "--host=" + swarm));
+    words.add("--time=" + TIME.format(takenAt));
+    tags.forEach(tag -> words.add("--tag=" + tag));
+    words.addAll(source);
     var output = new Programs.BoundedOutput();
-    var exit = whenUnlocked(directory::run, output, words);
+    var exit = whenUnlocked(site, output, words);
     var summary = summary(output.text());
     if (exit.code() == EXIT_INCOMPLETE && summary.isPresent()) {
       var forget = List.of("forget", summary.get().snapshot());
@@ -216,11 +234,39 @@ final class Restic {
     return summary.orElseThrow(() -> new IOException("restic did not report a snapshot"));
   }
 
+  /// Makes a snapshot that counts only after [#publish], and removes those that were left.
+  ResticSummary draft(ProgramSite site, List<String> source, String swarm, Instant takenAt)
+      throws IOException {
+    var forget = new ArrayList<>(List.of("forget"));
+    list(DRAFT_TAG).stream()
+        .filter(it -> it.swarm().equals(swarm))
+        .forEach(it -> forget.add(it.id()));
+    if (forget.size() > 1) {
+      require(
+          "remove an unfinished snapshot from",
+          whenUnlocked(copier::run, OutputStream.nullOutputStream(), forget));
+    }
+    return backUp(site, source, swarm, takenAt, List.of(DRAFT_TAG));
+  }
+
+  /// Gives a draft its tags, and returns its new id. restic exits with 0 if it cannot tag.
+  String publish(ResticSummary draft, List<String> tags) throws IOException {
+    var words = new ArrayList<>(List.of("tag", draft.snapshot()));
+    tags.forEach(tag -> words.add("--set=" + tag));
+    var exit = whenUnlocked(copier::run, OutputStream.nullOutputStream(), words);
+    return found(OWN_TAG).stream()
+        .filter(it -> it.original().startsWith(draft.snapshot()))
+        .map(ResticSnapshot::id)
+        .findFirst()
+        .orElseThrow(() -> failure("tag the snapshot in", exit));
+  }
+
   /// Makes a snapshot like that of a dump, outside any retention.
-  void backUpBytes(String name, String swarm, byte[] bytes) throws IOException {
-    var words = new ArrayList<>(List.of("backup", "--quiet", "--stdin", "--host=" + swarm));
-    words.add("--stdin-filename=" + DUMP_FILE);
+  void backUpBytes(String name, BackupOrder order, byte[] bytes) throws IOException {
+    var words = new ArrayList<>(List.of("backup", "--quiet", "--host=" + order.swarm()));
+    words.addAll(FROM_STDIN);
     List.of(OWN_TAG, DUMP_TAG, VOLUME_TAG + name).forEach(tag -> words.add("--tag=" + tag));
+    words.add("--tag=" + NODE_TAG + order.run().source().node());
     ProgramSite fed =
         (program, _, out) -> copier.run(program, new ByteArrayInputStream(bytes), out);
     require("back up to", whenUnlocked(fed, OutputStream.nullOutputStream(), words));
@@ -257,12 +303,12 @@ final class Restic {
   /// read-only credentials prevent a restore.
   List<BackupSnapshot> snapshots() throws IOException {
     require("open", contact());
-    var output = new Programs.BoundedOutput();
-    var words = List.of("snapshots", "--json", "--no-lock", "--tag=" + OWN_TAG);
-    require("open", run(copier::run, output, words));
-    var json = output.text().lines().filter(line -> line.startsWith("[")).findFirst().orElse("[]");
+    return list(OWN_TAG);
+  }
+
+  private List<BackupSnapshot> list(String tag) throws IOException {
     try {
-      return ModelJson.readList(ResticSnapshot.class, json).stream()
+      return found(tag).stream()
           .map(Restic::snapshot)
           .sorted(Comparator.comparing(BackupSnapshot::takenAt))
           .toList();
@@ -271,21 +317,35 @@ final class Restic {
     }
   }
 
+  private List<ResticSnapshot> found(String tag) throws IOException {
+    var output = new Programs.BoundedOutput();
+    require(
+        "open",
+        run(copier::run, output, List.of("snapshots", "--json", "--no-lock", "--tag=" + tag)));
+    var json = output.text().lines().filter(line -> line.startsWith("[")).findFirst().orElse("[]");
+    return ModelJson.readList(ResticSnapshot.class, json);
+  }
+
   private static BackupSnapshot snapshot(ResticSnapshot found) {
     return new BackupSnapshot(
         found.id(),
         OffsetDateTime.parse(found.time()).toInstant(),
-        found.tags().stream()
-            .filter(tag -> tag.startsWith(VOLUME_TAG))
-            .map(tag -> tag.substring(VOLUME_TAG.length()))
-            .sorted()
-            .toList(),
+        values(found, VOLUME_TAG),
         found.tags().contains(DUMP_TAG),
         found.tags().stream().anyMatch(tag -> tag.startsWith(PLAN_TAG)),
         found.hostname(),
         found.summary().map(ResticSummary::bytes),
         BackupSnapshot.lastGoodOf(found.tags()),
-        found.tags().contains(INCOMPLETE_TAG));
+        found.tags().contains(INCOMPLETE_TAG),
+        String.join(" ", values(found, NODE_TAG)));
+  }
+
+  private static List<String> values(ResticSnapshot found, String prefix) {
+    return found.tags().stream()
+        .filter(tag -> tag.startsWith(prefix))
+        .map(tag -> tag.substring(prefix.length()))
+        .sorted()
+        .toList();
   }
 
   /// The snapshot with its size. For one without a summary, restic reads all its directories.
@@ -306,12 +366,14 @@ final class Restic {
     return snapshot.withSizeBytes(ModelJson.read(ResticStats.class, json).bytes());
   }
 
-  /// Unpacks a snapshot, and compares the files with it.
-  void restore(String snapshot, CopyDirectory directory) throws IOException {
+  /// Unpacks a snapshot, and compares the files with it. The cache would hide damage that every
+  /// other host meets.
+  void restore(BackupSnapshot snapshot, CopyDirectory directory) throws IOException {
     var help = new Programs.BoundedOutput();
     require("restore from", run(copier::run, help, List.of("help", "restore")));
     boolean keepsHoles = help.text().contains("--sparse");
-    var words = new ArrayList<>(List.of("restore", snapshot, "--target=.", "--no-lock"));
+    var words =
+        new ArrayList<>(List.of("restore", snapshot.id(), "--target=.", "--no-lock", "--no-cache"));
     words.addAll(keepsHoles ? List.of("--verify", "--sparse") : List.of("--verify"));
     // Since 0.17, restic removes attributes that a snapshot lacks, and SELinux refuses that.
     if (help.text().contains("--exclude-xattr")) {
@@ -322,18 +384,19 @@ final class Restic {
     if (exit.code() != 0 || exit.stderr().contains("ignoring error")) {
       throw failure("restore from", exit);
     }
+    LiveBackup.arrange(directory, snapshot);
     if (!keepsHoles) {
       Programs.shell(directory::run, DIG_HOLES, InputStream.nullInputStream());
     }
   }
 
   void dump(String snapshot, OutputStream out) throws IOException {
-    dump(snapshot, DUMP_FILE, out);
+    dump(copier::run, snapshot, DUMP_FILE, out);
   }
 
-  void dump(String snapshot, String file, OutputStream out) throws IOException {
-    var words = List.of("dump", "--no-lock", "--quiet", snapshot, "/" + file);
-    require("read the dump from", run(copier::run, out, words));
+  void dump(ProgramSite site, String snapshot, String file, OutputStream out) throws IOException {
+    var words = List.of("dump", "--no-lock", "--no-cache", "--quiet", snapshot, "/" + file);
+    require("read the dump from", run(site, out, words));
   }
 
   private ProgramExit whenUnlocked(ProgramSite runner, OutputStream out, List<String> words)
@@ -370,7 +433,12 @@ final class Restic {
   }
 
   private IOException failure(String action, ProgramExit exit) {
+    // SFTP has no other word for a full disk.
+    var full =
+        exit.stderr().contains("SSH_FX_FAILURE")
+            ? "; its server may be full, and `skep volume restic` can remove snapshots"
+            : "";
     return new IOException(
-        "cannot %s repository %s: %s".formatted(action, location, Programs.reason(exit)));
+        "cannot %s repository %s: %s%s".formatted(action, location, Programs.reason(exit), full));
   }
 }

@@ -2,7 +2,9 @@ package skep.cluster.data.backups;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.Arrays;
+import skep.client.BackupCalls.BackupOrder;
 import skep.model.ModelJson;
 import skep.model.ProjectSecrets;
 import skep.spec.ProjectBackup;
@@ -10,10 +12,28 @@ import skep.spec.ProjectBackup;
 /// Keeps a project's secrets in its repository, with a snapshot for each change. They reach restic
 /// through a pipe, never through the node's disk.
 record SecretSnapshots(Restic restic) {
-  /// Compares the content, which also replaces a snapshot that a crash has cut short.
-  void store(ProjectSecrets secrets, String swarm) throws IOException {
+  /// Compares the content, which also replaces a snapshot that a crash has cut short, or that a
+  /// repair has left without its data. A new one may reuse damaged data, so that is read again.
+  void store(ProjectSecrets secrets, BackupOrder order) throws IOException {
     var name = ProjectBackup.secretsName(secrets.project());
     var wanted = ModelJson.bytes(secrets);
+    boolean isDamaged = false;
+    try {
+      if (Arrays.equals(newest(name, order.swarm()), wanted)) {
+        return;
+      }
+    } catch (InterruptedIOException e) {
+      throw e;
+    } catch (IOException _) {
+      isDamaged = true;
+    }
+    restic.backUpBytes(name, order, wanted);
+    if (isDamaged) {
+      var _ = newest(name, order.swarm());
+    }
+  }
+
+  private byte[] newest(String name, String swarm) throws IOException {
     var own =
         restic.snapshots().stream()
             .filter(each -> each.swarm().equals(swarm) && each.volumes().contains(name))
@@ -22,8 +42,6 @@ record SecretSnapshots(Restic restic) {
     if (!own.isEmpty()) {
       restic.dump(own.getLast().id(), stored);
     }
-    if (!Arrays.equals(stored.toByteArray(), wanted)) {
-      restic.backUpBytes(name, swarm, wanted);
-    }
+    return stored.toByteArray();
   }
 }

@@ -16,7 +16,6 @@ import skep.base.Failures;
 import skep.cluster.data.copier.CopyRound;
 import skep.cluster.data.copier.VolumeCopier;
 import skep.cluster.data.copier.VolumeCopier.HeldCopy;
-import skep.cluster.data.copier.VolumeCopier.PauseExceededException;
 import skep.model.VolumeBackup.BackupSource;
 
 /// Names and deletes the copies that backups and restores make in the node's store. Thread-safe.
@@ -67,8 +66,7 @@ final class TemporaryCopies {
       try (var held = copier.hold(name)) {
         return reader.read(held);
       }
-    } catch (PauseExceededException e) {
-      throw new IOException(e.getMessage() + "; or back up the output of a dump --command", e);
+
     } finally {
       delete(name);
       inUse.remove(name);

@@ -1,9 +1,9 @@
 package skep.cluster.data.backups;
 
+import static skep.cluster.data.backups.IsolatedContainers.path;
+
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,29 +12,17 @@ import java.util.function.Consumer;
 import skep.base.Failures;
 import skep.client.BackupCalls.BackupOrder;
 import skep.client.VolumeBackups.BackupSnapshot;
-import skep.cluster.data.copier.CopierProgram.Tool;
 import skep.cluster.data.copier.VolumeCopier;
 import skep.cluster.data.copier.VolumeCopier.CopyDirectory;
 import skep.cluster.engine.Engine.EngineException;
-import skep.cluster.engine.ScratchContainers;
 import skep.cluster.engine.ScratchContainers.ScratchMount;
-import skep.cluster.engine.ScratchContainers.ScratchSpec;
 import skep.model.BackupResult;
 import skep.model.BackupVerification.VerifyJob;
 import skep.model.Limits;
-import skep.text.GoDuration;
 
 /// Verifies the newest snapshot. The scratch space is a copy that is never committed: the copier
 /// deletes it when its lease ends, also by the daemon's death, or else at its own next start.
-record TrialRestore(
-    VolumeCopier copier, Optional<ScratchContainers> containers, InstantSource clock) {
-  private static final Duration POLL = Duration.ofSeconds(1);
-  private static final int OUTPUT_CHARS_MAX = 400;
-
-  /// Prints the absolute form of a path. A symbolic link in it could lead to the live data.
-  private static final String REAL_PATH =
-      "path=$(realpath -e -- \"$1\") && test \"$path\" = \"$(realpath -s -- \"$(pwd -P)/$1\")\""
-          + " && case $path in \"$(pwd -P)\"/*) printf %s \"$path\" ;; *) exit 1 ;; esac";
+record TrialRestore(VolumeCopier copier, IsolatedContainers containers) {
 
   /// Blocks; an interrupt cancels it.
   ///
@@ -53,15 +41,30 @@ record TrialRestore(
               .withIsDump(snapshot.isDump())
               .withSizeBytes(snapshot.sizeBytes().orElseThrow());
       try (var scratch = copier.create("verify-" + UUID.randomUUID(), result.sizeBytes())) {
-        steps.accept("restoring snapshot " + result.snapshot() + " into scratch space");
-        restic.restore(snapshot.id(), scratch);
-        for (var name : snapshot.isDump() ? List.of(Restic.DUMP_FILE) : snapshot.volumes()) {
+        var model = order.access().model();
+        boolean isLoaded = snapshot.isDump() && order.run().plan().loadCommand().isPresent();
+        if (model.isEmpty() && (isLoaded || !job.plan().command().isEmpty())) {
+          throw new IOException("its service is gone, or the leader needs a newer version of skep");
+        }
+        steps.accept(
+            (isLoaded ? "loading" : "restoring")
+                + " snapshot "
+                + result.snapshot()
+                + " into scratch space");
+        if (isLoaded) {
+          containers.load(model.orElseThrow(), restic, snapshot, scratch);
+        } else {
+          restic.restore(snapshot, scratch);
+        }
+        boolean hasFiles = isLoaded || !snapshot.isDump();
+        for (var name : hasFiles ? snapshot.volumes() : List.of(Restic.DUMP_FILE)) {
           var _ = path(scratch, name);
         }
         MountedFiles.requireWhole(scratch, order);
         if (!job.plan().command().isEmpty()) {
           steps.accept("running the command");
-          check(job, mounts(job, snapshot, scratch), scratch);
+          var mounts = mounts(job, snapshot.volumes(), hasFiles, scratch);
+          containers.check(model.orElseThrow(), job.plan(), mounts, scratch);
         }
       }
       return result;
@@ -88,68 +91,29 @@ record TrialRestore(
                         .formatted(order.access().repository().location(), order.volume())));
   }
 
-  /// A dump is at `/dump`, beside an empty volume to load it into.
+  /// A dump without a load command is at `/dump`, beside an empty volume to load it into.
   private static List<ScratchMount> mounts(
-      VerifyJob job, BackupSnapshot snapshot, CopyDirectory scratch) throws IOException {
+      VerifyJob job, List<String> volumes, boolean hasFiles, CopyDirectory scratch)
+      throws IOException {
     var mounts = new ArrayList<ScratchMount>();
     for (var mount : job.mounts()) {
-      if (snapshot.volumes().contains(mount.volume())) {
+      if (volumes.contains(mount.volume())) {
         var source =
-            snapshot.isDump()
+            !hasFiles
                 ? Optional.<String>empty()
                 : Optional.of(
                     path(
                         scratch,
                         mount.volume() + (mount.subpath().isEmpty() ? "" : "/" + mount.subpath())));
-        mounts.add(new ScratchMount(source, mount.target()));
+        mounts.add(new ScratchMount(source, mount.target(), false));
       }
     }
-    if (snapshot.isDump()) {
+    if (!hasFiles) {
       mounts.add(
-          new ScratchMount(Optional.of(path(scratch, Restic.DUMP_FILE)), "/" + Restic.DUMP_FILE));
+          new ScratchMount(
+              Optional.of(path(scratch, Restic.DUMP_FILE)), "/" + Restic.DUMP_FILE, false));
       Programs.shell(scratch::run, "chmod a+r " + Restic.DUMP_FILE, InputStream.nullInputStream());
     }
     return mounts;
-  }
-
-  private static String path(CopyDirectory scratch, String relative) throws IOException {
-    var output = new Programs.BoundedOutput();
-    var program = Programs.program(Tool.SH, List.of("-c", REAL_PATH, "sh", relative));
-    if (scratch.run(program, InputStream.nullInputStream(), output).code() != 0) {
-      throw new IOException(relative + " is missing, or a symbolic link");
-    }
-    return output.text();
-  }
-
-  private void check(VerifyJob job, List<ScratchMount> mounts, CopyDirectory scratch)
-      throws IOException {
-    var engine =
-        containers.orElseThrow(() -> new IOException("this node's engine cannot run a command"));
-    var command = List.of("sh", "-c", DumpOutput.SHELL, "sh", job.plan().command());
-    var spec = new ScratchSpec(job.taskId(), job.serviceId(), command, mounts, job.keptTargets());
-    try (var container = engine.start(spec)) {
-      var deadline = clock.instant().plus(job.plan().timeout());
-      var exit = container.exit();
-      while (exit.isEmpty()) {
-        if (clock.instant().isAfter(deadline)) {
-          throw new IOException(
-              "the command did not end within " + GoDuration.format(job.plan().timeout()));
-        }
-        // The copier refuses to run anything once the disk's reserve is reached.
-        Programs.shell(scratch::run, ":", InputStream.nullInputStream());
-        Thread.sleep(POLL);
-        exit = container.exit();
-      }
-      if (exit.get().code() != 0) {
-        var output = exit.get().output().strip().replaceAll("[\\s\\p{Cc}]+", " ");
-        var end = output.substring(Math.max(0, output.length() - OUTPUT_CHARS_MAX));
-        throw new IOException(
-            "the command exited with code "
-                + exit.get().code()
-                + (end.isEmpty() ? "" : ": " + end));
-      }
-    } catch (InterruptedException e) {
-      throw Failures.interrupted("the command was cancelled");
-    }
   }
 }

@@ -176,8 +176,8 @@ public final class CopierServer {
       var result = new RoundSender(call, daemon, receiver, freezer, clock, watched, clones).run();
       RoundMessages.write(daemon, new SendEvent(SendEvent.Kind.DONE, 0, ModelJson.write(result)));
     } catch (PauseExceededException e) {
-      var why = String.valueOf(e.getMessage());
-      RoundMessages.write(daemon, new SendEvent(SendEvent.Kind.GIVEN_UP, 0, why));
+      RoundMessages.write(
+          daemon, new SendEvent(SendEvent.Kind.GIVEN_UP, e.needed().toMillis(), e.reason()));
     } finally {
       connection.used().countDown();
     }

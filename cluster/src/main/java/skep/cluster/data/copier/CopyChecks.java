@@ -34,13 +34,18 @@ final class CopyChecks {
     if (round.volumes().isEmpty()) {
       throw new IOException("a copy needs at least one volume");
     }
+    return sources(round.volumes(), round.expected(), volumes);
+  }
+
+  static Map<String, VolumeCopy> sources(
+      List<String> names, Map<String, Marker> markers, EngineVolumes volumes) throws IOException {
     var sources = await(volumes.list());
-    for (var name : round.volumes()) {
+    for (var name : names) {
       var found = sources.get(WholeCopy.requireName(name));
       if (found == null) {
         throw new IOException("volume " + name + " is missing on its node");
       }
-      var expected = round.expected().get(name);
+      var expected = markers.get(name);
       if (expected != null && !found.marker().equals(Optional.of(expected))) {
         throw new IOException(
             "volume %1$s on its node is not the current data; see `skep volume inspect %1$s`"

@@ -103,8 +103,9 @@ final class Freeze implements AutoCloseable {
   void requireTime() throws PauseExceededException {
     if (elapsed().compareTo(allowed) >= 0) {
       throw new PauseExceededException(
-          "the copy was given up: it needs a freeze of more than %s; raise --max-pause"
-              .formatted(GoDuration.format(limit)));
+          "the copy was given up: it needs a freeze of more than %s"
+              .formatted(GoDuration.format(limit)),
+          limit);
     }
   }
 

@@ -188,7 +188,8 @@ public final class NodeCopier implements VolumeCopier {
         }
         case COMMITTING ->
             RoundMessages.write(copier, record(round, Instant.ofEpochMilli(event.number())));
-        case GIVEN_UP -> throw new PauseExceededException(event.text());
+        case GIVEN_UP ->
+            throw new PauseExceededException(event.text(), Duration.ofMillis(event.number()));
         case DONE -> {
           return ModelJson.read(CopyRound.Result.class, event.text());
         }
@@ -391,6 +392,13 @@ public final class NodeCopier implements VolumeCopier {
   @Override
   public void bind(String volume, SortedMap<String, String> options) throws IOException {
     tellEngine(() -> data.create(volume, options));
+  }
+
+  @Override
+  public LiveFiles files(String volume, SortedMap<String, Marker> expected) throws IOException {
+    var sources = CopyChecks.sources(List.of(volume), expected, volumes);
+    var found = described(places(List.of(volume)), sources, false).getFirst();
+    return new LiveFiles(found.directory(), found.record());
   }
 
   @Override

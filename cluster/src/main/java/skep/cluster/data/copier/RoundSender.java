@@ -124,10 +124,10 @@ final class RoundSender {
       }
       if (needed.compareTo(call.maxPause()) > 0) {
         throw new PauseExceededException(
-            "the copy was given up: it needs a freeze of about %s%s, and the limit is %s; raise"
-                    .formatted(
-                        rounded(needed), watched.explanation(), GoDuration.format(call.maxPause()))
-                + " --max-pause");
+            "the copy was given up: it needs a freeze of about %s%s, and the limit is %s"
+                .formatted(
+                    rounded(needed), watched.explanation(), GoDuration.format(call.maxPause())),
+            needed);
       }
       var last = lastPass();
       if (watched.hadAllUntil(frozenAt, connected)) {

@@ -35,8 +35,9 @@ class StoreDisk {
     if (budget.spareBytes(DiskUse.COPY) < Math.max(0, bytes)) {
       var reserve = ByteSize.format(budget.reserveBytes(DiskUse.COPY));
       throw new IOException(
-          "not enough disk space for the copy: %s has %s free, and needs %s; free some space"
+          "%s: %s has %s free, and needs %s; free some space"
               .formatted(
+                  VolumeCopier.NO_ROOM,
                   path,
                   ByteSize.format(budget.freeBytes()),
                   bytes > 0

@@ -3,6 +3,7 @@ package skep.cluster.data.copier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -27,6 +28,9 @@ public interface VolumeCopier extends AutoCloseable {
 
   /// Parameter of the transfer: the volumes, separated by commas. The target accepts no others.
   String VOLUMES_PARAM = TransferRules.VOLUMES_PARAM;
+
+  /// Is in the message of each failure for lack of room in a store, also in that of another node.
+  String NO_ROOM = "not enough disk space for the copy";
 
   /// Copies volumes of this node into a store. One round at a time may write to a name.
   ///
@@ -69,6 +73,11 @@ public interface VolumeCopier extends AutoCloseable {
   /// Creates a volume that binds the host directory in the option `device`, which must exist.
   default void bind(String volume, SortedMap<String, String> options) throws IOException {
     throw new IOException("this node's engine has no host directories");
+  }
+
+  /// Where programs can read a volume in place. Refused unless it has its marker in `expected`.
+  default LiveFiles files(String volume, SortedMap<String, Marker> expected) throws IOException {
+    throw new IOException("this node's engine has no files");
   }
 
   /// Fails if a running container mounts this path of the host.
@@ -118,6 +127,9 @@ public interface VolumeCopier extends AutoCloseable {
     WholeCopy commit(SortedMap<String, String> directories, Instant instant) throws IOException;
   }
 
+  /// @param record of what `skep up` has sent to the volume; it need not exist
+  record LiveFiles(Path data, Path record) {}
+
   /// @param instant the copy has everything that was written before
   record CopiedFile(Instant instant, long bytes) {}
 
@@ -125,8 +137,23 @@ public interface VolumeCopier extends AutoCloseable {
   final class PauseExceededException extends IOException {
     private static final long serialVersionUID = 1;
 
-    public PauseExceededException(String message) {
-      super(message);
+    private final String reason;
+    private final Duration needed;
+
+    /// @param needed an estimate of the freeze, or a lower bound
+    public PauseExceededException(String reason, Duration needed) {
+      super(reason + "; raise --max-pause");
+      this.reason = reason;
+      this.needed = needed;
+    }
+
+    /// The message without its advice.
+    public String reason() {
+      return reason;
+    }
+
+    public Duration needed() {
+      return needed;
     }
   }
 }

@@ -69,7 +69,7 @@ public record WholeCopy(
         .toList();
   }
 
-  static String requireName(String name) throws IOException {
+  public static String requireName(String name) throws IOException {
     if (!NAME.matcher(name).matches()) {
       throw new IOException("invalid name of a copy or volume: use letters, digits, _, . and -");
     }

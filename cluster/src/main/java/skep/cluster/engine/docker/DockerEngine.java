@@ -41,6 +41,8 @@ import skep.cluster.engine.EngineMounts;
 import skep.cluster.engine.EngineRegistries;
 import skep.cluster.engine.EngineVolumes;
 import skep.cluster.engine.HookCommands;
+import skep.cluster.engine.ScratchContainers;
+import skep.cluster.engine.ScratchContainers.ScratchSpec;
 import skep.cluster.engine.TaskContainer;
 import skep.cluster.engine.TaskNetworks;
 import skep.cluster.engine.TaskStreams;
@@ -508,6 +510,24 @@ public final class DockerEngine implements Engine, AutoCloseable {
   @Override
   public Optional<EngineRegistries> registries() {
     return Optional.of(registries);
+  }
+
+  @Override
+  public Optional<ScratchContainers> scratch() {
+    return Optional.of(new DockerScratch(streams, this::startScratch));
+  }
+
+  /// The container starts before a sweep can remove its secrets, which it then keeps.
+  private void startScratch(ScratchSpec spec, DockerScratch.Starter starter) {
+    var templates = new TaskTemplate(spec.task(), node);
+    var image = spec.task().spec().containerSpec().image();
+    var name = images.hostName(spec.task()).orElseGet(() -> store.localTags().of(image));
+    var _ =
+        files.create(
+            spec.task(),
+            templates.files(spec.files()),
+            firstUserId,
+            task -> starter.start(task, name, templates));
   }
 
   @Override

@@ -3,10 +3,11 @@ package skep.cluster.engine.docker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.github.dockerjava.api.DockerClient;
-import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.model.AccessMode;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.Container;
+import com.github.dockerjava.api.model.Driver;
 import com.github.dockerjava.api.model.Frame;
 import com.github.dockerjava.api.model.HealthCheck;
 import com.github.dockerjava.api.model.HostConfig;
@@ -15,26 +16,32 @@ import com.github.dockerjava.api.model.Mount;
 import com.github.dockerjava.api.model.MountType;
 import com.github.dockerjava.api.model.SELContext;
 import com.github.dockerjava.api.model.Volume;
-import io.avaje.jsonb.Json;
+import com.github.dockerjava.api.model.VolumeOptions;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.ScratchContainers;
+import skep.cluster.engine.TaskStreams.ExecProcess;
+import skep.cluster.engine.TaskStreams.ExecRequest;
 import skep.model.Fields;
+import skep.model.Task;
+import skep.template.TaskTemplate;
 
-/// Scratch containers on a Docker Engine. Their settings are an allow-list of the model's.
-record DockerScratch(DockerClient client, EngineHttp http, String clusterId)
+/// Scratch containers on a Docker Engine. Their settings are an allow-list of the task's.
+///
+/// @param prepare writes the task's secrets and configs, and then calls the starter
+record DockerScratch(DockerStreams streams, BiConsumer<ScratchSpec, Starter> prepare)
     implements ScratchContainers {
   private static final System.Logger LOG = System.getLogger(DockerScratch.class.getName());
   private static final int OUTPUT_LINES = 5;
@@ -42,8 +49,20 @@ record DockerScratch(DockerClient client, EngineHttp http, String clusterId)
   /// Names of the containers that are in use; several nodes in one process may share an Engine.
   private static final Set<String> OPEN = ConcurrentHashMap.newKeySet();
 
+  @FunctionalInterface
+  interface Starter {
+    /// @param task has its secrets and configs among its mounts
+    /// @param image its name on this Engine
+    /// @return the container's id
+    String start(Task task, String image, TaskTemplate templates);
+  }
+
+  private DockerClient client() {
+    return streams.client();
+  }
+
   private <T> T typed(Supplier<T> call) {
-    return DockerErrors.typed(client, call).get();
+    return DockerErrors.typed(client(), call).get();
   }
 
   @Override
@@ -53,8 +72,14 @@ record DockerScratch(DockerClient client, EngineHttp http, String clusterId)
     try {
       return typed(
           () -> {
-            create(container.name(), spec, model(spec));
-            client.startContainerCmd(container.name()).exec();
+            prepare.accept(
+                spec,
+                (task, image, templates) -> {
+                  var command = client().createContainerCmd(image).withName(container.name());
+                  var id = filled(command, spec, task, templates).exec().getId();
+                  client().startContainerCmd(id).exec();
+                  return id;
+                });
             return container;
           });
     } catch (RuntimeException e) {
@@ -63,95 +88,90 @@ record DockerScratch(DockerClient client, EngineHttp http, String clusterId)
     }
   }
 
-  private InspectContainerResponse model(ScratchSpec spec) {
-    var found =
-        list(Map.of(Labels.SWARM_ID, clusterId, Labels.SERVICE_ID, spec.serviceId())).stream()
-            .max(
-                Comparator.comparing(
-                        (Container each) ->
-                            spec.taskId().equals(each.getLabels().get(Labels.TASK_ID)))
-                    .thenComparing(Container::getCreated))
-            .orElseThrow(
-                () -> EngineException.notFound("the service has no container on this node"));
-    return client.inspectContainerCmd(found.getId()).exec();
-  }
-
-  private List<Container> list(Map<String, String> labels) {
-    return client.listContainersCmd().withShowAll(true).withLabelFilter(labels).exec();
-  }
-
-  private void create(String name, ScratchSpec spec, InspectContainerResponse model) {
-    var config = model.getConfig();
-    // nginx-proxy would route by this variable.
-    var environment =
-        Stream.of(Fields.or(config.getEnv(), new String[0]))
-            .filter(each -> !each.startsWith("VIRTUAL_HOST"))
-            .toList();
-    client
-        .createContainerCmd(model.getImageId())
-        .withName(name)
-        .withLabels(Map.of(Labels.SCRATCH_OF, clusterId))
-        .withEntrypoint(spec.command())
-        .withEnv(environment)
-        .withUser(Fields.text(config.getUser()))
-        .withWorkingDir(Fields.text(config.getWorkingDir()))
-        .withHealthcheck(new HealthCheck().withTest(List.of("NONE")))
-        .withHostConfig(hostConfig(spec, model))
-        .exec();
-  }
-
-  private HostConfig hostConfig(ScratchSpec spec, InspectContainerResponse model) {
-    var binds = new ArrayList<Bind>();
-    var empty = new ArrayList<Mount>();
-    for (var mount : spec.mounts()) {
-      mount
-          .source()
-          .ifPresentOrElse(
-              source ->
-                  binds.add(
-                      new Bind(
-                          source, new Volume(mount.target()), AccessMode.rw, SELContext.shared)),
-              () -> empty.add(new Mount().withType(MountType.VOLUME).withTarget(mount.target())));
+  private CreateContainerCmd filled(
+      CreateContainerCmd command, ScratchSpec spec, Task task, TaskTemplate templates) {
+    var model = task.spec().containerSpec();
+    var entrypoint = spec.command().isEmpty() ? model.command() : spec.command();
+    if (!entrypoint.isEmpty()) {
+      command.withEntrypoint(entrypoint);
     }
-    for (var mount : Fields.list(model.getMounts())) {
-      var target = Objects.requireNonNull(mount.getDestination());
-      if (spec.keptTargets().contains(target.getPath())
-          && Fields.text(mount.getName()).isEmpty()
-          && !Fields.or(mount.getRW(), true)) {
-        binds.add(new Bind(Fields.text(mount.getSource()), target, AccessMode.ro));
+    if (spec.command().isEmpty() && !model.args().isEmpty()) {
+      command.withCmd(model.args());
+    }
+    if (!model.stopSignal().isEmpty()) {
+      command.withStopSignal(model.stopSignal());
+    }
+    // nginx-proxy would route by this variable.
+    var environment = model.env().stream().filter(each -> !each.startsWith("VIRTUAL_HOST"));
+    return command
+        .withLabels(Map.of(Labels.SCRATCH_OF, streams.clusterId()))
+        .withEnv(environment.map(templates).toList())
+        .withUser(model.user())
+        .withWorkingDir(model.dir())
+        .withHealthcheck(new HealthCheck().withTest(List.of("NONE")))
+        .withHostConfig(hostConfig(spec, task));
+  }
+
+  private static HostConfig hostConfig(ScratchSpec spec, Task task) {
+    var model = task.spec().containerSpec();
+    var binds = new ArrayList<Bind>();
+    var volumes = new ArrayList<Mount>();
+    for (var mount : spec.mounts()) {
+      if (mount.source().isPresent() && !mount.isNew()) {
+        binds.add(
+            new Bind(
+                mount.source().get(),
+                new Volume(mount.target()),
+                AccessMode.rw,
+                SELContext.shared));
+      } else {
+        // The Engine gives only a volume the owner and the files that the image has at its path.
+        var options =
+            mount
+                .source()
+                .map(path -> Map.of("type", "none", "o", "bind", "device", path))
+                .orElse(Map.of());
+        var driver = new Driver().withName("local").withOptions(options);
+        volumes.add(
+            new Mount()
+                .withType(MountType.VOLUME)
+                .withTarget(mount.target())
+                .withVolumeOptions(new VolumeOptions().withDriverConfig(driver)));
       }
     }
-    var limits = http.get("/containers/" + model.getId() + "/json", InspectedLimits.class).limits();
+    for (var file : model.mounts()) {
+      binds.add(
+          new Bind(file.source(), new Volume(file.target()), AccessMode.ro, SELContext.shared));
+    }
+    var limits = task.spec().resources().limits();
+    var shm = model.options().get("ShmSize");
     return new HostConfig()
         .withNetworkMode("none")
         .withBinds(binds)
-        .withMounts(empty)
+        .withMounts(volumes)
         .withLogConfig(
             new LogConfig(
                 LogConfig.LoggingType.JSON_FILE, Map.of("max-size", "1m", "max-file", "2")))
-        .withGroupAdd(limits.groups())
+        .withGroupAdd(model.groups())
+        .withInit(spec.command().isEmpty() && model.init().orElse(false))
         .withMemory(limits.memoryBytes())
         .withNanoCPUs(limits.nanoCpus())
-        .withShmSize(limits.shmBytes());
+        .withShmSize(shm.isPresent() ? shm.number() : 0);
   }
 
-  /// {@link EngineConfig} has docker-java skip a container's `HostConfig`.
-  @Json
-  record InspectedLimits(@Json.Property("HostConfig") ContainerLimits limits) {}
+  private List<Container> list(Map<String, String> labels) {
+    return client().listContainersCmd().withShowAll(true).withLabelFilter(labels).exec();
+  }
 
-  @Json
-  record ContainerLimits(
-      @Json.Property("GroupAdd") List<String> groups,
-      @Json.Property("Memory") long memoryBytes,
-      @Json.Property("NanoCpus") long nanoCpus,
-      @Json.Property("ShmSize") long shmBytes) {
-    ContainerLimits {
-      groups = Fields.list(groups);
-    }
+  /// The Engine responds only at the end, and goes on if the request times out.
+  private void stop(String name) {
+    int seconds = Math.toIntExact(Duration.ofDays(1).toSeconds());
+    var _ =
+        streams.threads().submit(() -> client().stopContainerCmd(name).withTimeout(seconds).exec());
   }
 
   private Optional<ScratchExit> exit(String name) {
-    var state = client.inspectContainerCmd(name).exec().getState();
+    var state = client().inspectContainerCmd(name).exec().getState();
     if (Fields.or(state.getRunning(), false)) {
       return Optional.empty();
     }
@@ -159,7 +179,7 @@ record DockerScratch(DockerClient client, EngineHttp http, String clusterId)
     var output = new StringBuffer();
     try (var frames =
         new ResponseStream<Frame>(frame -> output.append(new String(frame.getPayload(), UTF_8)))) {
-      client
+      client()
           .logContainerCmd(name)
           .withStdOut(true)
           .withStdErr(true)
@@ -182,7 +202,7 @@ record DockerScratch(DockerClient client, EngineHttp http, String clusterId)
             () ->
                 DockerErrors.ifFound(
                     () -> {
-                      client
+                      client()
                           .removeContainerCmd(name)
                           .withForce(true)
                           .withRemoveVolumes(true)
@@ -193,7 +213,7 @@ record DockerScratch(DockerClient client, EngineHttp http, String clusterId)
 
   @Override
   public void removeLeftovers() {
-    for (var container : typed(() -> list(Map.of(Labels.SCRATCH_OF, clusterId)))) {
+    for (var container : typed(() -> list(Map.of(Labels.SCRATCH_OF, streams.clusterId())))) {
       if (Stream.of(container.getNames()).noneMatch(name -> OPEN.contains(name.substring(1)))) {
         remove(container.getId());
       }
@@ -204,6 +224,16 @@ record DockerScratch(DockerClient client, EngineHttp http, String clusterId)
     @Override
     public Optional<ScratchExit> exit() {
       return engine.typed(() -> engine.exit(name));
+    }
+
+    @Override
+    public ExecProcess exec(ExecRequest request) {
+      return engine.typed(() -> engine.streams().made(name, request));
+    }
+
+    @Override
+    public void stop() {
+      engine.stop(name);
     }
 
     @Override

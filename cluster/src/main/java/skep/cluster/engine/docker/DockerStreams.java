@@ -22,7 +22,6 @@ import java.util.function.Supplier;
 import skep.base.Failures;
 import skep.client.HttpReader;
 import skep.cluster.engine.Engine.EngineException;
-import skep.cluster.engine.ScratchContainers;
 import skep.cluster.engine.TaskStreams;
 import skep.cluster.engine.TaskStreams.ContainerUsage;
 import skep.cluster.engine.TaskStreams.EngineFeed;
@@ -62,12 +61,6 @@ record DockerStreams(
           }
         });
     return feed;
-  }
-
-  @Override
-  public Optional<ScratchContainers> scratch() {
-    var http = new EngineHttp(config, Optional.of(DockerEngine.SILENCE_TIMEOUT));
-    return Optional.of(new DockerScratch(client, http, clusterId));
   }
 
   @Override

@@ -16,7 +16,6 @@ import skep.base.AtomicFile;
 import skep.base.Directories;
 import skep.base.Failures;
 import skep.cluster.engine.Engine.EngineException;
-import skep.cluster.engine.TaskContainer;
 import skep.model.ContainerSpec.Mount;
 import skep.model.StoredFile.FileReference;
 import skep.model.StoredFile.FileSpec;
@@ -44,11 +43,8 @@ final class TaskFiles {
   /// @param firstUserId host id of the container's root
   /// @param create creates the container of a task that has the files among its mounts
   /// @throws EngineException when the files cannot be written
-  TaskContainer create(
-      Task task,
-      SortedMap<String, FileSpec> data,
-      int firstUserId,
-      Function<Task, TaskContainer> create) {
+  <T> T create(
+      Task task, SortedMap<String, FileSpec> data, int firstUserId, Function<Task, T> create) {
     if (task.spec().containerSpec().files().isEmpty()) {
       return create.apply(task);
     }

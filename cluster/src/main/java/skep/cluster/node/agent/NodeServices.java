@@ -32,6 +32,7 @@ import skep.cluster.containers.VolumeCalls;
 import skep.cluster.containers.saved.LogSaver;
 import skep.cluster.containers.saved.LogStore;
 import skep.cluster.data.backups.NodeBackups;
+import skep.cluster.data.backups.ScratchStarter;
 import skep.cluster.data.copier.MemoryCopier;
 import skep.cluster.data.copier.NodeCopier;
 import skep.cluster.data.copier.VolumeCopier;
@@ -108,8 +109,11 @@ final class NodeServices implements AutoCloseable {
                         new EndedContainers(this::endedContainers, this::saveAndRemove),
                         transfers,
                         clock));
+    var scratch =
+        new ScratchStarter(means.engine().scratch(), new MountCalls(means.engine())::pull, files);
     this.backups =
-        new NodeBackups(copier, means.engine().streams(), clock, transfers::register, swarmState);
+        new NodeBackups(
+            copier, means.engine().streams(), scratch, clock, transfers::register, swarmState);
     this.savedLogs = new LogStore(stateDirectory.resolve("logs"), clusterId, clock);
     this.logSaver = new LogSaver(savedLogs, means.engine().streams());
     this.desk =

@@ -15,6 +15,7 @@ import skep.client.TransferGrant;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.cluster.Programs;
+import skep.cluster.agent.MountPreparer;
 import skep.cluster.data.copier.TestCopier;
 import skep.cluster.data.copier.WholeCopy;
 import skep.cluster.engine.TaskStreams;
@@ -51,6 +52,7 @@ final class BackupNode implements AutoCloseable {
         new NodeBackups(
             disk.copier(),
             new LocalTask(),
+            new ScratchStarter(Optional.empty(), _ -> {}, new MountPreparer() {}),
             InstantSource.system(),
             transfers::register,
             () -> CompletableFuture.completedFuture(STATE));

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
@@ -427,6 +428,80 @@ class NodeBackupsTest {
     assertThatIOException()
         .isThrownBy(() -> restore(spec))
         .withMessageContaining("has files; move them away, or keep them with --restore-skip host");
+  }
+
+  @Test
+  void a_verification_reads_no_directory_from_the_cache() throws Exception {
+    run(order("first", "swarm", Map.of()));
+    assertThat(verify("good", "swarm").error()).isEmpty();
+    var pack =
+        "tree=$(%1$s cat snapshot $(ls repo/snapshots) | grep -oP '\"tree\": \"\\K\\w+'); %1$s find --tree $tree --show-pack-id | grep -oP 'pack \\K\\w{64}' | sort -u"
+            .formatted("RESTIC_PASSWORD=hush restic -q -r repo --no-cache");
+
+    sh(directory, "rm repo/data/*/" + sh(directory, pack).strip());
+
+    assertThat(verify("damaged", "swarm").error()).contains("cannot restore");
+  }
+
+  private BackupResult alone(String id, Map<String, String> options) {
+    var order = order(id, "swarm", options);
+    var source = new BackupSource("n1", "n1", List.of("data"), new TreeMap<>(), "task");
+    return run(
+        new BackupOrder("data", order.run().withSource(source), order.access(), "swarm", false));
+  }
+
+  @Test
+  void a_live_backup_restores_all_attributes_and_reads_only_what_has_changed() throws Exception {
+    var first = alone("one", Map.of("live", "true"));
+    var second = alone("two", Map.of("live", "true"));
+    sh(data, "rm hard; echo later >file");
+
+    assertThat(snapshots()).hasSize(2);
+    assertThat(restic("cat snapshot " + second.snapshot()))
+        .contains("\"parent\": \"" + first.snapshot());
+    node.install(
+        restore(
+            new RestoreSpec(snapshots().getLast().id(), new TreeMap<>(Map.of("data", "data")))));
+    assertThat(sh(data, DESCRIBE)).isEqualTo(original);
+  }
+
+  @Test
+  void files_may_be_deleted_during_a_live_backup() throws Exception {
+    // restic lists the directory, and reaches the small files only after the large ones.
+    sh(
+        data,
+        "mkdir up; cd up; for n in 1 2 3 4 5 6; do head -c 20M /dev/urandom >a$n; done; seq 500 | sed s/^/z/ | xargs touch");
+    var deletion =
+        CompletableFuture.runAsync(
+            () ->
+                sh(
+                    directory,
+                    "until test -n \"$(find repo/data -type f)\"; do sleep 0.01; done; rm %s/up/z*"
+                        .formatted(data)));
+
+    var result = alone("one", Map.of("live", "true"));
+
+    deletion.join();
+    assertThat(result.error()).isEmpty();
+    assertThat(restic("ls " + result.snapshot())).contains("/up/a6");
+  }
+
+  @Test
+  void a_dump_that_a_crash_has_cut_short_is_never_listed_and_goes_with_the_next() throws Exception {
+    sh(
+        directory,
+        "echo half | RESTIC_PASSWORD=hush restic -q -r repo --no-cache backup --stdin --host swarm --tag skep-draft");
+    assertThat(alone("failing", Map.of("command", "echo half; exit 3")).error()).contains("code 3");
+    assertThat(snapshots()).isEmpty();
+
+    var result = alone("whole", Map.of("command", "echo rows"));
+
+    assertThat(result.sizeBytes()).isEqualTo(5);
+    assertThat(directory.resolve("repo/snapshots").toFile().list())
+        .singleElement()
+        .asString()
+        .startsWith(result.snapshot());
+    assertThat(restic("dump -q latest /dump")).isEqualTo("rows\n");
   }
 
   private BackupResult verify(String id, String swarm) {

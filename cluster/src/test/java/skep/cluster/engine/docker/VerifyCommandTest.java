@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,13 +24,19 @@ import skep.base.Subprocess;
 import skep.base.testing.Await;
 import skep.client.BackupCalls.BackupOrder;
 import skep.client.BackupCalls.RepositoryAccess;
+import skep.client.BackupCalls.ScratchModel;
 import skep.cluster.Programs;
+import skep.cluster.agent.MountPreparer;
 import skep.cluster.data.backups.NodeBackups;
+import skep.cluster.data.backups.ScratchStarter;
 import skep.cluster.data.backups.WeakRepository;
 import skep.cluster.data.copier.TestCopier;
 import skep.model.BackupVerification.RestoredMount;
 import skep.model.BackupVerification.VerifyJob;
 import skep.model.BackupVerification.VerifyPlan;
+import skep.model.ContainerSpec.Mount;
+import skep.model.ModelJson;
+import skep.model.Task;
 import skep.model.VolumeBackup.BackupRun;
 import skep.model.VolumeBackup.BackupSource;
 import skep.spec.BackupOptions;
@@ -53,13 +60,29 @@ class VerifyCommandTest {
     var source = new BackupSource("n1", "n1", List.of("data"), new TreeMap<>(), "");
     var run =
         new BackupRun(UUID.randomUUID().toString(), plan, false, source, Instant.EPOCH, "", job);
-    var access = new RepositoryAccess(plan.repository(), new TreeMap<>(Map.of("pw", "hush")));
+    var access =
+        new RepositoryAccess(
+            plan.repository(), new TreeMap<>(Map.of("pw", "hush")), job.map(_ -> model()));
     var order = new BackupOrder("data", run, access, SWARM, true);
     var result = backups.run(order).result();
     while (result.isEmpty()) {
       result = backups.run(order).result();
     }
     return result.get().error();
+  }
+
+  /// A service with a host directory.
+  private ScratchModel model() {
+    var task =
+        ModelJson.read(
+            Task.class,
+            """
+        {"ID": "task", "Spec": {"ContainerSpec": {"Image": "%s", "User": "999", "Groups": ["77"],
+          "Env": ["MODE=prod"],
+
+          "Mounts": [{"Type": "bind", "Source": "%s", "Target": "/other", "ReadOnly": true}]}}}"""
+                .formatted(DockerHost.IMAGE, directory));
+    return new ScratchModel(task, new TreeMap<>(), List.of(), "data", "");
   }
 
   private String verify(String command, String subpath, long timeoutMillis) {
@@ -82,6 +105,19 @@ class VerifyCommandTest {
         new NodeBackups(
             node.copier(),
             engine.streams(),
+            new ScratchStarter(
+                engine.scratch(),
+                _ -> {},
+                new MountPreparer() {
+                  @Override
+                  public Task localized(Task task) {
+                    var container = task.spec().containerSpec();
+                    var mounts = new ArrayList<>(container.mounts());
+                    mounts.add(Mount.ofFile(directory + "/secret", "/secret"));
+                    return task.withSpec(
+                        task.spec().withContainerSpec(container.withMounts(mounts)));
+                  }
+                }),
             InstantSource.system(),
             (_, _) -> {},
             CompletableFuture::new);
@@ -89,12 +125,8 @@ class VerifyCommandTest {
     Files.setAttribute(live, "unix:uid", 999);
     Files.writeString(live.resolve("before"), "rows");
     Files.createSymbolicLink(live.resolve("link"), live);
-    var secret = Files.writeString(directory.resolve("secret"), "hush");
-    host.docker(
-        ("create --label %s=%s --label %s=db --user 999 --group-add 77 -e MODE=prod --network host"
-                + " -v %s:/data -v %s:/secret:ro -v %s:/other:ro %s busybox true")
-            .formatted(
-                Labels.SWARM_ID, SWARM, Labels.SERVICE_ID, live, secret, live, DockerHost.IMAGE));
+
+    Files.writeString(directory.resolve("secret"), "hush");
     assertThat(run(Optional.empty())).isEmpty();
     Files.writeString(live.resolve("after"), "rows");
 
@@ -115,9 +147,9 @@ class VerifyCommandTest {
         "create --label %s=%s %s busybox true"
             .formatted(Labels.SCRATCH_OF, SWARM, DockerHost.IMAGE));
     var list = Subprocess.of("docker", "-H", host.socket().toString(), "ps", "-aq");
-    assertThat(Programs.output(list).lines()).hasSize(2);
+    assertThat(Programs.output(list).lines()).hasSize(1);
     backups.start();
-    Await.await("the leftover is removed", () -> Programs.output(list).lines().count() == 1);
+    Await.await("the leftover is removed", () -> Programs.output(list).isBlank());
     node.close();
     assertThat(Directories.list(directory.resolve("node/skep-copies/tmp"))).isEmpty();
   }

@@ -1,7 +1,7 @@
 #!/bin/sh
 # A stand-in for restic, for repositories in a directory. A snapshot is a plain copy in ID/, and a
 # line in the file `snapshots`. A server's repository is the directory with its path, and the S3 key
-# of ID is key-of-ID. `forget` removes nothing.
+# of ID is key-of-ID. `forget` removes nothing. A real repository gets the real restic.
 set -eu
 repo='' password='' host='' time=$(date '+%F %T') tags='' command='' id='' input=''
 for word; do
@@ -10,7 +10,7 @@ for word; do
     --password-file=*) password=${word#*=} ;;
     --host=*) host=${word#*=} ;;
     --time=*) time=${word#*=} ;;
-    --tag=*) tags="$tags${tags:+,}\"${word#*=}\"" ;;
+    --tag=* | --set=*) tags="$tags${tags:+,}\"${word#*=}\"" ;;
     --stdin-filename=*) input=${word#*=} ;;
     -*) ;;
     *) if [ -z "$command" ]; then command=$word; else id=${id:-$word}; fi ;;
@@ -26,6 +26,7 @@ case $repo in
   s3:*) [ "$AWS_SECRET_ACCESS_KEY" = "key-of-$AWS_ACCESS_KEY_ID" ] || fail "Access Denied" ;;
 esac
 repo=/${repo#*/}
+[ ! -e "$repo/config" ] || exec restic "$@"
 
 case $command in
   help) exec echo --sparse ;;
@@ -45,7 +46,8 @@ case $command in
       "$id" "${time% *}" "${time#* }" "$host" "$tags" >>"$repo/snapshots"
     printf '{"message_type":"summary","snapshot_id":"%s"}\n' "$id"
     ;;
-  snapshots) echo "[$(touch "$repo/snapshots" && paste -sd, "$repo/snapshots")]" ;;
+  tag) sed -i "/$id/s|\"tags\":\[[^]]*]|\"original\":\"$id\",\"tags\":[$tags]|" "$repo/snapshots" ;;
+  snapshots) echo "[$(grep -sF "$tags" "$repo/snapshots" | paste -sd, -)]" ;;
   restore) cp -a "$repo/$id/." . ;;
   dump) cat "$repo/$id$word" ;;
   *) fail "the stand-in has no command $command" ;;

@@ -1,0 +1,166 @@
+package skep.cluster.data.backups;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import skep.base.Failures;
+import skep.client.BackupCalls.ScratchModel;
+import skep.client.VolumeBackups.BackupSnapshot;
+import skep.cluster.data.copier.CopierProgram.Tool;
+import skep.cluster.data.copier.VolumeCopier.CopyDirectory;
+import skep.cluster.data.copier.WholeCopy;
+import skep.cluster.engine.Engine.EngineException;
+import skep.cluster.engine.ScratchContainers.ScratchContainer;
+import skep.cluster.engine.ScratchContainers.ScratchExit;
+import skep.cluster.engine.ScratchContainers.ScratchMount;
+import skep.cluster.engine.TaskStreams.ExecProcess;
+import skep.model.BackupVerification.VerifyPlan;
+import skep.text.GoDuration;
+
+/// Runs a service's image on restored data: a command that checks it, or the service itself while a
+/// dump is loaded into it. Methods block; an interrupt cancels them.
+record IsolatedContainers(ScratchStarter starter, InstantSource clock) {
+  private static final Duration POLL = Duration.ofSeconds(1);
+  private static final int OUTPUT_CHARS_MAX = 400;
+
+  /// A database writes out its cache when it stops.
+  private static final Duration STOP_TIMEOUT = Duration.ofMinutes(30);
+
+  /// Prints the absolute form of a path. A symbolic link in it could lead to the live data.
+  private static final String REAL_PATH =
+      "path=$(realpath -e -- \"$1\") && test \"$path\" = \"$(realpath -s -- \"$(pwd -P)/$1\")\""
+          + " && case $path in \"$(pwd -P)\"/*) printf %s \"$path\" ;; *) exit 1 ;; esac";
+
+  static String path(CopyDirectory scratch, String relative) throws IOException {
+    var output = new Programs.BoundedOutput();
+    var program = Programs.program(Tool.SH, List.of("-c", REAL_PATH, "sh", relative));
+    if (scratch.run(program, InputStream.nullInputStream(), output).code() != 0) {
+      throw new IOException(relative + " is missing, or a symbolic link");
+    }
+    return output.text();
+  }
+
+  /// Fails unless the command exits with 0.
+  void check(ScratchModel model, VerifyPlan plan, List<ScratchMount> mounts, CopyDirectory scratch)
+      throws IOException {
+    try (var container = starter.start(model, DumpOutput.inShell(plan.command()), mounts)) {
+      requireSuccess("the command", container, plan.timeout(), scratch);
+    } catch (InterruptedException e) {
+      throw Failures.interrupted("the command was cancelled");
+    }
+  }
+
+  /// Turns a dump into the files of its volume, in a directory of that name. They are whole only if
+  /// this returns: the command has read the whole dump and exited with 0, and so has the service
+  /// after its stop signal.
+  void load(ScratchModel model, Restic restic, BackupSnapshot dump, CopyDirectory scratch)
+      throws IOException {
+    var volume = WholeCopy.requireName(dump.volumes().getFirst());
+    Programs.shell(scratch::run, "mkdir -m 755 -- \"$1\"", InputStream.nullInputStream(), volume);
+    var source = Optional.of(path(scratch, volume));
+    var mounts =
+        model.mounts().stream()
+            .map(
+                it ->
+                    new ScratchMount(
+                        source.filter(_ -> it.volume().equals(model.volume())), it.target(), true))
+            .toList();
+    try (var container = starter.start(model, List.of(), mounts)) {
+      try {
+        feed(container.exec(DumpOutput.request(model.loadCommand(), true)), restic, dump, scratch);
+        container.stop();
+      } catch (IOException | EngineException e) {
+        var exit = container.exit();
+        if (exit.isPresent()) {
+          throw failure("the service has ended during the load: it", exit.get());
+        }
+        throw e;
+      }
+      requireSuccess(
+          "the service did not stop cleanly after the load: it", container, STOP_TIMEOUT, scratch);
+    } catch (InterruptedException e) {
+      throw Failures.interrupted("the load was cancelled");
+    } catch (EngineException e) {
+      throw new IOException(Failures.message(e), e);
+    }
+    if (Programs.shell(scratch::run, "ls -A -- \"$1\"", InputStream.nullInputStream(), volume)
+        .isEmpty()) {
+      throw new IOException("the load has written nothing to volume " + model.volume());
+    }
+  }
+
+  /// Returns when the command has got the whole dump, and has exited with 0.
+  private static void feed(
+      ExecProcess process, Restic restic, BackupSnapshot dump, CopyDirectory scratch)
+      throws IOException {
+    var isFed = new AtomicBoolean();
+    var failure = new AtomicReference<Optional<IOException>>(Optional.empty());
+    try (var output = new DumpOutput(process, false)) {
+      Runnable feeding =
+          () -> {
+            try {
+              restic.dump(scratch::run, dump.id(), Restic.DUMP_FILE, output.input());
+              isFed.set(true);
+              process.closeInput();
+              while (true) {
+                Thread.sleep(POLL);
+                requireRoom(scratch);
+              }
+            } catch (IOException e) {
+              failure.set(Optional.of(e));
+              process.events().close();
+            } catch (EngineException | InterruptedException _) {
+              // The command has ended, and its exit says why.
+            }
+          };
+      var feeder = Thread.ofPlatform().daemon().name("skep-load").start(feeding);
+      try {
+        output.transferTo(OutputStream.nullOutputStream());
+      } catch (IOException e) {
+        throw new IOException(
+            "cannot load the dump: " + Failures.message(failure.get().orElse(e)), e);
+      } finally {
+        feeder.interrupt();
+      }
+    }
+    if (!isFed.get()) {
+      throw new IOException("the load command has not read the whole dump");
+    }
+  }
+
+  /// The copier refuses to run anything once the disk's reserve is reached.
+  private static void requireRoom(CopyDirectory scratch) throws IOException {
+    Programs.shell(scratch::run, ":", InputStream.nullInputStream());
+  }
+
+  private void requireSuccess(
+      String subject, ScratchContainer container, Duration timeout, CopyDirectory scratch)
+      throws IOException, InterruptedException {
+    var deadline = clock.instant().plus(timeout);
+    var exit = container.exit();
+    while (exit.isEmpty()) {
+      if (clock.instant().isAfter(deadline)) {
+        throw new IOException(subject + " did not end within " + GoDuration.format(timeout));
+      }
+      requireRoom(scratch);
+      Thread.sleep(POLL);
+      exit = container.exit();
+    }
+    if (exit.get().code() != 0) {
+      throw failure(subject, exit.get());
+    }
+  }
+
+  private static IOException failure(String subject, ScratchExit exit) {
+    var output = exit.output().strip().replaceAll("[\\s\\p{Cc}]+", " ");
+    var end = output.substring(Math.max(0, output.length() - OUTPUT_CHARS_MAX));
+    return new IOException(
+        subject + " exited with code " + exit.code() + (end.isEmpty() ? "" : ": " + end));
+  }
+}

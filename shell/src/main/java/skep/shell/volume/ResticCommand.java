@@ -1,0 +1,124 @@
+package skep.shell.volume;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import skep.client.TransferRequest;
+import skep.client.VolumeBackups;
+import skep.client.VolumeBackups.BackupRequest;
+import skep.client.VolumeBackups.BackupStarted;
+import skep.common.Exit;
+import skep.common.NewerManagers;
+import skep.common.StaleReads;
+import skep.common.TakenTerminal;
+import skep.common.UserError;
+import skep.common.Wait;
+import skep.model.ModelJson;
+import skep.model.VolumeBackup.BackupRun;
+import skep.project.volume.BackupClient;
+import skep.shell.command.Arguments;
+import skep.shell.command.Command;
+import skep.shell.command.Command.Positionals;
+import skep.shell.command.CommandContext;
+import skep.view.SafeText;
+
+/// `skep volume restic`. The leader stores it as a run, so it takes turns with backups. Then the
+/// volume's node runs restic for this client, and sends only its output.
+final class ResticCommand {
+  private static final int INPUT_BYTES_MAX = 16_000;
+
+  private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  private ResticCommand() {}
+
+  static Command command() {
+    return Command.of("volume restic", "Run restic with a volume's repository, on its node")
+        .takes(new Positionals("VOLUME COMMAND [ARG...]", 2, Integer.MAX_VALUE, true))
+        .flags(BackupFlags.with())
+        .examples(
+            "skep volume restic media ls 1a2b3c4d", "skep volume restic data check --read-data")
+        .changesProject()
+        .runs(ResticCommand::run);
+  }
+
+  private static Exit run(CommandContext context, Arguments arguments) {
+    var options = VolumeRestore.repository(arguments);
+    var named = new BackupClient(context, arguments.positional(0));
+    var client = options.isEmpty() ? named.planOwner() : named;
+    var words = arguments.positionals().stream().skip(1).dropWhile("--"::equals).toList();
+    var input = input(context, words);
+    var body = ModelJson.write(new BackupRequest(options, "", Optional.empty(), words));
+    var started =
+        NewerManagers.requireRoute(
+            "the swarm's version of skep cannot run restic by hand",
+            () -> context.api().post(client.path("restic"), body));
+    var id = ModelJson.read(BackupStarted.class, started).runId();
+    Supplier<Optional<BackupRun>> run =
+        () -> StaleReads.refused(client::stored).run().filter(it -> it.id().equals(id));
+    try {
+      var node =
+          run.get().orElseThrow(() -> new IOException("its run has ended")).source().nodeId();
+      var request = new TransferRequest(node, VolumeBackups.RESTIC, Map.of(VolumeBackups.RUN, id));
+      var code = relay(context, request, input);
+      // The next command needs the turn, which is free once the leader has heard of the end.
+      var _ =
+          new Wait(context.pacer(), END_TIMEOUT, POLL)
+              .until(context, "", () -> run.get().isEmpty(), () -> Exit.OK);
+      if (!code.equals("0")) {
+        throw new UserError(Exit.FAILED, "restic exited with code " + code, "");
+      }
+      return Exit.OK;
+    } catch (IOException e) {
+      throw BackupClient.failed("cannot run restic", e, "");
+    }
+  }
+
+  /// Only a new key reads anything: its password.
+  private static String input(CommandContext context, List<String> words) {
+    if (!words.containsAll(List.of("key", "add")) || words.contains("--help")) {
+      return "";
+    }
+    var keyboard = context.console().keyboard();
+    if (keyboard.isAttended()) {
+      return new String(keyboard.secret("New password: "));
+    }
+    try {
+      return new String(
+              TakenTerminal.stdin(context.environment()).readNBytes(INPUT_BYTES_MAX), UTF_8)
+          .strip();
+    } catch (IOException e) {
+      throw UserError.unreadable("stdin", e, "");
+    }
+  }
+
+  /// Returns restic's exit code.
+  private static String relay(CommandContext context, TransferRequest request, String input)
+      throws IOException {
+    var out = context.console().out();
+    try (var stream = context.api().transfer(request)) {
+      stream.writeText(input + "\n");
+      var in = new DataInputStream(stream.in());
+      for (int length = in.readInt(); length > 0; length = in.readInt()) {
+        var bytes = in.readNBytes(length);
+        // File names and files are the users' text, and must not steer a terminal.
+        out.writeBytes(
+            context.console().isTerminal()
+                ? SafeText.of(new String(bytes, UTF_8)).getBytes(UTF_8)
+                : bytes);
+        if (out.checkError()) {
+          throw new IOException("cannot write to stdout");
+        }
+      }
+      var code = stream.readText();
+      stream.readText().lines().map(SafeText::line).forEach(context::warn);
+      return code;
+    }
+  }
+}

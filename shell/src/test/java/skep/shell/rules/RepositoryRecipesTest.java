@@ -1,0 +1,199 @@
+package skep.shell.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import skep.base.Subprocess;
+import skep.cluster.Programs;
+import skep.cluster.data.backups.WeakRepository;
+import skep.cluster.data.copier.InProcessCopier;
+import skep.cluster.data.copier.TestCopier;
+import skep.cluster.sim.VirtualSwarm;
+import skep.shell.Run;
+
+/// Types the commands of the manual's page about `skep volume restic`, with real restic. The
+/// uploads are read live.
+@Tag("lab")
+final class RepositoryRecipesTest {
+  @TempDir Path directory;
+  @AutoClose private VirtualSwarm swarm;
+  private ComposeDirectory shop;
+  private Path repository;
+  private String first;
+
+  @BeforeEach
+  void backUp() throws IOException {
+    InProcessCopier.requirePrograms();
+    TestCopier.requireProgram("restic");
+    repository = directory.resolve("backups/shop");
+    shop =
+        ComposeDirectory.create(directory, "shop")
+            .write("old.txt", "old-hush")
+            .write("new-password.txt", "new-hush\n")
+            .compose(
+                """
+            services:
+              web: {<<: *base, volumes: ["media:/media", "data:/data"]}
+            volumes: {media: {}, data: {}}
+            x-skep-backup:
+              repo: %s/backups/${COMPOSE_PROJECT_NAME}
+              password-secret: shop-backup-password
+              schedule: "0 0 29 2 *"
+              live: [media]
+            """
+                    .formatted(directory));
+    WeakRepository.create(repository, "old-hush");
+    swarm = new VirtualSwarm();
+    skep("secret create shop-backup-password " + shop.path().resolve("old.txt")).exits(0);
+    skep("up").exits(0);
+    Files.writeString(swarm.container("shop_web").file("/media/logo.png"), "a logo\0");
+    assertThat(skep("backup").exits(0).out())
+        .contains("files of shop_data (", "files of shop_media (");
+    first = skep("volume snapshots -q shop_media").out().strip();
+  }
+
+  private Run skep(String line) {
+    var run = swarm.skep(Map.of("HOME", "/nowhere", "PWD", shop.path().toString()), line);
+    assertThat(run.out() + run.err()).doesNotContain("-hush");
+    return run;
+  }
+
+  /// The commands under a heading, without `skep` and without a redirection of the output.
+  private List<String> recipe(String heading) throws IOException {
+    var page = Files.readString(Path.of("../docs/data/restic.md"));
+    var section = page.split("\n## " + heading + "\n", 2)[1].split("\n## ", 2)[0];
+    return Pattern.compile("(?m)^ *skep ([^>\n]*)")
+        .matcher(section)
+        .results()
+        .map(it -> it.group(1).replace("SNAPSHOT", first).strip())
+        .toList();
+  }
+
+  @Test
+  void one_file_comes_back_and_the_history_has_the_command() throws IOException {
+    var lines = recipe("Getting one file back");
+    skep(lines.get(0)).exits(0);
+    var path =
+        skep(lines.get(1))
+            .exits(0)
+            .out()
+            .lines()
+            .filter(it -> it.endsWith("/logo.png"))
+            .findFirst();
+
+    skep(lines.get(2).replace("PATH", path.orElseThrow())).exits(0).prints("a logo\0");
+
+    assertThat(skep("changes shop_media").out()).contains("run restic dump");
+    assertThat(skep("volume restic shop_media dump " + first + " /none").exits(1).err())
+        .contains("/none", "restic exited with code");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "cat masterkey",
+        "restore latest",
+        "--verbose cat masterkey",
+        "ls -r /other latest",
+        "ls -qo sftp.command=id latest",
+        "check --password-command=id"
+      })
+  void no_argument_reaches_a_key_or_another_repository(String words) {
+    assertThat(skep("volume restic shop_media " + words).exits(1).err())
+        .containsAnyOf("must be one of", "refuses");
+    skep("volume restic shop_media -- snapshots --json --group-by host").exits(0);
+  }
+
+  @Test
+  void a_snapshot_and_its_data_are_removed() throws IOException {
+    for (var line : recipe("Freeing a full repository")) {
+      skep(line).exits(0);
+    }
+
+    skep("volume snapshots -q shop_media").prints("");
+    skep("volume verify shop_data").exits(0);
+  }
+
+  @Test
+  void damaged_packs_are_replaced_and_backups_work_again() throws IOException {
+    var damage =
+        "for f in data/*/*; do chmod u+w $f; printf XXXX | dd of=$f bs=1 seek=20 conv=notrunc; done";
+    Programs.output(Subprocess.of("sh", "-ec", damage).in(repository));
+    assertThat(skep("backup --verify").exit()).as("a new backup alone").isNotZero();
+    var lines = recipe("Repairing a damaged repository");
+
+    var check = skep(lines.getFirst()).exits(1);
+    for (var id :
+        Pattern.compile("\\b\\p{XDigit}{64}\\b")
+            .matcher(check.out() + check.err())
+            .results()
+            .map(MatchResult::group)
+            .toList()) {
+      Files.deleteIfExists(repository.resolve("data").resolve(id.substring(0, 2)).resolve(id));
+    }
+    skep(lines.get(1)).exits(0);
+    skep(lines.get(2)).exits(0);
+
+    skep("volume restic shop_media dump "
+            + skep("volume snapshots -q shop_media").out().lines().toList().getLast()
+            + " /.live/_data/logo.png")
+        .exits(0)
+        .prints("a logo\0");
+  }
+
+  @Test
+  void the_password_changes_in_each_repository_that_shares_the_secret() throws IOException {
+    WeakRepository.create(directory.resolve("backups/staging"), "old-hush");
+    skep("up -p staging").exits(0);
+    var lines = recipe("Changing the password");
+    var stdin = System.in;
+    try {
+      for (var project : List.of("shop", "staging")) {
+        System.setIn(Files.newInputStream(shop.path().resolve("new-password.txt")));
+        skep(lines.get(0).replace("shop", project).replaceFirst("<.*", "")).exits(0);
+      }
+    } finally {
+      System.setIn(stdin);
+    }
+
+    assertThat(skep(lines.get(1).replace("new-", shop.path() + "/new-")).exits(0).err())
+        .contains("shop_media", "staging_media", "each repository needs a key");
+    var old =
+        skep(lines.get(2))
+            .exits(0)
+            .out()
+            .lines()
+            .filter(it -> it.matches(" \\p{XDigit}{8} .*"))
+            .findFirst();
+    skep(lines.get(3).replace("KEY", old.orElseThrow().substring(1, 9))).exits(0);
+
+    skep("backup media").exits(0);
+    skep("backup -p staging media").exits(0);
+    assertThat(
+            Subprocess.of(
+                    "restic",
+                    "-r",
+                    repository.toString(),
+                    "--no-cache",
+                    "-p",
+                    shop.path() + "/old.txt",
+                    "snapshots")
+                .noTimeout()
+                .run()
+                .isOk())
+        .isFalse();
+  }
+}
