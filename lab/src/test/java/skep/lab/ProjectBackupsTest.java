@@ -150,6 +150,33 @@ final class ProjectBackupsTest {
         .ok();
   }
 
+  @Test
+  @Order(7)
+  void a_setup_whose_freeze_does_not_fit_is_repeated_with_a_longer_one() {
+    var blog = "mkdir -p ../blog; cd ../blog; ";
+    var file = "{image: %s, volumes: ['data:/data']}".formatted(swarm.skep().image("nginx"));
+    sh(blog
+            + "echo hush >pw; printf '%%s\\n' \"services: {app: %s}\" 'volumes: {data: {}}' >compose.yaml; skep up -q"
+                .formatted(file))
+        .ok();
+    var setup = blog + "skep backup --setup --write --password-file pw --repo /srv/backed-up/";
+
+    var failed = sh(setup + "repo --max-pause 1ms");
+    assertThat(failed.exit()).isEqualTo(8);
+    assertThat(failed.stdout())
+        .contains(
+            "needs a freeze", "  dump:\n    app:\n      volume: \"data\"", "--setup --max-pause")
+        .doesNotContain("raise --max-pause", "--command", "live:");
+    assertThat(sh(setup + "other").exit()).isEqualTo(4);
+    sh(setup + "repo --max-pause 2ms");
+    sh(setup + "repo --max-pause 1m").ok();
+
+    assertThat(
+            sh(blog + "grep max-pause compose.yaml; skep secret ls -q -f name=blog | wc -l").ok())
+        .isEqualToIgnoringWhitespace("max-pause: 1m 1");
+    sh(blog + "skep up -q && skep backup --verify").ok();
+  }
+
   private void loseVolumes() {
     sh("skep down && skep volume rm --yes $(skep volume ls -q)").ok();
   }
