@@ -123,23 +123,19 @@ record BackupRules(ComposeProject project) {
     var commands = new TreeMap<String, Map<String, String>>();
     byService(settings, ProjectBackup.DUMP)
         .forEach((name, dump) -> commands.put(name, dump(file, name, dump)));
-    checks.forEach(
-        (name, command) ->
-            commands
-                .computeIfAbsent(name, _ -> new TreeMap<>())
-                .put(ProjectBackup.VERIFY_COMMAND, command));
+    for (var check : checks.entrySet()) {
+      var own = commands.computeIfAbsent(check.getKey(), _ -> new TreeMap<>());
+      own.put(ProjectBackup.VERIFY_COMMAND, check.getValue());
+    }
     return commands;
   }
 
   private Map<String, ComposeNode> byService(ComposeNode settings, String key) {
-    settings
-        .fields(key)
-        .forEach(
-            (name, value) -> {
-              if (!project.complete().fields("services").containsKey(name)) {
-                fault(value, key, "'%s' is not a key under services".formatted(name));
-              }
-            });
+    for (var entry : settings.fields(key).entrySet()) {
+      if (!project.complete().fields("services").containsKey(entry.getKey())) {
+        fault(entry.getValue(), key, "'%s' is not a key under services".formatted(entry.getKey()));
+      }
+    }
     return settings.fields(key);
   }
 
@@ -201,11 +197,8 @@ record BackupRules(ComposeProject project) {
       var service = StackSpecs.serviceName(project.location().name(), parts[0]);
       return UpRules.anonymousVolume(service, parts[1]);
     }
-    fault(
-        item,
-        key,
-        "'%s' is not a key under volumes, a path such as ./cache, or SERVICE:/PATH"
-            .formatted(text));
+    var kinds = "a key under volumes, a path such as ./cache, or SERVICE:/PATH";
+    fault(item, key, "'%s' is not %s".formatted(text, kinds));
     return text;
   }
 

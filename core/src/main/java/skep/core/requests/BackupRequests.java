@@ -216,16 +216,13 @@ public final class BackupRequests {
 
   /// The stored plan, unless the options name a repository.
   private static BackupPlan planOf(VolumeBackup backup, SortedMap<String, String> options) {
-    return options.containsKey("repo")
-        ? plan(options)
-        : backup
-            .plan()
-            .orElseThrow(
-                () ->
-                    new ControlException(
-                        Kind.INVALID,
-                        "volume %s has no backup plan".formatted(backup.id()),
-                        "name the repository with --repo and --password-secret"));
+    if (!options.containsKey("repo") && backup.plan().isEmpty()) {
+      throw new ControlException(
+          Kind.INVALID,
+          "volume %s has no backup plan".formatted(backup.id()),
+          "name the repository with --repo and --password-secret");
+    }
+    return options.containsKey("repo") ? plan(options) : backup.plan().orElseThrow();
   }
 
   private static VolumeBackup resumed(VolumeBackup backup) throws BackupObstacle {

@@ -3,6 +3,7 @@ package skep.core.requests;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static skep.model.ComposeLabels.HIDES_TEXTS;
 import static skep.model.ComposeLabels.OMITS_BACKUPS;
+import static skep.model.ComposeLabels.UNTRACKED;
 
 import java.time.Instant;
 import java.util.Comparator;
@@ -183,11 +184,7 @@ final class ProjectRequests {
       var given = deployed.stream().filter(it -> it.name().equals(service.name())).findFirst();
       if (given.isPresent()) {
         for (var note :
-            List.of(
-                HIDES_TEXTS,
-                OMITS_BACKUPS,
-                ComposeLabels.UNTRACKED,
-                RolloutLabels.OPEN_PARALLELISM)) {
+            List.of(HIDES_TEXTS, OMITS_BACKUPS, UNTRACKED, RolloutLabels.OPEN_PARALLELISM)) {
           spec = withLabel(spec, note, given.get().labels().getOrDefault(note, ""));
         }
       }

@@ -20,6 +20,7 @@ import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.VolumeBackup.BackupRun;
 import skep.spec.DataMounts;
+import skep.spec.DataMounts.VolumeUse;
 
 /// Makes tasks that are never stored, for services whose data is restored or verified. Those
 /// services need not be deployed.
@@ -39,14 +40,13 @@ public record RestoreModels(ClusterState state) {
   }
 
   private ScratchModel model(Service service, String volume, String command, String nodeId) {
-    int slot =
-        BackupSources.slots(volume, service).stream()
-            .filter(
-                it ->
-                    DataMounts.volumes(service, it).stream()
-                        .anyMatch(use -> use.name().equals(volume)))
-            .findFirst()
-            .orElse(1);
+    var slots = BackupSources.slots(volume, service);
+    slots.removeIf(
+        it ->
+            DataMounts.volumes(service, it).stream()
+                .map(VolumeUse::name)
+                .noneMatch(volume::equals));
+    int slot = slots.isEmpty() ? 1 : slots.first();
     var task =
         DataMounts.newTask(service, slot)
             .withNodeId(Optional.of(nodeId))

@@ -208,11 +208,8 @@ public record BackupSources(VolumeFacts facts) {
         (name, plan) -> {
           var users = users(name, plan.service());
           if (plan.service().isEmpty() || !users.isEmpty()) {
-            for (var each :
-                group(
-                    name,
-                    plan.method() == BackupMethod.FROZEN ? users : List.of(),
-                    (_, _) -> true)) {
+            boolean isFrozen = plan.method() == BackupMethod.FROZEN;
+            for (var each : group(name, isFrozen ? users : List.of(), (_, _) -> true)) {
               var all = plans.computeIfAbsent(each, _ -> new ArrayList<>());
               all.add(each.equals(name) ? 0 : all.size(), plan);
             }
@@ -236,11 +233,9 @@ public record BackupSources(VolumeFacts facts) {
         var written =
             facts.mounts(service, slot).stream()
                 .filter(user -> user.use().isWritable() && facts.storage(user) == Storage.LOCAL)
+                .filter(user -> user.volume().equals(name) || !ProjectPlans.isExcluded(user))
                 .filter(
-                    user ->
-                        user.volume().equals(name)
-                            || !(ProjectPlans.isExcluded(user)
-                                || new ProjectPlans(facts).isApart(user.volume())))
+                    it -> it.volume().equals(name) || !new ProjectPlans(facts).isApart(it.volume()))
                 .map(VolumeUser::volume)
                 .filter(volume -> isReached.test(volume, service))
                 .toList();

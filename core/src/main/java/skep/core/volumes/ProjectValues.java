@@ -1,6 +1,7 @@
 package skep.core.volumes;
 
-import java.time.Instant;
+import static java.time.Instant.EPOCH;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -138,10 +139,7 @@ public record ProjectValues(VolumeFacts facts) {
     }
     return sources.stream()
         .sorted(ProjectSource.NEWEST_FIRST)
-        .map(
-            it ->
-                new ProjectSource(
-                    "-", Version.NONE, Instant.EPOCH, project, it.data(), it.author()))
+        .map(it -> new ProjectSource("-", Version.NONE, EPOCH, project, it.data(), it.author()))
         .distinct()
         .filter(it -> room.takes(it.data(), SOURCE))
         .toList();
@@ -175,10 +173,8 @@ public record ProjectValues(VolumeFacts facts) {
   private static void noteUnstored(List<Service> services, long stored, Room room) {
     var bound = new TreeSet<String>();
     for (var service : services) {
-      service
-          .labels()
-          .getOrDefault(ComposeLabels.UNTRACKED, "")
-          .lines()
+      var untracked = service.labels().getOrDefault(ComposeLabels.UNTRACKED, "").lines();
+      untracked
           .filter(path -> !ProjectBackup.exclusions(service.labels()).contains(path))
           .forEach(path -> room.unsaved.add(path + UNTRACKED));
       for (var mount : service.taskSpec().containerSpec().mounts()) {

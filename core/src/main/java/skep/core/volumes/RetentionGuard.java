@@ -35,20 +35,16 @@ public final class RetentionGuard {
   /// [#previous] for the node, with a hold only if restores are to heed it. A volume that is now
   /// dumped or read live is not missed.
   public static Optional<BackupRetention> forOrder(VolumeFacts facts, VolumeBackup backup) {
-    return previous(backup)
-        .map(
-            it -> {
-              var volumes = new TreeMap<>(it.volumes());
-              boolean hasLeft =
-                  volumes
-                      .keySet()
-                      .removeIf(
-                          name ->
-                              !name.equals(backup.id()) && new ProjectPlans(facts).isApart(name));
-              var hold = it.isHeldUnder(backup.plan()) ? it.hold() : "";
-              return new BackupRetention(
-                  it.snapshot(), hasLeft ? 0 : it.sizeBytes(), volumes, hold, it.removed());
-            });
+    return previous(backup).map(it -> forOrder(new ProjectPlans(facts), backup, it));
+  }
+
+  private static BackupRetention forOrder(
+      ProjectPlans plans, VolumeBackup backup, BackupRetention old) {
+    var volumes = new TreeMap<>(old.volumes());
+    boolean hasLeft = volumes.keySet().removeIf(it -> !it.equals(backup.id()) && plans.isApart(it));
+    var hold = old.isHeldUnder(backup.plan()) ? old.hold() : "";
+    long bytes = hasLeft ? 0 : old.sizeBytes();
+    return new BackupRetention(old.snapshot(), bytes, volumes, hold, old.removed());
   }
 
   /// The last good snapshot, if the one that `run` is about to make of `next` may lack data.

@@ -60,11 +60,8 @@ public final class SpecBackups {
           var parsed = SpecJson.read(spec);
           var paths =
               parsed.taskTemplate().containerSpec().mounts().stream()
-                  .filter(
-                      it ->
-                          it.readOnly()
-                              && it.source().startsWith("./")
-                              && ProjectBackup.of(parsed.labels()).isPresent())
+                  .filter(it -> it.readOnly() && it.source().startsWith("./"))
+                  .filter(_ -> ProjectBackup.of(parsed.labels()).isPresent())
                   .map(Mount::source)
                   .filter(path -> saved.stream().noneMatch(it -> DataMounts.isWithin(path, it)))
                   .filter(path -> isUntracked.test(path.substring(2)))

@@ -1,5 +1,7 @@
 package skep.project.files;
 
+import static skep.model.ComposeLabels.HOST_COPY;
+
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -278,7 +280,6 @@ record InPlaceMounts(
   ///
   /// @param before the stack as the files have it
   static StackSpecs withoutBoundFiles(StackSpecs before, StackSpecs after) {
-
     var unused = used(before);
     unused.removeAll(used(after));
     var secrets = new TreeMap<>(after.secrets());
@@ -287,14 +288,10 @@ record InPlaceMounts(
         SpecJson.read(after).values().stream()
             .anyMatch(it -> ProjectBackup.of(it.labels()).isPresent());
     for (var files : List.of(secrets, configs)) {
-      unused.forEach(
-          name ->
-              files.computeIfPresent(
-                  name,
-                  (_, file) ->
-                      hasBackups
-                          ? SpecJson.withLabel(file, ComposeLabels.HOST_COPY, "true")
-                          : null));
+      files.keySet().removeIf(name -> unused.contains(name) && !hasBackups);
+      files.replaceAll(
+          (name, file) ->
+              unused.contains(name) ? SpecJson.withLabel(file, HOST_COPY, "true") : file);
     }
     return new StackSpecs(
         after.stack(), after.networks(), secrets, configs, after.services(), after.warnings());

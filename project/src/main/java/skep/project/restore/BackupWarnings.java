@@ -1,9 +1,13 @@
 package skep.project.restore;
 
+import static skep.spec.BackupOptions.LIVE;
+import static skep.spec.ProjectBackup.DUMP;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.client.ApiPath;
 import skep.common.ProjectContext;
@@ -21,6 +25,9 @@ import skep.spec.ProjectData.DataItem;
 
 /// Warns when a project's backups will not be what its files suggest.
 public final class BackupWarnings {
+  private static final String IDLE =
+      "x-skep-backup.%s has no effect for %s: name a whole volume or directory that its service writes, and that is not under exclude";
+
   private BackupWarnings() {}
 
   /// @param specs with their final mounts
@@ -55,7 +62,23 @@ public final class BackupWarnings {
           "%s.exclude has no effect for %s: it takes whole volumes and mounted paths"
               .formatted(ProjectBackup.KEY, String.join(", ", idle)));
     }
-    volumes.warn(lines);
+    services.forEach(spec -> lines.addAll(idleMethods(spec, data, isWhole)));
+    volumes.warn(lines.stream().distinct().toList());
+  }
+
+  /// Says which names under `dump` and `live` match no volume that is backed up.
+  private static List<String> idleMethods(ServiceSpec spec, ProjectData data, boolean isWhole) {
+    var settings = ProjectBackup.of(spec.labels());
+    var idle = new TreeMap<String, String>();
+    settings.filter(_ -> isWhole).ifPresent(it -> it.live().forEach(name -> idle.put(name, LIVE)));
+    settings.filter(it -> !it.dumped().isEmpty()).ifPresent(it -> idle.put(it.dumped(), DUMP));
+    for (var use : data.uses()) {
+      if (!use.mount().readOnly() && settings.filter(it -> it.excludes(use.mount())).isEmpty()) {
+        var keys = use.service().equals(spec.name()) ? List.of(LIVE, DUMP) : List.of(LIVE);
+        ProjectBackup.namesOf(use.mount()).forEach(it -> keys.forEach(key -> idle.remove(it, key)));
+      }
+    }
+    return idle.entrySet().stream().map(it -> IDLE.formatted(it.getValue(), it.getKey())).toList();
   }
 
   private static boolean isTooOldForFiles(

@@ -436,12 +436,8 @@ public final class ProjectRestore {
 
   /// Why a backup must not yet stand in for the data of a lost host: there may be newer data.
   private static Optional<String> lossObstacle(VolumeInfo volume) {
-    var backedUp =
-        volume
-            .backup()
-            .flatMap(BackupInfo::last)
-            .flatMap(BackupResult::takenAt)
-            .orElse(Instant.MIN);
+    var last = volume.backup().flatMap(BackupInfo::last);
+    var backedUp = last.flatMap(BackupResult::takenAt).orElse(Instant.MIN);
     if (StandbyText.isPromotable(volume)
         && volume.standby().flatMap(StandbyInfo::asOf).filter(backedUp::isAfter).isEmpty()) {
       return Optional.of(

@@ -55,14 +55,10 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
   /// What the project's services and the swarm allow.
   interface RestoreAbilities {
     /// How a dump of the volume is loaded, if it can be.
-    default Optional<DumpLoad> load(String volume) {
-      return Optional.empty();
-    }
+    Optional<DumpLoad> load(String volume);
 
     /// Why the scheduler would not put all these services on the node.
-    default Optional<String> refusal(Node node, Set<String> services) {
-      return Optional.empty();
-    }
+    Optional<String> refusal(Node node, Set<String> services);
   }
 
   /// @param wanted the volumes without data
@@ -123,10 +119,8 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
       bySource.forEach(
           (source, volumes) -> {
             if (node.isEmpty()) {
-              volumes.forEach(
-                  name ->
-                      obstacles.put(
-                          name, refusals.isEmpty() ? noNode(tied) : String.join("; ", refusals)));
+              var why = refusals.isEmpty() ? noNode(tied) : String.join("; ", refusals);
+              volumes.forEach(name -> obstacles.put(name, why));
               return;
             }
             var own = new TreeMap<>(names);

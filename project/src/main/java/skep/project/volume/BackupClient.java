@@ -2,6 +2,7 @@ package skep.project.volume;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -138,23 +139,15 @@ public record BackupClient(ProjectContext context, String volume) {
   /// How the volume's plan loads a dump; empty if it cannot, or if its service is not deployed.
   public Optional<DumpLoad> load() {
     var plan = stored().plan();
-    var users = info().map(VolumeInfo::services).orElse(List.of());
-    return plan.flatMap(BackupPlan::loadCommand)
-        .flatMap(
-            command ->
-                users.stream()
-                    .filter(
-                        name ->
-                            plan.get().service().isEmpty()
-                                ? users.size() == 1
-                                : name.equals(plan.get().service()))
-                    .map(
-                        name ->
-                            new DumpLoad(
-                                context.get(Service.class, ApiPath.of("services", name)).spec(),
-                                volume,
-                                command))
-                    .findFirst());
+    var service = plan.map(BackupPlan::service).orElse("");
+    var users = new ArrayList<>(info().map(VolumeInfo::services).orElse(List.of()));
+    users.removeIf(name -> !service.isEmpty() && !name.equals(service));
+    var command = plan.flatMap(BackupPlan::loadCommand).filter(_ -> users.size() == 1);
+    if (command.isEmpty()) {
+      return Optional.empty();
+    }
+    var spec = context.get(Service.class, ApiPath.of("services", users.getFirst())).spec();
+    return Optional.of(new DumpLoad(spec, volume, command.get()));
   }
 
   private TransferStream open(

@@ -8,11 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import skep.client.VolumeBackups.BackupSnapshot;
+import skep.client.VolumeBackups.DumpLoad;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ComposeProject;
@@ -73,7 +75,17 @@ class RestorePlanTest {
         homes,
         snapshots,
         VolumeAliases.ofLabels(keptAs),
-        new RestorePlan.RestoreAbilities() {});
+        new RestorePlan.RestoreAbilities() {
+          @Override
+          public Optional<DumpLoad> load(String volume) {
+            return Optional.empty();
+          }
+
+          @Override
+          public Optional<String> refusal(Node node, Set<String> services) {
+            return Optional.empty();
+          }
+        });
   }
 
   private static List<String> steps(RestorePlan plan) {

@@ -144,9 +144,8 @@ record BackupSetup(CommandContext context, ProjectVolumes project, SetupFile fil
   private BackupRound backUp(
       List<String> volumes, SequencedMap<String, String> settings, SetupSecrets secrets) {
     var options = new TreeMap<>(settings);
-    options
-        .keySet()
-        .removeIf(key -> !BackupOptions.REPOSITORY_NAMES.contains(key) && !key.equals(MAX_PAUSE));
+    options.keySet().retainAll(BackupOptions.REPOSITORY_NAMES);
+    options.computeIfAbsent(MAX_PAUSE, settings::get);
     var console = context.console();
     var toStderr =
         new Console(console.err(), console.err(), false, console.environment(), console.keyboard());

@@ -191,10 +191,8 @@ public record FileCommands(String noun) {
     if (file instanceof StoredFile.Secret && arguments.positionals().size() == 2) {
       var volumes =
           context.get("skep", "file-users").items().stream()
-              .filter(
-                  it ->
-                      it.get("ID").text().equals(file.id())
-                          && it.get("Kind").text().equals("backup"))
+              .filter(it -> it.get("ID").text().equals(file.id()))
+              .filter(it -> it.get("Kind").text().equals("backup"))
               .map(it -> it.get("Name").text())
               .toList();
       if (!volumes.isEmpty()) {

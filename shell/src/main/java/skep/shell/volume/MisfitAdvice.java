@@ -29,6 +29,9 @@ import skep.text.Value;
 record MisfitAdvice(BackupResult failed, List<ServiceSpec> services) {
   private static final Duration PAUSE_MAX = Duration.ofMinutes(10);
 
+  private static final String LONGER_PAUSE =
+      "Or let the services stand still during each backup, with `max-pause: %1$s` there, or `skep backup --setup --max-pause %1$s`.\n";
+
   private static final Pattern UPLOADS = Pattern.compile("upload|media|photo|attachment");
 
   private static final Pattern DATABASE =
@@ -51,11 +54,7 @@ record MisfitAdvice(BackupResult failed, List<ServiceSpec> services) {
             "add these lines to %s, then run `skep up` and `skep backup --verify`:\n"
                 .formatted(ProjectBackup.KEY));
     text.append(lines(pause.isZero()).indent(2));
-    longer.ifPresent(
-        it ->
-            text.append(
-                "Or let the services stand still during each backup, with `max-pause: %1$s` there, or `skep backup --setup --max-pause %1$s`.\n"
-                    .formatted(it)));
+    longer.map(LONGER_PAUSE::formatted).ifPresent(text::append);
     if (pause.isPositive()) {
       var volume = failed.volumes().getFirst();
       text.append(

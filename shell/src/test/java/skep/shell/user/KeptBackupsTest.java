@@ -109,6 +109,19 @@ final class KeptBackupsTest {
   }
 
   @Test
+  void a_dump_or_a_live_volume_that_has_no_effect_is_a_warning() throws IOException {
+    assertThat(up(key(SCHEDULE + DUMP) + PROJECT).err()).doesNotContain("no effect");
+    assertThat(up(key(SCHEDULE + ", live: [data]") + PROJECT).err()).doesNotContain("no effect");
+
+    assertThat(up(key(SCHEDULE + DUMP.replace("db", "web")) + PROJECT).err())
+        .contains("x-skep-backup.dump has no effect for shop_data");
+    assertThat(up(key(SCHEDULE + DUMP + ", exclude: [data]") + PROJECT).err())
+        .contains("x-skep-backup.dump has no effect for shop_data");
+    assertThat(up(key(SCHEDULE + ", live: [./photos]") + PROJECT).err())
+        .contains("x-skep-backup.live has no effect for ./photos");
+  }
+
+  @Test
   void a_file_without_the_key_keeps_all_and_its_warning_has_the_line_that_ends_it()
       throws IOException {
     up(key(ALL + DUMP) + PROJECT);

@@ -75,7 +75,6 @@ final class DumpOutput extends InputStream {
   }
 
   static DumpOutput start(TaskStreams streams, String taskId, String command) throws IOException {
-
     try {
       return new DumpOutput(streams.exec(taskId, request(command, false)).get(), true);
     } catch (ExecutionException | EngineException e) {

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -64,13 +65,11 @@ record IsolatedContainers(ScratchStarter starter, InstantSource clock) {
     var volume = WholeCopy.requireName(dump.volumes().getFirst());
     Programs.shell(scratch::run, "mkdir -m 755 -- \"$1\"", InputStream.nullInputStream(), volume);
     var source = Optional.of(path(scratch, volume));
-    var mounts =
-        model.mounts().stream()
-            .map(
-                it ->
-                    new ScratchMount(
-                        source.filter(_ -> it.volume().equals(model.volume())), it.target(), true))
-            .toList();
+    var mounts = new ArrayList<ScratchMount>();
+    for (var mount : model.mounts()) {
+      boolean isLoaded = mount.volume().equals(model.volume());
+      mounts.add(new ScratchMount(source.filter(_ -> isLoaded), mount.target(), true));
+    }
     try (var container = starter.start(model, List.of(), mounts)) {
       try {
         feed(container.exec(DumpOutput.request(model.loadCommand(), true)), restic, dump, scratch);

@@ -268,18 +268,11 @@ public final class NodeBackups implements AutoCloseable {
           isOverdue && !outcome.error().isEmpty()
               ? outcome.withError("timed out after %s, while %s".formatted(timeout, step))
               : outcome;
+      var success = ended.snapshot().isEmpty() ? "ended" : "snapshot " + ended.snapshot();
+      var text = ended.error().isEmpty() ? success : ended.error();
       LOG.log(
           ended.error().isEmpty() ? Level.INFO : Level.WARNING,
-          () ->
-              "%s of volume %s: %s"
-                  .formatted(
-                      order.run().noun(),
-                      order.volume(),
-                      ended.snapshot().isEmpty() && ended.error().isEmpty()
-                          ? "ended"
-                          : ended.error().isEmpty()
-                              ? "snapshot " + ended.snapshot()
-                              : ended.error()));
+          () -> "%s of volume %s: %s".formatted(order.run().noun(), order.volume(), text));
       result.complete(new BackupProgress("", Optional.of(ended), progress.retention()));
     }
   }

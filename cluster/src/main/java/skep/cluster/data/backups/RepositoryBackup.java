@@ -266,10 +266,9 @@ record RepositoryBackup(
       Instant takenAt,
       ResticSummary summary,
       SortedMap<String, BackedUpVolume> volumes) {
+    var run = order.run();
     var result =
-        order
-            .run()
-            .failed("")
+        run.failed("")
             .withTakenAt(Optional.of(takenAt))
             .withSnapshot(BackupSnapshot.shortId(summary.snapshot()))
             .withSizeBytes(summary.bytes());

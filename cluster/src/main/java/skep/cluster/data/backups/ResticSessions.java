@@ -63,9 +63,8 @@ final class ResticSessions {
     var session = session(order.run().id());
     try {
       var client = session.client().poll(WAIT_SECONDS, TimeUnit.SECONDS);
-      return order
-          .run()
-          .failed(client == null ? "its client did not come" : run(order, arguments, client));
+      var error = client == null ? "its client did not come" : run(order, arguments, client);
+      return order.run().failed(error);
     } finally {
       open.remove(order.run().id());
       session.ended().countDown();
@@ -80,11 +79,8 @@ final class ResticSessions {
           new FilterOutputStream(client.out()) {
             @Override
             public void write(byte[] bytes, int offset, int length) throws IOException {
-              out.write(
-                  ByteBuffer.allocate(Integer.BYTES + length)
-                      .putInt(length)
-                      .put(bytes, offset, length)
-                      .array());
+              out.write(ByteBuffer.allocate(Integer.BYTES).putInt(length).array());
+              out.write(bytes, offset, length);
             }
           };
       var exit = copier.run(new ResticCommands(order.access()).of(arguments), input, pieces);

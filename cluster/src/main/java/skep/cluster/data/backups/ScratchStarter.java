@@ -1,5 +1,7 @@
 package skep.cluster.data.backups;
 
+import static skep.model.ContainerOption.PULL_POLICY;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +13,6 @@ import skep.cluster.engine.ScratchContainers;
 import skep.cluster.engine.ScratchContainers.ScratchContainer;
 import skep.cluster.engine.ScratchContainers.ScratchMount;
 import skep.cluster.engine.ScratchContainers.ScratchSpec;
-import skep.model.ContainerOption;
 import skep.model.ProjectMount;
 import skep.model.TaskSpec;
 
@@ -35,19 +36,10 @@ public record ScratchStarter(
     var shipped =
         container.mounts().stream().filter(it -> ProjectMount.shippedTree(it).isPresent()).toList();
     // An image that the node has will do, so that a registry's outage fails nothing.
-    var policy =
-        container.options().get(ContainerOption.PULL_POLICY).text().equals("never")
-            ? "never"
-            : "missing";
-    var options = container.options().with(ContainerOption.PULL_POLICY, policy);
-    var task =
-        model
-            .task()
-            .withSpec(
-                model
-                    .task()
-                    .spec()
-                    .withContainerSpec(container.withMounts(shipped).withOptions(options)));
+    boolean isNever = container.options().get(PULL_POLICY).text().equals("never");
+    var options = container.options().with(PULL_POLICY, isNever ? "never" : "missing");
+    var isolated = container.withMounts(shipped).withOptions(options);
+    var task = model.task().withSpec(model.task().spec().withContainerSpec(isolated));
     images.pull(task.spec());
     try {
       files.prefetch(task, _ -> {}).get();

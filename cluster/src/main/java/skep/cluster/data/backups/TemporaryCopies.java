@@ -66,7 +66,6 @@ final class TemporaryCopies {
       try (var held = copier.hold(name)) {
         return reader.read(held);
       }
-
     } finally {
       delete(name);
       inUse.remove(name);

@@ -23,7 +23,6 @@ import skep.model.Limits;
 /// Verifies the newest snapshot. The scratch space is a copy that is never committed: the copier
 /// deletes it when its lease ends, also by the daemon's death, or else at its own next start.
 record TrialRestore(VolumeCopier copier, IsolatedContainers containers) {
-
   /// Blocks; an interrupt cancels it.
   ///
   /// @param steps hears what it is doing
@@ -46,11 +45,8 @@ record TrialRestore(VolumeCopier copier, IsolatedContainers containers) {
         if (model.isEmpty() && (isLoaded || !job.plan().command().isEmpty())) {
           throw new IOException("its service is gone, or the leader needs a newer version of skep");
         }
-        steps.accept(
-            (isLoaded ? "loading" : "restoring")
-                + " snapshot "
-                + result.snapshot()
-                + " into scratch space");
+        var verb = isLoaded ? "loading" : "restoring";
+        steps.accept("%s snapshot %s into scratch space".formatted(verb, result.snapshot()));
         if (isLoaded) {
           containers.load(model.orElseThrow(), restic, snapshot, scratch);
         } else {
@@ -98,20 +94,14 @@ record TrialRestore(VolumeCopier copier, IsolatedContainers containers) {
     var mounts = new ArrayList<ScratchMount>();
     for (var mount : job.mounts()) {
       if (volumes.contains(mount.volume())) {
-        var source =
-            !hasFiles
-                ? Optional.<String>empty()
-                : Optional.of(
-                    path(
-                        scratch,
-                        mount.volume() + (mount.subpath().isEmpty() ? "" : "/" + mount.subpath())));
+        var part = mount.volume() + (mount.subpath().isEmpty() ? "" : "/" + mount.subpath());
+        var source = hasFiles ? Optional.of(path(scratch, part)) : Optional.<String>empty();
         mounts.add(new ScratchMount(source, mount.target(), false));
       }
     }
     if (!hasFiles) {
-      mounts.add(
-          new ScratchMount(
-              Optional.of(path(scratch, Restic.DUMP_FILE)), "/" + Restic.DUMP_FILE, false));
+      var dump = Optional.of(path(scratch, Restic.DUMP_FILE));
+      mounts.add(new ScratchMount(dump, "/" + Restic.DUMP_FILE, false));
       Programs.shell(scratch::run, "chmod a+r " + Restic.DUMP_FILE, InputStream.nullInputStream());
     }
     return mounts;

@@ -117,21 +117,14 @@ record DockerScratch(DockerStreams streams, BiConsumer<ScratchSpec, Starter> pre
     var binds = new ArrayList<Bind>();
     var volumes = new ArrayList<Mount>();
     for (var mount : spec.mounts()) {
-      if (mount.source().isPresent() && !mount.isNew()) {
-        binds.add(
-            new Bind(
-                mount.source().get(),
-                new Volume(mount.target()),
-                AccessMode.rw,
-                SELContext.shared));
+      var source = mount.source();
+      if (source.isPresent() && !mount.isNew()) {
+        var target = new Volume(mount.target());
+        binds.add(new Bind(source.get(), target, AccessMode.rw, SELContext.shared));
       } else {
         // The Engine gives only a volume the owner and the files that the image has at its path.
-        var options =
-            mount
-                .source()
-                .map(path -> Map.of("type", "none", "o", "bind", "device", path))
-                .orElse(Map.of());
-        var driver = new Driver().withName("local").withOptions(options);
+        var options = source.map(path -> Map.of("type", "none", "o", "bind", "device", path));
+        var driver = new Driver().withName("local").withOptions(options.orElse(Map.of()));
         volumes.add(
             new Mount()
                 .withType(MountType.VOLUME)
