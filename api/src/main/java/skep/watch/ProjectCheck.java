@@ -299,7 +299,7 @@ public final class ProjectCheck {
     new ValueProtection(project.name(), services, data).gap(swarm).ifPresent(lines::add);
     lines.forEach(sheet::add);
     if (services.stream().anyMatch(it -> it.labels().containsKey(ComposeLabels.OMITS_BACKUPS))) {
-      var text = "the deployed files omit the backup settings, so they cannot restore the project";
+      var text = "the deployed files omit the backup settings that a restore needs: put them back";
       sheet.add(StatusTopic.DATA, "", GAP, text, "skep up");
     }
     if (known.isEmpty()

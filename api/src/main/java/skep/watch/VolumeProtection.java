@@ -152,7 +152,9 @@ final class VolumeProtection {
       return;
     }
     if (backup.flatMap(BackupInfo::plan).flatMap(BackupPlan::schedule).isEmpty()) {
-      found(GAP, "no schedule", setup);
+      var key = settingKey("schedule");
+      var cause = key.map("no schedule: set "::concat).orElse("no schedule");
+      found(GAP, cause, key.isPresent() ? "skep up" : setup);
     } else if (isOverdue(backup.flatMap(BackupInfo::nextRun))) {
       found(GAP, "", inspection);
     }
@@ -182,7 +184,7 @@ final class VolumeProtection {
       found(GAP, cause, inspection);
     } else {
       var cause = "every copy is on %s, the backup too: ".formatted(node);
-      var key = repositoryKey();
+      var key = settingKey("repo");
       found(
           GAP,
           cause + key.map(it -> "set " + it + " to").orElse("use") + " an s3: or sftp: repository",
@@ -193,13 +195,13 @@ final class VolumeProtection {
     }
   }
 
-  /// Where the Compose file names the volume's repository; empty if flags do.
-  private Optional<String> repositoryKey() {
+  /// Where the Compose file has a setting of the volume's backups; empty if flags have them.
+  private Optional<String> settingKey(String name) {
     var data = paths.data();
     return data.uses().stream()
             .anyMatch(use -> use.volume().equals(volume.name()) && use.labels().isPresent())
-        ? Optional.of(BackupOptions.LABEL_PREFIX + "repo")
-        : data.settings().map(_ -> ProjectBackup.KEY + ".repo");
+        ? Optional.of(BackupOptions.LABEL_PREFIX + name)
+        : data.settings().map(_ -> ProjectBackup.KEY + "." + name);
   }
 
   private void verification(Optional<BackupVerification> verification, String command) {

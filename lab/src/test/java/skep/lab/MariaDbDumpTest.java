@@ -182,4 +182,17 @@ final class MariaDbDumpTest {
 
     assertThat(shop.in("db", CONTENT + "; cat /run/secrets/token")).isEqualTo(WHOLE + "\nt");
   }
+
+  @Test
+  @Order(6)
+  void another_project_loads_the_dump_with_its_own_service() {
+    shop.type("echo s >token; sed -i 's,/srv/repo,/srv/staging,' compose.yaml").ok();
+    shop.type("skep up -q -p staging").ok();
+
+    assertThat(shop.type("skep volume restore -y --from shop_data staging_data 2>&1").ok())
+        .contains("container of staging_db");
+
+    var count = "skep exec staging_db mariadb -Ne 'select count(*) from shop.orders'";
+    Project.eventually(() -> assertThat(shop.type(count).ok()).isEqualTo("300000"));
+  }
 }

@@ -43,7 +43,8 @@ public record BackupClient(ProjectContext context, String volume) {
   public BackupClient {
     if (!volume.matches("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,254}")) {
       throw UserError.usage(
-          "invalid volume name \"%s\"".formatted(volume), "the volume comes first, then the file");
+          "invalid volume name \"%s\"".formatted(volume),
+          "the volume comes first, with its name from `skep volume ls`");
     }
   }
 

@@ -56,9 +56,8 @@ final class ResticCommand {
     var input = input(context, words);
     var body = ModelJson.write(new BackupRequest(options, "", Optional.empty(), words));
     var started =
-        NewerManagers.requireRoute(
-            "the swarm's version of skep cannot run restic by hand",
-            () -> context.api().post(client.path("restic"), body));
+        NewerManagers.require(
+            "this command", () -> context.api().post(client.path("restic"), body));
     var id = ModelJson.read(BackupStarted.class, started).runId();
     Supplier<Optional<BackupRun>> run =
         () -> StaleReads.refused(client::stored).run().filter(it -> it.id().equals(id));

@@ -189,7 +189,8 @@ final class VolumeRestore {
     var node = target(options, true);
     var snapshot = snapshot(node, options);
     var id = BackupSnapshot.shortId(snapshot.id());
-    var load = snapshot.isDump() ? holder.load() : Optional.<DumpLoad>empty();
+    // The files have to fit the image that will run on them.
+    var load = snapshot.isDump() ? client.load().or(holder::load) : Optional.<DumpLoad>empty();
     if (snapshot.isDump() && load.isEmpty()) {
       throw new UserError(
           Exit.CONFLICT,

@@ -101,6 +101,24 @@ final class RepositoryRecipesTest {
         .contains("/none", "restic exited with code");
   }
 
+  @Test
+  void an_unknown_volume_is_named() {
+    assertThat(skep("volume restic nosuch snapshots").exits(3).err())
+        .contains("nosuch")
+        .doesNotContain("upgrade");
+  }
+
+  @Test
+  void the_lock_of_a_killed_restic_stops_no_command() throws IOException {
+    var kill =
+        "mkfifo never; restic -r \"$1\" -p old.txt --no-cache backup --stdin 0<>never >/dev/null 2>&1 &"
+            + " until ls \"$1\"/locks | grep -qE '^[0-9a-f]{64}$'; do sleep 0.1; done; kill -9 $!; wait";
+    Programs.output(Subprocess.of("sh", "-c", kill, "sh", repository.toString()).in(shop.path()));
+    assertThat(repository.resolve("locks")).isNotEmptyDirectory();
+
+    skep("volume restic shop_media check").exits(0);
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -132,6 +150,7 @@ final class RepositoryRecipesTest {
     var damage =
         "for f in data/*/*; do chmod u+w $f; printf XXXX | dd of=$f bs=1 seek=20 conv=notrunc; done";
     Programs.output(Subprocess.of("sh", "-ec", damage).in(repository));
+    assertThat(skep("volume verify shop_media").exits(1).err()).contains("only after a repair");
     assertThat(skep("backup --verify").exit()).as("a new backup alone").isNotZero();
     var lines = recipe("Repairing a damaged repository");
 

@@ -109,6 +109,17 @@ final class KeptBackupsTest {
   }
 
   @Test
+  void status_names_the_setting_that_resumes_an_ended_schedule() throws IOException {
+    up(key(SCHEDULE) + PROJECT);
+    skep("backup").exits(0);
+    up(key(REPOSITORY + ", schedule: off") + PROJECT);
+
+    assertThat(skep("status").out())
+        .contains("set x-skep-backup.schedule")
+        .doesNotContain("--setup");
+  }
+
+  @Test
   void a_dump_or_a_live_volume_that_has_no_effect_is_a_warning() throws IOException {
     assertThat(up(key(SCHEDULE + DUMP) + PROJECT).err()).doesNotContain("no effect");
     assertThat(up(key(SCHEDULE + ", live: [data]") + PROJECT).err()).doesNotContain("no effect");

@@ -47,6 +47,13 @@ final class Restic {
   /// The only tag of a snapshot that may be cut short. No restore and no retention sees it.
   private static final String DRAFT_TAG = "skep-draft";
 
+  private static final Pattern DAMAGE =
+      Pattern.compile("ciphertext verification failed|not found in (repository|index)");
+  private static final String IF_DAMAGED =
+      "; it is damaged, and a new backup helps only after a repair with `skep volume restic`";
+  private static final String IF_FULL =
+      "; its server may be full, and `skep volume restic` can remove snapshots";
+
   /// restic takes a lock for stale 30 minutes after its last refresh.
   private static final Duration LOCK_WAIT = Duration.ofMinutes(35);
 
@@ -433,12 +440,10 @@ final class Restic {
   }
 
   private IOException failure(String action, ProgramExit exit) {
+    var advice = DAMAGE.matcher(exit.stderr()).find() ? IF_DAMAGED : "";
     // SFTP has no other word for a full disk.
-    var full =
-        exit.stderr().contains("SSH_FX_FAILURE")
-            ? "; its server may be full, and `skep volume restic` can remove snapshots"
-            : "";
+    advice = exit.stderr().contains("SSH_FX_FAILURE") ? IF_FULL : advice;
     return new IOException(
-        "cannot %s repository %s: %s%s".formatted(action, location, Programs.reason(exit), full));
+        "cannot %s repository %s: %s%s".formatted(action, location, Programs.reason(exit), advice));
   }
 }

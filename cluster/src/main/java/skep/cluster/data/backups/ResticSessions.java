@@ -1,5 +1,7 @@
 package skep.cluster.data.backups;
 
+import static java.io.InputStream.nullInputStream;
+import static java.io.OutputStream.nullOutputStream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayInputStream;
@@ -83,7 +85,10 @@ final class ResticSessions {
               out.write(bytes, offset, length);
             }
           };
-      var exit = copier.run(new ResticCommands(order.access()).of(arguments), input, pieces);
+      var restic = new ResticCommands(order.access());
+      // A cancelled command leaves a stale lock. Read-only credentials cannot remove one.
+      var _ = copier.run(restic.of(List.of("unlock")), nullInputStream(), nullOutputStream());
+      var exit = copier.run(restic.of(arguments), input, pieces);
       client.out().write(new byte[Integer.BYTES]);
       client.writeText(String.valueOf(exit.code()));
       client.writeText(exit.stderr());
