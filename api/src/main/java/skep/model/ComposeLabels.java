@@ -32,6 +32,9 @@ public final class ComposeLabels {
   /// Of a secret or config: it is the copy of a host's file for backups, and so for administrators.
   public static final String HOST_COPY = MARK + ".host-copy";
 
+  /// Of a secret or config: it came from a backup, and no file has replaced it since.
+  public static final String RESTORED = MARK + ".restored";
+
   /// Labels that describe a spec. A change of only these is no update and no revision.
   public static final List<String> NOTES =
       List.of(

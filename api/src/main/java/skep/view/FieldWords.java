@@ -213,6 +213,7 @@ record FieldWords(String words, ValueForm form, boolean isKeyed) {
       compose.omits-backups  record of kept backups  NOTE
       compose.host-copy  record of a copy for backups  NOTE
       compose.untracked  record of untracked files  NOTE
+      compose.restored  record of a restore  NOTE
       compose.hides-texts  record of its variables  NOTE
       compose.real-paths  record of its linked files  NOTE
       compose.earlier-files  earlier form of its files  NOTE

@@ -131,7 +131,7 @@ final class EnvCommandsTest {
     assertThat(spec("all_web", "TaskTemplate.ContainerSpec.Secrets")).isNotEqualTo(secret);
     assertThat(skep("stack revisions all").exits(0).out()).doesNotContain("hush");
     var plan = here("up --dry-run").exits(0);
-    assertThat(plan.err()).contains("the swarm overrides KEY, TOKEN of .env");
+    assertThat(plan.err()).contains("the swarm overrides KEY, TOKEN of the env files");
     assertThat(plan.out())
         .doesNotContain("command changed", "image ", "MODE", "memory limit", "all_token", "hush");
     assertThat(here("env set MEMORY=hush-3").exits(1).err())

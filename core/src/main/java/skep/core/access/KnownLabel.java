@@ -67,6 +67,7 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
           new KnownLabel("skep.compose.source", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.omits-backups", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.untracked", HARMLESS, SetBy.SKEP),
+          new KnownLabel("skep.compose.restored", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.hides-texts", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.earlier-files", HARMLESS, SetBy.SKEP),
           new KnownLabel("skep.compose.replaces-image", HARMLESS, SetBy.SKEP),

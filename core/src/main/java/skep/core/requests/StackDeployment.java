@@ -29,6 +29,7 @@ import skep.core.volumes.VolumeFacts;
 import skep.core.volumes.VolumeWarnings;
 import skep.model.ClusterObject;
 import skep.model.ClusterObject.ObjectKind;
+import skep.model.ComposeLabels;
 import skep.model.Limits;
 import skep.model.ModelJson;
 import skep.model.Network;
@@ -455,20 +456,24 @@ final class StackDeployment {
           || spared.contains(object.id())) {
         continue;
       }
-      try {
-        handler.handle(new ControlRequest.Remove(kind, object.id()));
-        changes.add(
-            new StackChange(
-                StackChange.REMOVE, kind.word(), object.id(), object.name(), List.of()));
-      } catch (ControlException inUse) {
-        changes.add(
-            new StackChange(
-                StackChange.KEEP,
-                kind.word(),
-                object.id(),
-                object.name(),
-                List.of(String.valueOf(inUse.getMessage()))));
-      }
+      var obstacle = remove(kind, object);
+      var action = obstacle.isEmpty() ? StackChange.REMOVE : StackChange.KEEP;
+      changes.add(new StackChange(action, kind.word(), object.id(), object.name(), obstacle));
+    }
+  }
+
+  /// Returns why the object stays: one reason, or none. The next deployment of a removed stack
+  /// needs what stands in for its lost files.
+  private List<String> remove(ObjectKind<?> kind, ClusterObject object) {
+    if (wanted.services().isEmpty() && object.labels().containsKey(ComposeLabels.RESTORED)) {
+      var reason = "it stands in for a lost file; `skep %s rm %s` deletes it";
+      return List.of(reason.formatted(kind.word(), object.name()));
+    }
+    try {
+      handler.handle(new ControlRequest.Remove(kind, object.id()));
+      return List.of();
+    } catch (ControlException inUse) {
+      return List.of(String.valueOf(inUse.getMessage()));
     }
   }
 }

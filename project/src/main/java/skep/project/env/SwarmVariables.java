@@ -109,7 +109,8 @@ public final class SwarmVariables implements StoredVariables {
 
   /// Says where stored variables and local ones disagree.
   public void explain(ComposeApp app) {
-    note("the swarm overrides %s of .env; see `skep env ls`", app.variables().overridden());
+    note(
+        "the swarm overrides %s of the env files; see `skep env ls`", app.variables().overridden());
     note("the environment or an --env-file overrides the swarm's %s", app.variables().shadowed());
   }
 

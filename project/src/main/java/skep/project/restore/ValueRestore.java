@@ -17,6 +17,8 @@ import skep.compose.ComposeApp;
 import skep.compose.GivenValue;
 import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
+import skep.model.ClusterObject;
+import skep.model.ComposeLabels;
 import skep.model.ModelJson;
 import skep.model.ProjectSecrets;
 import skep.model.ProjectSource;
@@ -31,6 +33,7 @@ import skep.project.restore.SavedValues.SavedVariable;
 import skep.project.stack.SpecJson;
 import skep.project.stack.StackWrite;
 import skep.project.stack.Stacks;
+import skep.text.JsonText;
 import skep.text.ShellWords;
 import skep.text.Value;
 import skep.tree.Utf8Paths;
@@ -230,7 +233,10 @@ final class ValueRestore {
 
   private void create(StoredNames kind, FileSpec file) {
     if (!options.isDry()) {
-      context.api().post(ApiPath.of(kind.word + "s", "create"), ModelJson.write(file));
+      var spec = JsonText.read(ModelJson.write(file));
+      boolean isOwn = stack.equals(file.labels().get(ClusterObject.STACK_LABEL));
+      spec = isOwn ? SpecJson.withLabel(spec, ComposeLabels.RESTORED, "true") : spec;
+      context.api().post(ApiPath.of(kind.word + "s", "create"), JsonText.write(spec));
     }
     say(kind.word + " " + file.name());
   }

@@ -92,6 +92,25 @@ final class DisasterRoadsTest {
   }
 
   @Test
+  void a_constraint_on_the_lost_host_is_replaced_as_the_manual_says() throws IOException {
+    try (var swarm = new VirtualSwarm("worker", "manager")) {
+      compose("deploy: {placement: {constraints: [node.hostname==node2]}}", "");
+      deployAndBackUp(swarm);
+      var old = swarm.container("shop_db");
+      swarm.killHost(2);
+      obeyRefusal(swarm, "its data is on node2, which is down", "");
+      compose("", "");
+
+      var manual = Files.readString(Path.of("../docs/data/backups.md"));
+      skep(swarm, manual.replaceFirst("(?s).*deploy another with `skep ([^`]*)`.*", "$1")).exits(0);
+      skep(swarm, "up --restore").exits(0);
+
+      assertThat(swarm.awaitContainer("shop_db", List.of(old)).file("/data/rows"))
+          .hasContent("5000");
+    }
+  }
+
+  @Test
   void a_newer_standby_copy_goes_before_the_backup() throws IOException {
     try (var swarm = new VirtualSwarm("worker", "manager")) {
       reserveSecondNode(swarm, "standby: 10s");

@@ -168,7 +168,7 @@ final class RestoredValuesTest {
   }
 
   @Test
-  void restored_values_are_ordinary_variables_and_come_back_after_down() throws IOException {
+  void restored_values_are_ordinary_variables_and_outlast_down() throws IOException {
     loseSwarm();
     try (var swarm = new VirtualSwarm()) {
       swarm.skep("secret create shop_restic " + shop.write("pw", "pw").path().resolve("pw"));
@@ -179,7 +179,15 @@ final class RestoredValuesTest {
       skep(swarm, "secret rm shop_restic").exits(0);
       skep(swarm, "up --restore").exits(0);
 
+      assertThat(skep(swarm, "down").exits(0).err()).contains("skep secret rm shop_master");
+      skep(swarm, "up").exits(0);
+      hasAllValues(swarm);
+
+      shop.write("site.conf", "s3cr3t-site");
+      skep(swarm, "up").exits(0);
       skep(swarm, "down").exits(0);
+      skep(swarm, "config ls -q").prints("");
+      skep(swarm, "secret rm shop_master").exits(0);
       assertThat(skep(swarm, "up").exits(1).err()).contains("master.key", "skep up --restore");
       skep(swarm, "up --restore").exits(0);
       hasAllValues(swarm);
