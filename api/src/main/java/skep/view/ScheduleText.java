@@ -62,8 +62,8 @@ public final class ScheduleText {
 
   /// `daily at 03:00` for a usual cron line, and `at '0 3 1 * *'` for any other.
   static String words(String cron) {
-    if (cron.matches("@(hourly|daily|weekly|monthly|yearly)")) {
-      return cron.substring(1);
+    if (cron.matches("off|@(hourly|daily|weekly|monthly|yearly)")) {
+      return cron.replace("@", "");
     }
     var usual = USUAL.matcher(cron);
     if (!usual.matches()) {

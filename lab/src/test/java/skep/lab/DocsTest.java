@@ -20,11 +20,17 @@ final class DocsTest {
   private static final Pattern FOR_OTHER_HOSTS =
       Pattern.compile("skep (bootstrap|swarm (init|join|update --encrypt-ports)).*");
 
-  /// Pages that need a deployed project. `GuideTest`, `TeamTest`, `NightTest`, `MaintenanceTest`
-  /// and `WebApplicationPageTest` cover their commands.
+  /// Pages that need a deployed project. `GuideTest`, `TeamTest`, `NightTest`, `MaintenanceTest`,
+  /// `WebApplicationPageTest` and `RepositoryRecipesTest` cover their commands.
   private static final List<String> WITH_PROJECT =
       List.of(
-          "guide.md", "runbooks.md", "team.md", "stats.md", "maintenance.md", "web-application.md");
+          "guide.md",
+          "runbooks.md",
+          "team.md",
+          "stats.md",
+          "restic.md",
+          "maintenance.md",
+          "web-application.md");
 
   /// What the reader of a page has already.
   private static final Map<String, String> GIVEN =

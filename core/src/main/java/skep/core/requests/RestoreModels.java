@@ -12,6 +12,7 @@ import skep.core.store.ClusterState;
 import skep.core.store.Draft;
 import skep.core.volumes.BackupSources;
 import skep.core.volumes.VerifyRuns;
+import skep.model.Constraint;
 import skep.model.Node;
 import skep.model.Service;
 import skep.model.ServiceBuilder;
@@ -21,6 +22,7 @@ import skep.model.Task;
 import skep.model.VolumeBackup.BackupRun;
 import skep.spec.DataMounts;
 import skep.spec.DataMounts.VolumeUse;
+import skep.text.ShellWords;
 
 /// Makes tasks that are never stored, for services whose data is restored or verified. Those
 /// services need not be deployed.
@@ -69,6 +71,10 @@ public record RestoreModels(ClusterState state) {
             .map(Task::serviceName)
             .toList();
     for (var spec : specs) {
+      var unmet = unmetConstraint(spec.name(), node);
+      if (unmet.isPresent()) {
+        return unmet;
+      }
       if (!placed.contains(spec.name())) {
         var service = unstored(spec);
         draft.put(service);
@@ -76,6 +82,18 @@ public record RestoreModels(ClusterState state) {
       }
     }
     return Scheduler.refusal(draft.state(), tasks, node);
+  }
+
+  /// The data is moved before the files are deployed, so a deployed service has to allow the node.
+  private Optional<String> unmetConstraint(String service, Node node) {
+    var advice =
+        "the deployed %1$s excludes %2$s; `skep service update -d --constraint-rm %3$s %1$s` allows it";
+    return state.service(state.serviceIds().getOrDefault(service, "")).stream()
+        .filter(it -> !it.rules().bindsDirectory())
+        .flatMap(it -> it.taskSpec().placement().constraints().stream())
+        .filter(it -> !Constraint.allMet(List.of(it), node))
+        .map(it -> advice.formatted(service, node.name(), ShellWords.quoted(it)))
+        .findFirst();
   }
 
   private Service unstored(ServiceSpec spec) {

@@ -87,7 +87,8 @@ public final class SwarmVariables implements StoredVariables {
     return Optional.ofNullable(authors.get(name));
   }
 
-  private ProjectVariables stored(String project) {
+  /// What the swarm has, without the values of a backup.
+  public ProjectVariables stored(String project) {
     return known.computeIfAbsent(project, this::read);
   }
 
@@ -102,8 +103,7 @@ public final class SwarmVariables implements StoredVariables {
     }
   }
 
-  /// Whether the swarm has a variable.
-  public boolean isStored(String project, String name) {
+  private boolean isStored(String project, String name) {
     return stored(project).values().containsKey(name);
   }
 

@@ -1,6 +1,7 @@
 package skep.project.files;
 
 import static skep.model.ComposeLabels.HOST_COPY;
+import static skep.spec.ProjectBackup.LABEL_PREFIX;
 
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import skep.common.Exit;
 import skep.common.UserError;
@@ -25,6 +27,7 @@ import skep.model.VolumeInfo.CopyRole;
 import skep.project.files.ServiceMounts.BindMount;
 import skep.project.stack.SpecJson;
 import skep.project.stack.SpecJson.MountJson;
+import skep.spec.BackupOptions;
 import skep.spec.DataMounts;
 import skep.spec.ProjectBackup;
 import skep.text.JsonText;
@@ -37,7 +40,14 @@ import skep.tree.Utf8Paths;
 record InPlaceMounts(
     InPlaceSite site, LocalFiles local, SwarmFacts facts, FilePlan plan, GuardedPaths guarded) {
   private static final int NAME_CHARS_MAX = 255;
-  private static final String EXCLUDE = ProjectBackup.LABEL_PREFIX + ProjectBackup.EXCLUDE;
+
+  /// The labels that name data.
+  private static final List<String> NAMING =
+      List.of(
+          LABEL_PREFIX + ProjectBackup.EXCLUDE,
+          LABEL_PREFIX + BackupOptions.LIVE,
+          LABEL_PREFIX + ProjectBackup.DUMP,
+          ProjectBackup.NO_BACKUP_LABEL);
 
   InPlaceMounts {
     guarded = guarded.map(LocalFiles::real);
@@ -49,31 +59,24 @@ record InPlaceMounts(
     services.replaceAll(
         (_, spec) ->
             SpecJson.withConstraint(
-                SpecJson.withLabel(
-                    withExclusions(spec, site), ComposeLabels.IN_PLACE, site.directory()),
+                SpecJson.withLabel(withPaths(spec, site), ComposeLabels.IN_PLACE, site.directory()),
                 site.constraint()));
     return specs.withServices(services);
   }
 
   /// Backups know a directory by the path in its mount, which is absolute here.
-  private static Value withExclusions(Value spec, InPlaceSite site) {
+  private static Value withPaths(Value spec, InPlaceSite site) {
     var labels = SpecJson.read(spec).labels();
-    var label = labels.containsKey(EXCLUDE) ? EXCLUDE : ProjectBackup.NO_BACKUP_LABEL;
-    var excluded = labels.get(label);
-    if (excluded == null) {
-      return spec;
-    }
     var project = Utf8Paths.of(site.directory());
-    var paths =
-        excluded
-            .lines()
-            .map(
-                name ->
-                    name.startsWith(".") || name.startsWith("/")
-                        ? Utf8Paths.text(
-                            LocalFiles.asMounted(project.resolve(Utf8Paths.of(name)).normalize()))
-                        : name);
-    return SpecJson.withLabel(spec, label, String.join("\n", paths.toList()));
+    UnaryOperator<String> absolute =
+        path ->
+            Utf8Paths.text(LocalFiles.asMounted(project.resolve(Utf8Paths.of(path)).normalize()));
+    for (var label : NAMING.stream().filter(labels::containsKey).toList()) {
+      var names = labels.getOrDefault(label, "").lines();
+      var paths = names.map(name -> name.matches("[./].*") ? absolute.apply(name) : name);
+      spec = SpecJson.withLabel(spec, label, String.join("\n", paths.toList()));
+    }
+    return spec;
   }
 
   /// @param sources the absolute path of each of the service's bind mounts

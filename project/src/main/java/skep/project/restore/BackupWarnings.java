@@ -7,11 +7,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import skep.client.ApiPath;
 import skep.common.ProjectContext;
 import skep.compose.StackSpecs;
+import skep.model.BackupPlan.BackupMethod;
 import skep.model.Constraint;
 import skep.model.Feature;
 import skep.model.Node;
@@ -26,7 +27,7 @@ import skep.spec.ProjectData.DataItem;
 /// Warns when a project's backups will not be what its files suggest.
 public final class BackupWarnings {
   private static final String IDLE =
-      "x-skep-backup.%s has no effect for %s: name a whole volume or directory that its service writes, and that is not under exclude";
+      "x-skep-backup.%s has no effect for %s: name a whole volume or directory that its service writes, and that no other key names";
 
   private BackupWarnings() {}
 
@@ -62,23 +63,30 @@ public final class BackupWarnings {
           "%s.exclude has no effect for %s: it takes whole volumes and mounted paths"
               .formatted(ProjectBackup.KEY, String.join(", ", idle)));
     }
-    services.forEach(spec -> lines.addAll(idleMethods(spec, data, isWhole)));
+    for (var spec : services) {
+      ProjectBackup.of(spec.labels())
+          .ifPresent(it -> lines.addAll(idleMethods(spec.name(), it, data, isWhole)));
+    }
     volumes.warn(lines.stream().distinct().toList());
   }
 
   /// Says which names under `dump` and `live` match no volume that is backed up.
-  private static List<String> idleMethods(ServiceSpec spec, ProjectData data, boolean isWhole) {
-    var settings = ProjectBackup.of(spec.labels());
-    var idle = new TreeMap<String, String>();
-    settings.filter(_ -> isWhole).ifPresent(it -> it.live().forEach(name -> idle.put(name, LIVE)));
-    settings.filter(it -> !it.dumped().isEmpty()).ifPresent(it -> idle.put(it.dumped(), DUMP));
+  private static List<String> idleMethods(
+      String service, ProjectBackup settings, ProjectData data, boolean isWhole) {
+    var live = new TreeSet<>(isWhole ? settings.live() : List.of());
+    var dumped = new TreeSet<>(settings.dumped().lines().toList());
     for (var use : data.uses()) {
-      if (!use.mount().readOnly() && settings.filter(it -> it.excludes(use.mount())).isEmpty()) {
-        var keys = use.service().equals(spec.name()) ? List.of(LIVE, DUMP) : List.of(LIVE);
-        ProjectBackup.namesOf(use.mount()).forEach(it -> keys.forEach(key -> idle.remove(it, key)));
+      var method = settings.methodOf(use.mount());
+      boolean isOwn = method == BackupMethod.LIVE || use.service().equals(service);
+      if (isOwn && !use.mount().readOnly() && !settings.excludes(use.mount())) {
+        ProjectBackup.namesOf(use.mount())
+            .forEach((method == BackupMethod.LIVE ? live : dumped)::remove);
       }
     }
-    return idle.entrySet().stream().map(it -> IDLE.formatted(it.getValue(), it.getKey())).toList();
+    return Stream.concat(
+            dumped.stream().map(name -> IDLE.formatted(DUMP, name)),
+            live.stream().map(name -> IDLE.formatted(LIVE, name)))
+        .toList();
   }
 
   private static boolean isTooOldForFiles(

@@ -1,8 +1,10 @@
 package skep.project.restore;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.client.VolumeBackups.BackupSnapshot;
 import skep.compose.GivenValue;
 import skep.model.ProjectSecrets;
 import skep.model.ProjectSource;
@@ -18,6 +20,9 @@ final class SavedValues {
   /// That of the last snapshot that was added.
   SortedMap<String, String> keptAs = new TreeMap<>();
 
+  /// The snapshot that was added first.
+  Optional<BackupSnapshot> snapshot = Optional.empty();
+
   private final String stack;
 
   /// @param author empty: an administrator
@@ -28,16 +33,17 @@ final class SavedValues {
     this.stack = stack;
   }
 
-  void add(ProjectSecrets snapshot) {
-    snapshot.secrets().forEach(file -> secrets.putIfAbsent(file.name(), file));
-    snapshot.configs().forEach(file -> configs.putIfAbsent(file.name(), file));
-    for (var each : snapshot.variables().entrySet()) {
-      var author = snapshot.authors().getOrDefault(each.getKey(), "");
+  void add(BackupSnapshot stored, ProjectSecrets values) {
+    snapshot = snapshot.or(() -> Optional.of(stored));
+    values.secrets().forEach(file -> secrets.putIfAbsent(file.name(), file));
+    values.configs().forEach(file -> configs.putIfAbsent(file.name(), file));
+    for (var each : values.variables().entrySet()) {
+      var author = values.authors().getOrDefault(each.getKey(), "");
       variables.putIfAbsent(
           each.getKey(), new SavedVariable(new GivenValue(each.getValue(), ""), author, true));
     }
-    add(snapshot.sources());
-    keptAs = snapshot.keptAs();
+    add(values.sources());
+    keptAs = values.keptAs();
   }
 
   void add(List<ProjectSource> sources) {

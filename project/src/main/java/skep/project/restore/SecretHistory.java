@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import skep.model.ProjectSecrets;
 import skep.project.restore.RestorePlan.FoundSnapshot;
 import skep.spec.ProjectBackup;
@@ -38,9 +37,13 @@ final class SecretHistory {
     var earlier = snapshots.stream().filter(it -> !storedAt(it).isAfter(time)).toList();
     var later = snapshots.subList(earlier.size(), snapshots.size());
     var values = new SavedValues(stack);
-    Stream.of(earlier.reversed(), later, later.reversed())
-        .flatMap(it -> firstWhole(it).stream())
-        .forEach(values::add);
+    for (var candidates : List.of(earlier.reversed(), later, later.reversed())) {
+      candidates.stream()
+          .filter(it -> read.computeIfAbsent(it, reader).isPresent())
+          .findFirst()
+          .ifPresent(
+              it -> values.add(it.snapshot(), read.computeIfAbsent(it, reader).orElseThrow()));
+    }
     return values;
   }
 
@@ -57,9 +60,5 @@ final class SecretHistory {
   /// A run stores the secrets just before its data, whose snapshot has only whole seconds.
   private static Instant storedAt(FoundSnapshot found) {
     return found.snapshot().takenAt().truncatedTo(ChronoUnit.SECONDS);
-  }
-
-  private Optional<ProjectSecrets> firstWhole(List<FoundSnapshot> candidates) {
-    return candidates.stream().flatMap(it -> read.computeIfAbsent(it, reader).stream()).findFirst();
   }
 }

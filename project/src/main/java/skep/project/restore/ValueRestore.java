@@ -1,7 +1,9 @@
 package skep.project.restore;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -12,11 +14,13 @@ import skep.client.ApiPath;
 import skep.client.ProjectChange;
 import skep.common.Exit;
 import skep.common.ProjectContext;
+import skep.common.SpecUpdate;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.compose.GivenValue;
 import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
+import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.ModelJson;
@@ -49,7 +53,12 @@ final class ValueRestore {
   private final SortedMap<String, GivenValue> local;
   private final GitFiles git;
 
-  /// Present for a deployed project, whose variables are newer than those of any backup.
+  private final String swarm;
+
+  /// The sources of a deployed project; empty for any other.
+  private final List<ProjectSource> sources;
+
+  /// Present for a deployed project.
   private final Optional<SavedValues> running;
 
   /// The data in base64 of this machine's secrets and configs, by their names for people.
@@ -69,8 +78,19 @@ final class ValueRestore {
     this.git = GitFiles.in(Utf8Paths.of(ComposeApp.directory(project).orElse("/")));
     boolean isDeployed = !context.list(Service.class, Stacks.servicesOf(stack)).isEmpty();
     this.running = isDeployed ? Optional.of(new SavedValues(stack)) : Optional.empty();
-    running.ifPresent(
-        it -> it.add(context.list(ProjectSource.class, DeployedProject.sourcesOf(stack))));
+    var path = DeployedProject.sourcesOf(stack);
+    this.sources = isDeployed ? context.list(ProjectSource.class, path) : List.of();
+    running.ifPresent(it -> it.add(sources));
+    this.swarm = context.get(Cluster.class, ApiPath.of("swarm")).id();
+  }
+
+  /// Whether this swarm has saved the values after it has last changed its own. The two then differ
+  /// only if the swarm was restored from an older backup, whose values do not fit the data.
+  private boolean isNewer(SavedValues saved, Instant changedAt) {
+    return saved
+        .snapshot
+        .filter(it -> it.swarm().equals(swarm) && it.takenAt().isAfter(changedAt))
+        .isPresent();
   }
 
   /// Notes the files of secrets and configs that this machine has.
@@ -104,8 +124,10 @@ final class ValueRestore {
   ProjectSecrets missing(SavedValues saved) {
     var values = new TreeMap<String, String>();
     var authors = new TreeMap<String, String>();
+    var stored = variables.stored(stack).values();
     for (var each : candidates(saved).entrySet()) {
-      if (each.getValue().isStored() || isMissing(each.getKey(), each.getValue().given())) {
+      boolean isStored = each.getValue().isStored() || stored.containsKey(each.getKey());
+      if (isStored || isMissing(each.getKey(), each.getValue().given())) {
         values.put(each.getKey(), each.getValue().given().value());
         authors.put(each.getKey(), each.getValue().author());
       }
@@ -119,8 +141,18 @@ final class ValueRestore {
   /// Without those that the swarm, the checkout or the user has decided.
   private SortedMap<String, SavedVariable> candidates(SavedValues saved) {
     var skipped = options.skipped();
-    var found = new TreeMap<>(running.orElse(saved).variables);
-    found.keySet().removeIf(name -> variables.isStored(stack, name));
+    boolean isStale =
+        !sources.isEmpty() && sources.stream().allMatch(it -> isNewer(saved, it.updatedAt()));
+    var found = new TreeMap<>(running.filter(_ -> !isStale).orElse(saved).variables);
+    var stored = variables.stored(stack);
+    for (var own : stored.values().entrySet()) {
+      var other = found.get(own.getKey());
+      if (other != null
+          && (!isNewer(saved, stored.updatedAt())
+              || other.given().value().equals(own.getValue()))) {
+        found.remove(own.getKey());
+      }
+    }
     found.values().removeIf(variable -> git.tracks(variable.given().file()));
     found.entrySet().removeIf(it -> !it.getValue().isStored() && skipped.contains(it.getKey()));
     return found;
@@ -169,10 +201,36 @@ final class ValueRestore {
     }
     secrets.forEach(file -> create(StoredNames.SECRETS, file));
     configs.forEach(file -> create(StoredNames.CONFIGS, file));
+    boolean hasUpdated = updateStaleFiles(saved, specs, StoredNames.SECRETS);
+    hasUpdated |= updateStaleFiles(saved, specs, StoredNames.CONFIGS);
     if (!options.isDry()) {
       variables.assumeNothing();
     }
-    return !values.isEmpty() || !secrets.isEmpty() || !configs.isEmpty();
+    return !values.isEmpty() || !secrets.isEmpty() || !configs.isEmpty() || hasUpdated;
+  }
+
+  /// Only the leader can compare the data. Returns whether any has changed.
+  private boolean updateStaleFiles(SavedValues saved, StackSpecs specs, StoredNames kind) {
+    var collection = kind.word + "s";
+    boolean hasChanged = false;
+    for (var own : context.get(collection).items()) {
+      var file = kind.in(saved).get(own.at("Spec.Name").text());
+      if (file == null
+          || kind.inFiles(specs).containsKey(file.name())
+          || !isNewer(saved, Instant.parse(own.get("UpdatedAt").text()))) {
+        continue;
+      }
+      var spec = own.get("Spec").with("Data", file.data());
+      var document = Value.noFields().with(collection, new Value.Fields(Map.of(file.name(), spec)));
+      if (!new StackWrite(stack, document).preview(context).changes().isEmpty()) {
+        if (!options.isDry()) {
+          SpecUpdate.of(collection, own).send(context, spec, path -> path.with("roll", "1"));
+        }
+        say(kind.word + " " + file.name());
+        hasChanged = true;
+      }
+    }
+    return hasChanged;
   }
 
   /// Stores the files' secrets and configs that the swarm lacks, for the containers that load

@@ -92,7 +92,8 @@ final class DisasterRoadsTest {
   }
 
   @Test
-  void a_constraint_on_the_lost_host_is_replaced_as_the_manual_says() throws IOException {
+  void a_deployed_constraint_on_the_lost_host_is_named_before_anything_is_restored()
+      throws IOException {
     try (var swarm = new VirtualSwarm("worker", "manager")) {
       compose("deploy: {placement: {constraints: [node.hostname==node2]}}", "");
       deployAndBackUp(swarm);
@@ -101,8 +102,7 @@ final class DisasterRoadsTest {
       obeyRefusal(swarm, "its data is on node2, which is down", "");
       compose("", "");
 
-      var manual = Files.readString(Path.of("../docs/data/backups.md"));
-      skep(swarm, manual.replaceFirst("(?s).*deploy another with `skep ([^`]*)`.*", "$1")).exits(0);
+      obeyRefusal(swarm, "the deployed shop_db excludes node1", "");
       skep(swarm, "up --restore").exits(0);
 
       assertThat(swarm.awaitContainer("shop_db", List.of(old)).file("/data/rows"))

@@ -19,8 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.cluster.sim.VirtualSwarm;
+import skep.model.BackupPlan.BackupMethod;
 import skep.model.ModelJson;
 import skep.model.Task;
+import skep.model.VolumeBackup;
 import skep.model.Webhook.Notice;
 import skep.shell.Run;
 import skep.spec.ProjectBackup;
@@ -130,6 +132,24 @@ final class KeptBackupsTest {
         .contains("x-skep-backup.dump has no effect for shop_data");
     assertThat(up(key(SCHEDULE + ", live: [./photos]") + PROJECT).err())
         .contains("x-skep-backup.live has no effect for ./photos");
+    assertThat(up(key(SCHEDULE + DUMP + ", live: [data]") + PROJECT).err())
+        .contains("x-skep-backup.live has no effect for shop_data");
+  }
+
+  @Test
+  void in_place_a_dump_and_a_live_directory_take_relative_paths() throws IOException {
+    swarm.shareFiles(1);
+    Files.createDirectories(root.resolve("shop/pgdata"));
+    Files.createDirectories(root.resolve("shop/files"));
+    var settings = SCHEDULE + DUMP.replace("data", "./pgdata") + ", live: [./files]";
+    var project = PROJECT.replace("\"data:/data\"", "./pgdata:/data, ./files:/files");
+
+    assertThat(up(key(settings) + project, "--in-place").err()).doesNotContain("no effect");
+
+    swarm.pass(Duration.ofSeconds(3));
+    assertThat(swarm.state().all(VolumeBackup.KIND).values())
+        .map(backup -> backup.plan().orElseThrow().method())
+        .containsExactlyInAnyOrder(BackupMethod.DUMP, BackupMethod.LIVE);
   }
 
   @Test
