@@ -1,17 +1,20 @@
 package skep.spec;
 
+import static java.util.Comparator.comparing;
 import static skep.model.StandbyPolicy.INTERVAL_LABEL;
 import static skep.model.StandbyPolicy.MAX_PAUSE_LABEL;
 
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,11 +29,9 @@ import skep.text.Value;
 /// `off` or a new exclusion ends them. A complete spec stays as it is, so both `up` and the leader
 /// can apply this rule. Pure.
 ///
-/// @param deployed the services of the stack
-/// @param listed the names of the services in the files. Any other one may have been renamed
 /// @deprecated This type is internal to skep.
 @Deprecated(since = "0.6.0")
-public record KeptBackups(Collection<ServiceSpec> deployed, Collection<String> listed) {
+public final class KeptBackups {
   private static final String OF_PROJECT = ProjectBackup.LABEL_PREFIX;
   private static final String OF_VOLUME = BackupOptions.LABEL_PREFIX;
 
@@ -41,6 +42,27 @@ public record KeptBackups(Collection<ServiceSpec> deployed, Collection<String> l
   /// The options that cannot stand without a schedule.
   private static final List<String> OF_SCHEDULE =
       List.of("schedule", "timezone", "keep", "verify-schedule");
+
+  private final Map<String, ServiceSpec> byName = new LinkedHashMap<>();
+
+  /// By the source of a writable mount.
+  private final Map<String, List<ServiceSpec>> writers = new TreeMap<>();
+
+  private final Set<String> listed;
+
+  /// @param deployed the services of the stack
+  /// @param listed the names of the services in the files. Any other one may have been renamed
+  public KeptBackups(Collection<ServiceSpec> deployed, Collection<String> listed) {
+    this.listed = new TreeSet<>(listed);
+    for (var old : deployed.stream().sorted(comparing(this::isListed)).toList()) {
+      byName.put(old.name(), old);
+      written(old).forEach(it -> writers.computeIfAbsent(it, _ -> new ArrayList<>()).add(old));
+    }
+  }
+
+  private boolean isListed(ServiceSpec old) {
+    return listed.contains(old.name());
+  }
 
   /// For the update of one service.
   public static KeptBackups of(ServiceSpec deployed) {
@@ -80,15 +102,17 @@ public record KeptBackups(Collection<ServiceSpec> deployed, Collection<String> l
     return labels;
   }
 
-  /// The service of the same name comes first, and then those that write the same data.
+  /// The service of the same name comes first, and then those that write the same data. A new
+  /// service may follow any other.
   private Stream<ServiceSpec> sources(ServiceSpec spec) {
-    boolean isNew = deployed.stream().noneMatch(old -> old.name().equals(spec.name()));
-    return deployed.stream()
-        .filter(old -> isNew || old.name().equals(spec.name()) || sharesData(old, spec))
-        .sorted(
-            Comparator.comparing((ServiceSpec old) -> !old.name().equals(spec.name()))
-                .thenComparing(old -> !sharesData(old, spec))
-                .thenComparing(old -> listed.contains(old.name())));
+    var own = byName.get(spec.name());
+    var sharing =
+        written(spec).stream()
+            .flatMap(it -> writers.getOrDefault(it, List.of()).stream())
+            .sorted(comparing(this::isListed));
+    return own == null
+        ? Stream.concat(sharing, byName.values().stream())
+        : Stream.concat(Stream.of(own), sharing);
   }
 
   /// Labels without a repository get all that they lack, and others only the schedule. The commands
@@ -106,7 +130,7 @@ public record KeptBackups(Collection<ServiceSpec> deployed, Collection<String> l
     }
     if (given.containsKey("repo")) {
       kept.keySet().retainAll(given.containsKey("schedule") ? List.of() : OF_SCHEDULE);
-    } else if (!listed.contains(old.name()) && sharesData(old, spec)) {
+    } else if (!isListed(old) && sharesData(old, spec)) {
       kept.replace("service", old.name(), spec.name());
     } else if (prefix.equals(OF_PROJECT) && !old.name().equals(spec.name())) {
       kept.keySet().removeAll(ProjectBackup.OF_RELEASE);
@@ -215,7 +239,7 @@ public record KeptBackups(Collection<ServiceSpec> deployed, Collection<String> l
   private static Optional<Map<String, String>> labelsIn(ServiceSpec spec, Mount mount) {
     return mounts(spec).stream()
         .filter(it -> DataMounts.isNamedVolume(it) && it.source().equals(mount.source()))
-        .min(Comparator.comparing(it -> !it.target().equals(mount.target())))
+        .min(comparing(it -> !it.target().equals(mount.target())))
         .map(KeptBackups::labels);
   }
 

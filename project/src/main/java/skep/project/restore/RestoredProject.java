@@ -48,7 +48,8 @@ record RestoredProject(ProjectContext context, Map<String, ServiceSpec> specs, L
     var asked = specs.values().stream().filter(spec -> services.contains(spec.name())).toList();
     var path = ApiPath.of("skep", "restore-nodes", node.id());
     try {
-      var response = context.api().post(path, ModelJson.write(asked));
+      var response =
+          context.api().post(path, "{\"Services\":%s}".formatted(ModelJson.write(asked)));
       return ModelJson.readList(String.class, response).stream().findFirst();
     } catch (ApiException e) {
       if (e.status() != 404) {

@@ -1,5 +1,6 @@
 package skep.cluster.api.backups;
 
+import io.avaje.jsonb.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +36,7 @@ import skep.model.BackupPlan.BackupRepository;
 import skep.model.BackupResult;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.Feature;
+import skep.model.Fields;
 import skep.model.ModelJson;
 import skep.model.ServiceSpec;
 import skep.model.VolumeBackup;
@@ -177,10 +179,17 @@ public final class BackupEndpoints {
     return manager.nodeCalls().call(node.id(), request, NODE_TIMEOUT);
   }
 
+  @Json
+  record Candidates(@Json.Property("Services") List<ServiceSpec> services) {
+    Candidates {
+      services = Fields.list(services);
+    }
+  }
+
   /// Responds with the reasons why the node would not take the services in the body: none, or one.
   private static CompletableFuture<ApiResponse> refusal(ManagerAccess manager, Call call) {
     var state = manager.state();
-    var specs = ModelJson.readList(ServiceSpec.class, call.request().body());
+    var specs = call.body(Candidates.class).services();
     var refusal = new RestoreModels(state).refusal(specs, Lookup.node(state, call.id()));
     return CompletableFuture.completedFuture(ApiResponse.json(200, refusal.stream().toList()));
   }

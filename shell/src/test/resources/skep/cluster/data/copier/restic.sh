@@ -44,7 +44,9 @@ case $command in
     if [ -n "$input" ]; then cat >"$repo/$id/$input"; else cp -a . "$repo/$id"; fi
     printf '{"id":"%s","time":"%sT%sZ","hostname":"%s","tags":[%s],"summary":{}}\n' \
       "$id" "${time% *}" "${time#* }" "$host" "$tags" >>"$repo/snapshots"
-    printf '{"message_type":"summary","snapshot_id":"%s"}\n' "$id"
+    bytes=0
+    [ -z "$input" ] || bytes=$(wc -c <"$repo/$id/$input")
+    printf '{"message_type":"summary","snapshot_id":"%s","total_bytes_processed":%s}\n' "$id" "$bytes"
     ;;
   tag) sed -i "/$id/s|\"tags\":\[[^]]*]|\"original\":\"$id\",\"tags\":[$tags]|" "$repo/snapshots" ;;
   snapshots) echo "[$(grep -sF "$tags" "$repo/snapshots" | paste -sd, -)]" ;;
