@@ -86,13 +86,14 @@ public record RestoreModels(ClusterState state) {
 
   /// The data is moved before the files are deployed, so a deployed service has to allow the node.
   private Optional<String> unmetConstraint(String service, Node node) {
-    var advice =
-        "the deployed %1$s excludes %2$s; `skep service update -d --constraint-rm %3$s %1$s` allows it";
     return state.service(state.serviceIds().getOrDefault(service, "")).stream()
         .filter(it -> !it.rules().bindsDirectory())
         .flatMap(it -> it.taskSpec().placement().constraints().stream())
         .filter(it -> !Constraint.allMet(List.of(it), node))
-        .map(it -> advice.formatted(service, node.name(), ShellWords.quoted(it)))
+        .map(
+            it ->
+                "the deployed %1$s excludes %2$s; `skep service update -d --constraint-rm %3$s %1$s` allows it"
+                    .formatted(service, node.name(), ShellWords.quoted(it)))
         .findFirst();
   }
 

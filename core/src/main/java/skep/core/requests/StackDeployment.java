@@ -466,8 +466,9 @@ final class StackDeployment {
   /// needs what stands in for its lost files.
   private List<String> remove(ObjectKind<?> kind, ClusterObject object) {
     if (wanted.services().isEmpty() && object.labels().containsKey(ComposeLabels.RESTORED)) {
-      var reason = "it stands in for a lost file; `skep %s rm %s` deletes it";
-      return List.of(reason.formatted(kind.word(), object.name()));
+      return List.of(
+          "it stands in for a lost file; `skep %s rm %s` deletes it"
+              .formatted(kind.word(), object.name()));
     }
     try {
       handler.handle(new ControlRequest.Remove(kind, object.id()));
