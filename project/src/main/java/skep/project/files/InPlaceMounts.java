@@ -71,7 +71,7 @@ record InPlaceMounts(
     UnaryOperator<String> absolute =
         path ->
             Utf8Paths.text(LocalFiles.asMounted(project.resolve(Utf8Paths.of(path)).normalize()));
-    for (var label : NAMING.stream().filter(labels::containsKey).toList()) {
+    for (var label : NAMING.stream().filter(it -> labels.containsKey(it)).toList()) {
       var names = labels.getOrDefault(label, "").lines();
       var paths = names.map(name -> name.matches("[./].*") ? absolute.apply(name) : name);
       spec = SpecJson.withLabel(spec, label, String.join("\n", paths.toList()));
