@@ -16,7 +16,7 @@ final class RestoredSwarmTest {
       """
       services:
         db:
-          image: %s
+          image: IMAGE
           environment: {KEY: "${KEY}", TOKEN: "${TOKEN}"}
           secrets: [own, shared]
           volumes: ["data:/data"]
@@ -34,7 +34,7 @@ final class RestoredSwarmTest {
     var skep = Skep.onNewHosts(2);
     try (var _ = new ProjectSwarm(skep.lab(), scratch)) {
       skep.form();
-      var file = FILE.formatted(skep.image("nginx"));
+      var file = FILE.replace("IMAGE", skep.image("nginx"));
       var first =
           """
           set -e; mkdir -p /srv/kept/shop /srv/shop; cd /srv/shop
@@ -47,8 +47,9 @@ final class RestoredSwarmTest {
           echo new | skep secret update --roll shared.key -; echo new >own; echo KEY=new >.env
           skep env set TOKEN=new; skep up -q
           skep exec -T db sh -c 'echo 5000 >/data/rows'; skep backup
-          """;
-      skep.shell(1, first.formatted(file)).ok();
+          """
+              .formatted(file);
+      skep.shell(1, first).ok();
       var kept = skep.host(1).root().resolve("srv/kept");
       var copy = List.of("cp", "-a", kept.toString(), skep.host(2).root() + "/srv/");
       Result.of(Operator.LIMIT, copy).ok();
@@ -59,9 +60,10 @@ final class RestoredSwarmTest {
           set -e; cd /srv/kept/shop
           skep swarm restore --passphrase-file ../pw --advertise-addr %s ../state
           skep node rm --force docker-node01
-          """;
+          """
+              .formatted(skep.host(2).address());
       skep.startDaemon(2);
-      skep.shell(2, second.formatted(skep.host(2).address())).ok();
+      skep.shell(2, second).ok();
       var restored = skep.shell(2, "cd /srv/kept/shop; skep up -y --restore").ok();
 
       assertThat(restored).contains("KEY, TOKEN", "secret shared.key", "secret shop_own");
