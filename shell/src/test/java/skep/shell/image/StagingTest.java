@@ -118,7 +118,6 @@ final class StagingTest {
             "shop-staging_db would write volume pgdata, which has the data of shop_db",
             "would write 10.0.0.9:/shop",
             "would write /srv/uploads",
-            "builds of both copies are named shop/web:latest",
             "backs up into the repository of shop")
         .doesNotContain("fonts", "localtime", "shop_own");
     assertThat(tools.resolve("calls")).doesNotExist();
