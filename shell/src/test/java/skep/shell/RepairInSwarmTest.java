@@ -117,7 +117,8 @@ final class RepairInSwarmTest {
                 .contains("whole"));
     swarm.killHost(4);
     awaitStep("3  promote the standby copy of copied");
-    assertThat(dash.screen()).contains("1  start node4 if you can", "2  repair node4 over SSH");
+    assertThat(dash.screen())
+        .contains("1  start node4 if you can", "2  if the host of node4 runs, repair it over SSH");
     assertThat(dash.screen()).contains("Later writes are lost", "lacks ALL its data");
 
     assertThat(operator.press("3", "wrong"))
