@@ -119,7 +119,7 @@ final class StagingTest {
             "would write 10.0.0.9:/shop",
             "would write /srv/uploads",
             "backs up into the repository of shop")
-        .doesNotContain("fonts", "localtime", "shop_own");
+        .doesNotContain("fonts", "localtime", "shop_own", "shop/web", "image:");
     assertThat(tools.resolve("calls")).doesNotExist();
     assertThat(skep("stack ls").out()).doesNotContain("shop-staging");
 
