@@ -13,10 +13,10 @@ final class ResticArguments {
           "check diff dump find forget help key list ls migrate prune rebuild-index recover repair rewrite snapshots stats tag unlock version"
               .split(" "));
 
-  /// Short flags can be joined, as in `-qr`.
+  /// Short flags can be joined, as in `-qr`. From restic 0.17, `dump -t` writes a file.
   private static final Pattern REFUSED =
       Pattern.compile(
-          "(?s)--(repo|repository-file|password-\\w+|option|target)(=.*)?|-[a-zA-Z]*[rpo].*");
+          "(?s)--(repo|repository-file|password-\\w+|option|target|cache-dir)(=.*)?|-[a-zA-Z]*[rpot].*");
 
   private ResticArguments() {}
 
@@ -44,7 +44,7 @@ final class ResticArguments {
       if (REFUSED.matcher(argument).matches()) {
         throw new ControlException(
             Kind.INVALID,
-            "skep sets restic's repository, credentials and output, so it refuses "
+            "skep sets restic's repository, credentials, cache and output, so it refuses "
                 + Limits.shortened(argument.replaceFirst("(?s)=.*", "")));
       }
     }

@@ -127,9 +127,13 @@ final class RepositoryRecipesTest {
         "--verbose cat masterkey",
         "ls -r /other latest",
         "ls -qo sftp.command=id latest",
-        "check --password-command=id"
+        "check --password-command=id",
+        "dump --target logo.png latest /logo.png",
+        "dump -t logo.png latest /logo.png",
+        "dump -qtfile latest /logo.png",
+        "snapshots --cache-dir /dev/null/cache"
       })
-  void no_argument_reaches_a_key_or_another_repository(String words) {
+  void no_argument_reaches_a_key_another_repository_or_a_file_of_the_node(String words) {
     assertThat(skep("volume restic shop_media " + words).exits(1).err())
         .containsAnyOf("must be one of", "refuses");
     skep("volume restic shop_media -- snapshots --json --group-by host").exits(0);
