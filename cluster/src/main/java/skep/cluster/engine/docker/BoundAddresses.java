@@ -10,8 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import skep.base.ProcessResult;
-import skep.base.Subprocess;
 
 /// Makes published ports and its service's name reach a server that binds only one of its
 /// container's addresses.
@@ -43,34 +41,13 @@ final class BoundAddresses {
     if (addresses.size() < 2 || (ports.isEmpty() && own.isEmpty())) {
       return;
     }
-    var namespace = "--net=" + settings.getSandboxKey();
-    var rules = rules(addresses, ports, own);
-    var result = Subprocess.system("nsenter", namespace, "nft", "-f", "-").input(rules).run();
-    if (!result.isOk() && System.getenv("INVOCATION_ID") != null) {
-      result = loadOutsideUnit(rules, running.getState().getPidLong());
-    }
+    var result = ContainerNamespace.run(running, List.of("nft", rules(addresses, ports, own)));
     if (!result.isOk()) {
       LOG.log(
           Level.WARNING,
           "some ports of %s work only if it listens on 0.0.0.0: %s"
               .formatted(running.getName(), result.why()));
     }
-  }
-
-  /// The daemon's unit does not see the Engine's namespace files where mounts are private, as in
-  /// LXC, and may not open the namespace of another process.
-  private static ProcessResult loadOutsideUnit(String rules, @Nullable Long pid) {
-    return Subprocess.system(
-            "systemd-run",
-            "--quiet",
-            "--collect",
-            "--service-type=oneshot",
-            "--description=skep: published ports of a container",
-            "nsenter",
-            "--net=/proc/" + pid + "/ns/net",
-            "nft",
-            rules)
-        .run();
   }
 
   /// Published target ports as nftables elements, `tcp . 80`.

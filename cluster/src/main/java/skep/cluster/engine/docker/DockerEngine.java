@@ -97,6 +97,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   private final DockerImages images;
   private final DockerExits exits;
+  private final KeepAlive keepAlive = new KeepAlive();
   private final FrozenHealth health = new FrozenHealth(RUNTIME.resolve("freezes"));
 
   /// Ids of containers that are known to be of tasks. A missing one only costs a needless search
@@ -260,6 +261,9 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   private TaskContainer inspected(String containerId) {
     var detail = client.inspectContainerCmd(containerId).exec();
+    if (keepAlive.isDue(detail)) {
+      threads.execute(() -> keepAlive.apply(detail));
+    }
     var startedAt = DockerResponses.instant(Fields.text(detail.getState().getStartedAt()));
     return exits.explained(health.container(detail), startedAt);
   }
@@ -452,6 +456,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
           } finally {
             exits.forget(containerId);
             health.forget(containerId);
+            keepAlive.forget(containerId);
           }
           files.sweep(true, this::taskIds);
         });

@@ -1,6 +1,7 @@
 package skep.cluster.engine.docker;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -8,6 +9,7 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.command.InspectImageResponse;
+import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Info;
 import com.github.dockerjava.core.DockerClientConfig;
 import com.github.dockerjava.core.DockerClientConfigDelegate;
@@ -41,8 +43,12 @@ final class EngineConfig extends DockerClientConfigDelegate {
   @JsonIgnoreProperties({"Swarm", "RegistryConfig", "Runtimes"})
   private interface InfoRules {}
 
-  @JsonIgnoreProperties({"HostConfig", "Volumes", "VolumesRW", "Node", "GraphDriver"})
-  private interface ContainerRules {}
+  @JsonIgnoreProperties({"Volumes", "VolumesRW", "Node", "GraphDriver"})
+  private abstract static class ContainerRules {
+    @JsonProperty("HostConfig")
+    @JsonIncludeProperties({"NetworkMode", "Sysctls"})
+    @Nullable HostConfig hostConfig;
+  }
 
   @JsonIgnoreProperties({"Config", "ContainerConfig", "GraphDriver"})
   private interface ImageRules {}
