@@ -16,6 +16,11 @@ import java.util.function.Predicate;
 /// @param <T> a task's address
 public final class DepartedTasks<T> {
   public static final Duration PROBE_TIMEOUT = Duration.ofMillis(300);
+
+  /// How long connections wait for a silent task if no other task could take their clients. Its
+  /// host may only have lost its network for a moment.
+  public static final Duration OUTAGE = Duration.ofMinutes(1);
+
   private static final Duration LONGEST_DRAIN = Duration.ofMinutes(15);
 
   /// With the time of their removal.
@@ -31,22 +36,28 @@ public final class DepartedTasks<T> {
     return departed.isEmpty();
   }
 
-  /// Removes and returns the tasks that do not answer. All are probed at the same time, because a
-  /// dead host may have had many.
+  /// Whether `task` has departed less than [#OUTAGE] ago.
+  public boolean isRecent(T task) {
+    return System.nanoTime() - departed.getOrDefault(task, System.nanoTime()) < OUTAGE.toNanos();
+  }
+
+  /// Removes and returns the tasks that do not answer.
   public List<T> takeDead(Predicate<T> answers) {
-    var probes = new LinkedHashMap<T, CompletableFuture<Boolean>>();
-    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (var task : departed.keySet()) {
-        probes.put(task, CompletableFuture.supplyAsync(() -> answers.test(task), threads));
-      }
-    }
-    var dead =
-        probes.entrySet().stream()
-            .filter(probe -> !probe.getValue().join())
-            .map(Map.Entry::getKey)
-            .toList();
+    var dead = silent(departed.keySet(), answers);
     dead.forEach(departed::remove);
     departed.values().removeIf(since -> System.nanoTime() - since > LONGEST_DRAIN.toNanos());
     return dead;
+  }
+
+  /// The tasks that do not answer. All are probed at the same time, because a dead host may have
+  /// had many.
+  public static <T> List<T> silent(Collection<T> tasks, Predicate<T> answers) {
+    var probes = new LinkedHashMap<T, CompletableFuture<Boolean>>();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (var task : tasks) {
+        probes.put(task, CompletableFuture.supplyAsync(() -> answers.test(task), threads));
+      }
+    }
+    return probes.keySet().stream().filter(task -> !probes.get(task).join()).toList();
   }
 }

@@ -41,8 +41,8 @@ public final class Rotation {
     all = targets.stream().map(target -> known(before, target)).toList();
     leaving =
         before.stream().filter(target -> !all.contains(target) && target.active() > 0).toList();
-    before.forEach(target -> target.leave(!all.contains(target)));
-    all.forEach(target -> target.leave(false));
+    before.forEach(target -> target.leave(!all.contains(target), !all.isEmpty()));
+    all.forEach(target -> target.leave(false, true));
     attempts = Math.clamp(all.size(), 2, MAX_ATTEMPTS);
     select();
   }

@@ -3,6 +3,7 @@ package skep.ingress;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicLong;
+import skep.base.DepartedTasks;
 import skep.ingress.DataPath.PortTraffic.BackendTraffic;
 import skep.ingress.table.IngressTable.Backend;
 import skep.model.ClientAddress;
@@ -25,6 +26,8 @@ public final class Target {
   private final AtomicLong bytesOut = new AtomicLong();
   private volatile boolean isEjected;
   private volatile boolean isLeaving;
+  private volatile boolean isReplaced;
+  private volatile long leftAtNanos;
   private volatile long probeAtNanos;
 
   Target(Backend backend, String node) {
@@ -90,6 +93,12 @@ public final class Target {
     return isLeaving;
   }
 
+  /// Whether it [#isLeaving], and its connections are to be reset if it is silent. That helps no
+  /// client while no other task serves, so they first wait for the end of a short outage.
+  public boolean isGivenUp(long nowNanos) {
+    return isLeaving && (isReplaced || nowNanos - leftAtNanos >= DepartedTasks.OUTAGE.toNanos());
+  }
+
   public long active() {
     return accepted.get() - closed.get();
   }
@@ -134,7 +143,10 @@ public final class Target {
     isEjected = false;
   }
 
-  void leave(boolean leaving) {
+  /// @param hasOthers whether the table has other tasks for its clients
+  void leave(boolean leaving, boolean hasOthers) {
+    leftAtNanos = isLeaving ? leftAtNanos : System.nanoTime();
+    isReplaced = hasOthers;
     isLeaving = leaving;
   }
 

@@ -114,6 +114,24 @@ class RotationTest {
     assertThat(turns(4)).isIn("abab", "baba");
   }
 
+  @Test
+  void a_task_that_left_is_given_up_at_once_only_if_another_serves() {
+    replace("a");
+    var task = target("a");
+    task.accepted();
+
+    replace();
+    long now = System.nanoTime();
+    assertThat(task.isGivenUp(now + Duration.ofSeconds(45).toNanos())).isFalse();
+    assertThat(task.isGivenUp(now + Duration.ofSeconds(61).toNanos())).isTrue();
+
+    replace("a");
+    assertThat(task.isGivenUp(now + Duration.ofHours(1).toNanos())).isFalse();
+
+    replace("b");
+    assertThat(task.isGivenUp(System.nanoTime())).isTrue();
+  }
+
   private void replace(String... names) {
     List<Target> targets =
         Arrays.stream(names)

@@ -2,12 +2,13 @@ package skep.ingress.linux;
 
 import java.util.HashSet;
 import java.util.Set;
+import skep.ingress.Target;
 import skep.ingress.linux.EpollLoop.ReadyHandler;
 
 /// Resets the connections to tasks whose host has died, so that their requests are repeated or
 /// fail. TCP alone would retransmit for 15 minutes. Loop thread only.
 ///
-/// A connection is reset if its task has left the table and its packets are not acknowledged. A
+/// A connection is reset if its task [Target#isGivenUp] and its packets are not acknowledged. A
 /// task that only drains keeps it, because the kernel acknowledges however slowly the task reads.
 /// TCP_USER_TIMEOUT would also end an upload that such a task does not read for a while.
 final class DeadTaskCheck {
@@ -19,6 +20,8 @@ final class DeadTaskCheck {
   private final EpollLoop loop;
   private Set<ReadyHandler> probed = Set.of();
   private boolean isScheduled;
+
+  record TaskConnection(Target target, int fd) {}
 
   DeadTaskCheck(EpollLoop loop) {
     this.loop = loop;
@@ -36,10 +39,10 @@ final class DeadTaskCheck {
     probed = new HashSet<>();
     isScheduled = false;
     for (var handler : loop.handlers()) {
-      var socket = handler.socketToLeavingTask();
-      if (socket.isPresent()) {
-        isScheduled = true;
-        check(handler, socket.getAsInt(), probedBefore.contains(handler));
+      var socket = handler.toTask().filter(it -> it.target().isLeaving());
+      isScheduled |= socket.isPresent();
+      if (socket.isPresent() && socket.get().target().isGivenUp(System.nanoTime())) {
+        check(handler, socket.get().fd(), probedBefore.contains(handler));
       }
     }
     if (isScheduled) {

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -409,9 +409,9 @@ final class EpollLoop {
     /// Called when the descriptor has been watched for a while.
     default void age() {}
 
-    /// The descriptor, if it is a TCP connection to a task that has left the table.
-    default OptionalInt socketToLeavingTask() {
-      return OptionalInt.empty();
+    /// Present if this is a TCP connection to a task.
+    default Optional<DeadTaskCheck.TaskConnection> toTask() {
+      return Optional.empty();
     }
 
     /// The loop ends: closes everything that the handler holds.

@@ -120,9 +120,9 @@ final class EpollTcpPair implements Attempt.Dialing, HeldClients.HeldClient {
     return isClosed;
   }
 
-  /// Whether `side` is the task's end, and the task has left the table.
-  boolean isLeavingTask(ProxyEnd side) {
-    return taken.filter(by -> side == by.task() && by.target().isLeaving()).isPresent();
+  /// The task, if `side` is its end.
+  Optional<Target> taskAt(ProxyEnd side) {
+    return taken.filter(by -> side == by.task()).map(by -> by.target());
   }
 
   /// Updates the memory budget.

@@ -1,8 +1,9 @@
 package skep.ingress.linux;
 
-import java.util.OptionalInt;
+import java.util.Optional;
 import skep.ingress.Target;
 import skep.ingress.http2.Http2Stream;
+import skep.ingress.linux.DeadTaskCheck.TaskConnection;
 
 /// A connection to a task that speaks HTTP/2, shared by requests. For each it is an {@link
 /// HttpTask}. Loop thread only.
@@ -53,8 +54,8 @@ final class Http2Task extends Http2Connection {
   }
 
   @Override
-  public OptionalInt socketToLeavingTask() {
-    return target.isLeaving() ? OptionalInt.of(stream.fd()) : OptionalInt.empty();
+  public Optional<TaskConnection> toTask() {
+    return Optional.of(new TaskConnection(target, stream.fd()));
   }
 
   @Override

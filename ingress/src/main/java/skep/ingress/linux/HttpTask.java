@@ -1,8 +1,9 @@
 package skep.ingress.linux;
 
-import java.util.OptionalInt;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import skep.ingress.Target;
+import skep.ingress.linux.DeadTaskCheck.TaskConnection;
 
 /// A connection to a task, which serves one request after the other. Loop thread only.
 final class HttpTask extends HttpEnd {
@@ -81,8 +82,8 @@ final class HttpTask extends HttpEnd {
   }
 
   @Override
-  public OptionalInt socketToLeavingTask() {
-    return target.isLeaving() ? OptionalInt.of(stream.fd()) : OptionalInt.empty();
+  public Optional<TaskConnection> toTask() {
+    return Optional.of(new TaskConnection(target, stream.fd()));
   }
 
   @Override

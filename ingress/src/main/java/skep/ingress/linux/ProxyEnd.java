@@ -3,9 +3,10 @@ package skep.ingress.linux;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
 import java.lang.foreign.MemorySegment;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
+import skep.ingress.linux.DeadTaskCheck.TaskConnection;
 import skep.ingress.linux.EpollLoop.ReadyHandler;
 import skep.ingress.linux.PipePool.Pipe;
 import skep.ingress.linux.Syscalls.Errno;
@@ -137,8 +138,8 @@ final class ProxyEnd implements ReadyHandler {
   }
 
   @Override
-  public OptionalInt socketToLeavingTask() {
-    return pair.isLeavingTask(this) ? OptionalInt.of(fd) : OptionalInt.empty();
+  public Optional<TaskConnection> toTask() {
+    return pair.taskAt(this).map(target -> new TaskConnection(target, fd));
   }
 
   @Override

@@ -44,7 +44,7 @@ final class KernelPath {
 
   /// Restores rules that were removed, for example by a restarted firewall.
   Optional<String> repair() {
-    departed.takeDead(task -> answers(task.destination())).forEach(this::forget);
+    departed.takeDead(task -> mayReturn(task) || answers(task.destination())).forEach(this::forget);
     if (loaded.isEmpty()) {
       return Optional.empty();
     }
@@ -105,6 +105,12 @@ final class KernelPath {
     var gone = destinations(before, "udp");
     gone.removeAll(destinations(now, "udp"));
     gone.forEach(this::forget);
+  }
+
+  /// The proxy has the same rule for its connections.
+  private boolean mayReturn(Departed task) {
+    return departed.isRecent(task)
+        && loaded.stream().noneMatch(port -> port.published().equals(task.published()));
   }
 
   private void forget(Departed task) {
