@@ -156,6 +156,8 @@ public record Feature(String name, int level) {
   public static final Feature BACKUP_METHODS = new Feature("a live backup or a load command", 49);
   public static final Feature RESTIC_RUNS = new Feature("running restic by hand", 49);
   public static final Feature PROJECT_VALUES = new Feature("a project's restored values", 49);
+  public static final Feature WITHHELD_TASKS = new Feature("a task that does not listen yet", 49);
+  public static final Feature PATH_PROBES = new Feature("probing the paths between nodes", 49);
 
   /// The feature level of this version. The first format change after a release raises it by one.
   public static final int LEVEL = 49;

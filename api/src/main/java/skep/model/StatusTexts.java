@@ -43,6 +43,9 @@ public final class StatusTexts {
   /// How the message of a task begins that was killed at its stop. The grace period follows.
   public static final String KILLED = "killed: it did not stop within ";
 
+  /// The message of a running task with the cause [CauseKind#NOT_LISTENING].
+  public static final String NOT_LISTENING = "started, not listening yet";
+
   private static final String WITHOUT_PORT = " is started without its port on ";
   private static final String CANARY = "a canary gets ";
   private static final String AFTER_RELEASE = "after release ";
@@ -183,6 +186,8 @@ public final class StatusTexts {
       return TaskCause.of(CauseKind.ENDED_WITH_NODE);
     } else if (status.message().startsWith(KILLED)) {
       return TaskCause.of(CauseKind.KILLED, status.message().substring(KILLED.length()));
+    } else if (status.message().equals(NOT_LISTENING)) {
+      return TaskCause.of(CauseKind.NOT_LISTENING);
     } else if (err.isEmpty()) {
       return TaskCause.of(CauseKind.NONE);
     } else if (err.startsWith("not healthy yet: ") || err.startsWith("not ready yet: ")) {

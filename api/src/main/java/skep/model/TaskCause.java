@@ -34,7 +34,11 @@ public record TaskCause(
 
   /// What all managers have to know before this cause is stored.
   public Feature feature() {
-    return kind() == CauseKind.KILLED ? Feature.KILLED_TASKS : Feature.TASK_CAUSES;
+    return switch (kind()) {
+      case KILLED -> Feature.KILLED_TASKS;
+      case NOT_LISTENING -> Feature.WITHHELD_TASKS;
+      default -> Feature.TASK_CAUSES;
+    };
   }
 
   boolean isKnown() {
@@ -90,6 +94,9 @@ public record TaskCause(
     /// Was told to stop, and was killed after the grace period in the subjects. This is no failure,
     /// so its status has no error.
     KILLED,
+    /// Runs, and gets no connections while another replica serves, because it does not listen yet.
+    /// This is no failure, so its status has no error.
+    NOT_LISTENING,
     /// Any other error.
     OTHER;
 

@@ -36,6 +36,7 @@ class TaskCauseTest {
           CONTACT_LOST        |     | RUNNING   | contact with its node was lost |
           ENDED_WITH_NODE     |     | SHUTDOWN  | ended while its node was down |
           KILLED              | 10s | SHUTDOWN  | killed: it did not stop within 10s |
+          NOT_LISTENING       |     | RUNNING   | started, not listening yet |
           BIND_SOURCE_MISSING |     | REJECTED  | m | invalid mount config for type "bind": bind source path does not exist: /a
           INTERRUPTED         |     | FAILED    | m | container was stopped from outside, for example by a restart of Docker or the host
           OUT_OF_MEMORY       |     | FAILED    | m | task: non-zero exit (137): out of memory (limit 16MiB)

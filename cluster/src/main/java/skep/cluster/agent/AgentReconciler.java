@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import skep.cluster.engine.TaskContainer;
+import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.engine.TaskContainer.Phase;
 import skep.core.orchestrator.TaskOrders;
 import skep.core.store.TaskReason;
@@ -222,7 +223,7 @@ public final class AgentReconciler {
             case UNHEALTHY -> stop(task, container);
             case STARTING -> isStarting ? checked(container, seen, now) : TaskStep.WAIT;
             case NONE, HEALTHY ->
-                isStarting ? to(TaskState.RUNNING, "started", seen, now) : TaskStep.WAIT;
+                isStarting ? started(orders, container, seen, now) : TaskStep.WAIT;
           };
       case EXITED -> exited(task, seen, container, now);
     };
@@ -271,6 +272,16 @@ public final class AgentReconciler {
     return seen.status().message().equals(message.get())
         ? TaskStep.WAIT
         : to(TaskState.STARTING, message.get(), seen, now);
+  }
+
+  /// [ProbeRunner] reports when a task without a health check begins to listen.
+  private static TaskStep started(
+      TaskOrders orders, TaskContainer container, Observation seen, Instant now) {
+    if (container.health() != Health.NONE || orders.connectionPorts().isEmpty()) {
+      return to(TaskState.RUNNING, "started", seen, now);
+    }
+    var reason = TaskReason.of(CauseKind.NOT_LISTENING, "");
+    return end(TaskState.RUNNING, StatusTexts.NOT_LISTENING, reason, seen, now);
   }
 
   /// Says why a starting task is not healthy yet.

@@ -1,6 +1,7 @@
 package skep.cluster.agent;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -12,12 +13,17 @@ import skep.cluster.engine.TaskContainer.Phase;
 import skep.cluster.loop.EventLoop;
 import skep.core.orchestrator.TaskOrders;
 import skep.model.Task.TaskState;
+import skep.model.Task.TaskStatus;
+import skep.model.TaskCause.CauseKind;
 import skep.model.TaskProbe;
 
 /// Probes the containers that their {@link TaskOrders} name: an old task once for each successor,
-/// and a starting task until it listens. Owned by the loop.
+/// and a new task until it listens. Owned by the loop.
 final class ProbeRunner {
   private static final Duration PERIOD = Duration.ofMillis(250);
+
+  /// A task that never listens, or not on its declared ports, gets connections after this time.
+  private static final Duration WITHHELD_MAX = Duration.ofMinutes(2);
 
   private final EventLoop loop;
   private final Engine engine;
@@ -40,11 +46,10 @@ final class ProbeRunner {
     if (container.isEmpty() || task.isLeaving()) {
       return;
     }
-    var successor = unanswered(task.orders(), seen);
-    if ((successor.isPresent() || missingPort(task.orders(), seen).isPresent())
+    boolean isAsked = unanswered(task.orders(), seen).isPresent();
+    if ((isAsked || isWithheld(seen) || missingPort(task.orders(), seen).isPresent())
         && busy.add(task.id())) {
-      loop.schedule(
-          successor.isPresent() ? Duration.ZERO : PERIOD, () -> probe(task, container.get()));
+      loop.schedule(isAsked ? Duration.ZERO : PERIOD, () -> probe(task, container.get()));
     }
   }
 
@@ -61,8 +66,27 @@ final class ProbeRunner {
                 loop);
   }
 
+  /// The status to report after `probe`, if it has news. A task is not withheld if its ports cannot
+  /// be read.
+  static Optional<TaskStatus> report(
+      TaskOrders orders, Observation seen, TaskProbe probe, Instant now) {
+    var status = seen.status();
+    var since = seen.container().map(TaskContainer::changedAt).orElse(Instant.EPOCH);
+    if (isWithheld(seen)
+        && (orders.connectionPorts().isMetBy(probe.ports())
+            || probe.equals(TaskProbe.NONE)
+            || Duration.between(since, now).abs().plus(PERIOD).compareTo(WITHHELD_MAX) >= 0)) {
+      return Optional.of(status.withMessage("started"));
+    }
+    return unanswered(orders, seen).map(id -> status.withProbe(probe.forSuccessor(id)));
+  }
+
+  private static boolean isWithheld(Observation seen) {
+    return seen.status().cause().kind() == CauseKind.NOT_LISTENING;
+  }
+
   /// The successor for which a running task has yet to report a probe.
-  static Optional<String> unanswered(TaskOrders orders, Observation seen) {
+  private static Optional<String> unanswered(TaskOrders orders, Observation seen) {
     var status = seen.status();
     var answered = status.probe().map(TaskProbe::successorId);
     return orders

@@ -488,9 +488,9 @@ final class TaskRunner {
 
   private void probed(AssignedTask task, TaskProbe probe) {
     task.see(task.seen().withListening(probe.ports()));
-    ProbeRunner.unanswered(task.orders(), task.seen())
+    ProbeRunner.report(task.orders(), task.seen(), probe, loop.now())
         .filter(_ -> !isStopped)
-        .ifPresent(id -> report(task, task.seen().status().withProbe(probe.forSuccessor(id))));
+        .ifPresent(status -> report(task, status));
     advance(task);
   }
 

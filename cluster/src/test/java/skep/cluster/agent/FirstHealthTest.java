@@ -23,11 +23,13 @@ import skep.core.reconcile.CauseChecks;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
 import skep.model.Epoch;
+import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskCause.CauseKind;
+import skep.model.TaskProbe;
 import skep.model.TaskSpec;
 import skep.spec.StartTimeout;
 
@@ -38,6 +40,7 @@ class FirstHealthTest extends AgentFixture {
   @BeforeEach
   void start() {
     engine.recordCheck(ID, Health.STARTING, "");
+    managers.level = Feature.LEVEL;
     startAgent();
   }
 
@@ -113,6 +116,62 @@ class FirstHealthTest extends AgentFixture {
 
     world.runFor(ofMinutes(2));
     assertStatus(TaskState.FAILED, "not ready within 1m0s: not listening on 80/tcp");
+  }
+
+  /// Starts a replica without a health check whose connections wait for port 80.
+  private void startWithheld(TaskProbe probe) {
+    measure(probe);
+    var ports = new AwaitedPorts(List.of("80/tcp"));
+    managers.assign(OrdersCodec.write(task(), TaskOrders.NONE.withConnectionPorts(ports)));
+    world.runFor(ofSeconds(1));
+    health(ID, Health.NONE);
+    world.runFor(ofSeconds(20));
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // The gate returns the future to its caller.
+  private void measure(TaskProbe probe) {
+    rules.put("probe", _ -> CompletableFuture.completedFuture(probe));
+  }
+
+  private static TaskProbe listening(String... ports) {
+    return new TaskProbe("", List.of(ports), 1 << 20, 1 << 30);
+  }
+
+  private void assertRunning(CauseKind cause) {
+    assertStatus(TaskState.RUNNING, "");
+    assertThat(status().cause().kind()).isEqualTo(cause);
+  }
+
+  @Test
+  void a_replica_runs_at_once_and_says_when_it_listens_on_its_port() {
+    startWithheld(listening("9100/tcp"));
+    assertRunning(CauseKind.NOT_LISTENING);
+
+    measure(listening("80/tcp", "9100/tcp"));
+    world.runFor(ofSeconds(3));
+    assertRunning(CauseKind.NONE);
+    assertThat(status().message()).isEqualTo("started");
+  }
+
+  @Test
+  void a_replica_that_never_listens_is_withheld_for_two_minutes_across_a_restart_of_its_agent() {
+    startWithheld(listening());
+    restartAgent();
+    var ports = new AwaitedPorts(List.of("80/tcp"));
+    var known = task().withStatus(status());
+    managers.assign(OrdersCodec.write(known, TaskOrders.NONE.withConnectionPorts(ports)));
+
+    world.runFor(ofSeconds(80));
+    assertRunning(CauseKind.NOT_LISTENING);
+    world.runFor(ofSeconds(20));
+    assertRunning(CauseKind.NONE);
+  }
+
+  @Test
+  void a_replica_whose_ports_cannot_be_read_is_not_withheld() {
+    startWithheld(TaskProbe.NONE);
+
+    assertRunning(CauseKind.NONE);
   }
 
   @Test

@@ -128,6 +128,7 @@ record KnownLabel(String name, LabelKind kind, SetBy setBy) {
           new KnownLabel("skep.marker.created-by", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.marker.created-at", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.health-order", RESERVED, SetBy.SKEP),
+          new KnownLabel("skep.connection-ports", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.handover.probe-for", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.handover.early-check-ports", RESERVED, SetBy.SKEP),
           new KnownLabel("skep.handover.awaited-ports", RESERVED, SetBy.SKEP));

@@ -71,6 +71,7 @@ public final class NodeTasks {
         SourceAddresses.maskedTargets(service, task),
         probeFor(service, task),
         isStarting ? AwaitedPorts.of(state, service, task) : AwaitedPorts.NONE,
+        AwaitedPorts.beforeConnections(state, service, task),
         EarlyChecks.of(state, service, task),
         state.task(task.id()).flatMap(stored -> RestartOrder.of(state, service, stored)),
         service.replacedImage(task.spec()));

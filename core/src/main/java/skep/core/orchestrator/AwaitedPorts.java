@@ -1,15 +1,18 @@
 package skep.core.orchestrator;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.core.members.ServiceCluster;
 import skep.core.store.ClusterState;
+import skep.model.ComposeOrder;
 import skep.model.PortConfig;
 import skep.model.RolloutLabels;
 import skep.model.Service;
 import skep.model.Task;
+import skep.model.Task.TaskState;
+import skep.model.TaskCause.CauseKind;
 import skep.model.TaskProbe;
 
 /// A new task without a health check is ready when it listens on one of these ports. The ports also
@@ -33,9 +36,7 @@ public record AwaitedPorts(List<String> ports) {
   /// For a task of `service`, from the probe of its predecessor. The ports of a shared network
   /// belong to other programs too, and so tell nothing.
   public static AwaitedPorts of(ClusterState state, Service service, Task task) {
-    if (!Handover.appliesTo(service)
-        || !RolloutLabels.of(service.labels()).awaitsPorts()
-        || UpdateOrder.isInHostNetwork(task.spec())) {
+    if (!appliesTo(service, task)) {
       return NONE;
     }
     return predecessor(state, service, task)
@@ -43,6 +44,41 @@ public record AwaitedPorts(List<String> ports) {
         .filter(old -> !UpdateOrder.sharesNetwork(state, service, old.spec()))
         .map(old -> learnedFrom(state, service, old, task))
         .orElse(NONE);
+  }
+
+  /// For a task that replaces no serving one, as after a crash, a `scale` or a failover: the ports
+  /// on one of which it must listen to get connections. It counts as running meanwhile. The members
+  /// of a cluster must reach each other in order to start.
+  public static AwaitedPorts beforeConnections(ClusterState state, Service service, Task task) {
+    boolean isDue =
+        task.state() != TaskState.RUNNING
+            || task.status().cause().kind() == CauseKind.NOT_LISTENING;
+    if (!isDue
+        || !task.isLive()
+        || !appliesTo(service, task)
+        || ServiceCluster.isMember(service)
+        || ComposeOrder.of(service.spec()).isOneShot()
+        || state.tasksOfService(service.id()).values().stream()
+            .noneMatch(other -> other.isLive() && !other.name().equals(task.name()))
+        || predecessor(state, service, task).isPresent()
+        || UpdateOrder.sharesNetwork(state, service, task.spec())) {
+      return NONE;
+    }
+    var declared = declared(service, task);
+    return declared.isEmpty() ? ANY_PORT : new AwaitedPorts(declared);
+  }
+
+  private static boolean appliesTo(Service service, Task task) {
+    return Handover.appliesTo(service)
+        && RolloutLabels.of(service.labels()).awaitsPorts()
+        && !UpdateOrder.isInHostNetwork(task.spec());
+  }
+
+  private static List<String> declared(Service service, Task task) {
+    return Stream.concat(
+            targets(task).stream(), RolloutLabels.of(service.labels()).exposed().stream())
+        .distinct()
+        .toList();
   }
 
   /// A task that had the same spec knows best, as in a rollback. A slot that the update adds takes
@@ -72,8 +108,7 @@ public record AwaitedPorts(List<String> ports) {
 
   /// The ports that `task` has to open, judging by those on which `old` has listened.
   static AwaitedPorts learnedFrom(ClusterState state, Service service, Task old, Task task) {
-    var declared = new ArrayList<>(targets(task));
-    declared.addAll(RolloutLabels.of(service.labels()).exposed());
+    var declared = declared(service, task);
     var listened =
         old.probe().orElse(TaskProbe.NONE).ports().stream()
             .filter(port -> isServer(port) || declared.contains(port))
@@ -85,7 +120,7 @@ public record AwaitedPorts(List<String> ports) {
     if (!declared.isEmpty()
         && listened.stream()
             .anyMatch(port -> declared.contains(port) || targets(old).contains(port))) {
-      return new AwaitedPorts(declared.stream().distinct().toList());
+      return new AwaitedPorts(declared);
     }
     // A random port never comes again, and an earlier version may have had another port.
     boolean isUnknown =

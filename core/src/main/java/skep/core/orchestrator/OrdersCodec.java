@@ -23,6 +23,7 @@ public final class OrdersCodec {
   private static final String MASKED = "skep.masked-ports";
   private static final String PROBE_FOR = "skep.handover.probe-for";
   private static final String AWAITED = "skep.handover.awaited-ports";
+  private static final String CONNECTION = "skep.connection-ports";
   private static final String EARLY = "skep.handover.early-check-ports";
   private static final String RESTART = "skep.restart-order";
   private static final String IMAGE = "skep.replaced-image";
@@ -45,6 +46,7 @@ public final class OrdersCodec {
         list(labels.get(MASKED)),
         Optional.ofNullable(labels.get(PROBE_FOR)),
         list(labels.get(AWAITED)).map(AwaitedPorts::new).orElse(AwaitedPorts.NONE),
+        list(labels.get(CONNECTION)).map(AwaitedPorts::new).orElse(AwaitedPorts.NONE),
         list(labels.get(EARLY)).map(AwaitedPorts::new),
         list(labels.get(RESTART)).flatMap(OrdersCodec::restartOrder),
         Optional.ofNullable(labels.get(IMAGE)).filter(ReplacedImages::isId));
@@ -72,6 +74,10 @@ public final class OrdersCodec {
     set(labels, OUTLIVES_STOP, flag(orders.outlivesStop()));
     set(labels, NAME, orders.containerName());
     set(labels, IMAGE, orders.imageId());
+    set(
+        labels,
+        CONNECTION,
+        text(Optional.of(orders.connectionPorts()).filter(it -> !it.isEmpty())));
     set(labels, RESTART, orders.restart().map(OrdersCodec::text));
     orders.files().ifPresent(files -> labels.put(CONFIG_FILES, files.configFiles()));
     orders.files().ifPresent(files -> labels.put(ENV_FILES, files.envFiles()));

@@ -19,6 +19,7 @@ import skep.model.Task;
 /// @param probeFor id of the successor, or of the crashed task, for which the running task is to be
 ///   probed
 /// @param awaitedPorts what makes the starting task ready
+/// @param connectionPorts see [AwaitedPorts#beforeConnections]
 /// @param earlyCheckPorts present if the starting task gets [EarlyChecks], once it listens there
 /// @param restart present if the node may restart the task's container while it has no leader
 /// @param imageId of the image for a new container, if an updater has replaced that of the spec
@@ -32,12 +33,16 @@ public record TaskOrders(
     Optional<List<String>> maskedTargets,
     Optional<String> probeFor,
     AwaitedPorts awaitedPorts,
+    AwaitedPorts connectionPorts,
     Optional<AwaitedPorts> earlyCheckPorts,
     Optional<RestartOrder> restart,
     Optional<String> imageId)
     implements TaskOrdersBuilder.With {
   public static final TaskOrders NONE =
-      TaskOrdersBuilder.builder().awaitedPorts(AwaitedPorts.NONE).build();
+      TaskOrdersBuilder.builder()
+          .awaitedPorts(AwaitedPorts.NONE)
+          .connectionPorts(AwaitedPorts.NONE)
+          .build();
 
   /// The files that a stack was deployed from, as the values of Docker Compose's labels.
   public record OriginFiles(String configFiles, String envFiles) {}

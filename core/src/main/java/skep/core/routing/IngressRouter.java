@@ -41,6 +41,7 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.PortStatus;
 import skep.model.Task.TaskState;
+import skep.model.TaskCause.CauseKind;
 import skep.model.Trial;
 
 /// Computes the backends of published ports: every task that is running and healthy, should
@@ -281,9 +282,9 @@ public final class IngressRouter {
 
   /// All tasks that could serve the route, also canaries and those that are not admitted.
   public static List<Backend> candidates(ClusterState state, Service service, RouteSpec route) {
-    var tasks = List.copyOf(state.tasksOfService(service.id()).values());
+    var tasks = serving(state, List.copyOf(state.tasksOfService(service.id()).values()));
     var port = PortConfig.of("tcp", route.targetPort(), 0, "ingress");
-    return backends(
+    return asBackends(
         state, service, tasks, port, () -> MovedPorts.ofRoute(service, route, sharedLabels(state)));
   }
 
@@ -301,7 +302,7 @@ public final class IngressRouter {
       List<Task> tasks,
       PortConfig port,
       Supplier<Optional<PortConfig>> earlier) {
-    return asBackends(state, service, serving(state, tasks), port, earlier);
+    return asBackends(state, service, listening(serving(state, tasks)), port, earlier);
   }
 
   private static List<Backend> asBackends(
@@ -338,7 +339,7 @@ public final class IngressRouter {
   /// connection helps nobody, and a restore may have to come through it.
   private static List<PortRoute> routes(ClusterState state, Service service) {
     var trusted = trusted(state, service);
-    var healthy = serving(state, trusted);
+    var healthy = listening(serving(state, trusted));
     var tasks =
         healthy.isEmpty()
             ? trusted.stream().filter(task -> staysRunning(state, task)).toList()
@@ -403,6 +404,21 @@ public final class IngressRouter {
                         && task.containerState() == TaskState.RUNNING
                         && task.unhealthy().isEmpty())
             .toList();
+  }
+
+  /// Those of the [#serving] tasks that get no connections after all, because they do not listen
+  /// yet and another one does.
+  public static List<Task> withheld(List<Task> serving) {
+    var silent =
+        serving.stream()
+            .filter(it -> it.status().cause().kind() == CauseKind.NOT_LISTENING)
+            .toList();
+    return silent.size() < serving.size() ? silent : List.of();
+  }
+
+  private static List<Task> listening(List<Task> serving) {
+    var withheld = withheld(serving);
+    return serving.stream().filter(task -> !withheld.contains(task)).toList();
   }
 
   /// Whether `task` stays on a node that [Node#isCutOff], because no other node can take it.

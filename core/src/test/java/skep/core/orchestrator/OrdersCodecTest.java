@@ -57,6 +57,7 @@ class OrdersCodecTest {
         arguments(
             NONE.withImageId(Optional.of("sha256:" + "b".repeat(64))),
             "skep.replaced-image=sha256:" + "b".repeat(64)),
+        arguments(NONE.withConnectionPorts(PORTS), "skep.connection-ports=80/tcp,53/udp"),
         arguments(NONE.withProbeFor(Optional.of("t2")), "skep.handover.probe-for=t2"),
         arguments(NONE.withAwaitedPorts(PORTS), "skep.handover.awaited-ports=80/tcp,53/udp"),
         arguments(
@@ -88,6 +89,7 @@ class OrdersCodecTest {
             Optional.of(List.of("25/tcp")),
             Optional.of("t2"),
             PORTS,
+            new AwaitedPorts(List.of("8000/tcp")),
             Optional.of(new AwaitedPorts(List.of("any"))),
             Optional.of(
                 new RestartOrder(List.of(Instant.ofEpochSecond(7), Instant.ofEpochSecond(9)))),
