@@ -4,7 +4,7 @@ import java.util.regex.Pattern;
 
 /// What the policy of iptables' FORWARD chain does to containers. Docker's iptables backend accepts
 /// their packets in that chain. Its nftables backend accepts them in a table of its own, which does
-/// not override a drop. `firewall-facts.sh` has the same rule.
+/// not override a drop. `firewall-facts.sh` has the same rule for that backend.
 public enum ForwardPolicy {
   HARMLESS,
   DROPS_ALL,
@@ -15,12 +15,25 @@ public enum ForwardPolicy {
   private static final Pattern OWN_ACCEPT =
       Pattern.compile("(?m)^-A (FORWARD|ufw-user-forward) .*-j ACCEPT$");
 
+  private static final Pattern DOCKER_JUMP = Pattern.compile("(?m)^-A FORWARD .*-j DOCKER");
+  private static final String DROP = "-P FORWARD DROP";
+  private static final String NFTABLES_BACKEND = "table ip docker-bridges {";
+
   /// @param nftables the output of `nft list ruleset`
   /// @param iptables the output of `iptables -S`
   public static ForwardPolicy of(String nftables, String iptables) {
-    if (!nftables.contains("table ip docker-bridges {") || !iptables.contains("-P FORWARD DROP")) {
+    boolean isOverridden = nftables.contains(NFTABLES_BACKEND) && iptables.contains(DROP);
+    if (!isOverridden && !lacksDockerRules(nftables, iptables)) {
       return HARMLESS;
     }
     return OWN_ACCEPT.matcher(iptables).find() ? DROPS_SOME : DROPS_ALL;
+  }
+
+  /// Whether the chain drops, and something like `iptables-restore` has removed Docker's rules from
+  /// it. Docker writes them again only when it starts.
+  public static boolean lacksDockerRules(String nftables, String iptables) {
+    return iptables.contains(DROP)
+        && !nftables.contains(NFTABLES_BACKEND)
+        && !DOCKER_JUMP.matcher(iptables).find();
   }
 }

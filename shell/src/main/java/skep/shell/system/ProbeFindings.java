@@ -205,19 +205,30 @@ final class ProbeFindings {
 
   private Finding forwardPolicy(Run run) {
     var name = run.node().name();
-    var found = "on %s, the FORWARD policy of iptables overrides Docker's nftables backend: %s";
+    var found =
+        lacksDockerRules(run)
+            ? "on %s, the FORWARD chain of iptables drops, and has lost Docker's rules: %s"
+            : "on %s, the FORWARD policy of iptables overrides Docker's nftables backend: %s";
     return run.result().outcome().equals(Result.SOME_FORWARDING)
         ? Finding.note(
             DoctorCheck.FIREWALL,
             found.formatted(name, "containers get only what your own rules accept"),
-            allowForwarding(name))
+            allowForwarding(run))
         : Finding.fail(
             DoctorCheck.FIREWALL,
             found.formatted(name, "containers are cut off"),
-            allowForwarding(name));
+            allowForwarding(run));
   }
 
-  private String allowForwarding(String node) {
+  private static boolean lacksDockerRules(Run policy) {
+    return policy.result().detail().equals(Result.NO_DOCKER_RULES);
+  }
+
+  private String allowForwarding(Run policy) {
+    var node = policy.node().name();
+    if (lacksDockerRules(policy)) {
+      return "on %s: sudo systemctl restart docker (this restarts its containers)".formatted(node);
+    }
     boolean isUfw =
         tester(node)
             .flatMap(tester -> tester.report().firewall())
@@ -262,15 +273,14 @@ final class ProbeFindings {
               run.result().detail().contains("refused") ? List.of() : List.of(peer);
           default -> List.of();
         };
-    var fix =
-        runs(Probe.FORWARD).stream()
-            .map(policy -> policy.node().name())
-            .filter(forwarders::contains)
-            .map(this::allowForwarding)
-            .collect(joining("; "));
-    return fix.isEmpty()
-        ? failure
-        : Finding.fail(failure.check(), failure.found(), "first change the FORWARD policy, " + fix);
+    var policies =
+        runs(Probe.FORWARD).stream().filter(it -> forwarders.contains(it.node().name())).toList();
+    var fix = policies.stream().map(this::allowForwarding).collect(joining("; "));
+    var first =
+        policies.stream().allMatch(ProbeFindings::lacksDockerRules)
+            ? "first restore Docker's rules, "
+            : "first change the FORWARD policy, ";
+    return fix.isEmpty() ? failure : Finding.fail(failure.check(), failure.found(), first + fix);
   }
 
   private static List<Finding> merged(Stream<Partial> partials) {

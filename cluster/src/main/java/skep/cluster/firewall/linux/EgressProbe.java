@@ -47,10 +47,12 @@ public final class EgressProbe {
   public Optional<Result> forwardPolicy() {
     var probe = new Probe(Probe.FORWARD, "", "", "", 0, 0);
     var filter = Subprocess.system("iptables", "-w", "-S").run();
+    var detail =
+        ForwardPolicy.lacksDockerRules(nft.stdout(), filter.stdout()) ? Result.NO_DOCKER_RULES : "";
     return switch (ForwardPolicy.of(nft.stdout(), filter.stdout())) {
       case HARMLESS -> Optional.empty();
-      case DROPS_ALL -> Optional.of(probe.result(Result.FAILED, ""));
-      case DROPS_SOME -> Optional.of(probe.result(Result.SOME_FORWARDING, ""));
+      case DROPS_ALL -> Optional.of(probe.result(Result.FAILED, detail));
+      case DROPS_SOME -> Optional.of(probe.result(Result.SOME_FORWARDING, detail));
     };
   }
 
