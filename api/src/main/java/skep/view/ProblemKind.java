@@ -52,6 +52,8 @@ public enum ProblemKind {
   MAINTENANCE(Subject.ROUTE),
   CERTIFICATE_FAILING(Subject.CERTIFICATE),
   NETWORK_FAILING(Subject.NETWORK),
+  /// The node runs and has its networks, but no packet of them passes to or from other nodes.
+  PATH_BLOCKED(Subject.NETWORK),
   /// A power cut has left a part of a network in the store of the node's Docker Engine.
   NETWORK_HALF_WRITTEN(Subject.NETWORK),
   /// The host no longer has the address to which other nodes send its tasks' packets.

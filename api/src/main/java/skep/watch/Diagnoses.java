@@ -42,6 +42,7 @@ record Diagnoses(
     }
     data.volumes().forEach(volume -> missingData(volume).ifPresent(found::add));
     release().ifPresent(found::add);
+    blockedPath(unexplained(found)).ifPresent(found::add);
     if (!unexplained(found).isEmpty()) {
       disturbance(unexplained(found)).ifPresent(found::add);
     }
@@ -230,10 +231,24 @@ record Diagnoses(
             Optional.empty()));
   }
 
+  /// Explains failing routes by a blocked path. A task's failure names its own cause.
+  private Optional<Diagnosis> blockedPath(List<Problem> failures) {
+    var routes = failures.stream().filter(it -> it.kind() == ProblemKind.ROUTE_FAILING).toList();
+    return problems.stream()
+        .filter(it -> it.kind() == ProblemKind.PATH_BLOCKED && isOwn(it) && !routes.isEmpty())
+        .findFirst()
+        .map(
+            it ->
+                new Diagnosis(
+                    "an overlay path of %s is blocked".formatted(it.name()),
+                    it.advice(),
+                    Stream.concat(Stream.of(it), routes.stream()).toList(),
+                    Optional.empty()));
+  }
+
   /// Explains failures of services or routes by a host that is not Down yet, or by new data in a
   /// volume.
   private Optional<Diagnosis> disturbance(List<Problem> failures) {
-
     for (var node : nodes) {
       var absence =
           problems.stream().filter(it -> ReleaseBlame.reportsAbsence(it, node)).findFirst();

@@ -38,23 +38,25 @@ record NetworkProblems(
           || !seen.add(report.nodeId() + " " + report.explained())) {
         continue;
       }
-      var names =
+      var alike =
           reports.stream()
               .filter(other -> other.nodeId().equals(report.nodeId()))
               .filter(other -> other.explained().equals(report.explained()))
-              .map(other -> other.network())
-              .collect(joining(", "));
+              .toList();
+      var names = alike.stream().map(NetworkProblem::network).collect(joining(", "));
       boolean isBroken = !report.network().isEmpty();
       add(
           new Problem(
-              ProblemKind.NETWORK_FAILING,
+              report.isBlockedPath() ? ProblemKind.PATH_BLOCKED : ProblemKind.NETWORK_FAILING,
               report.nodeId(),
               report.node(),
               isBroken ? Tone.BAD : Tone.WARNING,
               (isBroken ? "network " + names + ": " : "") + report.explained(),
               (isBroken ? names + " on " : "") + report.node() + ": " + report.explained(),
-              "on %s: the daemon's log says more".formatted(report.node()),
-              List.of(),
+              report.isBlockedPath()
+                  ? report.fix()
+                  : "on %s: the daemon's log says more".formatted(report.node()),
+              alike.stream().flatMap(it -> it.services().stream()).distinct().toList(),
               List.of()));
     }
   }

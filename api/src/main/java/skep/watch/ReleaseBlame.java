@@ -130,6 +130,9 @@ record ReleaseBlame(
     }
     var project = services.stream().filter(it -> isBeside(it.service(), row.service())).toList();
     return nodes.stream().noneMatch(it -> isMissed(it) && hasRunOn(project, it, release.since()))
+        && problems.stream()
+            .noneMatch(
+                it -> it.kind() == ProblemKind.PATH_BLOCKED && it.services().contains(row.name()))
         // A rollback would also take an updater's image back, and that may have migrated the data.
         && project.stream()
             .map(ServiceHealth::service)

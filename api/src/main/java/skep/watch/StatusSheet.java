@@ -187,7 +187,8 @@ final class StatusSheet {
     if (problem.kind() == ProblemKind.NETWORK_FAILING && !usesBrokenNetwork(problem.id())) {
       return false;
     }
-    if (List.of(Subject.DISK, Subject.RESOURCE, Subject.NETWORK).contains(problem.subject())) {
+    if (List.of(Subject.DISK, Subject.RESOURCE, Subject.NETWORK).contains(problem.subject())
+        && problem.kind() != ProblemKind.PATH_BLOCKED) {
       return project.services().stream().anyMatch(row -> row.nodes().contains(problem.name()));
     }
     return problem.services().stream().anyMatch(services::contains);

@@ -58,6 +58,8 @@ final class ProblemsEverywhereTest {
   private static final String CERTIFICATE = "skep certificate inspect shop.lan";
   private static final String VOLUME = "skep volume inspect --pretty data";
   private static final String NODE_LOG = "on n2: the daemon's log says more";
+  private static final NetworkProblem BLOCKED =
+      new NetworkProblem("n2-id", "n2", "a", "no packet passes", "allow 4789/udp", List.of("web"));
 
   /// @param cause a text that every interface shows
   /// @param event of the webhook
@@ -313,6 +315,12 @@ final class ProblemsEverywhereTest {
             "failing",
             false),
         error(
+            "a path is blocked",
+            s -> s.networks.add(BLOCKED),
+            "no packet passes",
+            BLOCKED.fix(),
+            "failing"),
+        error(
             "data is missing",
             s -> s.volume("volume data is gone from n2", "home"),
             "is gone",
@@ -429,6 +437,19 @@ final class ProblemsEverywhereTest {
     assertThat(Run.of(api, "doctor").exits(1).out())
         .contains("1 problem, 0 notes", "http://hook from m1, m2: refused");
     assertThat(swarm.notices(Webhook.of("http://hook", NOW, Long.MAX_VALUE)).waiting()).isEmpty();
+  }
+
+  @Test
+  void a_blocked_path_explains_failing_requests_and_takes_the_blame_from_the_update() {
+    var swarm =
+        new FaultySwarm()
+            .updated("completed", NOW.minusSeconds(60))
+            .route("failing", "18 of the last 20 requests failed");
+    swarm.networks.add(BLOCKED);
+
+    assertThat(Run.of(swarm.api(), "service why web").out())
+        .contains("problem: an overlay path of n2 is blocked", BLOCKED.fix(), "18 of the last 20")
+        .doesNotContain(ROLLBACK, "does not know why");
   }
 
   @Test

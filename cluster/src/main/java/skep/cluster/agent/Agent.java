@@ -34,7 +34,6 @@ import skep.model.NodeDescription.TlsInfo;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
-import skep.model.TaskCause.CauseKind;
 import skep.model.VolumeClaim;
 
 /// The agent of one node: runs the tasks that a manager assigns and reports their states. Without a
@@ -435,6 +434,7 @@ public final class Agent {
       if (!isSearching) {
         isSearching = true;
         runner.leaderLost();
+        overlay.leaderLost();
         listener.session(new SessionState.Searching(reason, loop.now()));
       }
     }
@@ -679,8 +679,8 @@ public final class Agent {
             number++;
           }
           var status = entry.getValue().status;
-          boolean isUnknown =
-              status.cause().kind() == CauseKind.KILLED && level < Feature.KILLED_TASKS.level();
+          var feature = status.cause().feature();
+          boolean isUnknown = !feature.equals(Feature.TASK_CAUSES) && level < feature.level();
           batch.add(new Observed(entry.getKey(), isUnknown ? status.withoutCause() : status));
           entry.setValue(new Entry(entry.getValue().status, number));
         }

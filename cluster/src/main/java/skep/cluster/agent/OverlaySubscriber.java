@@ -30,6 +30,9 @@ final class OverlaySubscriber {
     this.overlay = overlay;
     this.sender = sender;
     overlay.onProblems(problems -> loop.execute(() -> changed(problems)));
+    overlay.onPings(
+        (pings, isFlushed) ->
+            loop.execute(() -> send(new AgentMessage.PathsPinged(pings, isFlushed))));
   }
 
   /// Calls `listener` on the loop when {@link #dataPath} has changed.
@@ -47,6 +50,10 @@ final class OverlaySubscriber {
     sessions++;
     served = 0;
     table = OverlayTable.EMPTY;
+  }
+
+  void leaderLost() {
+    overlay.leaderLost();
   }
 
   /// @return false if the change does not continue the previous one
@@ -82,8 +89,12 @@ final class OverlaySubscriber {
   }
 
   private void changed(SortedMap<String, String> problems) {
+    send(new AgentMessage.OverlayServed(served, problems));
+  }
+
+  private void send(AgentMessage.FromAgent report) {
     if (served > 0) {
-      sender.accept(new AgentMessage.OverlayServed(served, problems));
+      sender.accept(report);
     }
   }
 

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import skep.client.ManagerReport.HeardNodes;
 import skep.client.ManagerReport.PeerReport;
+import skep.client.NetworkProblem;
 import skep.client.ReportedProblem;
 import skep.cluster.manager.LeaderLoop.Preview;
 import skep.cluster.stats.StatsStore;
@@ -107,8 +107,8 @@ public interface ManagerAccess {
   /// The nodes' ingress reports; empty unless this manager leads.
   CompletableFuture<IngressFacts> ingress();
 
-  /// Problems of overlay networks by node id and network id; empty unless this manager leads.
-  CompletableFuture<SortedMap<String, SortedMap<String, String>>> networkProblems();
+  /// Problems of overlay networks; empty unless this manager leads.
+  CompletableFuture<List<NetworkProblem>> networkProblems();
 
   /// The problems that only managers can see. Asks each of the others.
   default CompletableFuture<List<ReportedProblem>> reportedProblems() {

@@ -6,12 +6,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import skep.client.NetworkProblem;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.manager.LeaderLoop;
 import skep.cluster.manager.Store;
@@ -207,6 +207,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       case AgentMessage.CertificatesServed served ->
           tables.certificates.served(nodeId, served.revision());
       case AgentMessage.OverlayServed served -> tables.served(nodeId, served);
+      case AgentMessage.PathsPinged round -> tables.overlay.pinged(store.state(), nodeId, round);
       case AgentMessage.IngressTraffic traffic -> tables.ingress.traffic(nodeId, traffic);
       case AgentMessage.CanariesCounted(var reports) ->
           canaries.take(store.state(), nodeId, reports, loop.now());
@@ -347,11 +348,11 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     return tables.certificates.servedEverywhere(store.state());
   }
 
-  /// Problems of overlay networks by node id and network id, as nodes report them; empty unless
-  /// this manager leads. Callable from any thread.
-  public CompletableFuture<SortedMap<String, SortedMap<String, String>>> networkProblems() {
-    var problems = new CompletableFuture<SortedMap<String, SortedMap<String, String>>>();
-    loop.execute(() -> problems.complete(tables.overlay.problems()));
+  /// Problems of overlay networks, from the nodes' reports; empty unless this manager leads.
+  /// Callable from any thread.
+  public CompletableFuture<List<NetworkProblem>> networkProblems() {
+    var problems = new CompletableFuture<List<NetworkProblem>>();
+    loop.execute(() -> problems.complete(tables.overlay.problems(store.state())));
     return problems;
   }
 

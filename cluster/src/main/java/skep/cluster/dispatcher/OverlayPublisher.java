@@ -1,17 +1,28 @@
 package skep.cluster.dispatcher;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import skep.client.NetworkProblem;
 import skep.cluster.session.AgentMessage.OverlayNetworks;
 import skep.cluster.session.AgentMessage.OverlayServed;
+import skep.cluster.session.AgentMessage.PathsPinged;
 import skep.cluster.session.SessionLink;
+import skep.core.overlay.table.BlockedPaths;
 import skep.core.overlay.table.OverlayChange;
 import skep.core.overlay.table.OverlayTable;
+import skep.core.overlay.table.PathHistory;
+import skep.core.overlay.table.PathPing;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
 import skep.model.Feature;
+import skep.model.Network;
+import skep.model.Node;
+import skep.model.NodeAbility;
 
-/// Publishes to each node the table of its overlay networks.
+/// Publishes to each node the table of its overlay networks, and keeps what it reports of them.
 final class OverlayPublisher extends TablePublisher<OverlayPublisher.NodeOverlay> {
   private final OverlayFeed feed = new OverlayFeed();
 
@@ -25,9 +36,16 @@ final class OverlayPublisher extends TablePublisher<OverlayPublisher.NodeOverlay
     private OverlayTable sent = OverlayTable.EMPTY;
     private long served;
     private SortedMap<String, String> problems = new TreeMap<>();
+    private final int level;
 
-    NodeOverlay(SessionLink link) {
+    /// By whether the networks are encrypted.
+    private final SortedMap<Boolean, PathHistory> paths = new TreeMap<>();
+
+    private boolean isFlushed;
+
+    NodeOverlay(SessionLink link, int level) {
       this.link = link;
+      this.level = level;
     }
 
     void tell(OverlayTable own) {
@@ -37,6 +55,10 @@ final class OverlayPublisher extends TablePublisher<OverlayPublisher.NodeOverlay
         sent = own;
         link.send(new OverlayNetworks(change));
       }
+    }
+
+    PathHistory history(boolean isEncrypted) {
+      return paths.getOrDefault(isEncrypted, PathHistory.NONE);
     }
 
     boolean isCurrent() {
@@ -51,7 +73,7 @@ final class OverlayPublisher extends TablePublisher<OverlayPublisher.NodeOverlay
 
   @Override
   NodeOverlay subscribe(SessionLink link, int level, ClusterState state) {
-    var node = new NodeOverlay(link);
+    var node = new NodeOverlay(link, level);
     node.tell(feed.table().of(link.peerNodeId()));
     return node;
   }
@@ -83,10 +105,55 @@ final class OverlayPublisher extends TablePublisher<OverlayPublisher.NodeOverlay
     }
   }
 
-  /// The nodes' last reports: reasons by node id and network id; see {@link OverlayServed}.
-  SortedMap<String, SortedMap<String, String>> problems() {
-    var problems = new TreeMap<String, SortedMap<String, String>>();
-    nodes.forEach((id, node) -> problems.put(id, node.problems));
+  void pinged(ClusterState state, String nodeId, PathsPinged round) {
+    var node = nodes.get(nodeId);
+    if (node == null) {
+      return;
+    }
+    node.isFlushed = round.isFlushed();
+    for (var isEncrypted : List.of(false, true)) {
+      var pings =
+          round.pings().stream()
+              .filter(it -> it.isEncrypted() == isEncrypted)
+              .filter(it -> hasNetwork(state, nodeId, it) && hasNetwork(state, it.peerId(), it))
+              .toList();
+      node.paths.put(isEncrypted, node.history(isEncrypted).after(pings));
+    }
+  }
+
+  /// Whether a node is known to be up, and to have built the network of this ping.
+  private boolean hasNetwork(ClusterState state, String nodeId, PathPing ping) {
+    var node = nodes.get(nodeId);
+    return node != null
+        && node.level >= Feature.PATH_PROBES.level()
+        && node.served > 0
+        && !node.problems.containsKey(ping.networkId())
+        && state.node(nodeId).filter(it -> NodeAbility.of(it).takesWork()).isPresent();
+  }
+
+  /// What the nodes have last reported of the networks that exist, and the blocked paths.
+  List<NetworkProblem> problems(ClusterState state) {
+    var problems = new ArrayList<NetworkProblem>();
+    var flushed = new TreeSet<String>();
+    nodes.forEach(
+        (nodeId, node) -> {
+          var name = state.node(nodeId).map(Node::name).orElse(nodeId);
+          node.problems.forEach(
+              (id, text) -> {
+                var network = state.object(Network.KIND, id).map(Network::name).orElse("");
+                if (id.isEmpty() || !network.isEmpty()) {
+                  problems.add(new NetworkProblem(nodeId, name, network, text));
+                }
+              });
+          if (node.isFlushed) {
+            flushed.add(nodeId);
+          }
+        });
+    for (var isEncrypted : List.of(false, true)) {
+      var histories = new TreeMap<String, PathHistory>();
+      nodes.forEach((id, node) -> histories.put(id, node.history(isEncrypted)));
+      problems.addAll(new BlockedPaths(state, isEncrypted, histories, flushed).problems());
+    }
     return problems;
   }
 

@@ -5,11 +5,13 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import skep.cluster.engine.Engine.Connection;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.TaskNetworks;
 import skep.core.overlay.table.OverlayTable;
+import skep.core.overlay.table.PathPing;
 import skep.model.NodeDescription;
 import skep.model.Task;
 
@@ -109,6 +111,13 @@ public interface Overlay {
   /// @param listener called on any thread with all problems of the last table that was served, when
   ///   they have changed since
   default void onProblems(Consumer<SortedMap<String, String>> listener) {}
+
+  /// No table will come until the next call of {@link #serve}.
+  default void leaderLost() {}
+
+  /// @param listener called on any thread with each round of pings to other nodes, and with whether
+  ///   this node has lost Docker's firewall rules
+  default void onPings(BiConsumer<List<PathPing>, Boolean> listener) {}
 
   /// @param owner called when a bug has stopped this; it must then be closed and replaced
   default void onFailure(Consumer<Throwable> owner) {}

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.core.overlay.table.OverlayChange;
+import skep.core.overlay.table.PathPing;
 import skep.ingress.table.CanaryReport;
 import skep.ingress.table.IngressFacts.BlockedSource;
 import skep.ingress.table.IngressFacts.PortCounters;
@@ -162,6 +163,18 @@ public sealed interface AgentMessage {
       implements FromAgent {
     public OverlayServed {
       problems = Fields.map(problems);
+    }
+  }
+
+  /// One round of the node's pings to other nodes.
+  ///
+  /// @param isFlushed whether no ping was answered, and the node has lost Docker's firewall rules
+  @Json
+  record PathsPinged(
+      @Json.Property("Pings") List<PathPing> pings, @Json.Property("Flushed") boolean isFlushed)
+      implements FromAgent {
+    public PathsPinged {
+      pings = Fields.list(pings);
     }
   }
 

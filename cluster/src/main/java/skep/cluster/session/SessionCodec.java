@@ -42,6 +42,7 @@ public final class SessionCodec {
                       AgentMessage.CertificatesServed.class)
                   .named("OverlayNetworks", AgentMessage.OverlayNetworks.class)
                   .named("OverlayServed", AgentMessage.OverlayServed.class)
+                  .named("PathsPinged" + SumJson.OPTIONAL, AgentMessage.PathsPinged.class)
                   .named("Volumes", AgentMessage.Volumes.class)
                   .named("VolumeHomes", AgentMessage.VolumeHomes.class)
                   .named("CopyOrders", AgentMessage.CopyOrders.class)

@@ -123,6 +123,7 @@ final class FakeManagers implements SessionConnector {
           AgentMessage.IngressServed _,
           AgentMessage.IngressTraffic _,
           AgentMessage.CanariesCounted _,
+          AgentMessage.PathsPinged _,
           AgentMessage.CertificatesServed _,
           AgentMessage.OverlayServed _ -> {}
       case AgentMessage.FromManager wrong -> throw new AssertionError("an agent sent " + wrong);

@@ -6,11 +6,11 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import skep.client.ManagerReport.HeardNodes;
+import skep.client.NetworkProblem;
 import skep.cluster.api.ManagerAccess.NodeCalls;
 import skep.cluster.manager.LeaderLoop.Preview;
 import skep.cluster.manager.StoreException;
@@ -42,7 +42,7 @@ public final class FakeManager implements ManagerAccess {
   public volatile Preview preview =
       new Preview(ClusterState.EMPTY, new Batch(0, List.of(), List.of()), List.of(), "");
   public volatile IngressFacts ingress = new IngressFacts(0, new TreeMap<>(), new TreeMap<>());
-  public volatile SortedMap<String, SortedMap<String, String>> networkProblems = new TreeMap<>();
+  public volatile List<NetworkProblem> networkProblems = List.of();
   public volatile NodeCalls nodes =
       (node, _, _) ->
           CompletableFuture.failedFuture(new IllegalStateException("nobody answers for " + node));
@@ -175,7 +175,7 @@ public final class FakeManager implements ManagerAccess {
   }
 
   @Override
-  public CompletableFuture<SortedMap<String, SortedMap<String, String>>> networkProblems() {
+  public CompletableFuture<List<NetworkProblem>> networkProblems() {
     return CompletableFuture.completedFuture(networkProblems);
   }
 

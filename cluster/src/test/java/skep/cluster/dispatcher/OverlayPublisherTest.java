@@ -1,18 +1,19 @@
 package skep.cluster.dispatcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.entry;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import skep.client.NetworkProblem;
 import skep.cluster.session.AgentMessage.OverlayNetworks;
 import skep.cluster.session.AgentMessage.OverlayServed;
 import skep.cluster.session.SessionLink;
 import skep.cluster.sim.SimScheduler;
 import skep.core.reconcile.World;
+import skep.model.Network;
 
 class OverlayPublisherTest {
   private final SimScheduler world = new SimScheduler(1);
@@ -97,12 +98,17 @@ class OverlayPublisherTest {
   @Test
   void what_a_node_reports_of_its_networks_is_kept_until_its_next_report() {
     joined("n1", 1);
-    var problems = new TreeMap<>(Map.of("", "nft is missing", "net1", "no bridge"));
+    var app = cluster.state().all(Network.KIND).firstKey();
+    var problems =
+        new TreeMap<>(Map.of("", "nft is missing", app, "no bridge", "gone", "no route"));
 
     publisher.served("n1", new OverlayServed(publisher.version(cluster.state()), problems));
-    assertThat(publisher.problems()).containsExactly(entry("n1", problems));
+    assertThat(publisher.problems(cluster.state()))
+        .containsExactly(
+            new NetworkProblem("n1", "n1", "", "nft is missing"),
+            new NetworkProblem("n1", "n1", "app", "no bridge"));
 
     publisher.served("n1", new OverlayServed(publisher.version(cluster.state()), new TreeMap<>()));
-    assertThat(publisher.problems()).containsExactly(entry("n1", new TreeMap<>()));
+    assertThat(publisher.problems(cluster.state())).isEmpty();
   }
 }

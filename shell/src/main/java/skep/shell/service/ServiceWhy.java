@@ -581,7 +581,9 @@ public final class ServiceWhy {
       try {
         var path = ApiPath.of("skep", "networks", "problems");
         for (var problem : context.list(NetworkProblem.class, path)) {
-          if (problem.network().isEmpty() || networks.contains(problem.network())) {
+          // The list of problems has the blocked paths of this service.
+          if (!problem.isBlockedPath()
+              && (problem.network().isEmpty() || networks.contains(problem.network()))) {
             line(
                 "%s%s: %s"
                     .formatted(

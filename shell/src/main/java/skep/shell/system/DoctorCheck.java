@@ -61,6 +61,7 @@ public enum DoctorCheck {
       "networks",
       CheckScope.LISTED,
       ProblemKind.NETWORK_FAILING,
+      ProblemKind.PATH_BLOCKED,
       ProblemKind.NETWORK_HALF_WRITTEN,
       ProblemKind.DATA_PATH_LOST),
   TUNNELS("tunnels", CheckScope.LISTED, ProblemKind.TUNNEL_MISSING),

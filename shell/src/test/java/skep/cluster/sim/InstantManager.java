@@ -1,10 +1,11 @@
 package skep.cluster.sim;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import skep.client.NetworkProblem;
 import skep.cluster.api.ApiRequest;
 import skep.cluster.api.ApiResponse;
 import skep.cluster.api.ManagerAccess.NodeCalls;
@@ -67,7 +68,7 @@ abstract class InstantManager extends SimManager {
   }
 
   @Override
-  public CompletableFuture<SortedMap<String, SortedMap<String, String>>> networkProblems() {
+  public CompletableFuture<List<NetworkProblem>> networkProblems() {
     return manager.loop().inline(manager.dispatcher()::networkProblems);
   }
 

@@ -4,13 +4,13 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import skep.base.testing.Await;
 import skep.client.ManagerReport.HeardNodes;
+import skep.client.NetworkProblem;
 import skep.client.ReportedProblem;
 import skep.cluster.acme.AcmeWorker;
 import skep.cluster.api.ManagerAccess.NodeCalls;
@@ -123,7 +123,7 @@ final class VirtualManager extends SimManager implements Store.Listener {
   }
 
   @Override
-  public CompletableFuture<SortedMap<String, SortedMap<String, String>>> networkProblems() {
+  public CompletableFuture<List<NetworkProblem>> networkProblems() {
     return manager.dispatcher().networkProblems();
   }
 

@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import skep.base.Failures;
-import skep.client.NetworkProblem;
 import skep.client.NetworkRequests;
 import skep.client.NetworkRequests.ConfigFrom;
 import skep.client.NetworkRequests.ConnectContainer;
@@ -52,7 +51,6 @@ import skep.model.Network.IpamConfig;
 import skep.model.Network.IpamOptions;
 import skep.model.Network.NetworkDriver;
 import skep.model.Network.NetworkSpec;
-import skep.model.Node;
 import skep.model.Task;
 import skep.model.TaskSpec.NetworkTarget;
 
@@ -77,29 +75,7 @@ public final class NetworkEndpoints {
 
   /// Problems that nodes report of networks that exist.
   static CompletableFuture<ApiResponse> problems(ManagerAccess manager) {
-    return reported(manager).thenApply(problems -> ApiResponse.json(200, problems));
-  }
-
-  public static CompletableFuture<List<NetworkProblem>> reported(ManagerAccess manager) {
-    return manager
-        .networkProblems()
-        .thenApply(
-            reported -> {
-              var state = manager.state();
-              var problems = new ArrayList<NetworkProblem>();
-              reported.forEach(
-                  (nodeId, texts) ->
-                      texts.forEach(
-                          (networkId, text) -> {
-                            var name =
-                                state.object(Network.KIND, networkId).map(Network::name).orElse("");
-                            if (networkId.isEmpty() || !name.isEmpty()) {
-                              var node = state.node(nodeId).map(Node::name).orElse(nodeId);
-                              problems.add(new NetworkProblem(nodeId, node, name, text));
-                            }
-                          }));
-              return problems;
-            });
+    return manager.networkProblems().thenApply(problems -> ApiResponse.json(200, problems));
   }
 
   private static ApiResponse list(ClusterReads reads, Call call) {

@@ -10,7 +10,6 @@ import skep.cluster.api.ManagerAccess;
 import skep.cluster.api.images.PushedImageEndpoints;
 import skep.cluster.api.ingress.IngressView;
 import skep.cluster.api.ingress.RouteView;
-import skep.cluster.api.networks.NetworkEndpoints;
 import skep.cluster.api.view.VolumeView;
 import skep.cluster.api.volumes.DataWarnings;
 import skep.core.revisions.BadReleases;
@@ -24,7 +23,7 @@ public final class LeaderReports {
   private LeaderReports() {}
 
   public static CompletableFuture<SwarmReports> read(ManagerAccess manager, Instant now) {
-    var networks = NetworkEndpoints.reported(manager);
+    var networks = manager.networkProblems();
     var facts = manager.ingress();
     var reported = manager.reportedProblems();
     return CompletableFuture.allOf(networks, facts, reported)
@@ -36,7 +35,7 @@ public final class LeaderReports {
   /// @throws java.util.concurrent.CompletionException if that loop does not answer
   public static SwarmReports readBlocking(ManagerAccess manager, Instant now) {
     var reported = manager.reportedProblems().join();
-    var networks = NetworkEndpoints.reported(manager).join();
+    var networks = manager.networkProblems().join();
     return of(manager.state(), manager.ingress().join(), networks, reported, now);
   }
 

@@ -29,6 +29,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import skep.base.ProgressWait;
 import skep.client.ManagerReport.HeardNodes;
+import skep.client.NetworkProblem;
 import skep.client.ReportedProblem;
 import skep.cluster.acme.AcmeWorker;
 import skep.cluster.api.EventLog;
@@ -404,7 +405,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<SortedMap<String, SortedMap<String, String>>> networkProblems() {
+  public CompletableFuture<List<NetworkProblem>> networkProblems() {
     return answered(dispatcher.networkProblems());
   }
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import skep.base.ProcessResult;
 import skep.base.Subprocess;
+import skep.core.firewall.ForwardPolicy;
 
 /// A firewall rule that accepts packets which stay on a bridge of an overlay network. Hosts with
 /// `br_netfilter` send these through all of Docker's rules, some for each network, and Docker
@@ -36,6 +37,14 @@ final class BridgedPackets {
     if (isFiltering()) {
       iptables("-D", RULE);
     }
+  }
+
+  /// Whether these packets meet a FORWARD chain that drops, and has lost Docker's rules.
+  static boolean lacksDockerRules() {
+    return isFiltering()
+        && ForwardPolicy.lacksDockerRules(
+            Subprocess.system("nft", "-st", "list", "ruleset").run().stdout(),
+            Subprocess.system("iptables", "-w", "-S").run().stdout());
   }
 
   private static boolean isFiltering() {

@@ -18,7 +18,9 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import skep.base.AtomicFile;
 import skep.base.Failures;
@@ -41,10 +43,9 @@ import skep.core.overlay.plan.OverlayPlan.NetworkSteps;
 import skep.core.overlay.plan.Tunnel;
 import skep.core.overlay.plan.Underlay;
 import skep.core.overlay.table.OverlayTable;
-import skep.core.overlay.table.OverlayTable.OverlayNetwork;
 import skep.core.overlay.table.OverlayTable.OverlayNode;
+import skep.core.overlay.table.PathPing;
 import skep.model.HostRouting;
-import skep.model.IpRange;
 import skep.model.ModelJson;
 import skep.model.NodeDescription;
 import skep.model.Task;
@@ -81,6 +82,12 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   private final WireGuard wireGuard = new WireGuard();
   private final PortTunnel portTunnel = new PortTunnel();
   private final PlainContainers plain;
+  private final List<PeerPings> pings;
+  private volatile BiConsumer<List<PathPing>, Boolean> whenPinged = (_, _) -> {};
+
+  /// False until the first table arrives, and after each loss of the leader.
+  private volatile boolean hasLeader;
+
   private volatile Runnable whenDataPathChanges = () -> {};
   private volatile List<String> underlayAddresses = List.of();
   private volatile Underlay underlay = Underlay.UNKNOWN;
@@ -136,6 +143,10 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     this.services =
         new NetworkServices(nodeId, NAMESPACE, kept.resolveSibling(CLIENTS_FILE), loop::fail);
     this.plain = new PlainContainers(engine, nodeId, loop, () -> whenDataPathChanges.run());
+    Function<String, Optional<Boolean>> answers =
+        ip -> OverlayProbes.answers(NAMESPACE, ip, PeerPings.TIMEOUT);
+    this.pings =
+        List.of(new PeerPings(nodeId, false, answers), new PeerPings(nodeId, true, answers));
     var last = kept();
     last.ifPresent(plain::resume);
     loop.execute(() -> last.ifPresent(this::resume));
@@ -244,6 +255,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   @Override
   public CompletableFuture<SortedMap<String, String>> serve(OverlayTable given) {
     var result = new CompletableFuture<SortedMap<String, String>>();
+    hasLeader = true;
     synchronized (pendingResults) {
       next = Optional.of(given);
       pendingResults.add(result);
@@ -297,13 +309,24 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
 
   private void checkAndRepair() {
     keepStandby();
-    unserved = services.repair();
+    unserved = services.repair(hasLeader);
+    Thread.ofVirtual().name("skep-pings").start(pingRound(table));
     plain.scan(table);
     var now = allProblems();
     if (!now.equals(reportedProblems)) {
       reportedProblems = now;
       whenProblemsChange.accept(now);
     }
+  }
+
+  private Runnable pingRound(OverlayTable now) {
+    return () -> {
+      var results = pings.stream().flatMap(each -> each.round(now).stream()).toList();
+      if (!results.isEmpty()) {
+        boolean isSilent = results.stream().noneMatch(PathPing::isAnswered);
+        whenPinged.accept(results, isSilent && BridgedPackets.lacksDockerRules());
+      }
+    };
   }
 
   @Override
@@ -442,63 +465,26 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> connect(Connection connection) {
-    return named(connection)
-        .thenCompose(
-            known -> {
-              requireAttachable(known.network(), connection);
-              return engine.connect(known.connection());
-            });
+    return attachments().thenCompose(it -> engine.connect(it.toConnect(connection)));
   }
 
   @Override
   public CompletableFuture<Void> disconnect(Connection connection, boolean isForced) {
-    return named(connection).thenCompose(known -> engine.disconnect(known.connection(), isForced));
+    return attachments().thenCompose(it -> engine.disconnect(it.named(connection), isForced));
   }
 
-  private record Named(OverlayNetwork network, Connection connection) {}
-
-  /// The network that a connection refers to, and the connection with its name.
-  private CompletableFuture<Named> named(Connection connection) {
-    return CompletableFuture.supplyAsync(
-        () ->
-            table
-                .find(connection.network())
-                .map(
-                    each ->
-                        new Named(
-                            each,
-                            new Connection(
-                                each.name(),
-                                connection.container(),
-                                connection.aliases(),
-                                connection.ips())))
-                .orElseThrow(
-                    () ->
-                        EngineException.notFound(
-                            "network %s not found".formatted(connection.network()))),
-        loop);
+  private CompletableFuture<Attachments> attachments() {
+    return CompletableFuture.supplyAsync(() -> new Attachments(table, nodeId), loop);
   }
 
-  private void requireAttachable(OverlayNetwork network, Connection wanted) {
-    if (!network.settings().isAttachable()) {
-      throw EngineException.refused(Overlay.notAttachable(network.name()));
-    }
-    var ranges =
-        network.member(nodeId).stream()
-            .flatMap(self -> self.ranges().stream())
-            .filter(range -> !range.isEmpty())
-            .toList();
-    for (var ip : wanted.ips()) {
-      boolean isOwn =
-          ranges.stream()
-              .flatMap(range -> IpRange.parse(range).stream())
-              .anyMatch(range -> range.contains(ip));
-      if (!isOwn) {
-        throw EngineException.refused(
-            "address %s is not of this node's part of network %s: %s"
-                .formatted(ip, network.name(), String.join(", ", ranges)));
-      }
-    }
+  @Override
+  public void leaderLost() {
+    hasLeader = false;
+  }
+
+  @Override
+  public void onPings(BiConsumer<List<PathPing>, Boolean> listener) {
+    whenPinged = listener;
   }
 
   @Override
@@ -666,15 +652,7 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
       done(Subprocess.system("ip", "netns", "add", "skep").run());
     }
     done(inside("link set lo up\n", "ip", "-batch", "-"));
-    done(
-        inside(
-            "",
-            "sysctl",
-            "-qw",
-            "net.ipv4.ip_forward=1",
-            "net.ipv4.conf.all.arp_announce=2",
-            "net.ipv4.conf.all.send_redirects=0",
-            "net.ipv4.conf.default.send_redirects=0"));
+    done(NodeNamespace.configure(NAMESPACE));
     isPrepared = true;
     hasStandbyRules = Optional.empty();
   }

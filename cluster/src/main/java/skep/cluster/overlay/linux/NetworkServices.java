@@ -71,8 +71,8 @@ final class NetworkServices implements AutoCloseable {
   }
 
   /// Restores rules and routes that were removed.
-  SortedMap<String, String> repair() {
-    return serve(virtualIps.repair());
+  SortedMap<String, String> repair(boolean hasLeader) {
+    return serve(virtualIps.repair(hasLeader));
   }
 
   private SortedMap<String, String> serve(Optional<String> why) {

@@ -12,7 +12,9 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import skep.base.Failures;
 import skep.client.Probe;
@@ -44,6 +46,18 @@ public final class OverlayProbes {
           }
           return probe.result(carriesTcp(peer) ? Result.OK : Result.NO_TCP, "");
         });
+  }
+
+  /// Whether `ip` answers a small ping from a namespace in time; empty if none could be sent.
+  static Optional<Boolean> answers(Path namespace, String ip, Duration timeout) {
+    var address = Inet4Address.ofLiteral(ip);
+    try {
+      return Optional.of(
+          new NetworkNamespace(namespace)
+              .call(() -> IcmpEcho.isAnswered(address, SMALL_PACKET, timeout)));
+    } catch (IOException _) {
+      return Optional.empty();
+    }
   }
 
   /// A refusal has crossed the network too.

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -16,6 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import skep.core.overlay.table.OverlayTable;
+import skep.core.overlay.table.OverlayTable.OverlayService;
+import skep.core.overlay.table.OverlayTable.OverlayTask;
 
 /// The nftables rules that balance connections to virtual addresses, in the format of `nft -f`.
 /// Pure. IPv4 only, like virtual addresses.
@@ -23,7 +26,8 @@ import skep.core.overlay.table.OverlayTable;
 /// Each new connection goes to the next task, in strict order. Every rule names the interface, so
 /// that a container cannot reach services of other networks. A UDP flow is marked with its task's
 /// address, which allows deleting the flow when the task has left. A TCP connection, which outlasts
-/// that, is marked with the complement of the address.
+/// that, is marked with the complement of the address. Other forwarded connections, such as those
+/// of [PortTunnel], get the mark 1, because the flows without a mark are deleted at times.
 ///
 /// @param backends addresses of tasks, by virtual address; without tasks, clients are refused
 /// @param legs this node's own addresses in the networks, where names are resolved
@@ -59,7 +63,8 @@ record VirtualIpRules(SortedMap<VirtualIp, List<String>> backends, SortedSet<Str
     }
   }
 
-  static VirtualIpRules of(OverlayTable table, String nodeId) {
+  /// @param silent addresses of tasks that get no connections while their service has another task
+  static VirtualIpRules of(OverlayTable table, String nodeId, Set<String> silent) {
     var backends = new TreeMap<VirtualIp, List<String>>();
     var legs = new TreeSet<String>();
     for (var network : table.networks()) {
@@ -69,7 +74,9 @@ record VirtualIpRules(SortedMap<VirtualIp, List<String>> backends, SortedSet<Str
       }
       legs.addAll(ipv4(own.get().legs()));
       for (var service : network.services()) {
-        var tasks = service.backends().stream().flatMap(task -> ipv4(task.ips()).stream()).toList();
+        var all = service.balanced().stream().flatMap(task -> ipv4(task.ips()).stream()).toList();
+        var answering = all.stream().filter(ip -> !silent.contains(ip)).toList();
+        var tasks = answering.isEmpty() ? all : answering;
         for (var ip : ipv4(service.virtualIps())) {
           backends.put(new VirtualIp(network.settings().legDevice(), ip), tasks);
         }
@@ -107,6 +114,7 @@ record VirtualIpRules(SortedMap<VirtualIp, List<String>> backends, SortedSet<Str
           }
           chain forwarded {
             type filter hook forward priority filter; policy drop;
+            ct mark 0 ct mark set 1
             ct status dnat accept
             iifname "%3$s" oifname "%4$s" accept
             iifname "%4$s" oifname "%3$s" accept
@@ -237,11 +245,20 @@ record VirtualIpRules(SortedMap<VirtualIp, List<String>> backends, SortedSet<Str
 
   /// The addresses of the tasks that run behind virtual addresses, with or without new connections.
   static List<String> tasksIn(OverlayTable table) {
+    return tasksIn(
+        table,
+        it ->
+            Stream.of(it.tasks(), it.starting(), it.stopping(), it.waiting())
+                .flatMap(List::stream));
+  }
+
+  /// The addresses of the chosen tasks of each service that has a virtual address.
+  static List<String> tasksIn(
+      OverlayTable table, Function<OverlayService, Stream<OverlayTask>> chosen) {
     return table.networks().stream()
         .flatMap(network -> network.services().stream())
         .filter(service -> !service.virtualIps().isEmpty())
-        .flatMap(service -> Stream.of(service.tasks(), service.starting(), service.stopping()))
-        .flatMap(List::stream)
+        .flatMap(chosen)
         .flatMap(task -> ipv4(task.ips()).stream())
         .toList();
   }

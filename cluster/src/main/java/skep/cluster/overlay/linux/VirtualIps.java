@@ -2,10 +2,11 @@ package skep.cluster.overlay.linux;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.net.Inet4Address;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
@@ -20,13 +21,21 @@ import skep.core.overlay.table.OverlayTable;
 /// which stay when the daemon ends. Not thread-safe.
 final class VirtualIps {
   private static final System.Logger LOG = System.getLogger(VirtualIps.class.getName());
-  private static final int PROBE_BYTES = 64;
+
+  /// How many tasks are pinged in one repair without a leader.
+  private static final int PINGS_MAX = 64;
 
   private final String nodeId;
   private final Path namespace;
   private final BiFunction<List<String>, String, ProcessResult> programs;
   private final DepartedTasks<String> departed = new DepartedTasks<>();
+  private OverlayTable table = OverlayTable.EMPTY;
   private List<String> tasks = List.of();
+
+  /// Without a leader: the tasks that did not answer their last ping.
+  private final Set<String> silent = new TreeSet<>();
+
+  private int nextPing;
   private VirtualIpRules wanted = VirtualIpRules.NONE;
   private boolean isLoaded;
   private boolean isRouted;
@@ -49,12 +58,23 @@ final class VirtualIps {
   ///
   /// @return the reason if this node cannot balance virtual addresses; names must then lead to the
   ///   tasks
-  Optional<String> apply(OverlayTable table) {
+  Optional<String> apply(OverlayTable given) {
+    var givenUp = new ArrayList<>(VirtualIpRules.tasksIn(table, it -> it.waiting().stream()));
     var tasksBefore = tasks;
+    table = given;
     tasks = VirtualIpRules.tasksIn(table);
     departed.note(tasksBefore, tasks);
+    givenUp.removeAll(tasks);
+    silent.clear();
+    var problem = balance();
+    // After a promotion, clients must leave the old database even if it still answers.
+    reset(givenUp);
+    return problem;
+  }
+
+  private Optional<String> balance() {
     var before = wanted;
-    wanted = VirtualIpRules.of(table, nodeId);
+    wanted = VirtualIpRules.of(table, nodeId, silent);
     if (isRouted && !wanted.backends().keySet().equals(before.backends().keySet())) {
       isRouted = route(wanted.routes(before)).isEmpty();
     }
@@ -75,13 +95,34 @@ final class VirtualIps {
   }
 
   /// Restores rules and routes that were removed, and resets the connections to dead tasks.
-  Optional<String> repair() {
-    var dead = departed.takeDead(this::answers);
-    forget(new TreeSet<>(dead.stream().map(VirtualIpRules::tcpMark).toList()));
+  ///
+  /// @param hasLeader false: no table will say which tasks have died, so this finds out
+  Optional<String> repair(boolean hasLeader) {
+    reset(departed.takeDead(this::answers));
+    if (!hasLeader) {
+      pingReplicas();
+    }
     var chain = VirtualIpRules.generationChain(generation);
     isLoaded &= run("", "nft", "list", "chain", "ip", "skep", chain).isOk();
     isRouted = false;
-    return complete();
+    return balance();
+  }
+
+  /// Pings the tasks that another replica could stand in for, in turn if there are many.
+  private void pingReplicas() {
+    var replicas =
+        VirtualIpRules.tasksIn(
+            table, it -> it.balanced().size() > 1 ? it.balanced().stream() : Stream.of());
+    int first = nextPing < replicas.size() ? nextPing : 0;
+    nextPing = Math.min(first + PINGS_MAX, replicas.size());
+    var pinged = replicas.subList(first, nextPing);
+    pinged.forEach(silent::remove);
+    silent.addAll(DepartedTasks.silent(pinged, this::answers));
+  }
+
+  /// Makes the next packet of each TCP connection to these tasks get a reset.
+  private void reset(List<String> ips) {
+    forget(new TreeSet<>(ips.stream().map(VirtualIpRules::tcpMark).toList()));
   }
 
   private Optional<String> complete() {
@@ -108,13 +149,7 @@ final class VirtualIps {
 
   /// A task's ports are unknown, so it is pinged. If that is impossible, the table alone decides.
   private boolean answers(String ip) {
-    var address = Inet4Address.ofLiteral(ip);
-    try {
-      return new NetworkNamespace(namespace)
-          .call(() -> IcmpEcho.isAnswered(address, PROBE_BYTES, DepartedTasks.PROBE_TIMEOUT));
-    } catch (IOException _) {
-      return false;
-    }
+    return OverlayProbes.answers(namespace, ip, DepartedTasks.PROBE_TIMEOUT).orElse(false);
   }
 
   private void forget(SortedSet<Integer> marks) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -273,7 +274,7 @@ class NameServerTest {
             .virtualIps()
             .getFirst();
     var node = task(service, 1).nodeId().orElseThrow();
-    return VirtualIpRules.of(OverlayRouter.table(world.state()), node)
+    return VirtualIpRules.of(OverlayRouter.table(world.state()), node, Set.of())
         .backends()
         .entrySet()
         .stream()

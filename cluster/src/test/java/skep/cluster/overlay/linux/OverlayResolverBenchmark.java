@@ -99,7 +99,9 @@ final class OverlayResolverBenchmark {
                 "",
                 List.of(),
                 List.of(),
-                false));
+                false,
+                List.of(),
+                List.of()));
       }
       networks.add(
           OverlayResolverTest.network(

@@ -57,7 +57,9 @@ class OverlayResolverTest {
           "",
           List.of(),
           List.of(),
-          false);
+          false,
+          List.of(),
+          List.of());
   private static final OverlayService API =
       new OverlayService(
           "s-api",
@@ -68,7 +70,9 @@ class OverlayResolverTest {
           "",
           List.of(),
           List.of(),
-          false);
+          false,
+          List.of(),
+          List.of());
   private static final OverlayService DB =
       new OverlayService(
           "s-db",
@@ -79,7 +83,9 @@ class OverlayResolverTest {
           "",
           List.of(),
           List.of(),
-          false);
+          false,
+          List.of(),
+          List.of());
 
   static final OverlayResolver.Opener HERE =
       new OverlayResolver.Opener() {
@@ -207,7 +213,8 @@ class OverlayResolverTest {
     serve(
         List.of(
             new OverlayService(
-                "s", "many", List.of(), List.of(), tasks, "", List.of(), List.of(), false)),
+                "s", "many", List.of(), List.of(), tasks, "", List.of(), List.of(), false,
+                List.of(), List.of())),
         true);
 
     assertThat(ask("many", DnsQuery.A).split(" ")).hasSize(31).startsWith("cut");

@@ -101,7 +101,8 @@ class PlainContainersTest {
     var tasks = List.of(OverlayResolverTest.task("t" + task, "1", prefix + task));
     var service =
         new OverlayService(
-            "s", "web", List.of(), List.of(), tasks, "", List.of(), List.of(), false);
+            "s", "web", List.of(), List.of(), tasks, "", List.of(), List.of(), false, List.of(),
+            List.of());
     var network = OverlayResolverTest.network("net1", "app", prefix, List.of(service), List.of());
     return new OverlayTable(task, List.of(), List.of(network));
   }

@@ -32,6 +32,7 @@ import skep.base.Subprocess;
 import skep.cluster.overlay.linux.VirtualIpRules.VirtualIp;
 import skep.core.overlay.table.OverlayTable;
 import skep.core.overlay.table.OverlayTable.OverlayService;
+import skep.core.overlay.table.OverlayTable.OverlayTask;
 
 class VirtualIpsTest {
   private static final String PREFIX = "10.99.1.";
@@ -159,7 +160,7 @@ class VirtualIpsTest {
 
       node.run("nft", "flush", "ruleset");
       node.run("ip", "route", "del", "local", PREFIX + "2", "dev", "n5000", "table", "local");
-      assertThat(ips.repair()).isEmpty();
+      assertThat(ips.repair(true)).isEmpty();
       assertThat(node.byTcp()).isEqualTo("22");
 
       // The next daemon takes over, and knows who left meanwhile.
@@ -187,7 +188,7 @@ class VirtualIpsTest {
       try (var accepted = server.accept()) {
         ips = isNextDaemon ? new VirtualIps("n1", node.file("a")) : ips;
         assertThat(ips.apply(successor == null ? table() : table(successor))).isEmpty();
-        assertThat(ips.repair()).isEmpty();
+        assertThat(ips.repair(true)).isEmpty();
         client.getOutputStream().write(1);
         accepted.setSoTimeout(3_000);
         assertThat(accepted.getInputStream().read()).isEqualTo(1);
@@ -196,13 +197,107 @@ class VirtualIpsTest {
 
         node.cutPower("21");
         client.getOutputStream().write(3);
-        assertThat(ips.repair()).isEmpty();
+        assertThat(ips.repair(true)).isEmpty();
 
         assertThatThrownBy(() -> client.getInputStream().read())
             .isInstanceOf(SocketException.class)
             .hasMessageContaining("reset");
       }
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,22", "false,", "true,22"})
+  @Tag("lab")
+  void a_connection_to_a_waiting_task_lasts_until_a_promotion_or_a_removal(
+      boolean isNextDaemon, @Nullable String successor) throws Exception {
+    try (var node = new Namespaces();
+        var server = node.listen("21");
+        var client = node.tcpClient()) {
+      var ips = node.virtualIps;
+      node.serve("22");
+      assertThat(ips.apply(table("21"))).isEmpty();
+      client.connect(new InetSocketAddress(InetAddress.ofLiteral(PREFIX + "2"), PORT), 10_000);
+      try (var accepted = server.accept()) {
+        node.cutPower("21");
+        assertThat(ips.apply(table(List.of(), List.of("21")))).isEmpty();
+        ips = isNextDaemon ? new VirtualIps("n1", node.file("a")) : ips;
+        assertThat(ips.apply(table(List.of(), List.of("21")))).isEmpty();
+        assertThat(ips.repair(true)).isEmpty();
+        node.restorePower();
+        assertExchange(accepted, client);
+
+        // The task still answers, as on a host that has only lost its daemon.
+        assertThat(ips.apply(successor == null ? table() : table(successor))).isEmpty();
+        client.getOutputStream().write(3);
+
+        assertThatThrownBy(() -> client.getInputStream().read())
+            .isInstanceOf(SocketException.class)
+            .hasMessageContaining("reset");
+      }
+    }
+  }
+
+  @Test
+  @Tag("lab")
+  void without_a_leader_a_silent_task_gets_no_connections_while_another_answers() throws Exception {
+    try (var node = new Namespaces()) {
+      var ips = node.virtualIps;
+      node.serve("21", "22");
+      assertThat(ips.apply(table("21", "22"))).isEmpty();
+
+      node.cutPower("21");
+      assertThat(ips.repair(false)).isEmpty();
+      assertThat(List.of(node.byTcp(), node.byTcp())).containsOnly("22");
+
+      node.cutPower("22");
+      assertThat(ips.repair(false)).isEmpty();
+      node.restorePower();
+      assertThat(List.of(node.byTcp(), node.byTcp())).containsOnly("21", "22");
+
+      node.cutPower("21");
+      assertThat(ips.repair(false)).isEmpty();
+      node.restorePower();
+      assertThat(ips.repair(false)).isEmpty();
+      assertThat(List.of(node.byTcp(), node.byTcp())).containsOnly("21", "22");
+    }
+  }
+
+  /// As in [PortTunnel], the connection is translated and has no mark, and here its server speaks
+  /// first after the change.
+  @Test
+  @Tag("lab")
+  void the_first_task_of_a_service_breaks_no_connection_to_an_encrypted_port() throws Exception {
+    try (var node = new Namespaces();
+        var server = node.listen("23");
+        var client = node.tcpClient()) {
+      node.run(
+          "nft",
+          """
+          table ip skep_ports {
+            chain in { type nat hook prerouting priority dstnat; ip daddr %1$s254 tcp dport %2$d dnat to %1$s23; }
+          }
+          """
+              .formatted(PREFIX, PORT));
+      assertThat(node.virtualIps.apply(table())).isEmpty();
+      client.connect(new InetSocketAddress(InetAddress.ofLiteral(PREFIX + "254"), PORT), 10_000);
+      try (var accepted = server.accept()) {
+        assertThat(node.virtualIps.apply(table("21"))).isEmpty();
+        assertExchange(accepted, client);
+
+        assertThat(new VirtualIps("n1", node.file("a")).apply(table("21"))).isEmpty();
+        assertExchange(accepted, client);
+      }
+    }
+  }
+
+  private static void assertExchange(Socket first, Socket second) throws IOException {
+    first.setSoTimeout(10_000);
+    second.setSoTimeout(10_000);
+    first.getOutputStream().write(1);
+    assertThat(second.getInputStream().read()).isEqualTo(1);
+    second.getOutputStream().write(2);
+    assertThat(first.getInputStream().read()).isEqualTo(2);
   }
 
   private static VirtualIpRules rules(String... tasks) {
@@ -213,11 +308,27 @@ class VirtualIpsTest {
   }
 
   private static OverlayTable table(String... tasks) {
-    var running =
-        Stream.of(tasks).map(ip -> OverlayResolverTest.task("t" + ip, "1", PREFIX + ip)).toList();
+    return table(List.of(tasks), List.of());
+  }
+
+  private static List<OverlayTask> tasks(List<String> ips) {
+    return ips.stream().map(ip -> OverlayResolverTest.task("t" + ip, "1", PREFIX + ip)).toList();
+  }
+
+  private static OverlayTable table(List<String> running, List<String> waiting) {
     var service =
         new OverlayService(
-            "s", "web", List.of(), List.of(PREFIX + "2"), running, "", List.of(), List.of(), false);
+            "s",
+            "web",
+            List.of(),
+            List.of(PREFIX + "2"),
+            tasks(running),
+            "",
+            List.of(),
+            List.of(),
+            false,
+            tasks(waiting),
+            List.of());
     return new OverlayTable(
         1,
         List.of(),
@@ -329,6 +440,10 @@ class VirtualIpsTest {
           "table ip power { chain cut { type filter hook input priority 0; ip daddr %s drop; }; }"
               .formatted(PREFIX + task);
       done("nsenter", "--net=" + file("b"), "nft", rules);
+    }
+
+    void restorePower() {
+      done("nsenter", "--net=" + file("b"), "nft", "delete table ip power");
     }
 
     Socket tcpClient() throws IOException {

@@ -143,31 +143,43 @@ public final class OverlayRouter {
                     .map(removed::asService));
   }
 
-  /// The tasks of a service that have a container. Tasks on nodes that are Down are left out,
-  /// unless they are kept on a node that is only cut off.
+  /// The tasks of a service that have a container. A task that stays on a node that is Down is
+  /// waiting, unless that node is only cut off. The other tasks of such a node are left out.
+  ///
+  /// @param withheld see [OverlayService#withheld]
   private record Tasks(
-      List<NamedTask> serving, List<NamedTask> starting, List<NamedTask> stopping) {
+      List<NamedTask> serving,
+      List<NamedTask> starting,
+      List<NamedTask> stopping,
+      List<NamedTask> waiting,
+      List<Task> withheld) {
     static Tasks of(ClusterState state, Service service) {
-      var tasks = new Tasks(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
       // A canary counts as starting, so the service's name does not lead to it.
       var trusted = new ArrayList<>(state.tasksOfService(service.id()).values());
       trusted.removeAll(IngressRouter.canaries(state, service));
-      var serving =
-          new TreeSet<>(IngressRouter.serving(state, trusted).stream().map(Task::id).toList());
+      var ready = IngressRouter.serving(state, trusted);
+      var serving = new TreeSet<>(ready.stream().map(Task::id).toList());
+      var tasks =
+          new Tasks(
+              new ArrayList<>(),
+              new ArrayList<>(),
+              new ArrayList<>(),
+              new ArrayList<>(),
+              IngressRouter.withheld(ready));
       for (var task : state.tasksOfService(service.id()).values()) {
         if (task.containerState() == TaskState.STARTING
             || task.containerState() == TaskState.RUNNING
             || task.isStartedByHand()) {
-          task.nodeId()
-              .flatMap(state::node)
-              .filter(
-                  node ->
-                      node.status().state() != NodeState.DOWN || IngressRouter.isKept(state, task))
-              .map(
-                  node ->
-                      new NamedTask(
-                          task, hostname(TaskHostnames.applied(state, task), service, node)))
-              .ifPresent(tasks.listOf(task, serving.contains(task.id()))::add);
+          var node = task.nodeId().flatMap(state::node);
+          if (node.isEmpty()) {
+            continue;
+          }
+          if (node.get().status().state() != NodeState.DOWN || IngressRouter.isKept(state, task)) {
+            var hostname = hostname(TaskHostnames.applied(state, task), service, node.get());
+            tasks.listOf(task, serving.contains(task.id())).add(new NamedTask(task, hostname));
+          } else if (task.isLive()) {
+            tasks.waiting().add(new NamedTask(task, ""));
+          }
         }
       }
       return tasks;
@@ -257,7 +269,9 @@ public final class OverlayRouter {
         service.stack(),
         starting(network, service, tasks),
         tasks(tasks.stopping(), network),
-        service.rules().hasStableNames());
+        service.rules().hasStableNames(),
+        tasks(tasks.waiting(), network),
+        tasks.withheld().stream().map(Task::id).toList());
   }
 
   /// A member's virtual address that is reserved for its next task is balanced while an earlier

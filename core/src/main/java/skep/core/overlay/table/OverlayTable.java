@@ -212,6 +212,9 @@ public record OverlayTable(
   ///   #backends}
   /// @param stopping tasks that were told to stop and still run; they get no traffic
   /// @param isCompose whether `skep up` made it, so that its names work as under Docker Compose
+  /// @param waiting tasks that stay on a node that is Down; they have no names and get no new
+  ///   connections, but keep those that they have
+  /// @param withheld ids of those `tasks` that do not listen yet, while another one does
   @Json
   public record OverlayService(
       @Json.Property("ID") String id,
@@ -222,7 +225,9 @@ public record OverlayTable(
       @Json.Property("Stack") String stack,
       @Json.Property("Starting") List<OverlayTask> starting,
       @Json.Property("Stopping") List<OverlayTask> stopping,
-      @Json.Property("Compose") boolean isCompose) {
+      @Json.Property("Compose") boolean isCompose,
+      @Json.Property("Waiting") List<OverlayTask> waiting,
+      @Json.Property("Withheld") List<String> withheld) {
 
     @Json.Creator
     public OverlayService {
@@ -234,12 +239,19 @@ public record OverlayTable(
       stack = Fields.text(stack);
       starting = sorted(starting, OverlayTask::id);
       stopping = sorted(stopping, OverlayTask::id);
+      waiting = sorted(waiting, OverlayTask::id);
+      withheld = sorted(withheld, taskId -> taskId);
     }
 
     /// The tasks that get its traffic. A Compose service may need a client to become healthy, so
     /// its starting tasks count while none is.
     public List<OverlayTask> backends() {
       return isCompose && tasks.isEmpty() ? starting : tasks;
+    }
+
+    /// The [#backends] that get connections to its virtual address.
+    public List<OverlayTask> balanced() {
+      return backends().stream().filter(task -> !withheld.contains(task.id())).toList();
     }
   }
 

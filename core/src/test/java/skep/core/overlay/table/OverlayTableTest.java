@@ -122,7 +122,9 @@ class OverlayTableTest {
                 "",
                 List.of(),
                 List.of(),
-                false));
+                false,
+                List.of(),
+                List.of()));
       }
       made.add(
           new OverlayNetwork(

@@ -1,0 +1,65 @@
+package skep.cluster.overlay.linux;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import skep.base.DepartedTasks;
+import skep.core.overlay.table.OverlayTable;
+import skep.core.overlay.table.PathPing;
+
+/// Pings a few of the nodes that share a plain or an encrypted network with this one. The peers
+/// take turns, and silent ones are pinged again. Their kernels answer, so a daemon may be busy or
+/// restarting.
+final class PeerPings {
+  static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /// How many silent peers, and how many others, are pinged in one round.
+  private static final int PEERS = 3;
+
+  private final String nodeId;
+  private final boolean isEncrypted;
+  private final Function<String, Optional<Boolean>> answers;
+  private List<String> silent = List.of();
+  private int turn;
+
+  private record Peer(String id, String networkId, String ip) {}
+
+  /// @param answers pings an address; empty if that is not possible
+  PeerPings(String nodeId, boolean isEncrypted, Function<String, Optional<Boolean>> answers) {
+    this.nodeId = nodeId;
+    this.isEncrypted = isEncrypted;
+    this.answers = answers;
+  }
+
+  /// Blocks until all pings of a round have ended.
+  synchronized List<PathPing> round(OverlayTable table) {
+    var peers = new TreeMap<String, Peer>();
+    for (var network : table.networks()) {
+      for (var member : network.members()) {
+        if (network.settings().isEncrypted() == isEncrypted && !member.legs().isEmpty()) {
+          var peer = new Peer(member.nodeId(), network.id(), member.legs().getFirst());
+          peers.putIfAbsent(peer.id(), peer);
+        }
+      }
+    }
+    peers.remove(nodeId);
+    var chosen = new ArrayList<Peer>();
+    silent.stream().filter(peers::containsKey).limit(PEERS).map(peers::remove).forEach(chosen::add);
+    var others = new ArrayList<>(peers.values());
+    Collections.rotate(others, -turn);
+    turn = (turn + PEERS) % Math.max(1, others.size());
+    others.stream().limit(PEERS).forEach(chosen::add);
+    // A ping that could not be sent is no evidence against a path.
+    silent =
+        DepartedTasks.silent(chosen, peer -> answers.apply(peer.ip()).orElse(true)).stream()
+            .map(Peer::id)
+            .toList();
+    return chosen.stream()
+        .map(it -> new PathPing(it.id(), it.networkId(), isEncrypted, !silent.contains(it.id())))
+        .toList();
+  }
+}

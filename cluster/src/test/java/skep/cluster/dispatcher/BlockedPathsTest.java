@@ -1,0 +1,168 @@
+package skep.cluster.dispatcher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import org.junit.jupiter.api.Test;
+import skep.client.NetworkProblem;
+import skep.cluster.session.AgentMessage;
+import skep.cluster.session.AgentMessage.OverlayServed;
+import skep.cluster.session.AgentMessage.PathsPinged;
+import skep.cluster.session.SessionLink;
+import skep.cluster.sim.SimScheduler;
+import skep.core.overlay.table.PathPing;
+import skep.core.reconcile.World;
+import skep.model.Feature;
+import skep.model.Network;
+import skep.model.Node.NodeState;
+
+/// Three nodes in one network report their pings to the leader, every 10 s.
+class BlockedPathsTest {
+  private static final List<String> NODES = List.of("n1", "n2", "n3");
+  private static final BiPredicate<String, String> N3_BLOCKED =
+      (from, to) -> from.equals("n3") || to.equals("n3");
+
+  private final SimScheduler world = new SimScheduler(1);
+  private final OverlayPublisher publisher = new OverlayPublisher();
+  private final World cluster = new World().onCommit(publisher::applied);
+  private final String network;
+  private List<String> flushed = List.of();
+
+  BlockedPathsTest() {
+    cluster.nodes("n1", "n2", "n3").network("app", "10.0.1.0/24", false);
+    cluster.service(World.in("app", "web", 3)).run();
+    network = cluster.state().all(Network.KIND).firstKey();
+    publisher.restart(cluster.state());
+    NODES.forEach(node -> connect(node, Feature.LEVEL));
+  }
+
+  private void connect(String node, int level) {
+    var _ =
+        new FakeLink(
+            node,
+            world.process(node),
+            new SessionLink.SessionHandler() {
+              @Override
+              public void opened(SessionLink opened) {
+                publisher.opened(opened, level, cluster.state());
+              }
+
+              @Override
+              public void received(SessionLink from, AgentMessage message) {}
+
+              @Override
+              public void closed(SessionLink closed) {}
+            });
+    world.runFor(Duration.ofMillis(50));
+    publisher.served(node, new OverlayServed(1, new TreeMap<>()));
+  }
+
+  /// Returns every text that was a problem at any moment.
+  private List<String> rounds(int count, BiPredicate<String, String> isBlocked) {
+    var seen = new TreeSet<String>();
+    for (int round = 0; round < count; round++) {
+      for (var from : NODES) {
+        var pings =
+            NODES.stream()
+                .filter(to -> !to.equals(from))
+                .map(to -> new PathPing(to, network, false, !isBlocked.test(from, to)))
+                .toList();
+        publisher.pinged(cluster.state(), from, new PathsPinged(pings, flushed.contains(from)));
+        problems().forEach(problem -> seen.add(problem.text()));
+      }
+    }
+    return List.copyOf(seen);
+  }
+
+  private List<NetworkProblem> problems() {
+    return publisher.problems(cluster.state()).stream()
+        .filter(NetworkProblem::isBlockedPath)
+        .toList();
+  }
+
+  @Test
+  void a_node_that_reaches_nobody_is_one_problem_until_a_ping_passes() {
+    assertThat(rounds(4, N3_BLOCKED)).isEmpty();
+    assertThat(rounds(8, N3_BLOCKED)).hasSize(1);
+
+    assertThat(problems())
+        .containsExactly(
+            new NetworkProblem(
+                "n3",
+                "n3",
+                "app",
+                "no packet passes between n3 and the other nodes, probably because 4789/udp is blocked",
+                "allow 4789/udp between the nodes in your provider's firewall and in the hosts' own rules",
+                List.of("web")));
+
+    rounds(1, (_, _) -> false);
+    assertThat(problems()).isEmpty();
+  }
+
+  @Test
+  void the_end_of_a_block_shows_no_other_problem_whichever_node_reports_it_first() {
+    BiPredicate<String, String> n1Blocked = (from, to) -> from.equals("n1") || to.equals("n1");
+    rounds(12, n1Blocked);
+
+    assertThat(rounds(2, (_, _) -> false)).isEmpty();
+  }
+
+  @Test
+  void two_nodes_that_reach_only_a_third_are_one_problem() {
+    assertThat(rounds(12, (from, to) -> !from.equals("n1") && !to.equals("n1")))
+        .containsExactly(
+            "no packet passes between n2 and n3, probably because 4789/udp is blocked");
+    assertThat(problems()).hasSize(1);
+  }
+
+  @Test
+  void lost_rules_of_docker_are_named_instead_of_the_port() {
+    flushed = List.of("n3");
+
+    assertThat(rounds(12, N3_BLOCKED)).singleElement().asString().endsWith("are missing on n3");
+    assertThat(problems().getFirst().fix()).startsWith("on n3: sudo systemctl restart docker");
+  }
+
+  @Test
+  void a_node_that_answers_now_and_then_raises_no_alarm() {
+    for (int i = 0; i < 10; i++) {
+      assertThat(rounds(4, N3_BLOCKED)).isEmpty();
+      assertThat(rounds(1, (_, _) -> false)).isEmpty();
+    }
+  }
+
+  @Test
+  void a_node_that_was_down_raises_no_alarm_when_it_returns() {
+    publisher.nodes.remove("n3");
+    assertThat(rounds(30, N3_BLOCKED)).isEmpty();
+
+    connect("n3", Feature.LEVEL);
+    assertThat(rounds(3, N3_BLOCKED)).isEmpty();
+  }
+
+  @Test
+  void a_node_without_its_engine_raises_no_alarm() {
+    cluster.nodeState("n3", NodeState.DOWN);
+
+    assertThat(rounds(30, N3_BLOCKED)).isEmpty();
+  }
+
+  @Test
+  void an_older_node_raises_no_alarm() {
+    connect("n3", Feature.PATH_PROBES.level() - 1);
+
+    assertThat(rounds(30, N3_BLOCKED)).isEmpty();
+  }
+
+  @Test
+  void a_node_that_could_not_build_the_network_has_only_that_problem() {
+    publisher.served("n3", new OverlayServed(1, new TreeMap<>(Map.of(network, "no bridge"))));
+
+    assertThat(rounds(30, N3_BLOCKED)).isEmpty();
+  }
+}

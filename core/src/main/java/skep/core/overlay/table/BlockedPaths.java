@@ -1,0 +1,105 @@
+package skep.core.overlay.table;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import skep.client.NetworkProblem;
+import skep.core.overlay.plan.Tunnel;
+import skep.core.store.ClusterState;
+import skep.model.Network;
+import skep.model.Node;
+import skep.model.Service;
+import skep.model.Task;
+
+/// Finds the blocked paths of the plain or of the encrypted networks. A node that reaches no peer
+/// is one problem, and explains why its peers do not reach it. Any other path is blocked when both
+/// of its ends say so.
+///
+/// @param histories of the connected nodes, by id
+/// @param flushed ids of the nodes that have lost Docker's firewall rules
+public record BlockedPaths(
+    ClusterState state,
+    boolean isEncrypted,
+    SortedMap<String, PathHistory> histories,
+    SortedSet<String> flushed) {
+
+  public List<NetworkProblem> problems() {
+    var problems = new ArrayList<NetworkProblem>();
+    histories.forEach(
+        (id, history) -> {
+          if (history.isIsolated()) {
+            problems.addAll(problems(List.of(id)));
+          }
+          for (var peer : history.silentRounds().tailMap(id).keySet()) {
+            if (history.lacksOnly(peer)
+                && histories.getOrDefault(peer, PathHistory.NONE).lacksOnly(id)) {
+              problems.addAll(problems(List.of(id, peer)));
+            }
+          }
+        });
+    return problems;
+  }
+
+  /// One for each network that has all of `ends`, and more than one node.
+  private List<NetworkProblem> problems(List<String> ends) {
+    var name = name(ends.getFirst());
+    var other = ends.size() > 1 ? name(ends.getLast()) : "the other nodes";
+    var withoutRules = ends.stream().filter(flushed::contains).map(this::name).findFirst();
+    var problems = new ArrayList<NetworkProblem>();
+    for (var network : state.all(Network.KIND).values()) {
+      var members = network.members().keySet();
+      if (network.isEncrypted() == isEncrypted && members.size() > 1 && members.containsAll(ends)) {
+        int port =
+            isEncrypted
+                ? Tunnel.PORT
+                : OverlayRouter.network(state, network, List.of()).settings().port();
+        var text =
+            "no packet passes between %s and %s, probably because %s"
+                .formatted(
+                    name,
+                    other,
+                    withoutRules
+                        .map(it -> "Docker's firewall rules are missing on " + it)
+                        .orElse(port + "/udp is blocked"));
+        problems.add(
+            new NetworkProblem(
+                ends.getFirst(),
+                name,
+                network.name(),
+                text,
+                fix(withoutRules, port),
+                users(network, ends)));
+      }
+    }
+    return problems;
+  }
+
+  private static String fix(Optional<String> withoutRules, int port) {
+    return withoutRules
+        .map("on %s: sudo systemctl restart docker (this restarts its containers)"::formatted)
+        .orElse(
+            "allow %d/udp between the nodes in your provider's firewall and in the hosts' own rules"
+                .formatted(port));
+  }
+
+  /// The names of the network's services, if each end has a task in it.
+  private List<String> users(Network network, List<String> ends) {
+    boolean isUsed =
+        ends.stream()
+            .allMatch(
+                id ->
+                    state.tasksOfNode(id).values().stream()
+                        .filter(Task::isLive)
+                        .anyMatch(task -> task.spec().networkIds().contains(network.id())));
+    return state.services().values().stream()
+        .filter(service -> isUsed && service.taskSpec().networkIds().contains(network.id()))
+        .map(Service::name)
+        .toList();
+  }
+
+  private String name(String nodeId) {
+    return state.node(nodeId).map(Node::name).orElse(nodeId);
+  }
+}
