@@ -214,9 +214,10 @@ final class StackDeployment {
     }
     unchanged++;
     if (!known.get().spec().isAlike(spec)) {
+      boolean isUp = wanted.services().stream().allMatch(it -> it.rules().deploysInOrder());
       warnings.add(
-          "network %s keeps its settings, which differ from the file: only `skep stack rm %s` and a"
-                  .formatted(spec.name(), wanted.stack())
+          "network %s keeps its settings, which differ from the file: only `skep %s %s` and a"
+                  .formatted(spec.name(), isUp ? "down -p" : "stack rm", wanted.stack())
               + " new deployment change them");
     }
   }

@@ -6,16 +6,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.client.ApiException;
+import skep.client.ApiPath;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
+import skep.common.Exit;
 import skep.common.PlanContext;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
+import skep.model.Network;
 import skep.model.Service;
 import skep.model.StackOrigin;
 import skep.model.StackOrigin.WrittenPaths;
@@ -122,6 +126,9 @@ final class UpPlanner {
     older.warning().ifPresent(context::warn);
     this.spared = checkOrphans();
     UpClashes.check(context, options, target.given(), data, app, adjusted::withholds);
+    if (options.restore().isEmpty()) {
+      context.list(Network.class, ApiPath.of("skep", "networks")).forEach(this::requireProtection);
+    }
     older.requireSharedNetworks(app.specs());
     older.requireHooks(app.specs());
     older.requireClusters(app.specs());
@@ -135,6 +142,35 @@ final class UpPlanner {
   private DeployRights rights() {
     return new DeployRights(
         context, variables, app.withSpecs(SpecBackups.withoutNeedless(app.specs(), deployed)));
+  }
+
+  /// A network never changes, so a deployment would report success while traffic stays exposed.
+  private void requireProtection(Network network) {
+    var wanted = app.specs().networks().get(network.name());
+    if (wanted == null || !network.stack().equals(app.name())) {
+      return;
+    }
+    boolean encrypts = wanted.get("Options").fields().containsKey(Network.ENCRYPTED);
+    boolean lacksInternal = wanted.get("Internal").isTrue() && !network.spec().isInternal();
+    if (lacksInternal || (encrypts && !network.isEncrypted())) {
+      // `down` keeps a network that others use. A one-off job has its stack only on its containers.
+      var others =
+          context.list(Service.class, ApiPath.of("services")).stream()
+              .filter(it -> it.uses().contains(network.id()) && !app.name().equals(stackOf(it)))
+              .map(Service::name)
+              .collect(Collectors.joining(", "));
+      var first = others.isEmpty() ? "" : "take %s out of the network, ".formatted(others);
+      throw new UserError(
+          Exit.CONFLICT,
+          "the files make network %s %s, but a deployed network cannot change"
+              .formatted(network.name(), lacksInternal ? "internal" : "encrypted"),
+          "%srun `skep down -p %s`, which keeps the data, and then `up` again; nothing was changed"
+              .formatted(first, app.name()));
+    }
+  }
+
+  private static String stackOf(Service service) {
+    return service.taskSpec().containerSpec().labels().getOrDefault(Service.STACK_LABEL, "");
   }
 
   /// Returns whether it has warned of an override file. In place, the files are the server's own.
