@@ -13,10 +13,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import skep.core.orchestrator.ContainerLabels;
 import skep.core.orchestrator.ContainerNames;
 import skep.core.overlay.table.OverlayTable.OverlayNetwork;
 import skep.core.overlay.table.OverlayTable.OverlayService;
 import skep.core.overlay.table.OverlayTable.OverlayTask;
+import skep.model.Task;
 
 /// Names in one network, with their addresses. The index is built for the first query, so a network
 /// whose names nobody resolves costs nothing. Thread-safe.
@@ -139,6 +141,11 @@ public final class OverlayNames {
   public String stackOf(String serviceId) {
     var service = index().services().get(serviceId);
     return service == null ? "" : service.stack();
+  }
+
+  /// The stack of a one-off container. `compose run --label` can replace the container's label.
+  public static String stackOfRun(Task task) {
+    return task.serviceLabels().getOrDefault(ContainerLabels.RUN_STACK, task.stack());
   }
 
   private String withoutSuffix(String name) {

@@ -94,8 +94,9 @@ final class EmbeddedOverlay implements Overlay {
   private Optional<List<String>> lookup(Task task, String name) {
     var visible = networks(task).stream().map(network -> new OverlayNames(network, true)).toList();
     var lower = name.toLowerCase(Locale.ROOT);
+    var stack = task.serviceLabels().getOrDefault(Task.STACK_LABEL, OverlayNames.stackOfRun(task));
     return Stream.concat(
-            visible.stream().map(names -> names.find(lower, names.stackOf(task.serviceId()))),
+            visible.stream().map(names -> names.find(lower, stack)),
             visible.stream().map(names -> names.find(lower)))
         .flatMap(Optional::stream)
         .map(found -> found.ipv4().stream().map(EmbeddedOverlay::text).toList())

@@ -27,6 +27,7 @@ record NameClients(@Json.Property("Clients") SortedMap<String, NameClient> clien
   ///   version started have any
   /// @param taskId empty if it is not a task or an earlier version started it; likewise `serviceId`
   ///   and `slot`
+  /// @param stack counts if its service is in no stack, like the job of `skep run`; may be empty
   /// @param links names of services by the alias that only this client uses, in lower case
   /// @param hasNextResolver whether it asks another resolver when this one refuses
   /// @param isInternal whether it has no way out, so that no query may leave for it
@@ -37,11 +38,12 @@ record NameClients(@Json.Property("Clients") SortedMap<String, NameClient> clien
       @Json.Property("Task") String taskId,
       @Json.Property("Service") String serviceId,
       @Json.Property("Slot") String slot,
+      @Json.Property("Stack") String stack,
       @Json.Property("Links") SortedMap<String, String> links,
       @Json.Property("NextResolver") boolean hasNextResolver,
       @Json.Property("Internal") boolean isInternal) {
     static final NameClient UNKNOWN =
-        new NameClient(new TreeMap<>(), List.of(), "", "", "", new TreeMap<>(), false, false);
+        new NameClient(new TreeMap<>(), List.of(), "", "", "", "", new TreeMap<>(), false, false);
 
     NameClient {
       ips = Fields.map(ips);
@@ -49,6 +51,7 @@ record NameClients(@Json.Property("Clients") SortedMap<String, NameClient> clien
       taskId = Fields.text(taskId);
       serviceId = Fields.text(serviceId);
       slot = Fields.text(slot);
+      stack = Fields.text(stack);
       links = Fields.map(links);
     }
 
@@ -58,7 +61,7 @@ record NameClients(@Json.Property("Clients") SortedMap<String, NameClient> clien
 
     /// A container that was started by hand: it has Docker's resolver too.
     static NameClient plain(SortedMap<String, List<String>> ips) {
-      return new NameClient(ips, List.of(), "", "", "", new TreeMap<>(), true, false);
+      return new NameClient(ips, List.of(), "", "", "", "", new TreeMap<>(), true, false);
     }
   }
 

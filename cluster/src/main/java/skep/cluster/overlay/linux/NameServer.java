@@ -127,12 +127,11 @@ final class NameServer {
   private static Optional<OverlayNames.Addresses> find(
       String asked, NameClient client, List<OverlayNames> visible) {
     var name = client.links().getOrDefault(asked, asked);
-    var stack =
-        first(
-            visible,
-            each -> Optional.of(each.stackOf(client.serviceId())).filter(it -> !it.isEmpty()));
+    // The table comes first, because earlier versions saved no stack for their tasks.
+    var stacks = visible.stream().map(each -> each.stackOf(client.serviceId()));
+    var stack = stacks.filter(it -> !it.isEmpty()).findFirst().orElse(client.stack());
     return first(visible, each -> each.findOwn(name, client.askerIn(each.network().id())))
-        .or(() -> stack.flatMap(own -> first(visible, each -> each.find(name, own))))
+        .or(() -> first(visible, each -> each.find(name, stack)))
         .or(() -> first(visible, each -> each.find(name)));
   }
 

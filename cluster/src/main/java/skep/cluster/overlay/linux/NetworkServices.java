@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import skep.base.AtomicFile;
 import skep.cluster.engine.Engine.EngineException;
+import skep.cluster.overlay.OverlayNames;
 import skep.cluster.overlay.linux.NameClients.NameClient;
 import skep.core.overlay.table.OverlayRouter;
 import skep.core.overlay.table.OverlayTable;
@@ -115,6 +116,7 @@ final class NetworkServices implements AutoCloseable {
             task.id(),
             task.serviceId(),
             OverlayRouter.slot(task),
+            OverlayNames.stackOfRun(task),
             links,
             !servers.isEmpty(),
             isInternal);

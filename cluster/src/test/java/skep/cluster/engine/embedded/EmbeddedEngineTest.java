@@ -9,6 +9,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -129,6 +130,26 @@ class EmbeddedEngineTest implements TaskStreamsContract {
       assertThat(TaskStreamsContract.output(one, "web", "nslookup", "nobody")).contains("NXDOMAIN");
       assertThat(TaskStreamsContract.output(one, "web", "reboot")).isEqualTo("reboot: not found\n");
     }
+  }
+
+  @Test
+  void a_one_off_container_finds_the_names_of_its_stack_first() throws Exception {
+    var table =
+        """
+        {"Version":1,"Networks":[{"ID":"net1","Settings":{"Name":"app","VXLAN":4097,
+          "Subnets":[{"Subnet":"10.0.1.0/24","Gateway":"10.0.1.1"}]},"Services":[
+           {"ID":"s1","Name":"a_db","Stack":"a","Aliases":["db"],"VirtualIPs":["10.0.1.2"]},
+           {"ID":"s2","Name":"b_db","Stack":"b","Aliases":["db"],"VirtualIPs":["10.0.1.3"]}]}]}""";
+    var run = inNetwork("run", "10.0.1.7");
+    var container =
+        run.spec().containerSpec().withLabels(new TreeMap<>(Map.of(Task.STACK_LABEL, "b")));
+    var task = run.withSpec(run.spec().withContainerSpec(container));
+    var made = EngineContract.get(engine.create(task, TaskNetworks.NONE));
+    EngineContract.get(engine.start(made.containerId()));
+    EngineContract.get(engine.overlay().serve(ModelJson.read(OverlayTable.class, table)));
+
+    assertThat(TaskStreamsContract.output(engine, "run", "getent", "hosts", "db"))
+        .startsWith("10.0.1.3 ");
   }
 
   private static Task inNetwork(String id, String address) {

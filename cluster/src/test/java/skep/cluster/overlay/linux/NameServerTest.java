@@ -7,23 +7,27 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import skep.cluster.overlay.OwnAddress;
 import skep.cluster.overlay.linux.NameClients.NameClient;
 import skep.cluster.overlay.linux.NameServer.Decision;
+import skep.core.orchestrator.ContainerLabels;
 import skep.core.overlay.table.OverlayRouter;
 import skep.core.overlay.table.OverlayTable.OverlayTask;
 import skep.core.reconcile.World;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
+import skep.model.ContainerSpec.DnsConfig;
 import skep.model.IpRange;
 import skep.model.ModelJson;
 import skep.model.ServiceSpec;
@@ -31,6 +35,7 @@ import skep.model.ServiceSpec.UpdateConfig;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskSpec.NetworkTarget;
+import skep.spec.ServiceLinks;
 
 /// From the swarm's state to what a task's lookup returns. Addresses are shown as their owners.
 class NameServerTest {
@@ -40,6 +45,7 @@ class NameServerTest {
           .network("balancer", "10.0.1.0/24", false)
           .network("store", "10.0.2.0/24", false);
   private NameClients clients = NameClients.NONE;
+  @TempDir private Path directory;
 
   @Test
   void an_address_belongs_to_its_last_owner_only() throws IOException {
@@ -48,15 +54,13 @@ class NameServerTest {
     world.run();
     var web = task("store_web", 1);
     var dead =
-        new NameClient(
-            new TreeMap<>(Map.of("balancer", List.of(ip(web)), "tools", List.of("10.0.9.3"))),
-            List.of("192.0.2.53"),
-            "dead",
-            "gone",
-            "1",
-            new TreeMap<>(),
-            false,
-            false);
+        ModelJson.read(
+            NameClient.class,
+            """
+            {"IPs": {"balancer": ["%s"], "tools": ["10.0.9.3"]}, "Servers": ["192.0.2.53"],
+             "Task": "dead", "Service": "gone", "Slot": "1"}
+            """
+                .formatted(ip(web)));
     clients = clients.with(dead);
 
     assertThat(ask(web, "db")).isEqualTo("vip(store_db)");
@@ -154,28 +158,52 @@ class NameServerTest {
     service("store_db", 1, "", "store");
     world.run();
     var web = task("store_web", 1);
-    var links = new TreeMap<>(Map.of("sql", "store_db"));
 
-    assertThat(
-            ask(
-                web,
-                "sql",
-                own -> new NameClient(own.ips(), List.of(), "", "", "", links, false, false)))
+    assertThat(ask(labelled(web, ServiceLinks.label("sql"), "store_db"), "sql"))
         .isEqualTo("vip(store_db)");
-    assertThat(
-            ask(
-                web,
-                "example.com",
-                own -> new NameClient(own.ips(), List.of(), "", "", "", links, false, true)))
+    join(web, true);
+    assertThat(answer(web, "example.com", DnsQuery.A))
         .as("internal")
         .isEqualTo("Code[code=3, isOurs=true]");
-    assertThat(
-            ask(
-                web,
-                "example.com",
-                own -> new NameClient(own.ips(), List.of(), "", "", "", links, true, false)))
-        .as("with its own DNS servers")
-        .isEqualTo("Code[code=5, isOurs=false]");
+    assertThat(ask(withOwnServer(web), "example.com")).isEqualTo("Code[code=5, isOurs=false]");
+  }
+
+  @Test
+  void a_one_off_container_resolves_names_as_its_service_does() throws IOException {
+    var run = oneOffBesideTwoDatabases();
+
+    assertThat(ask(run, "db")).isEqualTo("vip(store_db)");
+    assertThat(ask(run, "tasks.db")).isEqualTo("store_db.1");
+    assertThat(ask(run, "store-db-1")).isEqualTo("store_db.1");
+    assertThat(ask(run, "db.balancer")).isEqualTo("vip(blog_db)");
+    assertThat(ask(labelled(run, ServiceLinks.label("db"), "blog_db"), "db"))
+        .isEqualTo("vip(blog_db)");
+  }
+
+  @Test
+  void a_label_of_the_container_does_not_change_its_project() throws IOException {
+    var ofCompose =
+        oneOffBesideTwoDatabases()
+            .withServiceLabels(new TreeMap<>(Map.of(ContainerLabels.RUN_STACK, "store")));
+
+    for (var task : List.of(task("store_web", 1), ofCompose)) {
+      assertThat(ask(labelled(task, ClusterObject.STACK_LABEL, "blog"), "db"))
+          .isEqualTo("vip(store_db)");
+    }
+  }
+
+  @Test
+  void a_task_that_an_earlier_version_started_keeps_its_project() throws IOException {
+    oneOffBesideTwoDatabases();
+    var web = task("store_web", 1);
+    var saved =
+        """
+        {"Clients": {"balancer %1$s": {"IPs": {"balancer": ["%1$s"], "store": []},
+          "Task": "%2$s", "Service": "store_web", "Slot": "1"}}}
+        """;
+    clients = ModelJson.read(NameClients.class, saved.formatted(ip(web), web.id()));
+
+    assertThat(answer(web, "db", DnsQuery.A)).isEqualTo("vip(store_db)");
   }
 
   @Test
@@ -257,6 +285,36 @@ class NameServerTest {
         .isEmpty();
   }
 
+  /// The task of `skep run store_web`, whose first network has another project's `db`.
+  private Task oneOffBesideTwoDatabases() {
+    service("store_web", 1, "", "balancer", "store");
+    service("store_db", 1, "", "store");
+    service("blog_db", 1, "", "balancer");
+    mark("store_db");
+    var job =
+        """
+        {"Name": "run", "Mode": {"ReplicatedJob": {"TotalCompletions": 1}},
+         "TaskTemplate": {"ContainerSpec": {"Image": "x", "Labels": {"%s": "store"}},
+                          "Networks": [{"Target": "balancer"}, {"Target": "store"}]}}
+        """;
+    world.service(ModelJson.read(ServiceSpec.class, job.formatted(ClusterObject.STACK_LABEL)));
+    world.run();
+    return world.state().tasksOfService("run").values().iterator().next();
+  }
+
+  private static Task labelled(Task task, String label, String value) {
+    var container = task.spec().containerSpec();
+    var labels = new TreeMap<>(container.labels());
+    labels.put(label, value);
+    return task.withSpec(task.spec().withContainerSpec(container.withLabels(labels)));
+  }
+
+  private static Task withOwnServer(Task task) {
+    var dns = ModelJson.read(DnsConfig.class, "{\"Nameservers\":[\"192.0.2.53\"]}");
+    var container = task.spec().containerSpec().withDnsConfig(Optional.of(dns));
+    return task.withSpec(task.spec().withContainerSpec(container));
+  }
+
   private void mark(String service) {
     world.update(
         service,
@@ -312,29 +370,24 @@ class NameServerTest {
   }
 
   private String ask(Task task, String name) throws IOException {
-    return ask(task, name, client -> client);
+    join(task, false);
+    return answer(task, name, DnsQuery.A);
   }
 
-  private String ask(Task task, String name, UnaryOperator<NameClient> change) throws IOException {
-    var ips = new TreeMap<String, List<String>>();
-    task.networks()
-        .forEach(
-            each ->
-                ips.put(
-                    each.network().id(),
-                    each.addresses().stream().map(IpRange::withoutLength).toList()));
-    var client =
-        new NameClient(
-            ips,
-            List.of(),
-            task.id(),
-            task.serviceId(),
-            OverlayRouter.slot(task),
-            new TreeMap<>(),
-            false,
-            false);
-    clients = clients.with(change.apply(client));
-    var query = DnsQuery.parse(ByteBuffer.wrap(OverlayResolverTest.query(name, DnsQuery.A)));
+  /// Adds the task to the clients as its node saves it. Without a table, no socket is opened.
+  private void join(Task task, boolean isInternal) throws IOException {
+    var file = directory.resolve(LinuxOverlay.CLIENTS_FILE);
+    try (var services = new NetworkServices("n1", directory.resolve("none"), file, _ -> {})) {
+      services.joined(task, isInternal);
+    }
+    for (var client :
+        ModelJson.read(NameClients.class, Files.readAllBytes(file)).clients().values()) {
+      clients = clients.with(client);
+    }
+  }
+
+  private String answer(Task task, String name, int type) throws IOException {
+    var query = DnsQuery.parse(ByteBuffer.wrap(OverlayResolverTest.query(name, type)));
     var decision =
         NameServer.EMPTY
             .next(OverlayRouter.table(world.state()), clients, task.nodeId().orElseThrow(), true)

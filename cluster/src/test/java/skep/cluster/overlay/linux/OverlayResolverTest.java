@@ -324,7 +324,8 @@ class OverlayResolverTest {
     var both = new TreeMap<String, List<String>>();
     both.put("net1", List.of(APP + "21"));
     both.put("net2", List.of(BACK + "21"));
-    var client = new NameClient(both, List.of(), "t1", "s-web", "1", new TreeMap<>(), false, false);
+    var client =
+        new NameClient(both, List.of(), "t1", "s-web", "1", "", new TreeMap<>(), false, false);
     assertThat(resolver.serve(table, NameClients.NONE.with(client), isBalanced)).isEmpty();
   }
 
