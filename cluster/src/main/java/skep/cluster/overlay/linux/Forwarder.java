@@ -24,22 +24,24 @@ final class Forwarder {
 
   private static final int SERVERS_MAX = 3;
   private static final int PORT = 53;
-  private static final int DATAGRAM_BYTES = 8 * 1024;
+  private static final int DATAGRAM_BYTES = 4 * 1024;
   private static final int TRUNCATED = 0x02;
 
   private final Path hostSettings;
   private final int port;
+  private final Duration timeout;
   private final SecureRandom random = new SecureRandom();
 
   Forwarder() {
-    this(Path.of("/etc/resolv.conf"), PORT);
+    this(Path.of("/etc/resolv.conf"), PORT, TIMEOUT);
   }
 
   /// @param hostSettings the host's `resolv.conf`, read for each query since it changes with the
   ///   host's networks
-  Forwarder(Path hostSettings, int port) {
+  Forwarder(Path hostSettings, int port, Duration timeout) {
     this.hostSettings = hostSettings;
     this.port = port;
+    this.timeout = timeout;
   }
 
   /// The first useful answer to `query`, or else the last refusal or failure of a server.
@@ -54,7 +56,7 @@ final class Forwarder {
     }
     var last = Optional.<byte[]>empty();
     int count = Math.min(asked.size(), SERVERS_MAX);
-    long end = System.nanoTime() + TIMEOUT.toNanos();
+    long end = System.nanoTime() + timeout.toNanos();
     for (int i = 0; i < count; i++) {
       long share = (end - System.nanoTime()) / (count - i);
       try {

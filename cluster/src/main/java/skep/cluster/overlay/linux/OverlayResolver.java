@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectableChannel;
@@ -36,15 +37,19 @@ final class OverlayResolver implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(OverlayResolver.class.getName());
   private static final int PORT = 53;
   private static final int QUERY_BYTES = 4 * 1024;
-  private static final Duration TCP_IDLE = Duration.ofSeconds(5);
+  private static final Duration TCP_IDLE = Duration.ofSeconds(8);
+  private static final int CLIENT_CONNECTIONS_MAX = 512;
+
+  /// Holds a burst of lookups. The kernel grants at most `net.core.rmem_max`.
+  private static final int RECEIVE_BUFFER_BYTES = 1024 * 1024;
 
   private final String nodeId;
   private final Opener opener;
   private final int port;
   private final Forwarder forwarder;
   private final Consumer<Throwable> onBug;
-  private final ClientLimit forwards = new ClientLimit(1_000, 100);
-  private final ClientLimit connections = new ClientLimit(200, 10);
+  private final ClientLimit forwards = new ClientLimit(1_024);
+  private final ClientLimit connections = new ClientLimit(CLIENT_CONNECTIONS_MAX);
   private final Map<Leg, List<SelectableChannel>> legs = new HashMap<>();
   private Object namespace = "";
   private Optional<Selector> selector = Optional.empty();
@@ -139,10 +144,11 @@ final class OverlayResolver implements AutoCloseable {
       try {
         var datagrams = DatagramChannel.open();
         channels.add(datagrams);
+        datagrams.setOption(StandardSocketOptions.SO_RCVBUF, RECEIVE_BUFFER_BYTES);
         datagrams.bind(address).configureBlocking(false);
         var streams = ServerSocketChannel.open();
         channels.add(streams);
-        streams.bind(address).configureBlocking(false);
+        streams.bind(address, CLIENT_CONNECTIONS_MAX).configureBlocking(false);
         datagrams.register(served, SelectionKey.OP_READ, leg.networkId());
         streams.register(served, SelectionKey.OP_ACCEPT, leg.networkId());
         legs.put(leg, channels);
@@ -223,17 +229,16 @@ final class OverlayResolver implements AutoCloseable {
         return;
       }
       if (decision.get() instanceof Decision.Forward forward) {
+        // The excess is dropped: clients repeat a lost query, but many give up after SERVFAIL.
         if (forwards.enter(from.getAddress())) {
           var asked = new byte[in.limit()];
           in.get(0, asked);
           Thread.ofVirtual().start(() -> forward(channel, from, query.get(), asked, forward));
-          return;
         }
-        query.get().writeCode(out, DnsQuery.SERVER_FAILURE, false);
       } else {
         write(decision.get(), query.get(), out, true);
+        channel.send(out, from);
       }
-      channel.send(out, from);
     }
 
     private void forward(
@@ -310,15 +315,15 @@ final class OverlayResolver implements AutoCloseable {
         if (query.isEmpty() || decision.isEmpty()) {
           return;
         }
-        var answer = ByteBuffer.allocate(2 + DnsQuery.MAX_BYTES);
-        var message = answer.slice(2, DnsQuery.MAX_BYTES);
+        ByteBuffer message;
         if (decision.get() instanceof Decision.Forward forward) {
-          message.put(forwarded(query.get(), asked, forward, true)).flip();
+          message = forwarded(query.get(), asked, forward, true);
         } else {
+          message = ByteBuffer.allocate(DnsQuery.MAX_BYTES);
           write(decision.get(), query.get(), message, false);
         }
-        answer.putShort(0, (short) message.limit());
-        socket.getOutputStream().write(answer.array(), 0, 2 + message.limit());
+        var framed = ByteBuffer.allocate(2 + message.limit()).putShort((short) message.limit());
+        socket.getOutputStream().write(framed.put(message).array());
       }
     } catch (IOException _) {
       // The client is done.
@@ -327,21 +332,20 @@ final class OverlayResolver implements AutoCloseable {
     }
   }
 
-  /// Limit of concurrent requests, in total and for each client.
+  /// Limit of concurrent requests for each client. All clients together get 50% more, which has to
+  /// fit into the heap of the [StandbyResolver] while three DNS servers are silent.
   private static final class ClientLimit {
-    private final int max;
     private final int maxEach;
     private final Map<InetAddress, Integer> used = new HashMap<>();
     private int all;
 
-    ClientLimit(int max, int maxEach) {
-      this.max = max;
+    ClientLimit(int maxEach) {
       this.maxEach = maxEach;
     }
 
     synchronized boolean enter(InetAddress client) {
       int own = used.getOrDefault(client, 0);
-      if (all == max || own == maxEach) {
+      if (all == maxEach * 3 / 2 || own == maxEach) {
         return false;
       }
       all++;

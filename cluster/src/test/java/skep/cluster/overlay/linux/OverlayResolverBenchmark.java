@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import skep.base.testing.Await;
 import skep.core.overlay.table.OverlayTable;
 import skep.core.overlay.table.OverlayTable.OverlayNetwork;
 import skep.core.overlay.table.OverlayTable.OverlayService;
@@ -41,7 +42,7 @@ final class OverlayResolverBenchmark {
             "n1",
             OverlayResolverTest.HERE,
             port,
-            new Forwarder(Path.of("/dev/null"), port),
+            new Forwarder(Path.of("/dev/null"), port, Await.LIMIT),
             bug -> {
               throw new AssertionError(bug);
             })) {

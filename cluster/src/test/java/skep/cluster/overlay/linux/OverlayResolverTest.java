@@ -29,6 +29,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.Closeables;
 import skep.base.testing.Await;
 import skep.cluster.overlay.linux.NameClients.NameClient;
 import skep.core.overlay.table.OverlayTable;
@@ -116,7 +117,7 @@ class OverlayResolverTest {
             "n1",
             HERE,
             port,
-            new Forwarder(directory.resolve("resolv.conf"), port),
+            new Forwarder(directory.resolve("resolv.conf"), port, Await.LIMIT),
             bug -> {
               throw new AssertionError(bug);
             });
@@ -246,6 +247,42 @@ class OverlayResolverTest {
       assertThat(ask("example.com", DnsQuery.A)).isEqualTo("1.2.3.4");
     }
     assertThat(ask("example.com", DnsQuery.A)).isEqualTo("code 2");
+  }
+
+  @Test
+  void a_burst_is_forwarded_up_to_the_limit_and_the_excess_is_dropped() throws IOException {
+    try (var upstream = upstreams("127.77.9.9").getFirst();
+        var client = client(APP + "21");
+        var other = client(APP + "22")) {
+      var waiting = new ArrayList<DatagramPacket>();
+      for (int i = 0; i < 1_024; i++) {
+        send(client, "example.com");
+        waiting.add(receive(upstream));
+      }
+      send(client, "excess.example.com");
+      assertThat(ask(client, APP, "web", DnsQuery.A)).as("the next response").isEqualTo(APP + "2");
+
+      send(other, "example.org");
+      respond(upstream, receive(upstream));
+      assertThat(response(other, "example.org")).isEqualTo("1.2.3.4");
+      for (var query : waiting) {
+        respond(upstream, query);
+        assertThat(response(client, "example.com")).isEqualTo("1.2.3.4");
+      }
+    }
+  }
+
+  @Test
+  void a_client_can_have_hundreds_of_connections() throws IOException {
+    var open = new ArrayList<Socket>();
+    try {
+      for (int i = 0; i < 300; i++) {
+        open.add(connection());
+      }
+      assertThat(askByTcp("web")).isEqualTo(APP + "2");
+    } finally {
+      open.forEach(Closeables::closeUnchecked);
+    }
   }
 
   @Test
@@ -395,9 +432,7 @@ class OverlayResolverTest {
   }
 
   private String askByTcp(String name) throws IOException {
-    try (var client = new Socket()) {
-      client.bind(new InetSocketAddress(InetAddress.ofLiteral(APP + "21"), 0));
-      client.connect(new InetSocketAddress(InetAddress.ofLiteral(APP + "254"), port));
+    try (var client = connection()) {
       var query = query(name, DnsQuery.A);
       var out = new DataOutputStream(client.getOutputStream());
       out.writeShort(query.length);
@@ -405,6 +440,48 @@ class OverlayResolverTest {
       var in = new DataInputStream(client.getInputStream());
       return text(ByteBuffer.wrap(in.readNBytes(in.readUnsignedShort())), query);
     }
+  }
+
+  private Socket connection() throws IOException {
+    return new Socket(
+        InetAddress.ofLiteral(APP + "254"), port, InetAddress.ofLiteral(APP + "21"), 0);
+  }
+
+  /// Opens a socket at each address, and makes these the host's DNS servers.
+  private List<DatagramSocket> upstreams(String... ips) throws IOException {
+    var sockets = new ArrayList<DatagramSocket>();
+    var settings = new StringBuilder();
+    for (var ip : ips) {
+      sockets.add(new DatagramSocket(new InetSocketAddress(InetAddress.ofLiteral(ip), port)));
+      sockets.getLast().setSoTimeout((int) Await.LIMIT.toMillis());
+      settings.append("nameserver ").append(ip).append('\n');
+    }
+    Files.writeString(directory.resolve("resolv.conf"), settings);
+    return sockets;
+  }
+
+  private void send(DatagramSocket client, String name) throws IOException {
+    var query = query(name, DnsQuery.A);
+    client.send(new DatagramPacket(query, query.length, InetAddress.ofLiteral(APP + "254"), port));
+  }
+
+  private static DatagramPacket receive(DatagramSocket socket) throws IOException {
+    var packet = new DatagramPacket(new byte[512], 512);
+    socket.receive(packet);
+    return packet;
+  }
+
+  /// Answers a query with the address 1.2.3.4.
+  private static void respond(DatagramSocket upstream, DatagramPacket packet) throws IOException {
+    var query = DnsQuery.parse(ByteBuffer.wrap(packet.getData(), 0, packet.getLength()));
+    var out = ByteBuffer.allocate(512);
+    query.orElseThrow().writeAddresses(out, List.of(new byte[] {1, 2, 3, 4}), 0, true);
+    upstream.send(new DatagramPacket(out.array(), out.limit(), packet.getSocketAddress()));
+  }
+
+  private static String response(DatagramSocket client, String name) throws IOException {
+    var packet = receive(client);
+    return text(ByteBuffer.wrap(packet.getData(), 0, packet.getLength()), query(name, DnsQuery.A));
   }
 
   static DatagramSocket client(String ip) throws IOException {
