@@ -4,10 +4,12 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -35,7 +37,8 @@ public final class OverlayNames {
   private record Index(
       Map<Name, Addresses> names,
       Map<ByteBuffer, String> reverse,
-      Map<String, OverlayService> services) {}
+      Map<String, OverlayService> services,
+      Set<String> given) {}
 
   /// @param stack of the services that have the name; empty: of any stack or none
   private record Name(String stack, String text) {}
@@ -96,6 +99,11 @@ public final class OverlayNames {
     var names = index().names();
     return Optional.ofNullable(names.get(new Name(stack, name)))
         .or(() -> Optional.ofNullable(names.get(new Name(stack, withoutSuffix(name)))));
+  }
+
+  /// Whether a user has chosen this whole name, unlike `NAME.NETWORK` or `tasks.NAME`.
+  public boolean isGiven(String name) {
+    return index().given().contains(name);
   }
 
   /// A task that looks up a name.
@@ -201,18 +209,20 @@ public final class OverlayNames {
     private final Map<Name, Addresses> names = new HashMap<>();
     private final Map<ByteBuffer, String> reverse = new HashMap<>();
     private final Map<String, OverlayService> services = new HashMap<>();
+    private final Set<String> given = new HashSet<>();
 
     Index build() {
       network.services().forEach(this::add);
       for (var container : network.containers()) {
         add("", container.id(), container.ips());
         container.names().forEach(name -> add("", name, container.ips()));
+        container.names().forEach(name -> given.add(name.toLowerCase(Locale.ROOT)));
         name(
             container.ips(),
             container.names().isEmpty() ? container.id() : container.names().getFirst());
       }
       network.services().stream().filter(OverlayService::isCompose).forEach(this::addNumbered);
-      return new Index(names, reverse, services);
+      return new Index(names, reverse, services, given);
     }
 
     /// Adds `PROJECT-SERVICE-N` where it has no other meaning. Two projects can spell the same
@@ -245,6 +255,7 @@ public final class OverlayNames {
         }
         add(stack, TASKS + name, tasks);
       }
+      given.addAll(own.keySet());
       own.forEach((name, ips) -> add(stack, name, ips));
       name(service.virtualIps(), service.name());
       Stream.of(service.tasks(), service.starting(), service.stopping())

@@ -26,6 +26,7 @@ record DnsQuery(
 
   static final int A = 1;
   static final int PTR = 12;
+  static final int MX = 15;
   static final int AAAA = 28;
   static final int ANY = 255;
 

@@ -103,6 +103,9 @@ final class NameServer {
     // By name, because ids differ with each deployment.
     visible.sort(Comparator.comparing(each -> each.network().name()));
     visible.addFirst(asked);
+    if (!client.isInternal() && isPublicRecord(query, client, visible)) {
+      return Optional.of(otherName(client));
+    }
     var ip = reversed(query.name());
     return Optional.of(
         (ip.isPresent() && query.type() != DnsQuery.A
@@ -121,6 +124,15 @@ final class NameServer {
     return asked.network().settings().isInternal()
         ? NameClient.plain(new TreeMap<>())
         : NameClient.UNKNOWN;
+  }
+
+  /// An alias or hostname with a dot may be a public name, whose other records stay visible, as in
+  /// Docker. MX stays empty, so that mail goes to the name's address.
+  private static boolean isPublicRecord(DnsQuery query, NameClient client, List<OverlayNames> in) {
+    var name = query.name();
+    return !List.of(DnsQuery.A, DnsQuery.AAAA, DnsQuery.MX).contains(query.type())
+        && name.contains(".")
+        && (client.links().containsKey(name) || in.stream().anyMatch(each -> each.isGiven(name)));
   }
 
   /// A link comes first, then the client's own service, then its stack.

@@ -207,6 +207,36 @@ class NameServerTest {
   }
 
   @Test
+  void a_public_name_as_alias_hostname_or_link_hides_only_addresses_and_mail_servers()
+      throws IOException {
+    int soa = 6;
+    int txt = 16;
+    service("store_web", 1, "", "balancer", "store");
+    service("store_example.com", 1, "Mail.example.com", "store");
+    world.run();
+    var web = labelled(task("store_web", 1), ServiceLinks.label("example.org"), "store_web");
+    var container = "store_web.1." + web.id();
+
+    join(web, false);
+    for (var name : List.of("example.com", "mail.example.com", "example.org")) {
+      assertThat(answer(web, name, DnsQuery.A)).as(name).contains("store_");
+      assertThat(answer(web, name, DnsQuery.AAAA) + answer(web, name, DnsQuery.MX))
+          .as(name)
+          .isEmpty();
+      assertThat(answer(web, name, soa)).as(name).startsWith("Forward");
+      assertThat(answer(web, name, txt)).as(name).startsWith("Forward");
+    }
+    for (var name :
+        List.of("web", "web.store", "tasks.example.com", "example.com.store", container)) {
+      assertThat(answer(web, name, txt)).as(name).isEmpty();
+    }
+    join(withOwnServer(web), false);
+    assertThat(answer(web, "example.com", txt)).isEqualTo("Code[code=5, isOurs=false]");
+    join(web, true);
+    assertThat(answer(web, "example.com", txt)).as("internal").isEmpty();
+  }
+
+  @Test
   void a_compose_service_is_reached_before_any_task_is_healthy() throws IOException {
     service("store_setup", 1, "", "store");
     world.run();
