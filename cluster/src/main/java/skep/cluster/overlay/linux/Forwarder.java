@@ -16,11 +16,17 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /// Asks other resolvers, from the host's network namespace. Blocks; thread-safe.
 final class Forwarder {
-  /// Docker's resolver gives up after 4 s.
-  private static final Duration TIMEOUT = Duration.ofMillis(3_500);
+  /// For each server, as in Docker's resolver.
+  private static final Duration TIMEOUT = Duration.ofSeconds(4);
+
+  /// All servers are asked within this time, because some tasks ask through Docker's resolver.
+  private static final Duration FALLBACK = Duration.ofMillis(3_500);
 
   private static final int SERVERS_MAX = 3;
   private static final int PORT = 53;
@@ -44,7 +50,8 @@ final class Forwarder {
     this.timeout = timeout;
   }
 
-  /// The first useful answer to `query`, or else the last refusal or failure of a server.
+  /// The first useful answer to `query`, or else the last refusal or failure of a server. The next
+  /// server is asked when one fails or is slow, and the slow one may still answer.
   ///
   /// @param servers empty: those of the host
   /// @return empty when no server answered
@@ -56,19 +63,28 @@ final class Forwarder {
     }
     var last = Optional.<byte[]>empty();
     int count = Math.min(asked.size(), SERVERS_MAX);
-    long end = System.nanoTime() + timeout.toNanos();
-    for (int i = 0; i < count; i++) {
-      long share = (end - System.nanoTime()) / (count - i);
-      try {
-        var answer = ask(query, asked.get(i), isStream, share);
-        int code = answer[3] & 0xf;
-        if (code != DnsQuery.SERVER_FAILURE && code != DnsQuery.REFUSED) {
-          return Optional.of(answer);
+    var responses = new ExecutorCompletionService<byte[]>(Thread::startVirtualThread);
+    var started = new ArrayList<Future<byte[]>>();
+    try {
+      for (int ended = 0; ended < count; ) {
+        if (started.size() < count) {
+          var server = asked.get(started.size());
+          started.add(responses.submit(() -> ask(query, server, isStream, timeout.toNanos())));
         }
-        last = Optional.of(answer);
-      } catch (IOException _) {
-        // The next one may answer.
+        var response = responses.poll(FALLBACK.toNanos() / count, TimeUnit.NANOSECONDS);
+        ended += response == null ? 0 : 1;
+        if (response != null && response.state() == Future.State.SUCCESS) {
+          last = Optional.of(response.resultNow());
+          int code = last.get()[3] & 0xf;
+          if (code != DnsQuery.SERVER_FAILURE && code != DnsQuery.REFUSED) {
+            break;
+          }
+        }
       }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } finally {
+      started.forEach(each -> each.cancel(true));
     }
     return last;
   }

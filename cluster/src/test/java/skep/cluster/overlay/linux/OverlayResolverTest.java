@@ -250,6 +250,21 @@ class OverlayResolverTest {
   }
 
   @Test
+  void a_slow_server_can_still_answer_after_the_next_one_was_asked() throws IOException {
+    var servers = upstreams("127.77.9.8", "127.77.9.9");
+    try (var first = servers.getFirst();
+        var second = servers.getLast();
+        var client = client(APP + "21")) {
+      for (var answering : servers) {
+        send(client, "example.com");
+        var queries = List.of(receive(first), receive(second));
+        respond(answering, queries.get(servers.indexOf(answering)));
+        assertThat(response(client, "example.com")).isEqualTo("1.2.3.4");
+      }
+    }
+  }
+
+  @Test
   void a_burst_is_forwarded_up_to_the_limit_and_the_excess_is_dropped() throws IOException {
     try (var upstream = upstreams("127.77.9.9").getFirst();
         var client = client(APP + "21");
