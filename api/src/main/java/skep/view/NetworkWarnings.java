@@ -33,8 +33,8 @@ public final class NetworkWarnings {
       for (var network : networks) {
         if (network.members().containsKey(node.id())) {
           mtu(node, network).ifPresent(warnings::add);
-          route(node, network).ifPresent(warnings::add);
         }
+        route(node, network).ifPresent(warnings::add);
       }
     }
     return warnings;
@@ -68,14 +68,26 @@ public final class NetworkWarnings {
     if (network.spec().driver().options().containsKey(Network.ALLOW_ROUTE_OVERLAP)) {
       return Optional.empty();
     }
+    // A node checks its routes only when it creates the network, which a member may have done.
+    boolean isMember = network.members().containsKey(node.id());
+    var effect = "that host cannot reach both";
+    if (network.avoidsRoutes()) {
+      effect =
+          isMember
+              ? effect + ", and refuses the network whenever it has to create it"
+              : "that node refuses the network, so tasks cannot start, move or fail over there";
+    } else if (!isMember) {
+      effect += " once it runs a task of the network";
+    }
     for (var config : network.ipam().configs()) {
       for (var route : HostRouting.of(node).routes()) {
         if (IpRange.overlap(config.subnet(), route)) {
           return Optional.of(
               new NetworkWarning(
-                  "network %s (%s) overlaps the route to %s of %s: that host cannot reach both"
-                      .formatted(network.name(), config.subnet(), route, node.name()),
-                  "remove the network and create it again: new networks avoid the hosts' routes"));
+                  "network %s (%s) overlaps the route to %s of %s: %s"
+                      .formatted(network.name(), config.subnet(), route, node.name(), effect),
+                  "narrow or remove that route, or create the network again outside it: new networks"
+                      + " avoid the hosts' routes if the address pool has room"));
         }
       }
     }

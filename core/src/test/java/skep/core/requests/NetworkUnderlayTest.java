@@ -10,6 +10,9 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.core.overlay.plan.NodeNetworks;
+import skep.core.overlay.plan.OverlayPlan;
+import skep.core.overlay.plan.Underlay;
 import skep.core.overlay.table.OverlayRouter;
 import skep.core.reconcile.World;
 import skep.core.store.StoredObjects;
@@ -135,6 +138,49 @@ class NetworkUnderlayTest {
             text -> assertThat(text).contains("overlaps the route to 10.0.0.0/8 of n2"));
     assertThat(OverlayRouter.table(world.state()).networks().getFirst().settings())
         .isEqualTo(before);
+  }
+
+  /// `earlier` has no stored MTU yet, and `upgraded` has got one from the leader.
+  @ParameterizedTest
+  @CsvSource({
+    "new,false,'that node refuses the network, so tasks cannot start, move or fail over there'",
+    "new,true,'that host cannot reach both, and refuses the network whenever it has to create it'",
+    "earlier,false,that host cannot reach both once it runs a task of the network",
+    "upgraded,false,that host cannot reach both once it runs a task of the network",
+    "upgraded,true,that host cannot reach both",
+    "allowed,false,",
+    "allowed,true,"
+  })
+  void a_later_route_is_named_on_every_node_with_what_the_node_does(
+      String kind, boolean isMember, String effect) {
+    var created =
+        create(kind.equals("allowed") ? OPTION.formatted(Network.ALLOW_ROUTE_OVERLAP, "") : "");
+    var network =
+        switch (kind) {
+          case "earlier" -> created.withDriver(spec("").driver());
+          case "upgraded" -> created.withDriverOption(Network.ALLOW_ROUTE_OVERLAP, "");
+          default -> created;
+        };
+    var joined =
+        network.withMembers(
+            new TreeMap<>(Map.of("n2", new NetworkMember(List.of("10.236.0.126"), List.of()))));
+    var node = node(1500, routes("10.0.0.0/8"));
+    world.put(node, joined);
+
+    var warnings =
+        NetworkWarnings.of(List.of(World.node("n3"), node), List.of(isMember ? joined : network));
+    var plan =
+        OverlayPlan.of(
+            OverlayRouter.table(world.state()),
+            "n2",
+            NodeNetworks.parse(List.of(), "", "", "", ""),
+            new Underlay(1500, List.of(), List.of("10.0.0.0/8"), true));
+
+    var overlap = "network app (10.236.0.0/24) overlaps the route to 10.0.0.0/8 of n2: ";
+    assertThat(warnings.stream().map(NetworkWarning::text).toList())
+        .isEqualTo(effect == null ? List.of() : List.of(overlap + effect));
+    assertThat(plan.toString().contains("would hide this node's route"))
+        .isEqualTo(effect != null && effect.contains("refuses"));
   }
 
   @Test
