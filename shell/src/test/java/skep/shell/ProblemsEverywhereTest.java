@@ -443,7 +443,7 @@ final class ProblemsEverywhereTest {
   void a_blocked_path_explains_failing_requests_and_takes_the_blame_from_the_update() {
     var swarm =
         new FaultySwarm()
-            .updated("completed", NOW.minusSeconds(60))
+            .updated(UpdateStatus.COMPLETED, NOW)
             .route("failing", "18 of the last 20 requests failed");
     swarm.networks.add(BLOCKED);
 
