@@ -45,6 +45,10 @@ record NetworkProblems(
               .toList();
       var names = alike.stream().map(NetworkProblem::network).collect(joining(", "));
       boolean isBroken = !report.network().isEmpty();
+      var subject =
+          report.isBlockedPath()
+              ? "path of " + names
+              : (isBroken ? names + " on " : "") + report.node();
       add(
           new Problem(
               report.isBlockedPath() ? ProblemKind.PATH_BLOCKED : ProblemKind.NETWORK_FAILING,
@@ -52,7 +56,7 @@ record NetworkProblems(
               report.node(),
               isBroken ? Tone.BAD : Tone.WARNING,
               (isBroken ? "network " + names + ": " : "") + report.explained(),
-              (isBroken ? names + " on " : "") + report.node() + ": " + report.explained(),
+              subject + ": " + report.explained(),
               report.isBlockedPath()
                   ? report.fix()
                   : "on %s: the daemon's log says more".formatted(report.node()),

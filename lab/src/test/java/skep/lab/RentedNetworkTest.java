@@ -197,8 +197,10 @@ final class RentedNetworkTest {
     var cause = "between docker-node03 and the other nodes, probably because 4789/udp is blocked";
     eventually(TWO_MINUTES, () -> assertThat(status().stdout()).contains(cause));
     assertThat(status().exit()).isEqualTo(1);
-    assertThat(status().stdout()).contains("allow 4789/udp between the nodes");
-    assertThat(shop.type("skep why api").ok()).contains(cause).doesNotContain("it is found as");
+    assertThat(status().stdout()).contains("$ skep why shop_");
+    assertThat(shop.type("skep why api").ok())
+        .contains(cause, "allow 4789/udp between the nodes")
+        .doesNotContain("it is found as");
 
     lab.host(3).exec("nft", "insert rule inet provider in udp dport 4789 accept").ok();
 
@@ -222,7 +224,8 @@ final class RentedNetworkTest {
         TWO_MINUTES,
         () ->
             assertThat(status().stdout())
-                .contains("Docker's firewall rules are missing on docker-node03", fix));
+                .contains("Docker's firewall rules are missing on docker-node03"));
+    assertThat(shop.type("skep why api").ok()).contains(fix);
     assertThat(shop.type("skep doctor").stdout())
         .contains("has lost Docker's rules", fix)
         .doesNotContain("allow 4789/udp");

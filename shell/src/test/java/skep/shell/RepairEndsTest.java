@@ -256,6 +256,9 @@ final class RepairEndsTest {
     try {
       assertThat(it.repair("save the diverged data", "y", "delete")).doesNotContain("--copy node2");
       assertThat(savedOrders()).singleElement(PATH).content().contains("in the standby copy");
+      it.swarm.await(
+          "the dashboard no longer offers the deleted copy",
+          () -> !it.operator().dash.screen().contains("has diverged"));
       it.swarm.startDaemon(2);
       it.repair("save the diverged data", "y", "delete");
       assertThat(Path.of("orders-node2.tar")).content().contains("only on node2");

@@ -116,6 +116,8 @@ final class RepairOffersTest {
         "a network is half-written",
         new ByHand("it needs root on the host", "sudo systemctl stop"));
     REMEDIES.put("two networks lack WireGuard", HOST);
+    REMEDIES.put(
+        "a path is blocked", new ByHand("skep changes no provider's firewall", "4789/udp"));
     keys("data is missing", "i1n2\n", "volume home --empty data n2", "--empty");
     keys("leftover copy", "i2y", "volume home data n2", "use the leftover copy of data on n2");
     REMEDIES.put(

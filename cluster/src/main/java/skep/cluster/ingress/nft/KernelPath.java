@@ -1,6 +1,7 @@
 package skep.cluster.ingress.nft;
 
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -13,6 +14,8 @@ import skep.ingress.table.IngressTable.PublishedPort;
 
 /// The rules of accelerated ports: loads, checks and removes them. Not thread-safe.
 final class KernelPath {
+  private static final System.Logger LOG = System.getLogger(KernelPath.class.getName());
+
   private final Firewall firewall;
   private List<Acceleration.Port> loaded = List.of();
   private SortedSet<String> bridges = new TreeSet<>();
@@ -114,6 +117,11 @@ final class KernelPath {
   }
 
   private void forget(Departed task) {
+    if (!firewall.canForget()) {
+      var text = "clients of port %s stay with a dead task: install the package conntrack";
+      LOG.log(Level.WARNING, text.formatted(task.published().port()));
+      return;
+    }
     firewall.forget(task.published().protocol(), task.published().port(), task.destination());
   }
 

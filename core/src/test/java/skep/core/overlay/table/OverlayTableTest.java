@@ -30,7 +30,8 @@ class OverlayTableTest {
       "Members":[{"NodeID":"n1","Legs":["10.0.0.254"],"Ranges":["10.0.0.128/29"]}],\
       "Services":[{"ID":"s0","Name":"web0","Aliases":["www"],"VirtualIPs":["10.0.0.2"],\
       "Tasks":[{"ID":"t0","Slot":"1","Container":"0123456789ab","IPs":["10.0.0.21"],\
-      "Hostname":""}],"Stack":"","Starting":[],"Stopping":[],"Compose":false}],\
+      "Hostname":""}],"Stack":"","Starting":[],"Stopping":[],"Compose":false,\
+      "Waiting":[],"Withheld":[]}],\
       "Containers":[{"ID":"ba9876543210","NodeID":"n1","Names":["shell"],"IPs":["10.0.0.129"]}],\
       "Removed":[]}],"RemovedNetworks":[]}\
       """;
@@ -51,7 +52,7 @@ class OverlayTableTest {
             .replace(added, "")
             .replace(",\"Hostname\":\"\"", "")
             .replace(",\"Stack\":\"\",\"Starting\":[],\"Stopping\":[]", "")
-            .replace(",\"Compose\":false", "");
+            .replace(",\"Compose\":false,\"Waiting\":[],\"Withheld\":[]", "");
 
     assertThat(ModelJson.write(ModelJson.read(OverlayChange.class, old)))
         .isEqualTo(JSON.replace(added, added.replace("true", "false")));

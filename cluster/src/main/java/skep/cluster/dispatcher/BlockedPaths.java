@@ -1,4 +1,4 @@
-package skep.core.overlay.table;
+package skep.cluster.dispatcher;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import skep.client.NetworkProblem;
 import skep.core.overlay.plan.Tunnel;
+import skep.core.overlay.table.OverlayRouter;
 import skep.core.store.ClusterState;
 import skep.model.Network;
 import skep.model.Node;
@@ -19,13 +20,13 @@ import skep.model.Task;
 ///
 /// @param histories of the connected nodes, by id
 /// @param flushed ids of the nodes that have lost Docker's firewall rules
-public record BlockedPaths(
+record BlockedPaths(
     ClusterState state,
     boolean isEncrypted,
     SortedMap<String, PathHistory> histories,
     SortedSet<String> flushed) {
 
-  public List<NetworkProblem> problems() {
+  List<NetworkProblem> problems() {
     var problems = new ArrayList<NetworkProblem>();
     histories.forEach(
         (id, history) -> {

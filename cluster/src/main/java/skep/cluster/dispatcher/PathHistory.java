@@ -1,25 +1,26 @@
-package skep.core.overlay.table;
+package skep.cluster.dispatcher;
 
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import skep.core.overlay.table.PathPing;
 
 /// What one node's recent rounds of pings say about its paths over one UDP port.
 ///
 /// @param failedRounds rounds in a row in which no peer has answered
 /// @param missed the peers that were pinged in these rounds
 /// @param silentRounds of each peer that was silent in the last round: in how many in a row
-public record PathHistory(
+record PathHistory(
     int failedRounds, SortedSet<String> missed, SortedMap<String, Integer> silentRounds) {
-  public static final PathHistory NONE = new PathHistory(0, new TreeSet<>(), new TreeMap<>());
+  static final PathHistory NONE = new PathHistory(0, new TreeSet<>(), new TreeMap<>());
 
   /// Rounds are 10 s apart. A dead host loses its session sooner, and its pings no longer count.
   private static final int BLOCKED_ROUNDS = 5;
 
   /// @param pings of one round, without those to peers that have another reason to be silent
-  public PathHistory after(List<PathPing> pings) {
+  PathHistory after(List<PathPing> pings) {
     var silent = new TreeMap<String, Integer>();
     for (var ping : pings) {
       if (!ping.isAnswered()) {
