@@ -31,7 +31,7 @@ class UserSimulationTest {
   /// Together they reach every situation. When a change makes them miss a [Situation], further
   /// seeds follow; then put the one that reaches it here.
   private static final List<Long> SEEDS =
-      List.of(16L, 203L, 217L, 232L, 1003L, 1014L, 1030L, 1044L, 1068L);
+      List.of(16L, 200L, 203L, 207L, 217L, 222L, 232L, 1003L, 1044L, 1068L);
 
   private static final int FURTHER_SEEDS_MAX = 40;
 
