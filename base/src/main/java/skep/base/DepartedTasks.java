@@ -58,6 +58,9 @@ public final class DepartedTasks<T> {
         probes.put(task, CompletableFuture.supplyAsync(() -> answers.test(task), threads));
       }
     }
-    return probes.keySet().stream().filter(task -> !probes.get(task).join()).toList();
+    return probes.entrySet().stream()
+        .filter(probe -> !probe.getValue().join())
+        .map(Map.Entry::getKey)
+        .toList();
   }
 }

@@ -3,8 +3,8 @@ package skep.cluster.dispatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import skep.client.NetworkProblem;
 import skep.core.overlay.plan.Tunnel;
 import skep.core.overlay.table.OverlayRouter;
@@ -24,7 +24,7 @@ record BlockedPaths(
     ClusterState state,
     boolean isEncrypted,
     SortedMap<String, PathHistory> histories,
-    SortedSet<String> flushed) {
+    Set<String> flushed) {
 
   List<NetworkProblem> problems() {
     var problems = new ArrayList<NetworkProblem>();
@@ -33,8 +33,9 @@ record BlockedPaths(
           if (history.isIsolated()) {
             problems.addAll(problems(List.of(id)));
           }
-          for (var peer : history.silentRounds().tailMap(id).keySet()) {
-            if (history.lacksOnly(peer)
+          for (var peer : history.silentRounds().keySet()) {
+            if (id.compareTo(peer) < 0
+                && history.lacksOnly(peer)
                 && histories.getOrDefault(peer, PathHistory.NONE).lacksOnly(id)) {
               problems.addAll(problems(List.of(id, peer)));
             }

@@ -45,6 +45,7 @@ final class EngineConfig extends DockerClientConfigDelegate {
 
   @JsonIgnoreProperties({"Volumes", "VolumesRW", "Node", "GraphDriver"})
   private abstract static class ContainerRules {
+    @SuppressWarnings("unused") // Jackson reads only its annotations.
     @JsonProperty("HostConfig")
     @JsonIncludeProperties({"NetworkMode", "Sysctls"})
     @Nullable HostConfig hostConfig;

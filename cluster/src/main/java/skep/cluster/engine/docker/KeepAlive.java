@@ -1,6 +1,7 @@
 package skep.cluster.engine.docker;
 
 import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.model.HostConfig;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
@@ -59,8 +60,8 @@ final class KeepAlive {
   /// None for a namespace that is not the container's own, and for a project in place, which
   /// behaves as under Docker Compose.
   static List<String> settings(InspectContainerResponse container) {
-    var config = container.getHostConfig();
-    var mode = config == null ? "" : Fields.text(config.getNetworkMode());
+    var config = Optional.ofNullable(container.getHostConfig()).orElseGet(HostConfig::new);
+    var mode = Fields.text(config.getNetworkMode());
     var labels = Optional.ofNullable(container.getConfig().getLabels()).orElse(Map.of());
     if (List.of("", "host", "none").contains(mode)
         || mode.startsWith("container:")

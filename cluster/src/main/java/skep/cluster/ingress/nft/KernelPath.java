@@ -118,8 +118,10 @@ final class KernelPath {
 
   private void forget(Departed task) {
     if (!firewall.canForget()) {
-      var text = "clients of port %s stay with a dead task: install the package conntrack";
-      LOG.log(Level.WARNING, text.formatted(task.published().port()));
+      LOG.log(
+          Level.WARNING,
+          "clients of port %d stay with a dead task: install the package conntrack"
+              .formatted(task.published().port()));
       return;
     }
     firewall.forget(task.published().protocol(), task.published().port(), task.destination());

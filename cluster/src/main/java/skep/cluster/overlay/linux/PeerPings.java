@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import skep.base.DepartedTasks;
 import skep.core.overlay.table.OverlayTable;
 import skep.core.overlay.table.PathPing;
@@ -48,8 +49,12 @@ final class PeerPings {
     }
     peers.remove(nodeId);
     var chosen = new ArrayList<Peer>();
-    silent.stream().filter(peers::containsKey).limit(PEERS).map(peers::remove).forEach(chosen::add);
+    silent.stream()
+        .flatMap(id -> Stream.ofNullable(peers.get(id)))
+        .limit(PEERS)
+        .forEach(chosen::add);
     var others = new ArrayList<>(peers.values());
+    others.removeAll(chosen);
     Collections.rotate(others, -turn);
     turn = (turn + PEERS) % Math.max(1, others.size());
     others.stream().limit(PEERS).forEach(chosen::add);
