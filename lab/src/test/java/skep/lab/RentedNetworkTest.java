@@ -135,8 +135,9 @@ final class RentedNetworkTest {
     eventually(() -> assertThat(shop.in("subscriber", "cat /tmp/news")).contains("healed"));
     var healed = sql("select now()");
     var used =
-        "select count(*) from pg_stat_activity where query like 'select 1%%' and query_start > '%s'";
-    eventually(() -> assertThat(sql(used.formatted(healed))).isEqualTo("" + POOL));
+        "select count(*) from pg_stat_activity where query like 'select 1%%' and query_start > '%s'"
+            .formatted(healed);
+    eventually(() -> assertThat(sql(used)).isEqualTo("" + POOL));
     assertThat(sessions()).isEqualTo(sessions);
     assertThat(sql("select count(*) from pg_locks where locktype = 'advisory'")).isEqualTo("1");
   }

@@ -45,12 +45,6 @@ final class ResolverComparisonTest {
       done
       """;
 
-  private static final String IN_NETWORK =
-      """
-      set -- $(docker inspect -f '{{.State.Pid}} {{.ResolvConfPath}}' %s)
-      nsenter -n -t $1 unshare -m sh -c "mount --bind $2 /etc/resolv.conf; python3 %s %s"
-      """;
-
   private static Skep skep;
 
   @BeforeAll
@@ -85,8 +79,10 @@ final class ResolverComparisonTest {
             "run web",
             "compose run --rm web",
             "compose run --rm --label com.docker.stack.namespace=wiki web")) {
-      var pages = "cd /srv/site; skep %s sh -c 'wget -qO- db; wget -qO- sql; wget -qO- db.proxy'";
-      assertThat(run(pages.formatted(command)).ok().lines())
+      var pages =
+          "cd /srv/site; skep %s sh -c 'wget -qO- db; wget -qO- sql; wget -qO- db.proxy'"
+              .formatted(command);
+      assertThat(run(pages).ok().lines())
           .as(command)
           .containsExactly(
               "this is db-of-site index page",
@@ -153,7 +149,13 @@ final class ResolverComparisonTest {
   }
 
   private static List<String> lookups(String resolver, String container, String arguments) {
-    var result = run(IN_NETWORK.formatted(container, SCRIPT, arguments));
+    var script =
+        """
+      set -- $(docker inspect -f '{{.State.Pid}} {{.ResolvConfPath}}' %s)
+      nsenter -n -t $1 unshare -m sh -c "mount --bind $2 /etc/resolv.conf; python3 %s %s"
+      """
+            .formatted(container, SCRIPT, arguments);
+    var result = run(script);
     System.out.printf("%s, %s:%n%s%n", resolver, arguments, result.stderr());
     return result.ok().lines().toList();
   }

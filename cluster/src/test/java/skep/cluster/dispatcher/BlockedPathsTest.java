@@ -24,8 +24,6 @@ import skep.model.Node.NodeState;
 /// Three nodes in one network report their pings to the leader, every 10 s.
 class BlockedPathsTest {
   private static final List<String> NODES = List.of("n1", "n2", "n3");
-  private static final BiPredicate<String, String> N3_BLOCKED =
-      (from, to) -> from.equals("n3") || to.equals("n3");
 
   private final SimScheduler world = new SimScheduler(1);
   private final OverlayPublisher publisher = new OverlayPublisher();
@@ -39,6 +37,10 @@ class BlockedPathsTest {
     network = cluster.state().all(Network.KIND).firstKey();
     publisher.restart(cluster.state());
     NODES.forEach(node -> connect(node, Feature.LEVEL));
+  }
+
+  private static boolean hasN3(String from, String to) {
+    return from.equals("n3") || to.equals("n3");
   }
 
   private void connect(String node, int level) {
@@ -87,8 +89,8 @@ class BlockedPathsTest {
 
   @Test
   void a_node_that_reaches_nobody_is_one_problem_until_a_ping_passes() {
-    assertThat(rounds(4, N3_BLOCKED)).isEmpty();
-    assertThat(rounds(8, N3_BLOCKED)).hasSize(1);
+    assertThat(rounds(4, BlockedPathsTest::hasN3)).isEmpty();
+    assertThat(rounds(8, BlockedPathsTest::hasN3)).hasSize(1);
 
     assertThat(problems())
         .containsExactly(
@@ -106,8 +108,7 @@ class BlockedPathsTest {
 
   @Test
   void the_end_of_a_block_shows_no_other_problem_whichever_node_reports_it_first() {
-    BiPredicate<String, String> n1Blocked = (from, to) -> from.equals("n1") || to.equals("n1");
-    rounds(12, n1Blocked);
+    rounds(12, (from, to) -> from.equals("n1") || to.equals("n1"));
 
     assertThat(rounds(2, (_, _) -> false)).isEmpty();
   }
@@ -124,14 +125,17 @@ class BlockedPathsTest {
   void lost_rules_of_docker_are_named_instead_of_the_port() {
     flushed = List.of("n3");
 
-    assertThat(rounds(12, N3_BLOCKED)).singleElement().asString().endsWith("are missing on n3");
+    assertThat(rounds(12, BlockedPathsTest::hasN3))
+        .singleElement()
+        .asString()
+        .endsWith("are missing on n3");
     assertThat(problems().getFirst().fix()).startsWith("on n3: sudo systemctl restart docker");
   }
 
   @Test
   void a_node_that_answers_now_and_then_raises_no_alarm() {
     for (int i = 0; i < 10; i++) {
-      assertThat(rounds(4, N3_BLOCKED)).isEmpty();
+      assertThat(rounds(4, BlockedPathsTest::hasN3)).isEmpty();
       assertThat(rounds(1, (_, _) -> false)).isEmpty();
     }
   }
@@ -139,30 +143,30 @@ class BlockedPathsTest {
   @Test
   void a_node_that_was_down_raises_no_alarm_when_it_returns() {
     publisher.nodes.remove("n3");
-    assertThat(rounds(30, N3_BLOCKED)).isEmpty();
+    assertThat(rounds(30, BlockedPathsTest::hasN3)).isEmpty();
 
     connect("n3", Feature.LEVEL);
-    assertThat(rounds(3, N3_BLOCKED)).isEmpty();
+    assertThat(rounds(3, BlockedPathsTest::hasN3)).isEmpty();
   }
 
   @Test
   void a_node_without_its_engine_raises_no_alarm() {
     cluster.nodeState("n3", NodeState.DOWN);
 
-    assertThat(rounds(30, N3_BLOCKED)).isEmpty();
+    assertThat(rounds(30, BlockedPathsTest::hasN3)).isEmpty();
   }
 
   @Test
   void an_older_node_raises_no_alarm() {
     connect("n3", Feature.PATH_PROBES.level() - 1);
 
-    assertThat(rounds(30, N3_BLOCKED)).isEmpty();
+    assertThat(rounds(30, BlockedPathsTest::hasN3)).isEmpty();
   }
 
   @Test
   void a_node_that_could_not_build_the_network_has_only_that_problem() {
     publisher.served("n3", new OverlayServed(1, new TreeMap<>(Map.of(network, "no bridge"))));
 
-    assertThat(rounds(30, N3_BLOCKED)).isEmpty();
+    assertThat(rounds(30, BlockedPathsTest::hasN3)).isEmpty();
   }
 }

@@ -200,8 +200,9 @@ class NameServerTest {
         """
         {"Clients": {"balancer %1$s": {"IPs": {"balancer": ["%1$s"], "store": []},
           "Task": "%2$s", "Service": "store_web", "Slot": "1"}}}
-        """;
-    clients = ModelJson.read(NameClients.class, saved.formatted(ip(web), web.id()));
+        """
+            .formatted(ip(web), web.id());
+    clients = ModelJson.read(NameClients.class, saved);
 
     assertThat(answer(web, "db", DnsQuery.A)).isEqualTo("vip(store_db)");
   }
@@ -326,8 +327,9 @@ class NameServerTest {
         {"Name": "run", "Mode": {"ReplicatedJob": {"TotalCompletions": 1}},
          "TaskTemplate": {"ContainerSpec": {"Image": "x", "Labels": {"%s": "store"}},
                           "Networks": [{"Target": "balancer"}, {"Target": "store"}]}}
-        """;
-    world.service(ModelJson.read(ServiceSpec.class, job.formatted(ClusterObject.STACK_LABEL)));
+        """
+            .formatted(ClusterObject.STACK_LABEL);
+    world.service(ModelJson.read(ServiceSpec.class, job));
     world.run();
     return world.state().tasksOfService("run").values().iterator().next();
   }
