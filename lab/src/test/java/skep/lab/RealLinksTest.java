@@ -143,6 +143,16 @@ final class RealLinksTest {
     // Unlike the first addresses, these lead a host back to itself.
     nat(111, 122, 123);
 
+    // The change may cause an election, and a manager follows its address only while another leads.
+    Await.within(
+        TIMEOUT,
+        "h2 has its new address",
+        () -> {
+          var _ = skep.typed(2, "swarm transfer-leader docker-node01");
+          return skep.typed(1, "node inspect docker-node02")
+              .stdout()
+              .contains(address(122) + ":2377");
+        });
     awaitManagerAt(2, 122);
     awaitTransfers("app", 1, 2, 3);
     awaitTransfers("vault", 1, 3);
