@@ -125,6 +125,24 @@ class ImageCopiesTest {
     assertThat(ImageCopies.isNeededOn(draft.state(), "e", build.id())).isFalse();
   }
 
+  @Test
+  void a_shared_build_also_goes_to_the_nodes_that_run_its_predecessor_under_another_name() {
+    var earlier = image(List.of("a", "c", "d"));
+    draft.put(earlier);
+    Map.of("c", earlier, "d", earlier.withName("worker:1"))
+        .forEach(
+            (node, image) -> {
+              var service = SampleSwarm.service(node, node, 1);
+              var spec = running(image.reference());
+              draft.put(service.withSpec(service.spec().withTaskTemplate(spec)));
+              draft.put(SampleSwarm.task("t" + node, node, 1, node).withSpec(spec));
+            });
+
+    draft.put(build("2", "a"));
+
+    assertThat(ImageCopies.fetchers(draft.state())).containsExactly("c", "d");
+  }
+
   /// A build that waits for its deployment; a higher digit is a later one.
   private static PushedImage build(String digit, String... holders) {
     var variant = image(List.of(holders)).variants().getFirst();

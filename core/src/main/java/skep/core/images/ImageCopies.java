@@ -76,15 +76,21 @@ public final class ImageCopies {
 
   /// The nodes that run an earlier image of the same name, while this one is the latest build and
   /// waits for its deployment. They are likely to get its tasks, so they fetch it meanwhile.
+  /// Services that share a build run that earlier image under other names, and count too.
   private static Set<String> expecting(ClusterState state, PushedImage image) {
     var nodes = new TreeSet<String>();
     if (image.heldUntil().isEmpty() || isSuperseded(state, image)) {
       return nodes;
     }
+    var earlierIds =
+        state.services().values().stream()
+            .map(service -> service.taskSpec().containerSpec().image())
+            .filter(it -> ImageName.complete(ImageName.withoutDigest(it)).equals(image.name()))
+            .flatMap(it -> PushedImage.idIn(it).stream())
+            .toList();
     for (var service : state.services().values()) {
-      var current = service.spec().taskTemplate().containerSpec().image();
-      if (PushedImage.idIn(current).isPresent()
-          && ImageName.complete(ImageName.withoutDigest(current)).equals(image.name())) {
+      var current = PushedImage.idIn(service.taskSpec().containerSpec().image());
+      if (current.filter(earlierIds::contains).isPresent()) {
         state.tasksOfService(service.id()).values().stream()
             .filter(Task::isLive)
             .forEach(task -> task.nodeId().ifPresent(nodes::add));

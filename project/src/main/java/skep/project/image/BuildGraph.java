@@ -24,10 +24,11 @@ import skep.project.image.DockerfileImages.ImageSource;
 import skep.project.stack.SpecJson;
 import skep.text.ImageName;
 
-/// Which builds of a project need the images of which others.
+/// Which builds of a project need the images of which others, and which are the same.
 ///
 /// @param builds by the image's complete name
-record BuildGraph(ComposeApp app, SortedMap<String, ComposeBuild> builds) {
+/// @param wanted the complete names that this run is to build; others are built only as bases
+record BuildGraph(ComposeApp app, SortedMap<String, ComposeBuild> builds, Set<String> wanted) {
   private static final String SERVICE_CONTEXT = "service:";
   private static final String IMAGE_CONTEXT = "docker-image://";
 
@@ -57,16 +58,35 @@ record BuildGraph(ComposeApp app, SortedMap<String, ComposeBuild> builds) {
             "give each its own `image:`; nothing was changed");
       }
     }
-    return new BuildGraph(app, builds);
+    return new BuildGraph(app, builds, builds.keySet());
   }
 
-  /// All builds, each after those of the services that it depends on. That orders builds whose
-  /// Dockerfile is not on this machine.
-  List<ComposeBuild> byDependsOn() {
+  BuildGraph wanting(Set<String> names) {
+    return new BuildGraph(app, builds, names);
+  }
+
+  /// The build with all wanted ones that are the same. A name that is not wanted shares no build,
+  /// because its image would change along with the others.
+  SharedBuild shared(ComposeBuild build) {
+    return new SharedBuild(
+        isWanted(build)
+            ? builds.values().stream()
+                .filter(other -> isWanted(other) && SharedBuild.isSame(build, other))
+                .toList()
+            : List.of(build));
+  }
+
+  private boolean isWanted(ComposeBuild build) {
+    return wanted.contains(ImageName.complete(build.image()));
+  }
+
+  /// The wanted builds, each after those of the services that it depends on. That orders builds
+  /// whose Dockerfile is not on this machine.
+  List<SharedBuild> inOrder() {
     var order = new LinkedHashSet<ComposeBuild>();
     var seen = new HashSet<String>();
     app.builds().keySet().forEach(service -> visit(service, seen, order));
-    return List.copyOf(order);
+    return order.stream().filter(this::isWanted).map(this::shared).distinct().toList();
   }
 
   private void visit(String service, Set<String> seen, Set<ComposeBuild> order) {

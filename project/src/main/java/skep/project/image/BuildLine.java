@@ -19,12 +19,14 @@ record BuildLine(List<String> arguments, Map<String, String> variables) {
           "(?i)PATH|HOME|TMPDIR|(HTTPS?|ALL|NO)_PROXY|GO(DEBUG|GC|MAXPROCS|MEMLIMIT)"
               + "|(DOCKER|BUILDX|BUILDKIT|LD|DYLD|XDG|SSL_CERT|OTEL)_.*|SSH_AUTH_SOCK");
 
+  /// @param tags the names of the result
   /// @param dockerfile its path; empty: the default
   /// @param contexts additional contexts, without `service:`
   /// @param environment of the docker program
   /// @param secretFiles by id, the files that hold the build's stored secrets
   static BuildLine of(
       ComposeBuild build,
+      List<String> tags,
       String platform,
       String dockerfile,
       Map<String, String> contexts,
@@ -32,8 +34,7 @@ record BuildLine(List<String> arguments, Map<String, String> variables) {
       Map<String, String> secretFiles) {
     var line = new BuildLine(new ArrayList<>(List.of("build")), new TreeMap<>());
     line.add("--platform", platform);
-    line.add("--tag", build.image());
-    build.tags().forEach(tag -> line.add("--tag", tag));
+    tags.forEach(tag -> line.add("--tag", tag));
     line.add("--file", dockerfile);
     line.add("--target", build.target());
     build

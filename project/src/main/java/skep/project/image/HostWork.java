@@ -3,6 +3,7 @@ package skep.project.image;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -133,14 +134,11 @@ public record HostWork(
     if (names.isEmpty()) {
       return;
     }
-    var graph = BuildGraph.of(app);
-    var platforms = new TreeMap<String, String>();
-    graph.builds().entrySet().stream()
-        .filter(it -> names.contains(it.getKey()))
-        .forEach(
-            it ->
-                platforms.put(
-                    it.getKey(), ImageBuild.platforms(it.getValue(), List.of(node)).getFirst()));
+    var graph = BuildGraph.of(app).wanting(names);
+    var platforms = new LinkedHashMap<SharedBuild, String>();
+    for (var build : graph.inOrder()) {
+      platforms.put(build, ImageBuild.platforms(build, List.of(node)).getFirst());
+    }
     try (var localNames = new LocalNames(docker)) {
       // The containerd store drops the image whose name a build takes, although a restart or a
       // rollback needs it. An image that loses its last name to `docker tag` stays as a dangling
@@ -153,11 +151,8 @@ public record HostWork(
       }
       var builder = new ImageBuilder(context, docker, localNames, graph, isShown, true);
       try {
-        for (var build : graph.byDependsOn()) {
-          var platform = platforms.get(ImageName.complete(build.image()));
-          if (platform != null) {
-            builder.build(build, platform);
-          }
+        for (var build : platforms.entrySet()) {
+          builder.build(build.getKey(), build.getValue());
         }
       } finally {
         for (var alias : aliases.entrySet()) {

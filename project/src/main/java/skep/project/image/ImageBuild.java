@@ -2,6 +2,7 @@ package skep.project.image;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,12 +18,10 @@ import skep.common.ProjectContext;
 import skep.common.UserDirectories;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
-import skep.compose.ComposeBuild;
 import skep.model.Node;
 import skep.model.PushedImage;
 import skep.project.image.ImagePusher.LocalVariant;
 import skep.project.image.ImagePusher.Naming;
-import skep.text.ImageName;
 
 /// Builds images of a Compose project for the nodes' platforms, and pushes them. No name moves
 /// until all builds have succeeded.
@@ -49,16 +48,15 @@ public record ImageBuild(
       return names.stream().map("would send %s from this machine"::formatted).toList();
     }
     var swarm = SwarmImages.read(context);
-    return new TreeMap<>(BuildGraph.of(app).builds())
-        .entrySet().stream()
-            .filter(build -> names.contains(build.getKey()))
-            .map(
-                build ->
-                    "would build %s for %s, and update its services if it has changed"
-                        .formatted(
-                            build.getKey(),
-                            String.join(", ", platforms(build.getValue(), swarm.usable()))))
-            .toList();
+    return BuildGraph.of(app).wanting(names).inOrder().stream()
+        .map(
+            build ->
+                "would build %s for %s, and update its services if it has changed"
+                    .formatted(
+                        String.join(", ", build.names()),
+                        String.join(", ", platforms(build, swarm.usable()))))
+        .sorted()
+        .toList();
   }
 
   /// @param movesNames false if that is left to the deployment
@@ -69,11 +67,12 @@ public record ImageBuild(
       return buildAndPush(context, naming);
     }
     try (var docker = new DockerCli(context)) {
-      var pusher = new ImagePusher(context, docker).ofProject(app);
+      var pusher = new ImagePusher(context, docker);
+      pusher.showIn(BuildGraph.of(app).wanting(names));
       var references = new TreeMap<String, String>();
-      for (var name : names) {
-        var variants = pusher.usable(name, pusher.fromEngine(name));
-        references.put(name, pusher.push(name, variants, naming).reference());
+      for (var same : byImage(docker, names)) {
+        var variants = pusher.usable(same.getFirst(), pusher.fromEngine(same.getFirst()));
+        references.putAll(ImagePusher.references(same, pusher.push(same, variants, naming)));
       }
       return references;
     } catch (IOException e) {
@@ -81,41 +80,45 @@ public record ImageBuild(
     }
   }
 
-  static List<String> platforms(ComposeBuild build, List<Node> nodes) {
+  /// Groups names of this machine's Engine by the image that they mean.
+  private static Collection<List<String>> byImage(DockerCli docker, Collection<String> names)
+      throws IOException {
+    var groups = new LinkedHashMap<String, List<String>>();
+    for (var name : names) {
+      var id = InspectedImage.read(docker, name).id();
+      groups.computeIfAbsent(id.isEmpty() ? name : id, _ -> new ArrayList<>()).add(name);
+    }
+    return groups.values();
+  }
+
+  static List<String> platforms(SharedBuild build, List<Node> nodes) {
     var ofNodes = BuildPlatforms.ofNodes(nodes);
-    var chosen = BuildPlatforms.chosen(ofNodes, build.platforms());
+    var allowed = build.first().platforms();
+    var chosen = BuildPlatforms.chosen(ofNodes, allowed);
     if (chosen.isEmpty()) {
       throw new UserError(
           Exit.FAILED,
           "%s is built for %s, but the nodes that are Ready run %s"
-              .formatted(
-                  build.image(), String.join(", ", build.platforms()), String.join(", ", ofNodes)),
+              .formatted(build.title(), String.join(", ", allowed), String.join(", ", ofNodes)),
           "change `platform:` or `build.platforms`; nothing was changed");
     }
     return chosen;
   }
 
   private Map<String, String> buildAndPush(ProjectContext context, Naming naming) {
-    var graph = BuildGraph.of(app);
-    var name = "the images";
+    var title = "the images";
     try (var docker = new DockerCli(context);
         var localNames = new LocalNames(docker)) {
-      var pusher = new ImagePusher(context, docker).ofProject(app);
+      var pusher = new ImagePusher(context, docker);
+      var built = earlierBuilds(docker, pusher);
+      var open = new TreeSet<>(names);
+      built.keySet().forEach(same -> same.forEach(open::remove));
+      var graph = BuildGraph.of(app).wanting(open);
+      pusher.showIn(graph);
       var builder =
           new ImageBuilder(
               context, docker, localNames, graph, context.ui().showsBuilds() && !isQuiet, false);
-      var built = new LinkedHashMap<String, List<LocalVariant>>();
-      var order = new ArrayList<ComposeBuild>();
-      for (var build : graph.byDependsOn()) {
-        name = ImageName.complete(build.image());
-        var earlier =
-            names.contains(name) ? earlierBuild(docker, pusher, name) : List.<LocalVariant>of();
-        if (!earlier.isEmpty()) {
-          built.put(name, earlier);
-        } else if (names.contains(name)) {
-          order.add(build);
-        }
-      }
+      var order = graph.inOrder();
       order.forEach(build -> platforms(build, pusher.swarm().usable()));
       // The classic store holds one platform under a tag. The local platform is built last, so
       // that the tag keeps it.
@@ -130,40 +133,46 @@ public record ImageBuild(
       try (var queue = new PushQueue(pusher, naming)) {
         for (var ofNode : ofNodes) {
           for (var build : order) {
-            var image = ImageName.complete(build.image());
-            name = image;
-            for (var platform : BuildPlatforms.chosen(List.of(ofNode), build.platforms())) {
+            var image = build.names().getFirst();
+            title = String.join(", ", build.names());
+            for (var platform : BuildPlatforms.chosen(List.of(ofNode), build.first().platforms())) {
               builder.build(build, platform);
               pusher.built(build);
               if (isEarly) {
                 queue.push(
-                    image, () -> List.of(variant(context, docker, pusher, image, platform, true)));
+                    build.names(),
+                    () -> List.of(variant(context, docker, pusher, image, platform, true)));
               } else {
                 built
-                    .computeIfAbsent(image, _ -> new ArrayList<>())
+                    .computeIfAbsent(build.names(), _ -> new ArrayList<>())
                     .add(variant(context, docker, pusher, image, platform, isLast));
               }
             }
           }
         }
-        built.forEach((image, variants) -> queue.push(image, () -> variants));
+        built.forEach((same, variants) -> queue.push(same, () -> variants));
         return queue.references();
       }
     } catch (IOException e) {
-      throw ImagePusher.failed(name, e);
+      throw ImagePusher.failed(title, e);
     }
   }
 
-  /// The image of this machine, if that makes a build unnecessary; otherwise empty.
-  private List<LocalVariant> earlierBuild(DockerCli docker, ImagePusher pusher, String name)
+  /// The images of this machine that make a build unnecessary, by their names.
+  private Map<List<String>, List<LocalVariant>> earlierBuilds(DockerCli docker, ImagePusher pusher)
       throws IOException {
-    if (!local.containsKey(name) || !docker.hasImage(name)) {
-      return List.of();
+    var found = new LinkedHashMap<List<String>, List<LocalVariant>>();
+    var present = names.stream().filter(local::containsKey).filter(docker::hasImage).toList();
+    for (var same : byImage(docker, present)) {
+      var variants = pusher.usable(same.getFirst(), pusher.fromEngine(same.getFirst()));
+      var image = PushedImage.of("", variants.stream().map(LocalVariant::variant).toList());
+      same.removeIf(
+          name -> !List.of("", image.withName(name).reference()).contains(local.get(name)));
+      if (!same.isEmpty()) {
+        found.put(same, variants);
+      }
     }
-    var variants = pusher.usable(name, pusher.fromEngine(name));
-    var reference =
-        PushedImage.of(name, variants.stream().map(LocalVariant::variant).toList()).reference();
-    return List.of("", reference).contains(local.get(name)) ? variants : List.of();
+    return found;
   }
 
   /// The image that was just built.

@@ -39,7 +39,7 @@ final class ImageBuilder {
   private final Optional<String> outsideBuilder;
 
   /// The platform for which each build was last made.
-  private final Map<ComposeBuild, String> built = new HashMap<>();
+  private final Map<SharedBuild, String> built = new HashMap<>();
 
   /// @param isShown whether the builder's output is shown as it comes
   /// @param isForHost whether containers are created from the very image that is built
@@ -55,7 +55,7 @@ final class ImageBuilder {
     this.docker = docker;
     this.names = names;
     this.graph = graph;
-    this.steps = new ImageSteps(context.ui(), graph.app());
+    this.steps = new ImageSteps(context.ui(), graph);
     this.isShown = isShown;
     this.isForHost = isForHost;
     // Each of the two calls starts the plugin buildx, which is slow, so they run side by side.
@@ -69,42 +69,42 @@ final class ImageBuilder {
     }
   }
 
-  /// Afterwards the build's name means its image for this platform.
-  void build(ComposeBuild build, String platform) throws IOException {
+  /// Afterwards the build's names mean its image for this platform.
+  void build(SharedBuild build, String platform) throws IOException {
     build(build, platform, List.of());
   }
 
   /// @param waiting the builds that need this one
-  private void build(ComposeBuild build, String platform, List<ComposeBuild> waiting)
+  private void build(SharedBuild build, String platform, List<SharedBuild> waiting)
       throws IOException {
     if (built.containsKey(build) && BuildPlatforms.isSame(built.get(build), platform)) {
       return;
     }
     if (waiting.contains(build)) {
       throw new UserError(
-          Exit.FAILED, "the additional_contexts of %s form a cycle".formatted(build.image()), "");
+          Exit.FAILED, "the additional_contexts of %s form a cycle".formatted(build.title()), "");
     }
     requireBuilderFor(build, platform);
     var chain = new ArrayList<>(waiting);
     chain.add(build);
-    var inputs = graph.inputs(build, platform, names.ownPlatform());
+    var inputs = graph.inputs(build.first(), platform, names.ownPlatform());
     // Two Dockerfiles may name each other's earlier images.
-    inputs.bases().values().removeIf(waiting::contains);
+    inputs.bases().values().removeIf(base -> chain.contains(graph.shared(base)));
     for (var base : inputs.bases().values()) {
       boolean isAllowed = !BuildPlatforms.chosen(List.of(platform), base.platforms()).isEmpty();
-      build(base, isAllowed ? platform : base.platforms().getFirst(), chain);
+      build(graph.shared(base), isAllowed ? platform : base.platforms().getFirst(), chain);
     }
     for (var base : inputs.contexts().values()) {
-      build(base, platform, chain);
+      build(graph.shared(base), platform, chain);
     }
     run(build, platform, inputs);
     built.put(build, platform);
-    steps.show(build.image(), "built", "");
+    steps.show(build.first().image(), "built", "");
   }
 
   /// In the containerd store, the legacy builder takes a base's layers for the Engine's own
   /// platform, whatever the target is.
-  private void requireBuilderFor(ComposeBuild build, String platform) throws IOException {
+  private void requireBuilderFor(SharedBuild build, String platform) throws IOException {
     if (hasLoadFlag
         || names.isOwn(platform)
         || !docker.output("info", "--format", "{{.DriverStatus}}").contains("io.containerd.")) {
@@ -115,17 +115,19 @@ final class ImageBuilder {
     throw new UserError(
         Exit.FAILED,
         "cannot build %s for %s without buildx: with the containerd image store, Docker's legacy builder builds correctly only for %s"
-            .formatted(build.image(), platform, names.ownPlatform()),
+            .formatted(build.title(), platform, names.ownPlatform()),
         isOff
             ? "unset DOCKER_BUILDKIT; if `docker buildx version` fails, " + INSTALL_BUILDX
             : INSTALL_BUILDX);
   }
 
-  private void run(ComposeBuild build, String platform, BuildInputs inputs) throws IOException {
+  private void run(SharedBuild shared, String platform, BuildInputs inputs) throws IOException {
+    var build = shared.first();
+    var work = "building %s for %s".formatted(shared.title(), platform);
     if (context.ui().hasTable()) {
       steps.show(build.image(), "building", "for " + platform);
     } else {
-      context.line("building %s for %s".formatted(build.image(), platform));
+      context.line(work);
       context.ui().flush();
     }
     boolean isOutside = inputs.hasBuilt() && outsideBuilder.isPresent();
@@ -150,7 +152,13 @@ final class ImageBuilder {
     }
     var line =
         BuildLine.of(
-            build, platform, dockerfile(build), contexts, context.environment(), secretFiles);
+            build,
+            names.tags(shared, platform),
+            platform,
+            dockerfile(build),
+            contexts,
+            context.environment(),
+            secretFiles);
     var arguments = new ArrayList<>(line.arguments());
     // --pull would also replace the bases that were just built.
     if (inputs.hasBuilt() && !isOutside && arguments.remove("--pull")) {
@@ -160,13 +168,12 @@ final class ImageBuilder {
             build,
             List.of("pull", "--platform=" + wanted, "--", source.name()),
             Map.of(),
-            "pulling %s for %s".formatted(source.name(), build.image()));
+            "pulling %s for %s".formatted(source.name(), shared.title()));
       }
     }
     if (hasLoadFlag) {
       arguments.add(1, "--load");
     }
-    names.building(build.image(), platform);
     var variables = new TreeMap<>(line.variables());
     // Without the variable, `docker build` ignores what `docker buildx use` has selected.
     outsideBuilder.ifPresent(name -> variables.put("BUILDX_BUILDER", name));
@@ -174,7 +181,7 @@ final class ImageBuilder {
       // In the containerd store, an attestation gives each build of the same image another id.
       variables.put("BUILDX_NO_DEFAULT_ATTESTATIONS", "1");
     }
-    require(build, arguments, variables, "building %s for %s".formatted(build.image(), platform));
+    require(build, arguments, variables, work);
   }
 
   private void require(

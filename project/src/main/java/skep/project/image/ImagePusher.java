@@ -18,7 +18,6 @@ import skep.common.Exit;
 import skep.common.ProjectContext;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
-import skep.compose.ComposeBuild;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.PushedImage;
@@ -74,15 +73,14 @@ public final class ImagePusher {
   }
 
   /// From now on, pushes are this project's builds, and are shown in the rows of its services.
-  ImagePusher ofProject(ComposeApp app) {
-    project = Optional.of(app);
-    display = new PushDisplay(context, lines, Optional.of(new ImageSteps(context.ui(), app)));
-    return this;
+  void showIn(BuildGraph graph) {
+    project = Optional.of(graph.app());
+    display = new PushDisplay(context, lines, Optional.of(new ImageSteps(context.ui(), graph)));
   }
 
-  /// Notes that the next image with this name comes from this build, and not from an earlier one.
-  void built(ComposeBuild build) {
-    arguments.put(ImageName.complete(build.image()), BuildArguments.hashes(build));
+  /// Notes that the next image with these names comes from this build, and not from an earlier one.
+  void built(SharedBuild build) {
+    build.names().forEach(name -> arguments.put(name, BuildArguments.hashes(build.first())));
   }
 
   SwarmImages swarm() {
@@ -158,8 +156,11 @@ public final class ImagePusher {
   }
 
   /// Returns once a node of each platform has loaded the image and the swarm has stored it.
-  public PushedImage push(String name, List<LocalVariant> variants, Naming naming)
+  ///
+  /// @param names that the image gets
+  public PushedImage push(List<String> names, List<LocalVariant> variants, Naming naming)
       throws IOException {
+    var name = names.getFirst();
     boolean isBuilt = naming != Naming.LASTING;
     swarm = SwarmImages.read(context);
     display.show(name, "sending", "");
@@ -174,24 +175,42 @@ public final class ImagePusher {
       stored.add(isHeld ? local.variant().withNodes(List.of()) : delivered(image, local));
     }
     var pushed = PushedImage.of(complete, stored);
-    if (isBuilt) {
-      var build = new StackBuild(project.orElseThrow().name(), complete);
-      pushed = pushed.withBuiltTags(List.of(complete)).withBuilds(List.of(build));
-      pushed = pushed.withArguments(arguments.getOrDefault(complete, new TreeMap<>()));
-    }
-    var path = SwarmImages.path().with("content", "1");
-    if (naming == Naming.LATER && SwarmImages.holdsImages(swarm.nodes())) {
-      path.with("unnamed", "1");
-    }
-    context.api().post(path, ModelJson.write(pushed));
+    store(names, stored, naming);
     long layers = stored.stream().flatMap(each -> each.layers().stream()).distinct().count();
-    var shown = context.ui().hasTable() ? complete : "%s (%s)".formatted(complete, pushed.id());
     var summary =
         "pushed %s: %d of %d layers new, %s sent"
-            .formatted(shown, sentLayers, layers, ByteSize.format(sentBytes));
+            .formatted(shown(names, pushed), sentLayers, layers, ByteSize.format(sentBytes));
     display.show(name, "sent", "");
     lines.print(() -> context.line(summary));
     return pushed;
+  }
+
+  private String shown(List<String> names, PushedImage image) {
+    var all = String.join(", ", names.stream().map(ImageName::complete).toList());
+    return context.ui().hasTable() ? all : "%s (%s)".formatted(all, image.id());
+  }
+
+  /// Stores an image in the swarm. Names that a deployment will move need no request of their own.
+  private void store(List<String> names, List<ImageVariant> variants, Naming naming) {
+    boolean isUnnamed = naming == Naming.LATER && SwarmImages.holdsImages(swarm.nodes());
+    for (var name : isUnnamed ? names.subList(0, 1) : names) {
+      var complete = ImageName.complete(name);
+      var image = PushedImage.of(complete, variants);
+      if (naming != Naming.LASTING) {
+        var build = new StackBuild(project.orElseThrow().name(), complete);
+        image = image.withBuiltTags(List.of(complete)).withBuilds(List.of(build));
+        image = image.withArguments(arguments.getOrDefault(complete, new TreeMap<>()));
+      }
+      var path = SwarmImages.path().with("content", "1");
+      context.api().post(isUnnamed ? path.with("unnamed", "1") : path, ModelJson.write(image));
+    }
+  }
+
+  /// The pinned references of an image, by each of its complete names.
+  static Map<String, String> references(List<String> names, PushedImage image) {
+    var references = new TreeMap<String, String>();
+    names.forEach(name -> references.put(name, image.withName(name).reference()));
+    return references;
   }
 
   private ImageVariant delivered(PushedImage image, LocalVariant local) throws IOException {

@@ -5,20 +5,19 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import skep.common.UserInterface;
-import skep.compose.ComposeApp;
 import skep.model.Limits;
 import skep.text.ImageName;
 import skep.view.SafeText;
 
 /// Reports the work on an image in the table rows of the services that build it.
-record ImageSteps(UserInterface ui, ComposeApp app) {
+record ImageSteps(UserInterface ui, BuildGraph graph) {
   private static final int KEPT_LINES = 5_000;
   private static final int LINE_LENGTH = 2_000;
 
   void show(String image, String step, String detail) {
     var name = ImageName.complete(image);
-    app.builds().entrySet().stream()
-        .filter(build -> ImageName.complete(build.getValue().image()).equals(name))
+    graph.app().builds().entrySet().stream()
+        .filter(build -> graph.shared(build.getValue()).names().contains(name))
         .forEach(build -> ui.step(build.getKey(), step, detail));
   }
 

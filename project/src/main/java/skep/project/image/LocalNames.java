@@ -51,8 +51,15 @@ final class LocalNames implements AutoCloseable {
     return alias;
   }
 
-  /// Call it before each build.
-  void building(String image, String platform) throws IOException {
+  /// The names that the next build gives to its image. Call it before each build.
+  List<String> tags(SharedBuild build, String platform) throws IOException {
+    for (var member : build.members()) {
+      building(member.image(), platform);
+    }
+    return build.tags();
+  }
+
+  private void building(String image, String platform) throws IOException {
     if (isOwn(platform)) {
       borrowed.remove(image);
     } else if (!borrowed.containsKey(image)) {

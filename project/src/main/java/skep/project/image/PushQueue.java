@@ -20,7 +20,7 @@ final class PushQueue implements AutoCloseable {
   private final Naming naming;
   private final ExecutorService exports = newThread("skep-export");
   private final ExecutorService uploads = newThread("skep-push");
-  private final Map<String, Future<PushedImage>> pushes = new LinkedHashMap<>();
+  private final Map<List<String>, Future<PushedImage>> pushes = new LinkedHashMap<>();
 
   PushQueue(ImagePusher pusher, Naming naming) {
     this.pusher = pusher;
@@ -32,9 +32,10 @@ final class PushQueue implements AutoCloseable {
     return Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name(name).factory());
   }
 
-  void push(String name, Callable<List<LocalVariant>> export) {
+  /// @param names of one image
+  void push(List<String> names, Callable<List<LocalVariant>> export) {
     var exported = exports.submit(export);
-    pushes.put(name, uploads.submit(() -> pusher.push(name, DockerCli.await(exported), naming)));
+    pushes.put(names, uploads.submit(() -> pusher.push(names, DockerCli.await(exported), naming)));
   }
 
   /// Waits for all pushes, and returns the pinned references by name.
@@ -43,9 +44,9 @@ final class PushQueue implements AutoCloseable {
     var references = new TreeMap<String, String>();
     for (var push : pushes.entrySet()) {
       try {
-        references.put(push.getKey(), DockerCli.await(push.getValue()).reference());
+        references.putAll(ImagePusher.references(push.getKey(), DockerCli.await(push.getValue())));
       } catch (IOException e) {
-        throw ImagePusher.failed(push.getKey(), e);
+        throw ImagePusher.failed(String.join(", ", push.getKey()), e);
       }
     }
     return references;

@@ -45,6 +45,7 @@ class BuildLineTest {
     var line =
         BuildLine.of(
             build,
+            new SharedBuild(List.of(build)).tags(),
             "linux/arm64",
             "/src/D",
             Map.of("lib", "/lib"),
@@ -97,7 +98,8 @@ class BuildLineTest {
             .firstEntry()
             .getValue();
 
-    var line = BuildLine.of(build, "", "", Map.of(), Map.of(), Map.of("key", "/tmp/key"));
+    var line =
+        BuildLine.of(build, List.of(), "", "", Map.of(), Map.of(), Map.of("key", "/tmp/key"));
 
     assertThat(line.variables()).containsOnlyKeys("NPM_TOKEN", "DATABASE_URL", "DB_PASS");
     assertThat(line.arguments())

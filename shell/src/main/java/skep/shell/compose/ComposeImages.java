@@ -281,6 +281,8 @@ final class ComposeImages {
         build.extraHosts(),
         build.shmSize(),
         build.tags(),
-        build.platforms());
+        build.platforms(),
+        build.storedArgs(),
+        build.storedSecrets());
   }
 }

@@ -104,7 +104,7 @@ public final class ImageCommands {
             "would push %s for %s: at most %s"
                 .formatted(ImageName.complete(name), platforms(all), size(all)));
       } else {
-        pusher.push(name, variants, ImagePusher.Naming.LASTING);
+        pusher.push(List.of(name), variants, ImagePusher.Naming.LASTING);
       }
     } catch (IOException e) {
       throw ImagePusher.failed(name, e);

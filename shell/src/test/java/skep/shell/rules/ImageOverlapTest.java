@@ -82,7 +82,9 @@ final class ImageOverlapTest {
 
   /// Two services whose images share a base.
   private void project(String name) throws IOException {
-    write("compose.yaml", "{name: %s, services: {a: {build: .}, b: {build: .}}}".formatted(name));
+    write(
+        "compose.yaml",
+        "{name: %s, services: {a: {build: .}, b: {build: {target: b}}}}".formatted(name));
     SampleImages.write(directory.resolve("a.tar"), name, name + " a");
     SampleImages.write(directory.resolve("b.tar"), name, name + " b");
   }
