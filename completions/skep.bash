@@ -220,8 +220,8 @@ _skep() {
     takes=' --ansi --confirm --detach-keys --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose build')
-    flags='--all-resources --ansi --build-arg --builder --compatibility --compress --confirm --dry-run --env-file --file -f --force-rm --no-ansi --no-cache --no-rm --parallel --profile --progress --project-directory --project-name -p --pull --quiet -q --ssh --verbose --with-dependencies --help'
-    takes=' --ansi --build-arg --builder --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --ssh --memory -m --provenance --sbom '
+    flags='--all-resources --ansi --build-arg --build-on --builder --compatibility --compress --confirm --dry-run --env-file --file -f --force-rm --no-ansi --no-cache --no-rm --parallel --profile --progress --project-directory --project-name -p --pull --quiet -q --ssh --verbose --with-dependencies --help'
+    takes=' --ansi --build-arg --build-on --builder --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p --ssh --memory -m --provenance --sbom '
     ;;
   'compose commit')
     flags='--all-resources --ansi --author -a --change -c --compatibility --confirm --dry-run --env-file --file -f --index --message -m --no-ansi --parallel --pause -p --profile --progress --project-directory --project-name --verbose --help'
@@ -236,8 +236,8 @@ _skep() {
     takes=' --ansi --confirm --env-file --file -f --index --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose create')
-    flags='--all-resources --ansi --build --compatibility --confirm --detach -d --dry-run --env-file --exit-code --file -f --force-recreate --format --ignore-clusters --images-from --in-place --keep-data --movable --no-ansi --no-backups --no-build --no-deps --no-in-place --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-pull --remove-orphans --reset --restore --restore-at --restore-from --restore-member --restore-skip --scale --send --share-data --start-empty --use-directory --verbose --wait --with-registry-auth --yes -y --help'
-    takes=' --ansi --confirm --env-file --file -f --format --images-from --parallel --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-member --restore-skip --scale --send '
+    flags='--all-resources --ansi --build --build-on --compatibility --confirm --detach -d --dry-run --env-file --exit-code --file -f --force-recreate --format --ignore-clusters --images-from --in-place --keep-data --movable --no-ansi --no-backups --no-build --no-deps --no-in-place --no-recreate --parallel --profile --progress --project-directory --project-name -p --pull --quiet-pull --remove-orphans --reset --restore --restore-at --restore-from --restore-member --restore-skip --scale --send --share-data --start-empty --use-directory --verbose --wait --with-registry-auth --yes -y --help'
+    takes=' --ansi --build-on --confirm --env-file --file -f --format --images-from --parallel --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-member --restore-skip --scale --send '
     ;;
   'compose down')
     flags='--all-resources --ansi --compatibility --confirm --dry-run --env-file --file -f --no-ansi --no-wait --parallel --profile --progress --project-directory --project-name -p --purge --remove-orphans --rmi --timeout -t --verbose --volumes -v --yes -y --help'
@@ -312,8 +312,8 @@ _skep() {
     takes=' --ansi --confirm --env-file --file --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose run')
-    flags='--all-resources --ansi --build --cap-add --cap-drop --compatibility --confirm --detach -d --dry-run --entrypoint --env -e --env-file --env-from-file --file -f --in-place --interactive -i --keep-data --label -l --name --no-TTY --no-ansi --no-backups --no-deps --no-in-place --no-tty -T --parallel --profile --progress --project-directory --project-name --publish -p --pull --quiet -q --quiet-build --quiet-pull --remove-orphans --rm --send --service-ports -P --start-empty --tty -t --use-aliases --user -u --verbose --volume -v --with-registry-auth --workdir -w --yes -y --help'
-    takes=' --ansi --cap-add --cap-drop --confirm --entrypoint --env -e --env-file --env-from-file --file -f --label -l --name --parallel --profile --progress --project-directory --project-name --publish -p --pull --send --user -u --volume -v --workdir -w '
+    flags='--all-resources --ansi --build --build-on --cap-add --cap-drop --compatibility --confirm --detach -d --dry-run --entrypoint --env -e --env-file --env-from-file --file -f --in-place --interactive -i --keep-data --label -l --name --no-TTY --no-ansi --no-backups --no-deps --no-in-place --no-tty -T --parallel --profile --progress --project-directory --project-name --publish -p --pull --quiet -q --quiet-build --quiet-pull --remove-orphans --rm --send --service-ports -P --start-empty --tty -t --use-aliases --user -u --verbose --volume -v --with-registry-auth --workdir -w --yes -y --help'
+    takes=' --ansi --build-on --cap-add --cap-drop --confirm --entrypoint --env -e --env-file --env-from-file --file -f --label -l --name --parallel --profile --progress --project-directory --project-name --publish -p --pull --send --user -u --volume -v --workdir -w '
     stops='1'
     ;;
   'compose scale')
@@ -344,8 +344,8 @@ _skep() {
     takes=' --ansi --confirm --env-file --file -f --parallel --profile --progress --project-directory --project-name -p '
     ;;
   'compose up')
-    flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --canary --canary-share --compatibility --confirm --detach -d --dry-run --env-file --exit-code --exit-code-from --file -f --force-recreate --format --ignore-clusters --images-from --in-place --interrupt --keep-data --menu --movable --no-ansi --no-attach --no-backups --no-build --no-color --no-deps --no-in-place --no-log-prefix --no-recreate --no-start --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --renew-anon-volumes -V --reset --restore --restore-at --restore-from --restore-member --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --use-directory --verbose --wait --wait-timeout --with-registry-auth --yes -y --help'
-    takes=' --ansi --attach --canary --canary-share --confirm --env-file --exit-code-from --file -f --format --images-from --no-attach --parallel --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-member --restore-skip --scale --send --timeout -t --wait-timeout '
+    flags='--abort-on-container-exit --abort-on-container-failure --all-resources --always-recreate-deps --ansi --attach --attach-dependencies --build --build-on --canary --canary-share --compatibility --confirm --detach -d --dry-run --env-file --exit-code --exit-code-from --file -f --force-recreate --format --ignore-clusters --images-from --in-place --interrupt --keep-data --menu --movable --no-ansi --no-attach --no-backups --no-build --no-color --no-deps --no-in-place --no-log-prefix --no-recreate --no-start --parallel --profile --progress --project-directory --project-name -p --pull --quiet-build --quiet-pull --remove-orphans --renew-anon-volumes -V --reset --restore --restore-at --restore-from --restore-member --restore-skip --scale --send --share-data --start-empty --timeout -t --timestamps --use-directory --verbose --wait --wait-timeout --with-registry-auth --yes -y --help'
+    takes=' --ansi --attach --build-on --canary --canary-share --confirm --env-file --exit-code-from --file -f --format --images-from --no-attach --parallel --profile --progress --project-directory --project-name -p --pull --restore-at --restore-from --restore-member --restore-skip --scale --send --timeout -t --wait-timeout '
     ;;
   'compose version')
     flags='--all-resources --ansi --compatibility --dry-run --env-file --file --format -f --no-ansi --parallel --profile --progress --project-directory --project-name -p --short --verbose --help'
@@ -953,8 +953,8 @@ _skep() {
     takes=' --prefix '
     ;;
   'up')
-    flags='--canary --confirm --dry-run --env-file --exit-code --file -f --force-recreate --format --no-build --no-deps --no-wait --profile --project-name -p --pull --quiet -q --remove-orphans --timeout --yes -y --images-from --keep-data --no-backups --share-data --start-empty --in-place --movable --no-in-place --use-directory --restore --restore-at --restore-from --restore-member --restore-skip --build --canary-share --detach -d --ignore-clusters --interrupt --progress --project-directory --reset --send --wait --with-registry-auth --help'
-    takes=' --canary --confirm --env-file --file -f --format --profile --project-name -p --pull --timeout --images-from --restore-at --restore-from --restore-member --restore-skip --canary-share --progress --project-directory --send --scale '
+    flags='--build-on --canary --confirm --dry-run --env-file --exit-code --file -f --force-recreate --format --no-build --no-deps --no-wait --profile --project-name -p --pull --quiet -q --remove-orphans --timeout --yes -y --images-from --keep-data --no-backups --share-data --start-empty --in-place --movable --no-in-place --use-directory --restore --restore-at --restore-from --restore-member --restore-skip --build --canary-share --detach -d --ignore-clusters --interrupt --progress --project-directory --reset --send --wait --with-registry-auth --help'
+    takes=' --build-on --canary --confirm --env-file --file -f --format --profile --project-name -p --pull --timeout --images-from --restore-at --restore-from --restore-member --restore-skip --canary-share --progress --project-directory --send --scale '
     ;;
   'version')
     flags='--format -f --help'

@@ -35,6 +35,16 @@ public final class PushedImages {
   /// The target removes what nothing needs, and responds with {@link PrunedImages}.
   public static final String PRUNE = "image.prune";
 
+  /// A connection to the API of the target's Docker Engine. The target sends an empty text once it
+  /// is connected, and then copies bytes.
+  public static final String ENGINE = "image.engine";
+
+  /// Lasts as long as a client builds through {@link #ENGINE}. The target sends the prefix of the
+  /// temporary tags that the builds may use, and removes these tags when the transfer ends. For
+  /// each tag that the client sends, the target adopts the image as a pushed one, and responds with
+  /// its {@link PushedImage.ImageVariant}.
+  public static final String BUILD = "image.build";
+
   /// Parameter: a pinned reference.
   public static final String IMAGE = "image";
 

@@ -1,5 +1,6 @@
 package skep.client;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.concurrent.ExecutionException;
@@ -8,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import skep.base.Failures;
 
-/// Joins a TCP connection and a transfer, with half-close in both directions.
+/// Joins a connection and a transfer, with half-close in both directions.
 public final class SocketBridge {
   private SocketBridge() {}
 
@@ -17,12 +18,10 @@ public final class SocketBridge {
   public static void join(Socket socket, TransferStream stream) throws IOException {
     try (socket) {
       socket.setTcpNoDelay(true);
-      var sending = new FutureTask<>(() -> send(socket, stream));
-      Thread.ofPlatform().daemon().name("skep-forward").start(sending);
+      var connection =
+          new StreamConnection(socket.getInputStream(), socket.getOutputStream(), socket);
       try {
-        stream.in().transferTo(socket.getOutputStream());
-        socket.shutdownOutput();
-        awaitSent(sending, stream);
+        join(connection, socket::shutdownOutput, stream);
       } catch (IOException e) {
         socket.setSoLinger(true, 0);
         throw e;
@@ -30,9 +29,22 @@ public final class SocketBridge {
     }
   }
 
-  private static boolean send(Socket socket, TransferStream stream) {
+  /// Copies until both directions have ended. The caller closes the connection.
+  ///
+  /// @param output closes only the connection's output
+  public static void join(
+      DaemonDialer.Connection connection, Closeable output, TransferStream stream)
+      throws IOException {
+    var sending = new FutureTask<>(() -> send(connection, stream));
+    Thread.ofPlatform().daemon().name("skep-forward").start(sending);
+    stream.in().transferTo(connection.out());
+    output.close();
+    awaitSent(sending, stream);
+  }
+
+  private static boolean send(DaemonDialer.Connection connection, TransferStream stream) {
     try {
-      var in = socket.getInputStream();
+      var in = connection.in();
       var buffer = new byte[TransferFrame.PAYLOAD_BYTES_MAX];
       for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
         stream.out().write(buffer, 0, n);

@@ -158,6 +158,7 @@ public record Feature(String name, int level) {
   public static final Feature PROJECT_VALUES = new Feature("a project's restored values", 49);
   public static final Feature WITHHELD_TASKS = new Feature("a task that does not listen yet", 49);
   public static final Feature PATH_PROBES = new Feature("probing the paths between nodes", 49);
+  public static final Feature NODE_BUILDS = new Feature("building on a node", 49);
 
   /// The feature level of this version. The first format change after a release raises it by one.
   public static final int LEVEL = 49;

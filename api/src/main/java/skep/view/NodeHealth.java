@@ -51,7 +51,7 @@ public record NodeHealth(Node node, String role, int running, int others) {
 
   /// What helps against a full disk.
   public static final String FREE_DISK =
-      "`skep node df` shows what fills it, `skep image prune` removes unused images";
+      "`skep node df` shows what fills it, `skep image prune` removes unused images, and `sudo docker builder prune -af` on the node frees its build cache";
 
   /// What helps on a host whose disk at `directory` has few inodes left.
   public static String freeInodes(String directory) {

@@ -28,6 +28,9 @@ final class ImageRepair {
   /// Diff ids that were read or written since the daemon started, so since the last power cut.
   private final Set<String> trusted = ConcurrentHashMap.newKeySet();
 
+  /// Diff ids of the images that were found damaged. A build cache may still have such a layer.
+  private final Set<String> damaged = ConcurrentHashMap.newKeySet();
+
   /// A damaged image that cannot be removed.
   static final class StillDamaged extends IOException {
     private static final long serialVersionUID = 1;
@@ -46,6 +49,11 @@ final class ImageRepair {
 
   void trust(Collection<String> layers) {
     trusted.addAll(layers);
+    layers.forEach(damaged::remove);
+  }
+
+  boolean wasAnyDamaged(Collection<String> layers) {
+    return layers.stream().anyMatch(damaged::contains);
   }
 
   boolean isTrusted(Collection<String> layers) {
@@ -71,6 +79,7 @@ final class ImageRepair {
       }
       LOG.log(Level.WARNING, () -> "the image %s is damaged: %s".formatted(name, damage.get()));
       layers.forEach(trusted::remove);
+      damaged.addAll(layers);
       try {
         if (remove(image.get()) && discardRelatives(layers)) {
           return true;

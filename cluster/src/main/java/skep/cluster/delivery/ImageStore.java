@@ -24,6 +24,7 @@ import skep.cluster.delivery.ReceiveListener.ReceiveStep;
 import skep.cluster.engine.EngineImages;
 import skep.cluster.engine.EngineImages.EngineImage;
 import skep.model.PushedImage;
+import skep.model.PushedImage.ImageVariant;
 import skep.oci.ArchiveWriter;
 import skep.oci.ImageArchive;
 import skep.oci.ImageConfig;
@@ -38,6 +39,10 @@ final class ImageStore {
 
   /// An export reads a whole image, so it pays only if it spares the upload of this share of it.
   private static final double EXPORT_SHARE_MIN = 0.05;
+
+  /// With the image's id, the engine's name for an image that was built on this node. No image of a
+  /// user gets a name with a second slash.
+  private static final String BUILT_HERE = "skep.local/built/here";
 
   private final EngineImages engine;
   private final LayerCache cache;
@@ -143,6 +148,49 @@ final class ImageStore {
       repair.trust(files.keySet());
     } else if (repair.discardIfDamaged(engine.localTags().of(reference))) {
       throw new IOException("the image was loaded onto damaged layers; try again");
+    }
+  }
+
+  /// Describes an image that the engine has built. That takes an export, unless the engine tells
+  /// enough.
+  ImageVariant describe(String name) throws IOException {
+    var told = engine.variant(name);
+    if (told.isPresent()) {
+      return told.get();
+    }
+    try (var archive = exported(name)) {
+      var config = archive.images().getFirst().config();
+      long size = 0;
+      for (var layer : config.layers()) {
+        size += archive.size(layer);
+      }
+      return new ImageVariant(config.platform(), config.digest(), config.layers(), size, List.of());
+    } finally {
+      cache.remove(exportName(name));
+    }
+  }
+
+  /// Makes an image that the engine has built a pushed one. It gets that name only once it is on
+  /// disk, so a crash leaves nothing to undo.
+  ///
+  /// @param isSuspect whether a power cut may have damaged the build cache
+  void adopt(String name, ImageVariant variant, boolean isSuspect) throws IOException {
+    var image = PushedImage.of(name, List.of(variant));
+    var layers = variant.layers();
+    boolean isSound =
+        discardDamagedBase(layers)
+            && !isSuspect
+            && !loader.isUnfinished()
+            && !repair.wasAnyDamaged(layers);
+    if (isSound) {
+      repair.trust(layers);
+    } else if (repair.discardIfDamaged(name)) {
+      throw new IOException(
+          "the image was built on damaged layers; run `sudo docker builder prune -af` on that node, and try again");
+    }
+    if (!held().containsKey(image.id())) {
+      engine.sync();
+      engine.tag(name, engine.localTags().of(BUILT_HERE, image.id()));
     }
   }
 
@@ -281,12 +329,12 @@ final class ImageStore {
   }
 
   /// The layers that the containerd store has uncompressed, as an archive names them: those of
-  /// pushed images. It keeps pulled layers under the digests of their compressed form.
+  /// loaded images. It keeps pulled and built layers under the digests of their compressed form.
   private Set<String> storedBlobs(Map<EngineImage, List<String>> local) throws IOException {
     var stored = new HashSet<String>();
     local.forEach(
         (image, layers) -> {
-          if (isPushed(image)) {
+          if (isPushed(image) && image.tags().stream().noneMatch(it -> it.startsWith(BUILT_HERE))) {
             stored.addAll(layers);
           }
         });

@@ -78,8 +78,12 @@ final class LayerCache {
         out -> LayerExchange.unpack(layer, diffId, listener.counting(ReceiveStep.COPY, out)));
   }
 
-  Path put(String name, ArchiveSource content) throws IOException {
+  void create() throws IOException {
     Directories.createPrivate(directory);
+  }
+
+  Path put(String name, ArchiveSource content) throws IOException {
+    create();
     // The page cache is enough: a damaged file is never loaded, and a restart clears them all.
     var file = AtomicFile.at(directory.resolve(name)).concurrent().unsynced();
     return file.fill(

@@ -37,6 +37,7 @@ import skep.cluster.delivery.ImageRepair.StillDamaged;
 import skep.cluster.delivery.ImageSweeper.NodeImageList;
 import skep.cluster.delivery.ReceiveListener.ReceiveStep;
 import skep.cluster.engine.Engine.EngineException;
+import skep.cluster.engine.EngineDialer;
 import skep.cluster.engine.EngineImages;
 import skep.cluster.engine.EngineImages.EngineImage;
 import skep.cluster.engine.EngineImages.ImageSupply;
@@ -46,6 +47,8 @@ import skep.model.ImageSync.ImageOrders;
 import skep.model.ImageSync.ImageReport;
 import skep.model.ModelJson;
 import skep.model.NodeAbility;
+import skep.model.PushedImage;
+import skep.model.PushedImage.ImageVariant;
 import skep.oci.LayerExchange;
 import skep.text.ImageName;
 
@@ -105,6 +108,7 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
   /// @param directory for this class's files; created when it is first needed
   public NodeImages(
       EngineImages engine,
+      EngineDialer dialer,
       Path directory,
       ImageLeader leader,
       EndedContainers ended,
@@ -130,6 +134,9 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
     transfers.register(PushedImages.SEND, watched(this::send));
     transfers.register(PushedImages.CHECK, watched(this::check));
     transfers.register(PushedImages.PRUNE, watched(this::prune));
+    var builds = new NodeBuilds(engine, dialer, unsynced, this::adopt);
+    transfers.register(PushedImages.ENGINE, (_, stream) -> builds.connect(stream));
+    transfers.register(PushedImages.BUILD, builds::session);
     engine.supplyWith(this);
   }
 
@@ -186,8 +193,25 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
           }
           sweeper.received(id);
         });
-    // A report that was listed before the load lacks the image. It must reach the leader before the
-    // client names this node as a holder, or it would undo that.
+    awaitReport();
+  }
+
+  private ImageVariant adopt(String tag, boolean isSuspect) throws IOException {
+    // The cache's directory tells that this node has pushed images to report.
+    cache.create();
+    var variant = store.describe(tag);
+    using(
+        () -> {
+          store.adopt(tag, variant, isSuspect);
+          sweeper.received(PushedImage.of(tag, List.of(variant)).id());
+        });
+    awaitReport();
+    return variant;
+  }
+
+  /// A report that was listed before an image came lacks it. That report must reach the leader
+  /// before the client names this node as a holder, or it would undo that.
+  private void awaitReport() throws IOException {
     ImageStore.lock(reporting);
     reporting.unlock();
   }

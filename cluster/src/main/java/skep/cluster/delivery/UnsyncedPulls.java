@@ -11,7 +11,8 @@ import skep.base.AtomicFile;
 import skep.base.Directories;
 
 /// The images whose pull has begun, and is not known to be on disk. Those that the file names when
-/// the daemon starts are suspects: a power cut may have left their files empty. Thread-safe.
+/// the daemon starts are suspects: a power cut may have left their files empty. [NodeBuilds] lists
+/// the build cache like an image. Thread-safe.
 final class UnsyncedPulls {
   /// A pull that fails stays in the file.
   private static final int NAMES_MAX = 200;

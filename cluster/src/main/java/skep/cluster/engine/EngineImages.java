@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import skep.core.images.HostPins;
 import skep.model.PushedImage;
+import skep.model.PushedImage.ImageVariant;
 import skep.text.Sha256;
 
 /// The images of a node's engine. Unlike {@link Engine}, all methods block.
@@ -72,9 +73,14 @@ public interface EngineImages {
     /// The engine's name for any image of a spec.
     public String of(String reference) {
       return PushedImage.idIn(reference)
-          .map(id -> "skep.local/%s:%s-%s".formatted(lastPart(reference), id, suffix()))
+          .map(id -> of("skep.local/" + lastPart(reference), id))
           .or(() -> HostPins.idIn(reference))
           .orElse(reference);
+    }
+
+    /// A name for the pushed image with this id, in a repository below `skep.local`.
+    public String of(String repository, String id) {
+      return "%s:%s-%s".formatted(repository, id, suffix());
     }
 
     private static String lastPart(String reference) {
@@ -112,6 +118,12 @@ public interface EngineImages {
 
   /// Diff ids, base first; none if the image is gone.
   List<String> layers(String id) throws IOException;
+
+  /// Describes an image without reading its layers; empty if the engine does not tell the digest of
+  /// its config.
+  default Optional<ImageVariant> variant(String name) throws IOException {
+    return Optional.empty();
+  }
 
   /// `docker load`. On return the image is on disk, unless the engine runs on another host.
   void load(ArchiveSource archive) throws IOException;

@@ -605,6 +605,10 @@ final class Membership {
     ingress.sealWith(keys());
     var engine = settings.engine().apply(identity.clusterId());
     return new AgentRuntime.Means(
-        engine, ingress, settings.overlay().apply(engine, identity.nodeId()), settings.copier());
+        engine,
+        settings.dialer(),
+        ingress,
+        settings.overlay().apply(engine, identity.nodeId()),
+        settings.copier());
   }
 }

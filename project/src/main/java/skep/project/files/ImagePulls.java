@@ -29,6 +29,7 @@ import skep.common.UserError;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.Availability;
+import skep.model.PushedImage;
 import skep.project.stack.SpecJson;
 import skep.text.ImageName;
 import skep.text.JsonText;
@@ -48,16 +49,21 @@ record ImagePulls(NodeReader reader, SwarmFacts facts) {
   SortedMap<String, DeclaredVolumes> declared(List<ServiceMounts> services) {
     var pulls = new TreeMap<String, CompletableFuture<DeclaredVolumes>>();
     for (var service : services) {
-      if (!pulls.containsKey(image(service))) {
-        pulls.put(image(service), pull(service, pulls.size()));
+      if (!pulls.containsKey(content(service))) {
+        pulls.put(content(service), pull(service, pulls.size()));
       }
     }
     var declared = new TreeMap<String, DeclaredVolumes>();
     for (var service : services) {
-      await(service, Objects.requireNonNull(pulls.get(image(service))))
+      await(service, Objects.requireNonNull(pulls.get(content(service))))
           .ifPresent(found -> declared.put(image(service), found));
     }
     return declared;
+  }
+
+  /// The same for all names of a shared build.
+  private String content(ServiceMounts service) {
+    return PushedImage.idIn(image(service)).orElse(image(service));
   }
 
   private String image(ServiceMounts service) {

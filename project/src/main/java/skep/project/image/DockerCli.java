@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -34,6 +35,7 @@ public final class DockerCli implements AutoCloseable {
   private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(20);
 
   private final List<String> temporaryNames = new ArrayList<>();
+  private final Map<String, String> overrides = new TreeMap<>();
   private final ProjectContext context;
   private final Path directory;
   private final Thread cleanUp = Thread.ofPlatform().unstarted(this::removeTemporaries);
@@ -50,6 +52,17 @@ public final class DockerCli implements AutoCloseable {
             ? Files.createTempDirectory(parent, "skep-image-")
             : Files.createTempDirectory("skep-image-");
     Runtime.getRuntime().addShutdownHook(cleanUp);
+  }
+
+  /// Gives these variables to all later calls, in place of the user's.
+  void override(Map<String, String> variables) {
+    overrides.putAll(variables);
+  }
+
+  Map<String, String> environment() {
+    var all = new TreeMap<>(context.environment());
+    all.putAll(overrides);
+    return all;
   }
 
   public Path newFile() throws IOException {
@@ -156,9 +169,11 @@ public final class DockerCli implements AutoCloseable {
   }
 
   private Subprocess docker(List<String> arguments) {
-    var command = new ArrayList<>(List.of(program()));
+    var program =
+        requireInstalled("install it, or push an archive with `skep image push --input FILE NAME`");
+    var command = new ArrayList<>(List.of(program));
     command.addAll(arguments);
-    return Subprocess.of(command).environment(context.environment()).noTimeout();
+    return Subprocess.of(command).environment(environment()).noTimeout();
   }
 
   boolean isInstalled() {
@@ -188,14 +203,13 @@ public final class DockerCli implements AutoCloseable {
         .findFirst();
   }
 
-  private String program() {
+  /// @return the path of the program
+  String requireInstalled(String hint) {
     return find(context)
         .orElseThrow(
             () ->
                 new UserError(
-                    Exit.FAILED,
-                    "the docker program is not installed on this machine",
-                    "install it, or push an archive with `skep image push --input FILE NAME`"));
+                    Exit.FAILED, "the docker program is not installed on this machine", hint));
   }
 
   private static ProcessResult await(Subprocess docker) throws IOException {

@@ -39,6 +39,17 @@ public record HostWork(
     return new HostWork(app, node, new TreeSet<>(), names);
   }
 
+  /// @param buildNode the node that the user has chosen for builds
+  /// @throws UserError if there is one, and something is to be built
+  public void requireNoOther(Optional<String> buildNode) {
+    if (buildNode.isPresent() && !builds.isEmpty()) {
+      throw UserError.usage(
+          "cannot build on %s: %s runs in place, so it uses the images of this host"
+              .formatted(buildNode.get(), app.name()),
+          "leave out --build-on, and unset SKEP_BUILD_ON; nothing was changed");
+    }
+  }
+
   public boolean isEmpty() {
     return pulls.isEmpty() && builds.isEmpty();
   }

@@ -29,17 +29,24 @@ import skep.project.image.ImagePusher.Naming;
 /// @param local the names whose image on this machine makes a build unnecessary, each with the
 ///   reference that this image must have; empty text: any
 /// @param builds false if all are sent from this machine
+/// @param node the node whose Engine builds, in place of this machine's
 /// @param isQuiet whether the builder's output is shown only when it fails, even on a terminal
 public record ImageBuild(
     ComposeApp app,
     SortedSet<String> names,
     SortedMap<String, String> local,
     boolean builds,
+    Optional<String> node,
     boolean isQuiet) {
 
-  public static ImageBuild ofAll(ComposeApp app) {
+  public static ImageBuild ofAll(ComposeApp app, Optional<String> node) {
     return new ImageBuild(
-        app, new TreeSet<>(BuildGraph.of(app).builds().keySet()), new TreeMap<>(), true, false);
+        app,
+        new TreeSet<>(BuildGraph.of(app).builds().keySet()),
+        new TreeMap<>(),
+        true,
+        node,
+        false);
   }
 
   /// The lines of a dry run.
@@ -48,13 +55,16 @@ public record ImageBuild(
       return names.stream().map("would send %s from this machine"::formatted).toList();
     }
     var swarm = SwarmImages.read(context);
-    return BuildGraph.of(app).wanting(names).inOrder().stream()
+    var order = BuildGraph.of(app).wanting(names).inOrder();
+    var place = node.map(it -> " on " + new BuildNodes(swarm, order).require(context, it).name());
+    return order.stream()
         .map(
             build ->
-                "would build %s for %s, and update its services if it has changed"
+                "would build %s for %s%s, and update its services if it has changed"
                     .formatted(
                         String.join(", ", build.names()),
-                        String.join(", ", platforms(build, swarm.usable()))))
+                        String.join(", ", platforms(build, swarm.usable())),
+                        place.orElse("")))
         .sorted()
         .toList();
   }
@@ -63,8 +73,13 @@ public record ImageBuild(
   /// @return the pinned references, by name
   public Map<String, String> run(ProjectContext context, boolean movesNames) {
     var naming = movesNames ? Naming.BUILT : Naming.LATER;
+    boolean isShown = context.ui().showsBuilds() && !isQuiet;
+    if (node.isPresent()) {
+      return new NodeBuild(context, BuildGraph.of(app).wanting(names), isShown)
+          .run(node.get(), naming);
+    }
     if (builds) {
-      return buildAndPush(context, naming);
+      return buildAndPush(context, naming, isShown);
     }
     try (var docker = new DockerCli(context)) {
       var pusher = new ImagePusher(context, docker);
@@ -105,25 +120,32 @@ public record ImageBuild(
     return chosen;
   }
 
-  private Map<String, String> buildAndPush(ProjectContext context, Naming naming) {
+  private Map<String, String> buildAndPush(ProjectContext context, Naming naming, boolean isShown) {
     var title = "the images";
     try (var docker = new DockerCli(context);
-        var localNames = new LocalNames(docker)) {
+        var localNames = localEngine(context, docker)) {
       var pusher = new ImagePusher(context, docker);
       var built = earlierBuilds(docker, pusher);
       var open = new TreeSet<>(names);
       built.keySet().forEach(same -> same.forEach(open::remove));
       var graph = BuildGraph.of(app).wanting(open);
       pusher.showIn(graph);
-      var builder =
-          new ImageBuilder(
-              context, docker, localNames, graph, context.ui().showsBuilds() && !isQuiet, false);
+      var builder = new ImageBuilder(context, docker, localNames, graph, isShown, false);
       var order = graph.inOrder();
-      order.forEach(build -> platforms(build, pusher.swarm().usable()));
+      var nodes = pusher.swarm().usable();
+      var needed = order.stream().flatMap(build -> platforms(build, nodes).stream()).toList();
+      if (needed.stream().anyMatch(builder::emulates)) {
+        flag(context)
+            .map(
+                it ->
+                    "note: this machine must emulate %s, which is slow; %s builds on that node"
+                        .formatted(needed.getFirst(), it))
+            .ifPresent(context::warn);
+      }
       // The classic store holds one platform under a tag. The local platform is built last, so
       // that the tag keeps it.
       var ofNodes =
-          BuildPlatforms.ofNodes(pusher.swarm().usable()).stream()
+          BuildPlatforms.ofNodes(nodes).stream()
               .sorted(Comparator.comparing(localNames::isOwn))
               .toList();
       boolean isLast = ofNodes.size() == 1;
@@ -156,6 +178,33 @@ public record ImageBuild(
     } catch (IOException e) {
       throw ImagePusher.failed(title, e);
     }
+  }
+
+  /// @throws UserError if this machine has no `docker`, or no Engine that responds
+  private LocalNames localEngine(ProjectContext context, DockerCli docker) throws IOException {
+    if (!docker.isInstalled()) {
+      var other = flag(context).map("; with %s, its client and buildx are enough"::formatted);
+      docker.requireInstalled("install Docker" + other.orElse(""));
+    }
+    var engine = new LocalNames(docker);
+    // Other programs that are installed as `docker` tell no version, and still build.
+    if (engine.ownPlatform().isEmpty()) {
+      var probe = docker.runWithin(DockerCli.CALL_TIMEOUT, "ps", "--latest", "--quiet");
+      if (!probe.isOk()) {
+        var other = flag(context).map(", or build on a node with "::concat);
+        throw new UserError(
+            Exit.FAILED,
+            "docker reaches no Engine on this machine: " + probe.why(),
+            "start Docker%s; nothing was changed".formatted(other.orElse("")));
+      }
+    }
+    return engine;
+  }
+
+  /// `--build-on` with a node, if that would work for these builds.
+  private Optional<String> flag(PlanContext context) {
+    var order = BuildGraph.of(app).wanting(names).inOrder();
+    return new BuildNodes(SwarmImages.read(context), order).flag(context);
   }
 
   /// The images of this machine that make a build unnecessary, by their names.

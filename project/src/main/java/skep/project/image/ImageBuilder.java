@@ -25,7 +25,7 @@ final class ImageBuilder {
 
   private final ProjectContext context;
   private final DockerCli docker;
-  private final LocalNames names;
+  private final BuildEngine engine;
   private final BuildGraph graph;
   private final ImageSteps steps;
   private final boolean isShown;
@@ -38,6 +38,9 @@ final class ImageBuilder {
   /// The name of the selected builder if it is outside the Engine, and so cannot see its images.
   private final Optional<String> outsideBuilder;
 
+  /// The name of the node whose Engine builds, unless it is this machine's.
+  private final Optional<String> node;
+
   /// The platform for which each build was last made.
   private final Map<SharedBuild, String> built = new HashMap<>();
 
@@ -46,20 +49,24 @@ final class ImageBuilder {
   ImageBuilder(
       ProjectContext context,
       DockerCli docker,
-      LocalNames names,
+      BuildEngine engine,
       BuildGraph graph,
       boolean isShown,
       boolean isForHost)
       throws IOException {
     this.context = context;
     this.docker = docker;
-    this.names = names;
+    this.engine = engine;
     this.graph = graph;
     this.steps = new ImageSteps(context.ui(), graph);
     this.isShown = isShown;
     this.isForHost = isForHost;
+    this.node =
+        engine instanceof NodeEngine remote ? Optional.of(remote.node().name()) : Optional.empty();
     // Each of the two calls starts the plugin buildx, which is slow, so they run side by side.
-    var selected = new FutureTask<>(() -> outsideBuilder(docker));
+    var selected =
+        new FutureTask<>(
+            () -> node.isPresent() ? Optional.<String>empty() : outsideBuilder(docker));
     Thread.ofPlatform().daemon().start(selected);
     try {
       this.hasLoadFlag = docker.run("build", "--help").output().contains("--load");
@@ -67,6 +74,11 @@ final class ImageBuilder {
     } finally {
       selected.cancel(true);
     }
+  }
+
+  /// Whether this machine's own Engine would emulate a platform.
+  boolean emulates(String platform) {
+    return outsideBuilder.isEmpty() && !engine.isOwn(platform);
   }
 
   /// Afterwards the build's names mean its image for this platform.
@@ -87,7 +99,7 @@ final class ImageBuilder {
     requireBuilderFor(build, platform);
     var chain = new ArrayList<>(waiting);
     chain.add(build);
-    var inputs = graph.inputs(build.first(), platform, names.ownPlatform());
+    var inputs = graph.inputs(build.first(), platform, engine.ownPlatform());
     // Two Dockerfiles may name each other's earlier images.
     inputs.bases().values().removeIf(base -> chain.contains(graph.shared(base)));
     for (var base : inputs.bases().values()) {
@@ -106,16 +118,21 @@ final class ImageBuilder {
   /// platform, whatever the target is.
   private void requireBuilderFor(SharedBuild build, String platform) throws IOException {
     if (hasLoadFlag
-        || names.isOwn(platform)
+        || engine.isOwn(platform)
         || !docker.output("info", "--format", "{{.DriverStatus}}").contains("io.containerd.")) {
       return;
     }
+    throw needsBuildx(
+        "cannot build %s for %s without buildx: with the containerd image store, Docker's legacy builder builds correctly only for %s"
+            .formatted(build.title(), platform, engine.ownPlatform()));
+  }
+
+  private UserError needsBuildx(String message) {
     boolean isOff =
         context.environment().getOrDefault("DOCKER_BUILDKIT", "").matches("(?i)0|f|false");
-    throw new UserError(
+    return new UserError(
         Exit.FAILED,
-        "cannot build %s for %s without buildx: with the containerd image store, Docker's legacy builder builds correctly only for %s"
-            .formatted(build.title(), platform, names.ownPlatform()),
+        message,
         isOff
             ? "unset DOCKER_BUILDKIT; if `docker buildx version` fails, " + INSTALL_BUILDX
             : INSTALL_BUILDX);
@@ -123,9 +140,10 @@ final class ImageBuilder {
 
   private void run(SharedBuild shared, String platform, BuildInputs inputs) throws IOException {
     var build = shared.first();
-    var work = "building %s for %s".formatted(shared.title(), platform);
+    var place = node.map("on "::concat).orElse("for " + platform);
+    var work = "building %s %s".formatted(shared.title(), place);
     if (context.ui().hasTable()) {
-      steps.show(build.image(), "building", "for " + platform);
+      steps.show(build.image(), "building", place);
     } else {
       context.line(work);
       context.ui().flush();
@@ -133,15 +151,21 @@ final class ImageBuilder {
     boolean isOutside = inputs.hasBuilt() && outsideBuilder.isPresent();
     var contexts = new TreeMap<>(build.additionalContexts());
     var named = new TreeMap<>(inputs.contexts());
-    if (isOutside) {
+    // Neither an outside builder nor a node knows a built base by the name in the Dockerfile.
+    if (isOutside || node.isPresent()) {
       named.putAll(inputs.bases());
+    }
+    if (node.isPresent() && !hasLoadFlag && !named.isEmpty()) {
+      throw needsBuildx(
+          "cannot build %s %s without buildx, because it uses the image of another service"
+              .formatted(shared.title(), place));
     }
     for (var base : named.entrySet()) {
       // BuildKit asks the registry first for a context's layers, so it gets a name that none has.
       var image = base.getValue().image();
       contexts.put(
           base.getKey(),
-          isOutside ? OciLayout.of(docker, image) : "docker-image://" + names.alias(image));
+          isOutside ? OciLayout.of(docker, image) : "docker-image://" + engine.alias(image));
     }
     var secretFiles = new TreeMap<String, String>();
     for (var secret : build.secrets()) {
@@ -153,11 +177,11 @@ final class ImageBuilder {
     var line =
         BuildLine.of(
             build,
-            names.tags(shared, platform),
+            engine.tags(shared, platform),
             platform,
             dockerfile(build),
             contexts,
-            context.environment(),
+            docker.environment(),
             secretFiles);
     var arguments = new ArrayList<>(line.arguments());
     // --pull would also replace the bases that were just built.
@@ -171,7 +195,14 @@ final class ImageBuilder {
             "pulling %s for %s".formatted(source.name(), shared.title()));
       }
     }
-    if (hasLoadFlag) {
+    if (node.isPresent()) {
+      // Nodes cannot read the zstd layers of a base. The legacy builder would leave a container.
+      arguments.add(
+          1,
+          hasLoadFlag
+              ? "--output=type=docker,compression=gzip,force-compression=true"
+              : "--force-rm");
+    } else if (hasLoadFlag) {
       arguments.add(1, "--load");
     }
     var variables = new TreeMap<>(line.variables());

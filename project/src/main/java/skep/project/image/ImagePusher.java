@@ -185,6 +185,23 @@ public final class ImagePusher {
     return pushed;
   }
 
+  /// Stores an image that `node` has built and adopted.
+  PushedImage adopted(List<String> names, ImageVariant variant, Node node, Naming naming)
+      throws IOException {
+    var image = PushedImage.of(names.getFirst(), List.of(variant));
+    // For an unchanged build, the node has kept its earlier copy, which the check may discard.
+    var intact = new HolderChecks(context, swarm, lines).intactHolders(image, true);
+    if (known(variant.config()).filter(it -> it.variant().nodes().contains(node.id())).isPresent()
+        && intact.stream().noneMatch(it -> it.id().equals(node.id()))) {
+      throw new IOException(
+          "its copy of %s was damaged; run `sudo docker builder prune -af` there, and try again"
+              .formatted(image.name()));
+    }
+    store(names, image.variants(), naming);
+    context.line("built %s on %s".formatted(shown(names, image), node.name()));
+    return image;
+  }
+
   private String shown(List<String> names, PushedImage image) {
     var all = String.join(", ", names.stream().map(ImageName::complete).toList());
     return context.ui().hasTable() ? all : "%s (%s)".formatted(all, image.id());

@@ -13,7 +13,7 @@ import skep.text.Sha256;
 
 /// The names that a run of builds uses in the local Engine. A build's name is also Docker
 /// Compose's, so afterwards it does not mean an image that this machine cannot run.
-final class LocalNames implements AutoCloseable {
+final class LocalNames implements BuildEngine, AutoCloseable {
   /// No registry can have this host name.
   private static final String REPOSITORY = "skep.invalid/build:";
 
@@ -31,17 +31,13 @@ final class LocalNames implements AutoCloseable {
         version.isOk() && version.output().matches("\\w+/\\w+") ? version.output() : "";
   }
 
-  /// Of the local Engine; empty if it does not tell.
-  String ownPlatform() {
+  @Override
+  public String ownPlatform() {
     return ownPlatform;
   }
 
-  boolean isOwn(String platform) {
-    return ownPlatform.isEmpty() || BuildPlatforms.isSame(platform, ownPlatform);
-  }
-
-  /// A second name for the image that `image` means now, until the end of the run.
-  String alias(String image) throws IOException {
+  @Override
+  public String alias(String image) throws IOException {
     var alias = REPOSITORY + ProcessHandle.current().pid() + "-" + aliases.size();
     var result = docker.run("tag", image, alias);
     if (!result.isOk()) {
@@ -51,8 +47,8 @@ final class LocalNames implements AutoCloseable {
     return alias;
   }
 
-  /// The names that the next build gives to its image. Call it before each build.
-  List<String> tags(SharedBuild build, String platform) throws IOException {
+  @Override
+  public List<String> tags(SharedBuild build, String platform) throws IOException {
     for (var member : build.members()) {
       building(member.image(), platform);
     }

@@ -28,6 +28,7 @@ import skep.text.Value;
 /// Finds out which images of a Compose project have to be built or sent. Used for one run.
 public final class ProjectImages {
   private final PlanContext context;
+  private final Optional<String> node;
   private final boolean isQuiet;
 
   /// The pinned references of the images that this run has pushed, by name.
@@ -38,9 +39,11 @@ public final class ProjectImages {
   /// The specs with the images that exist, and the work that gives the others.
   public record ImagePlan(StackSpecs specs, Optional<ImageBuild> build) {}
 
+  /// @param node the node whose Engine builds, in place of this machine's
   /// @param isQuiet whether the builder's output is shown only when it fails, even on a terminal
-  public ProjectImages(PlanContext context, boolean isQuiet) {
+  public ProjectImages(PlanContext context, Optional<String> node, boolean isQuiet) {
     this.context = context;
+    this.node = node;
     this.isQuiet = isQuiet;
   }
 
@@ -103,7 +106,7 @@ public final class ProjectImages {
       }
     }
     open.removeAll(pushed.keySet());
-    var build = new ImageBuild(app, open, local, true, isQuiet);
+    var build = new ImageBuild(app, open, local, true, node, isQuiet);
     return new ImagePlan(
         app.specs().withServices(services), Optional.of(build).filter(_ -> !open.isEmpty()));
   }
@@ -175,7 +178,7 @@ public final class ProjectImages {
       }
     }
     var pinned = pinnedExcept(lost, app.specs().withServices(services), others);
-    var send = new ImageBuild(app, lost, new TreeMap<>(), false, isQuiet);
+    var send = new ImageBuild(app, lost, new TreeMap<>(), false, Optional.empty(), isQuiet);
     return new ImagePlan(
         app.specs().withServices(pinned), Optional.of(send).filter(_ -> !lost.isEmpty()));
   }

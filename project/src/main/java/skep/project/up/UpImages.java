@@ -58,7 +58,7 @@ final class UpImages {
     this.options = options;
     this.images = options.images();
     this.pins = ImagePins.ofProject(context, images.sendsLogins());
-    this.built = new ProjectImages(context, images.isQuiet());
+    this.built = new ProjectImages(context, images.buildNode(), images.isQuiet());
   }
 
   ProjectImages built() {
@@ -148,6 +148,7 @@ final class UpImages {
       Function<String, ImageWish> wishes,
       Consumer<UpStep> steps) {
     var plan = host.orElseThrow().plan(app, deployed, wishes, bySwarm(app, deployed));
+    plan.work().requireNoOther(images.buildNode());
     if (!plan.work().isEmpty()) {
       var quiet = new HostWork.Quiet(images.isPullQuiet(), images.isQuiet());
       steps.accept(new UpStep.FetchImages(plan.work(), quiet));

@@ -54,6 +54,7 @@ public record UpOptions(
     implements UpOptionsBuilder.With {
 
   /// @param reuses whether only missing images are built, as Docker Compose does
+  /// @param buildNode the node whose Engine builds, in place of this machine's
   /// @param source the stack whose images are released, in place of builds and registries
   /// @param sendsLogins whether the specs get the user's registry logins
   /// @param isQuiet whether the builder's output is shown only if it fails
@@ -61,6 +62,7 @@ public record UpOptions(
   public record ImageOptions(
       boolean builds,
       boolean reuses,
+      Optional<String> buildNode,
       PullMode pull,
       Optional<String> source,
       boolean sendsLogins,

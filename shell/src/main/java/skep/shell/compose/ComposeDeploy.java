@@ -69,7 +69,12 @@ record ComposeDeploy(ComposeStack stack, UpTarget target, UpRun run) {
     var options =
         run.flags()
             .options(
-                named, stack.removesOrphans(), !arguments.isOn("--build"), overrides, visitors);
+                stack.context().environment(),
+                named,
+                stack.removesOrphans(),
+                !arguments.isOn("--build"),
+                overrides,
+                visitors);
     return DockerPlugin.isActive(stack.context()) && options.site() == SiteWish.UNSTATED
         ? options.withSite(SiteWish.AS_COMPOSE)
         : options;

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.client.ImageRequests.ResolvedImage;
 import skep.common.Exit;
+import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeBuild;
 import skep.compose.ComposeFaults.ComposeException;
@@ -35,6 +36,7 @@ import skep.shell.command.CommandContext;
 import skep.shell.compose.ComposeEvent.EventAction;
 import skep.shell.compose.ComposeEvent.PullPhase;
 import skep.shell.flags.Environment;
+import skep.shell.project.UpFlags;
 import skep.text.ImageName;
 
 /// `skep compose pull` and `build`. Both prepare images for the next `up`, and replace no task.
@@ -63,6 +65,7 @@ final class ComposeImages {
         .takes(SERVICES)
         .flags(
             many("--build-arg", "Set build-time variables"),
+            UpFlags.BUILD_ON,
             value("--builder", "string", "Builder to use"),
             flag("--compress", "", "No effect, as in Compose"),
             flag("--force-rm", "", "No effect, as in Compose"),
@@ -230,9 +233,11 @@ final class ComposeImages {
     }
     var builds = new TreeMap<>(app.builds());
     builds.replaceAll((_, build) -> withFlags(build, arguments, stack.files().variables()));
-    var build = ImageBuild.ofAll(app.withBuilds(builds));
+    var node = buildNode(context, arguments);
+    var build = ImageBuild.ofAll(app.withBuilds(builds), node);
     ComposeProgress.announce(() -> ComposeEvent.ofImages(build.names(), EventAction.BUILD));
     var onHost = host(stack).map(engine -> HostWork.ofAllBuilds(build.app(), engine.node()));
+    onHost.ifPresent(work -> work.requireNoOther(node));
     if (onHost.isPresent() && ComposeArguments.isDry(arguments)) {
       onHost.get().describe().forEach(progress::line);
     } else if (onHost.isPresent()) {
@@ -246,6 +251,17 @@ final class ComposeImages {
       var _ = build.run(progress, true);
     }
     return Exit.OK;
+  }
+
+  /// A flag wins over a variable, so `--builder` overrules SKEP_BUILD_ON.
+  private static Optional<String> buildNode(CommandContext context, Arguments arguments) {
+    if (!arguments.has("--builder")) {
+      return UpFlags.buildNode(arguments, context.environment());
+    }
+    if (UpFlags.buildNode(arguments, Map.of()).isPresent()) {
+      throw UserError.usage("--builder and --build-on exclude each other", "use one of them");
+    }
+    return Optional.empty();
   }
 
   private static ComposeBuild withFlags(

@@ -44,6 +44,7 @@ final class ComposeRun {
     flags.addAll(
         List.of(
             flag("--build", "", "Build all images, and not only the missing ones"),
+            UpFlags.BUILD_ON,
             many("--cap-add", "Add Linux capabilities"),
             many("--cap-drop", "Drop Linux capabilities"),
             UpFlags.IN_PLACE,

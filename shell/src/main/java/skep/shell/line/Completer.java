@@ -442,7 +442,7 @@ public final class Completer {
         case "--label-rm" -> keys(labelsOf(command), "", "", names);
         case "--network", "--network-add", "--network-rm" -> plain(Names.Kind.NETWORK, "", names);
         case "--stack" -> plain(Names.Kind.STACK, "", names);
-        case "--node" -> plain(Names.Kind.NODE, "", names);
+        case "--node", "--build-on" -> plain(Names.Kind.NODE, "", names);
         case "--service" -> plain(Names.Kind.SERVICE, "", names);
         case "--publish-rm" -> plain(Names.Kind.PORT, "", names);
         case "--format" ->

@@ -52,8 +52,11 @@ final class NodeDf {
             .column("Logs", node -> size(node.usage().flatMap(EngineUsage::logs)))
             .column("StateFree", "STATE FREE", node -> size(node.state().map(DiskSpace::free)))
             .column("InodesUsed", "INODES USED", NodeDf::inodesUsed)
+            .column(
+                "BuildCache",
+                "BUILD CACHE",
+                node -> size(node.usage().map(EngineUsage::buildCache)))
             .wide("StateSize", node -> size(node.state().map(DiskSpace::size)))
-            .wide("BuildCache", node -> size(node.usage().map(EngineUsage::buildCache)))
             .wide("DockerDirectory", node -> node.docker().map(DiskSpace::directory).orElse("-"))
             .wide("StateDirectory", node -> node.state().map(DiskSpace::directory).orElse("-"))
             .bytes("SizeBytes", node -> node.docker().map(DiskSpace::size))

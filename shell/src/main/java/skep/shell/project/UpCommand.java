@@ -40,6 +40,7 @@ public final class UpCommand {
     return Command.of("up", "Build and deploy the Compose project in this directory")
         .takes(Positionals.any("[SERVICE...]"))
         .flags(
+            UpFlags.BUILD_ON,
             UpFlags.CANARY,
             flag("--dry-run", "", "Show the plan, and build and change nothing"),
             ComposeFlags.ENV_FILE,
@@ -121,6 +122,7 @@ public final class UpCommand {
         .examples(
             "skep up",
             "skep up --dry-run",
+            "skep up --build-on worker1",
             "skep up --canary 2m",
             "skep up -f compose.yaml -f production.yaml -p shop")
         .deploysProject()
@@ -147,6 +149,7 @@ public final class UpCommand {
             arguments, context.pacer(), arguments.duration("--timeout"), arguments.isOn("--quiet"));
     var options =
         flags.options(
+            context.environment(),
             arguments.positionals(),
             arguments.isOn("--remove-orphans"),
             false,

@@ -2,6 +2,7 @@ package skep.shell.project;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import skep.common.Pacer;
 import skep.common.UserError;
@@ -34,6 +35,12 @@ public record UpFlags(
           "--timeout",
           "duration",
           "Longest wait; then exit code 5, the work goes on (default 5m0s, longer while a task is within its start timeout)");
+
+  public static final Option BUILD_ON =
+      Option.value(
+          "--build-on",
+          "node",
+          "Build with the Docker Engine of this node; for administrators (default $SKEP_BUILD_ON)");
 
   public static final Option KEEP_DATA =
       Option.flag("--keep-data", "", "After a rename, go on with the data that a path had");
@@ -68,6 +75,7 @@ public record UpFlags(
   /// @param named keys of the services that the command is about
   /// @param reuses whether only missing images are built
   public UpOptions options(
+      Map<String, String> environment,
       List<String> named,
       boolean prunes,
       boolean reuses,
@@ -88,7 +96,7 @@ public record UpFlags(
         arguments.isOn("--share-data"),
         !arguments.command().path().contains("compose"),
         data(),
-        images(reuses),
+        images(reuses, environment),
         new FileOptions(isDry, arguments.isOn("--yes"), arguments.texts("--send")),
         site(),
         restore(isDry),
@@ -147,7 +155,7 @@ public record UpFlags(
     return arguments.isOn(START_EMPTY.name()) ? DataDecision.START_EMPTY : DataDecision.UNDECIDED;
   }
 
-  private ImageOptions images(boolean reuses) {
+  private ImageOptions images(boolean reuses, Map<String, String> environment) {
     var pull =
         switch (arguments.text("--pull")) {
           case "", "policy" -> PullMode.BY_POLICY;
@@ -165,14 +173,27 @@ public record UpFlags(
           "--images-from builds nothing and asks no registry",
           "leave out --build and --pull always");
     }
+    if (!arguments.text(BUILD_ON.name()).isEmpty()
+        && (source.isPresent() || arguments.isOn("--no-build"))) {
+      throw UserError.usage("--no-build and --images-from build nothing", "leave out --build-on");
+    }
     return new ImageOptions(
         !arguments.isOn("--no-build"),
         reuses,
+        buildNode(arguments, environment),
         pull,
         source,
         arguments.isOn(StackDeploy.REGISTRY_AUTH.name()),
         isQuiet,
         arguments.isOn("--quiet") || arguments.isOn("--quiet-pull"));
+  }
+
+  /// An empty value means this machine, so that the flag can overrule the variable.
+  public static Optional<String> buildNode(Arguments arguments, Map<String, String> environment) {
+    return arguments
+        .parsed(BUILD_ON.name(), node -> node)
+        .or(() -> Optional.ofNullable(environment.get("SKEP_BUILD_ON")))
+        .filter(node -> !node.isEmpty());
   }
 
   private Optional<RestoreOptions> restore(boolean isDry) {

@@ -161,7 +161,11 @@ final class VirtualNode implements NodeControl, AutoCloseable {
             config,
             new InMemoryAgent.Links(api, sessions, network.transfersOf(id())),
             new Means(
-                engine, machine.ingress(), engine.overlay(), machine.copier().map(clock::holding)),
+                engine,
+                machine.registry(),
+                machine.ingress(),
+                engine.overlay(),
+                machine.copier().map(clock::holding)),
             directory,
             keys,
             () -> manager.map(ManagerAccess::state));

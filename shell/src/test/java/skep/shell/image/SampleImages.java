@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import skep.model.NodeDescription.Platform;
@@ -25,6 +26,11 @@ public final class SampleImages {
   }
 
   static void writeFor(String architecture, Path file, String... layers) throws IOException {
+    write("sample:1", architecture, file, List.of(layers));
+  }
+
+  static void write(String tag, String architecture, Path file, List<String> layers)
+      throws IOException {
     var files = new LinkedHashMap<String, Path>();
     for (var layer : layers) {
       files.put(
@@ -37,8 +43,7 @@ public final class SampleImages {
                 architecture,
                 files.keySet().stream().map("\"%s\""::formatted).collect(Collectors.joining(",")));
     try (var out = Files.newOutputStream(file)) {
-      ArchiveWriter.write(
-          out, "sample:1", ImageConfig.parse(config.getBytes(UTF_8)), files, Map.of());
+      ArchiveWriter.write(out, tag, ImageConfig.parse(config.getBytes(UTF_8)), files, Map.of());
     }
   }
 }

@@ -63,6 +63,8 @@ public final class TransferRoles {
         TransferRoles::refuse,
         PushedImages.SEND,
         PushedImages.PRUNE,
+        PushedImages.ENGINE,
+        PushedImages.BUILD,
         VolumeCopier.TRANSFER,
         VolumeBackups.EXPORT,
         VolumeBackups.IMPORT,

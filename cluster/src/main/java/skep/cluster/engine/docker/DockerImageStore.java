@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.EngineImages;
 import skep.model.Fields;
+import skep.model.PushedImage.ImageVariant;
 import skep.text.ImageName;
 import skep.text.JsonText;
 
@@ -149,6 +150,12 @@ final class DockerImageStore implements EngineImages {
         .map(InspectImageResponse::getRootFS)
         .map(rootfs -> Fields.list(rootfs.getLayers()))
         .orElse(List.of());
+  }
+
+  @Override
+  public Optional<ImageVariant> variant(String name) throws IOException {
+    return call(() -> http.get("/images/" + name + "/json", ImageDetails.class))
+        .variant(isContainerdStore());
   }
 
   @Override

@@ -27,6 +27,7 @@ import skep.cluster.api.server.SwarmApi;
 import skep.cluster.ca.SwarmTls;
 import skep.cluster.data.files.NodeFiles;
 import skep.cluster.engine.Engine;
+import skep.cluster.engine.EngineDialer;
 import skep.cluster.loop.ThreadLoop;
 import skep.cluster.node.address.Addresses;
 import skep.cluster.node.address.HostPort;
@@ -65,7 +66,11 @@ public final class AgentRuntime implements AutoCloseable {
 
   /// Tools of the agent on its node; closed with it, if it can be.
   public record Means(
-      Engine engine, Ingress ingress, Overlay overlay, Optional<DaemonDialer> copier)
+      Engine engine,
+      EngineDialer dialer,
+      Ingress ingress,
+      Overlay overlay,
+      Optional<DaemonDialer> copier)
       implements AutoCloseable {
     @Override
     public void close() {

@@ -104,6 +104,7 @@ final class NodeServices implements AutoCloseable {
                 engine ->
                     new NodeImages(
                         engine,
+                        means.dialer(),
                         stateDirectory.resolve("images"),
                         new LeaderCalls(api),
                         new EndedContainers(this::endedContainers, this::saveAndRemove),

@@ -10,20 +10,28 @@ import java.io.OutputStream;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import skep.client.DaemonDialer.Connection;
 import skep.cluster.engine.EngineDialer;
 import skep.cluster.transfer.Connections;
 
 /// The part of the Engine's API by which a daemon asks a registry for the digest of a tag. Every
-/// image exists.
+/// image exists. A test can serve builds too.
 public final class ScriptedRegistry implements EngineDialer {
   private static final Pattern REQUEST = Pattern.compile("/distribution/(.*)/json ");
+  private static final Pattern BUILD = Pattern.compile("POST /build\\?t=(\\S+) ");
   private static final String FIRST_DIGEST = "sha256:" + "1".repeat(64);
 
   private final Map<String, String> digests = new ConcurrentHashMap<>();
   private final AtomicInteger requests = new AtomicInteger();
   private volatile boolean isDown;
+  private volatile Consumer<String> builder = _ -> {};
+
+  /// @param action gets the tag of each build
+  public void onBuild(Consumer<String> action) {
+    builder = action;
+  }
 
   public void setDown(boolean isDown) {
     this.isDown = isDown;
@@ -48,7 +56,9 @@ public final class ScriptedRegistry implements EngineDialer {
   private void respond(Connection daemon) {
     try (daemon) {
       var lines = new BufferedReader(new InputStreamReader(daemon.in(), UTF_8));
-      var request = REQUEST.matcher(String.valueOf(lines.readLine()).replace("%3A", ":"));
+      var line = String.valueOf(lines.readLine()).replace("%3A", ":");
+      BUILD.matcher(line).results().forEach(build -> builder.accept(build.group(1)));
+      var request = REQUEST.matcher(line);
       boolean isKnown = request.find();
       var body =
           isKnown

@@ -1,0 +1,115 @@
+package skep.cluster.delivery;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.UUID;
+import skep.base.Failures;
+import skep.client.SocketBridge;
+import skep.client.TransferGrant;
+import skep.client.TransferStream;
+import skep.cluster.engine.EngineDialer;
+import skep.cluster.engine.EngineImages;
+import skep.model.ModelJson;
+import skep.model.PushedImage.ImageVariant;
+
+/// Lets an administrator's `docker` build with this node's Engine. Thread-safe.
+///
+/// A *session* is one [PushedImages#BUILD] transfer. Its builds get only temporary tags, so they
+/// take no name from the node's other images. The node removes these tags when the session ends,
+/// because a client that was killed or cut off cannot.
+final class NodeBuilds {
+  private static final System.Logger LOG = System.getLogger(NodeBuilds.class.getName());
+
+  /// No registry can have this host name.
+  private static final String REPOSITORY = "skep.invalid/node-build:";
+
+  /// Stands among the unsynced pulls while a session runs. No image can have this name.
+  private static final String CACHE = "the build cache";
+
+  private final EngineImages engine;
+  private final EngineDialer dialer;
+  private final UnsyncedPulls unsynced;
+  private final Adoption adoption;
+
+  /// The prefixes of the tags of the running sessions. Guarded by `this`.
+  private final Set<String> sessions = new HashSet<>();
+
+  @FunctionalInterface
+  interface Adoption {
+    /// @param isSuspect whether a power cut may have damaged the build cache
+    ImageVariant adopt(String tag, boolean isSuspect) throws IOException;
+  }
+
+  NodeBuilds(EngineImages engine, EngineDialer dialer, UnsyncedPulls unsynced, Adoption adoption) {
+    this.engine = engine;
+    this.dialer = dialer;
+    this.unsynced = unsynced;
+    this.adoption = adoption;
+  }
+
+  /// Serves [PushedImages#ENGINE].
+  void connect(TransferStream stream) throws IOException {
+    try (var connection = dialer.dial()) {
+      stream.writeText("");
+      SocketBridge.join(connection, connection::endOutput, stream);
+    }
+  }
+
+  /// Serves [PushedImages#BUILD], until the client closes the transfer or is lost.
+  void session(TransferGrant grant, TransferStream stream) throws IOException {
+    dialer.dial().close();
+    // Nodes may share an Engine, so each removes only the tags with its own id.
+    var ofNode = REPOSITORY + grant.target() + "-";
+    var prefix = ofNode + UUID.randomUUID() + "-";
+    try {
+      begin(prefix);
+      stream.writeText(prefix);
+      while (true) {
+        var tag = stream.readText();
+        if (!tag.startsWith(prefix) || !tag.substring(prefix.length()).matches("\\d{1,9}")) {
+          throw new IOException("the tag to adopt belongs to no build of this transfer");
+        }
+        var variant = adoption.adopt(tag, unsynced.isSuspect(CACHE));
+        checked();
+        stream.writeText(ModelJson.write(variant));
+      }
+    } finally {
+      end(ofNode, prefix);
+    }
+  }
+
+  private synchronized void begin(String prefix) throws IOException {
+    sessions.add(prefix);
+    unsynced.begin(CACHE);
+  }
+
+  /// An intact image ends the suspicion, but the running sessions still write to the cache.
+  private synchronized void checked() throws IOException {
+    if (unsynced.isSuspect(CACHE)) {
+      unsynced.checked(CACHE);
+      unsynced.begin(CACHE);
+    }
+  }
+
+  /// Also removes the tags that a crash of the daemon has left.
+  private synchronized void end(String ofNode, String prefix) {
+    sessions.remove(prefix);
+    try {
+      for (var image : engine.list()) {
+        for (var tag : image.tags()) {
+          if (tag.startsWith(ofNode) && sessions.stream().noneMatch(tag::startsWith)) {
+            var _ = engine.remove(tag);
+          }
+        }
+      }
+      if (sessions.isEmpty()) {
+        engine.sync();
+        unsynced.synced(CACHE);
+      }
+    } catch (IOException e) {
+      LOG.log(Level.WARNING, () -> "cannot clean up after a build: " + Failures.message(e));
+    }
+  }
+}

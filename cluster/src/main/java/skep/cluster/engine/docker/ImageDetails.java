@@ -1,0 +1,47 @@
+package skep.cluster.engine.docker;
+
+import io.avaje.jsonb.Json;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import skep.model.Fields;
+import skep.model.NodeDescription.Platform;
+import skep.model.PushedImage.ImageVariant;
+
+/// An inspected image in Docker's API. docker-java's class lacks the descriptor.
+///
+/// @param descriptor only in the containerd store, since Docker 28
+@Json
+record ImageDetails(
+    @Json.Property("Id") String id,
+    @Json.Property("Os") String os,
+    @Json.Property("Architecture") String architecture,
+    @Json.Property("Size") long size,
+    @Json.Property("RootFS") ImageLayers layers,
+    @Json.Property("Descriptor") Optional<ImageDescriptor> descriptor) {
+
+  ImageDetails {
+    descriptor = Fields.option(descriptor);
+  }
+
+  @Json
+  record ImageLayers(@Json.Property("Layers") List<String> diffIds) {}
+
+  @Json
+  record ImageDescriptor(SortedMap<String, String> annotations) {
+    ImageDescriptor {
+      annotations = Fields.map(annotations);
+    }
+  }
+
+  /// The classic store names an image after its config. The containerd store tells the config's
+  /// digest only if BuildKit has noted it.
+  Optional<ImageVariant> variant(boolean isContainerdStore) {
+    var config =
+        isContainerdStore
+            ? descriptor.map(it -> it.annotations().get("config.digest"))
+            : Optional.of(id);
+    var platform = new Platform(architecture, os);
+    return config.map(it -> new ImageVariant(platform, it, layers.diffIds(), size, List.of()));
+  }
+}

@@ -1,0 +1,107 @@
+package skep.project.image;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.common.Exit;
+import skep.common.NewerManagers;
+import skep.common.PlanContext;
+import skep.common.UserError;
+import skep.model.Feature;
+import skep.model.Node;
+import skep.model.NodeAbility;
+import skep.project.env.DeployRights;
+import skep.view.NodeHealth;
+
+/// Decides whether a node can run these builds. The same rules refuse `--build-on`, and choose the
+/// node that a hint names.
+record BuildNodes(SwarmImages swarm, List<SharedBuild> builds) {
+  private static final String OTHERWISE =
+      "`--build-on=` builds on this machine, also if SKEP_BUILD_ON is set; nothing was changed";
+
+  /// Reads all that [#require] needs in one round trip.
+  static void prefetch(PlanContext context, String name) {
+    context.prefetch(
+        SwarmImages.path(),
+        ApiPath.of("nodes"),
+        ApiPath.of("nodes", name),
+        ApiPath.of("skep", "whoami"));
+  }
+
+  /// @throws UserError if that node cannot build, or the user may not build on nodes
+  Node require(PlanContext context, String name) {
+    // The leader refuses the transfers too.
+    var user = DeployRights.deployer(context);
+    if (user.isPresent()) {
+      throw new UserError(
+          Exit.FAILED,
+          "only administrators may build on a node, because a build has root's power there, and %s has the role %s"
+              .formatted(user.get().name(), user.get().role().wire()),
+          OTHERWISE);
+    }
+    var node = find(context, name);
+    var refusal = refusal(node);
+    if (refusal.isPresent()) {
+      throw refusal.get();
+    }
+    return node;
+  }
+
+  private static Node find(PlanContext context, String name) {
+    try {
+      return context.get(Node.class, ApiPath.of("nodes", name));
+    } catch (ApiException e) {
+      if (e.status() != 404) {
+        throw e;
+      }
+      throw new UserError(
+          Exit.NOT_FOUND,
+          "cannot build on %s: the swarm has no such node".formatted(name),
+          "`skep node ls` lists the nodes, and " + OTHERWISE);
+    }
+  }
+
+  Optional<UserError> refusal(Node node) {
+    var ability = NodeAbility.of(node);
+    if (ability != NodeAbility.ANY_WORK) {
+      var fix = ability == NodeAbility.DISK_FULL ? NodeHealth.FREE_DISK : "name another node";
+      return Optional.of(refused(node, ability.reason(), fix + "; " + OTHERWISE));
+    }
+    if (node.description().level() < Feature.NODE_BUILDS.level()) {
+      return Optional.of(
+          NewerManagers.tooOld(
+              "building on %s needs a newer version of skep there".formatted(node.name())));
+    }
+    var own = BuildPlatforms.ofNodes(List.of(node));
+    for (var build : builds) {
+      var needed = ImageBuild.platforms(build, swarm.usable());
+      if (BuildPlatforms.chosen(own, needed).size() < needed.size()) {
+        var cause =
+            "it runs %s, and %s is needed for %s"
+                .formatted(String.join("", own), build.title(), String.join(" and ", needed));
+        var fix =
+            needed.size() == 1
+                ? "name a node of that platform"
+                : "limit the service to one platform with `platform:`";
+        return Optional.of(refused(node, cause, fix + "; " + OTHERWISE));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static UserError refused(Node node, String cause, String fix) {
+    return new UserError(Exit.FAILED, "cannot build on %s: %s".formatted(node.name(), cause), fix);
+  }
+
+  /// The flag with a node on which this user can build, if there is one. A worker comes first,
+  /// because a build may slow a manager down.
+  Optional<String> flag(PlanContext context) {
+    return swarm.nodes().stream()
+        .filter(node -> refusal(node).isEmpty())
+        .min(Comparator.comparing(Node::isManagerOrToBe).thenComparing(Node::name))
+        .filter(_ -> DeployRights.deployer(context).isEmpty())
+        .map(node -> "`--build-on %s`".formatted(NodeHealth.word(node, swarm.nodes())));
+  }
+}

@@ -1,0 +1,161 @@
+package skep.project.image;
+
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import skep.base.Closeables;
+import skep.base.Directories;
+import skep.client.ApiException;
+import skep.client.DaemonDialer.UnixConnection;
+import skep.client.PushedImages;
+import skep.client.SocketBridge;
+import skep.client.TransferRequest;
+import skep.client.TransferStream;
+import skep.client.UnreachableException;
+import skep.common.Api;
+import skep.common.UserError;
+import skep.model.ModelJson;
+import skep.model.Node;
+import skep.model.PushedImage.ImageVariant;
+import skep.text.ImageName;
+
+/// A node's Docker Engine behind a socket on this machine. Each connection to the socket is a
+/// transfer. The socket gives root's power on the node, so only this user can enter its directory.
+///
+/// Builds get temporary tags, which the node removes when this object is closed or lost.
+final class NodeEngine implements BuildEngine, AutoCloseable {
+  private final Api api;
+  private final Node node;
+  private final TransferStream session;
+  private final String prefix;
+  private final Path socket;
+  private final ServerSocketChannel listener;
+  private final Set<SocketChannel> clients = ConcurrentHashMap.newKeySet();
+
+  /// The temporary tags, by the complete names of the images.
+  private final Map<String, String> tags = new HashMap<>();
+
+  /// Why `docker` last got no connection.
+  private volatile Optional<String> refusal = Optional.empty();
+
+  NodeEngine(Api api, Node node) throws IOException {
+    this.api = api;
+    this.node = node;
+    this.session = api.transfer(new TransferRequest(node.id(), PushedImages.BUILD, Map.of()));
+    try {
+      this.prefix = session.readText();
+      // Not below TMPDIR, because the path of a socket is limited to about 100 bytes.
+      var directory = Files.createTempDirectory("skep-");
+      this.socket = directory.resolve("engine");
+      List.of(directory, socket).forEach(path -> path.toFile().deleteOnExit());
+      this.listener =
+          ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+              .bind(UnixDomainSocketAddress.of(socket));
+    } catch (IOException e) {
+      session.close();
+      throw e;
+    }
+    Thread.ofPlatform().daemon().name("skep-engine-accept").start(this::accept);
+  }
+
+  Node node() {
+    return node;
+  }
+
+  /// The variables that lead `docker` to the node, whatever Engine or builder the user has chosen.
+  Map<String, String> variables() {
+    return Map.of(
+        "DOCKER_HOST", "unix://" + socket,
+        "DOCKER_CONTEXT", "default",
+        "BUILDX_BUILDER", "default",
+        "DOCKER_TLS", "",
+        "DOCKER_TLS_VERIFY", "",
+        "DOCKER_API_VERSION", "");
+  }
+
+  private void accept() {
+    try {
+      while (true) {
+        var client = listener.accept();
+        clients.add(client);
+        Thread.ofPlatform().daemon().name("skep-engine").start(() -> carry(client));
+      }
+    } catch (IOException _) {
+      // Without a listener, `docker` fails and does not wait.
+      Closeables.closeQuietly(listener);
+    }
+  }
+
+  private void carry(SocketChannel client) {
+    boolean isConnected = false;
+    try (client) {
+      try (var stream =
+          api.transfer(new TransferRequest(node.id(), PushedImages.ENGINE, Map.of()))) {
+        var _ = stream.readText();
+        isConnected = true;
+        SocketBridge.join(new UnixConnection(client), client::shutdownOutput, stream);
+      } catch (IOException | ApiException | UnreachableException | UserError e) {
+        // `docker` breaks off its connections when it has finished, which is no failure.
+        if (!isConnected) {
+          refusal = Optional.of(ApiException.reason(e));
+        }
+      }
+    } catch (IOException _) {
+      // The connection has ended anyway.
+    } finally {
+      clients.remove(client);
+    }
+  }
+
+  /// For a failed build, of whose cause `docker` has seen only a closed socket.
+  ///
+  /// @throws IOException if the node was lost, or has refused a connection
+  void requireConnected() throws IOException {
+    session.requireConnected();
+    if (refusal.isPresent()) {
+      throw new IOException(refusal.get());
+    }
+  }
+
+  @Override
+  public String ownPlatform() {
+    return BuildPlatforms.ofNodes(List.of(node)).getFirst();
+  }
+
+  @Override
+  public List<String> tags(SharedBuild build, String platform) {
+    var tag = prefix + tags.size();
+    build.names().forEach(name -> tags.putIfAbsent(name, tag));
+    return List.of(alias(build.first().image()));
+  }
+
+  @Override
+  public String alias(String image) {
+    return Objects.requireNonNull(tags.get(ImageName.complete(image)));
+  }
+
+  /// Returns once the node has the result of a build on disk, as a pushed image.
+  ImageVariant adopt(SharedBuild build) throws IOException {
+    session.writeText(alias(build.first().image()));
+    return ModelJson.read(ImageVariant.class, session.readText()).withNodes(List.of(node.id()));
+  }
+
+  @Override
+  public void close() {
+    Closeables.closeQuietly(listener);
+    clients.forEach(Closeables::closeQuietly);
+    session.close();
+    Directories.deleteTreeQuietly(Objects.requireNonNull(socket.getParent()));
+  }
+}
