@@ -35,8 +35,7 @@ public final class PushedImages {
   /// The target removes what nothing needs, and responds with {@link PrunedImages}.
   public static final String PRUNE = "image.prune";
 
-  /// A connection to the API of the target's Docker Engine. The target sends an empty text once it
-  /// is connected, and then copies bytes.
+  /// A connection to the API of the target's Docker Engine.
   public static final String ENGINE = "image.engine";
 
   /// Lasts as long as a client builds through {@link #ENGINE}. The target sends the prefix of the

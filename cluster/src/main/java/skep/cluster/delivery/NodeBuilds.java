@@ -49,10 +49,12 @@ final class NodeBuilds {
     this.adoption = adoption;
   }
 
-  /// Serves [PushedImages#ENGINE].
+  /// Serves [PushedImages#ENGINE]. Clients open it in advance, and the Engine would close a
+  /// connection that stays silent, so the first byte comes before the dial.
   void connect(TransferStream stream) throws IOException {
+    var first = stream.in().readNBytes(1);
     try (var connection = dialer.dial()) {
-      stream.writeText("");
+      connection.out().write(first);
       SocketBridge.join(connection, connection::endOutput, stream);
     }
   }

@@ -11,8 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import skep.base.Closeables;
 import skep.base.Directories;
@@ -35,6 +35,9 @@ import skep.text.ImageName;
 ///
 /// Builds get temporary tags, which the node removes when this object is closed or lost.
 final class NodeEngine implements BuildEngine, AutoCloseable {
+  /// buildx makes a dozen connections, one after another.
+  private static final int SPARE_TRANSFERS = 2;
+
   private final Api api;
   private final Node node;
   private final TransferStream session;
@@ -46,8 +49,8 @@ final class NodeEngine implements BuildEngine, AutoCloseable {
   /// The temporary tags, by the complete names of the images.
   private final Map<String, String> tags = new HashMap<>();
 
-  /// Why `docker` last got no connection.
-  private volatile Optional<String> refusal = Optional.empty();
+  /// Why the socket takes no more connections.
+  private final CompletableFuture<String> refusal = new CompletableFuture<>();
 
   NodeEngine(Api api, Node node) throws IOException {
     this.api = api;
@@ -66,7 +69,9 @@ final class NodeEngine implements BuildEngine, AutoCloseable {
       session.close();
       throw e;
     }
-    Thread.ofPlatform().daemon().name("skep-engine-accept").start(this::accept);
+    for (int i = 0; i < SPARE_TRANSFERS; i++) {
+      Thread.ofPlatform().daemon().name("skep-engine-accept").start(this::accept);
+    }
   }
 
   Node node() {
@@ -84,35 +89,34 @@ final class NodeEngine implements BuildEngine, AutoCloseable {
         "DOCKER_API_VERSION", "");
   }
 
+  /// Opens each transfer before `docker` needs it, which halves the round trips of a connection.
   private void accept() {
     try {
-      while (true) {
-        var client = listener.accept();
-        clients.add(client);
-        Thread.ofPlatform().daemon().name("skep-engine").start(() -> carry(client));
+      while (listener.isOpen()) {
+        var stream = api.transfer(new TransferRequest(node.id(), PushedImages.ENGINE, Map.of()));
+        try {
+          var client = listener.accept();
+          clients.add(client);
+          Thread.ofPlatform().daemon().name("skep-engine").start(() -> carry(client, stream));
+        } catch (IOException e) {
+          stream.close();
+          throw e;
+        }
       }
-    } catch (IOException _) {
+    } catch (IOException | ApiException | UnreachableException | UserError e) {
+      refusal.complete(ApiException.reason(e));
+    } finally {
       // Without a listener, `docker` fails and does not wait.
       Closeables.closeQuietly(listener);
     }
   }
 
-  private void carry(SocketChannel client) {
-    boolean isConnected = false;
-    try (client) {
-      try (var stream =
-          api.transfer(new TransferRequest(node.id(), PushedImages.ENGINE, Map.of()))) {
-        var _ = stream.readText();
-        isConnected = true;
-        SocketBridge.join(new UnixConnection(client), client::shutdownOutput, stream);
-      } catch (IOException | ApiException | UnreachableException | UserError e) {
-        // `docker` breaks off its connections when it has finished, which is no failure.
-        if (!isConnected) {
-          refusal = Optional.of(ApiException.reason(e));
-        }
-      }
+  private void carry(SocketChannel client, TransferStream stream) {
+    try (client;
+        stream) {
+      SocketBridge.join(new UnixConnection(client), client::shutdownOutput, stream);
     } catch (IOException _) {
-      // The connection has ended anyway.
+      // `docker` breaks off its connections when it has finished, and reports any other end.
     } finally {
       clients.remove(client);
     }
@@ -123,8 +127,8 @@ final class NodeEngine implements BuildEngine, AutoCloseable {
   /// @throws IOException if the node was lost, or has refused a connection
   void requireConnected() throws IOException {
     session.requireConnected();
-    if (refusal.isPresent()) {
-      throw new IOException(refusal.get());
+    if (refusal.isDone()) {
+      throw new IOException(refusal.join());
     }
   }
 
