@@ -67,13 +67,14 @@ final class NodeBuilds {
     var prefix = ofNode + UUID.randomUUID() + "-";
     try {
       begin(prefix);
+      boolean isSuspect = unsynced.isSuspect(CACHE);
       stream.writeText(prefix);
       while (true) {
         var tag = stream.readText();
         if (!tag.startsWith(prefix) || !tag.substring(prefix.length()).matches("\\d{1,9}")) {
           throw new IOException("the tag to adopt belongs to no build of this transfer");
         }
-        var variant = adoption.adopt(tag, unsynced.isSuspect(CACHE));
+        var variant = adoption.adopt(tag, isSuspect);
         checked();
         stream.writeText(ModelJson.write(variant));
       }

@@ -65,6 +65,9 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
   private static final int READERS_MAX = 3;
   private static final Duration SILENCE_CHECK = Duration.ofMillis(250);
 
+  /// A build may itself make the engine slow, and cannot turn to another node.
+  private static final Duration BUILD_SILENCE_MAX = Duration.ofMinutes(5);
+
   private final Path directory;
   private final ImageLeader leader;
   private final LayerCache cache;
@@ -135,16 +138,22 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
     transfers.register(PushedImages.CHECK, watched(this::check));
     transfers.register(PushedImages.PRUNE, watched(this::prune));
     var builds = new NodeBuilds(engine, dialer, unsynced, this::adopt);
-    transfers.register(PushedImages.ENGINE, (_, stream) -> builds.connect(stream));
-    transfers.register(PushedImages.BUILD, builds::session);
+    transfers.register(
+        PushedImages.ENGINE, watched((_, stream) -> builds.connect(stream), BUILD_SILENCE_MAX));
+    transfers.register(PushedImages.BUILD, watched(builds::session, BUILD_SILENCE_MAX));
     engine.supplyWith(this);
   }
 
   /// Fails the transfer while the engine is silent, so that the peer can turn to another node. The
   /// handler's call goes on, because the engine may only be slow.
   private TransferHandler watched(TransferHandler handler) {
+    return watched(handler, Duration.ZERO);
+  }
+
+  /// @param tolerated how long the engine may be silent
+  private TransferHandler watched(TransferHandler handler, Duration tolerated) {
     return (grant, stream) -> {
-      var watch = Thread.startVirtualThread(() -> failWhenSilent(stream));
+      var watch = Thread.startVirtualThread(() -> failWhenSilent(stream, tolerated));
       try {
         handler.serve(grant, stream);
       } finally {
@@ -153,9 +162,11 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
     };
   }
 
-  private void failWhenSilent(TransferStream stream) {
+  private void failWhenSilent(TransferStream stream, Duration tolerated) {
     try {
-      while (!engine.isSilent()) {
+      var silence = Duration.ZERO;
+      while (!engine.isSilent() || silence.compareTo(tolerated) < 0) {
+        silence = engine.isSilent() ? silence.plus(SILENCE_CHECK) : Duration.ZERO;
         Thread.sleep(SILENCE_CHECK);
       }
       stream.fail(NodeAbility.ENGINE_SILENT.reason());

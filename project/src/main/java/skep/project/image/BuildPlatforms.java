@@ -1,5 +1,6 @@
 package skep.project.image;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import skep.model.Node;
@@ -43,6 +44,12 @@ final class BuildPlatforms {
         : ofNodes.stream()
             .flatMap(own -> allowed.stream().filter(other -> isSame(own, other)).limit(1))
             .toList();
+  }
+
+  /// For a build whose image is not for the platform that was asked for.
+  static IOException missed(String platform) {
+    return new IOException(
+        "docker built it for another platform than %s; check FROM --platform".formatted(platform));
   }
 
   /// Compares system and architecture.

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import skep.common.UserInterface;
 import skep.model.Limits;
 import skep.text.ImageName;
@@ -15,9 +16,10 @@ record ImageSteps(UserInterface ui, BuildGraph graph) {
   private static final int LINE_LENGTH = 2_000;
 
   void show(String image, String step, String detail) {
-    var name = ImageName.complete(image);
+    var built = Objects.requireNonNull(graph.builds().get(ImageName.complete(image)));
+    var names = graph.shared(built).names();
     graph.app().builds().entrySet().stream()
-        .filter(build -> graph.shared(build.getValue()).names().contains(name))
+        .filter(build -> names.contains(ImageName.complete(build.getValue().image())))
         .forEach(build -> ui.step(build.getKey(), step, detail));
   }
 

@@ -58,7 +58,11 @@ record NodeBuild(ProjectContext context, BuildGraph graph, boolean isShown) {
       var references = new TreeMap<String, String>();
       for (var build : graph.inOrder()) {
         pusher.built(build);
-        var image = pusher.adopted(build.names(), engine.adopt(build), node, naming);
+        var variant = engine.adopt(build);
+        if (!variant.runsOn(node)) {
+          throw BuildPlatforms.missed(engine.ownPlatform());
+        }
+        var image = pusher.adopted(build.names(), variant, node, naming);
         references.putAll(ImagePusher.references(build.names(), image));
       }
       return references;

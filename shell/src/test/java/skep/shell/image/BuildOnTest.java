@@ -50,6 +50,7 @@ final class BuildOnTest {
   @AutoClose private VirtualSwarm swarm;
   private final Map<String, String> variables = new HashMap<>();
   private volatile String source = "first";
+  private volatile String architecture = SampleImages.ARCHITECTURE;
 
   @BeforeEach
   void start() throws IOException {
@@ -77,7 +78,7 @@ final class BuildOnTest {
   private void build(String tag) {
     try {
       var archive = directory.resolve("built.tar");
-      SampleImages.write(tag, SampleImages.ARCHITECTURE, archive, List.of("base", source));
+      SampleImages.write(tag, architecture, archive, List.of("base", source));
       worker().load(out -> Files.copy(archive, out));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -198,6 +199,14 @@ final class BuildOnTest {
   }
 
   @Test
+  void an_image_that_comes_out_for_another_platform_is_not_deployed() {
+    architecture = "s390x";
+
+    assertThat(skep("up --build-on node2").exits(1).err()).contains("check FROM --platform");
+    assertThat(skep("image ls -q").out()).isEmpty();
+  }
+
+  @Test
   void a_deployer_is_refused_by_the_command_and_by_the_leader() throws IOException {
     var key = Files.writeString(directory.resolve("ci.pub"), SampleKeys.line(1));
     skep("user add ci --role deploy --stack shop --key " + key).exits(0);
@@ -235,7 +244,7 @@ final class BuildOnTest {
 
     Files.writeString(directory.resolve("engine"), "linux/s390x");
     assertThat(skep("up").exits(0).err())
-        .containsOnlyOnce("must emulate linux/" + SampleImages.ARCHITECTURE)
+        .containsOnlyOnce("to emulate linux/" + SampleImages.ARCHITECTURE)
         .contains("`--build-on node2`");
     assertThat(skep("up --build-on node2").exits(0).err()).doesNotContain("emulate");
 
