@@ -81,7 +81,7 @@ public final class ImageRules {
     var merged = known.map(before -> merged(before, image)).orElse(image);
     boolean isBuilt =
         !given.builtTags().isEmpty() && state.managersWithout(Feature.BUILT_TAGS).isEmpty();
-    draft.put(BuiltTags.pushed(merged, known, isBuilt, !services(state, image).isEmpty(), now));
+    draft.put(BuiltTags.pushed(merged, known, isBuilt, isDeployed(state, image), now));
     return image.id();
   }
 
@@ -97,7 +97,7 @@ public final class ImageRules {
     var known = state.object(PushedImage.KIND, image.id());
     var merged =
         known.map(before -> merged(before, image).withBuiltTags(before.builtTags())).orElse(image);
-    draft.put(BuiltTags.held(merged, !services(state, image).isEmpty(), now));
+    draft.put(BuiltTags.held(merged, isDeployed(state, image), now));
     return image.id();
   }
 
@@ -198,10 +198,22 @@ public final class ImageRules {
         "push it again with `skep image push`");
   }
 
+  /// A one-off job, such as the migration before an `up`, leaves its image to that deployment.
+  private static boolean deploys(ServiceSpec spec) {
+    return !spec.mode().isJob() || spec.labels().containsKey(Service.STACK_LABEL);
+  }
+
+  private static boolean isDeployed(ClusterState state, PushedImage image) {
+    return state.services().values().stream()
+        .map(Service::spec)
+        .filter(ImageRules::deploys)
+        .anyMatch(spec -> PushedImage.idIn(imageOf(spec)).equals(Optional.of(image.id())));
+  }
+
   /// A service has got this spec, so its image needs no hold any more.
   void deployed(ServiceSpec spec) {
     stored(draft.state(), imageOf(spec))
-        .filter(image -> image.heldUntil().isPresent())
+        .filter(image -> image.heldUntil().isPresent() && deploys(spec))
         .ifPresent(image -> draft.put(image.withHeldUntil(Optional.empty())));
   }
 

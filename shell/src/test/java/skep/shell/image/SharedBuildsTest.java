@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
@@ -98,6 +99,21 @@ final class SharedBuildsTest {
     SampleImages.write(directory.resolve("built.tar"), "second");
 
     assertThat(skep("compose build").exits(0).err()).containsOnlyOnce("pushed ");
+    skep("up --no-build").exits(0);
+
+    assertThat(images()).hasSize(3).doesNotContain(first);
+  }
+
+  @Test
+  void a_one_off_command_leaves_the_build_to_its_deployment() throws IOException {
+    skep("up").exits(0);
+    var first = images().getFirst();
+    SampleImages.write(directory.resolve("built.tar"), "second");
+    skep("compose build").exits(0);
+
+    skep("compose run --rm worker exit 0").exits(0);
+    swarm.pass(Duration.ofMinutes(1));
+    skep("image prune").exits(0);
     skep("up --no-build").exits(0);
 
     assertThat(images()).hasSize(3).doesNotContain(first);
