@@ -41,7 +41,8 @@ public final class PushedImages {
   /// Lasts as long as a client builds through {@link #ENGINE}. The target sends the prefix of the
   /// temporary tags that the builds may use, and removes these tags when the transfer ends. For
   /// each tag that the client sends, the target adopts the image as a pushed one, and responds with
-  /// its {@link PushedImage.ImageVariant}.
+  /// its {@link PushedImage.ImageVariant}. It returns an empty text as it is, or fails the transfer
+  /// if its Engine or disk is in trouble.
   public static final String BUILD = "image.build";
 
   /// Parameter: a pinned reference.

@@ -109,14 +109,14 @@ final class BuildOnNodeTest {
     run("./application-images", "push", registry, "django");
     var script =
         """
-        export HOME=%s DOCKER_HOST=%s; registry=%s
+        export HOME=$1 DOCKER_HOST=$2; registry=$3
         python=$registry/library/$(sed -n 's/^FROM //p' ~/django/Dockerfile)
         docker pull -q $registry/apps/django; docker tag $registry/apps/django $python
         docker push -q $python; docker rmi $registry/apps/django $python
         echo FROM $registry/test/nginx | docker build - -o \\
           type=registry,name=$registry/test/zstd,oci-mediatypes=true,compression=zstd,force-compression=true
         """;
-    run("sh", "-ec", script.formatted(operator.home(), engine, registry));
+    run("sh", "-ec", script, "sh", operator.home().toString(), engine, registry);
   }
 
   @Test
@@ -300,7 +300,16 @@ final class BuildOnNodeTest {
 
   @Test
   @Order(9)
-  void the_advice_for_a_full_disk_frees_the_build_cache() {
+  void a_build_that_fills_the_disk_says_so_and_the_advice_frees_the_build_cache() {
+    step("exec sleep 777");
+    var filling = startSlowBuild(2);
+    hosts.sh(
+        2,
+        "fallocate -l $(($(df -B1 --output=avail /var/lib/docker | tail -1) - 1500000000)) /var/lib/docker/filler");
+    hosts.sh(2, "kill -KILL $(pgrep -f '^sleep 777')");
+    assertThat(filling.join().stdout())
+        .contains("disk is nearly full", "`sudo docker builder prune -af`");
+    hosts.sh(2, "rm /var/lib/docker/filler");
     var cache = "skep node df --format {{.BuildCacheBytes}} " + CONTAINERD;
     assertThat(sh(cache).ok()).isNotEqualTo("0");
 

@@ -5,14 +5,18 @@ import java.lang.System.Logger.Level;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.UUID;
+import skep.base.DiskBudget;
 import skep.base.Failures;
+import skep.client.NodeDisks.DiskSpace;
 import skep.client.SocketBridge;
 import skep.client.TransferGrant;
 import skep.client.TransferStream;
 import skep.cluster.engine.EngineDialer;
 import skep.cluster.engine.EngineImages;
 import skep.model.ModelJson;
+import skep.model.NodeAbility;
 import skep.model.PushedImage.ImageVariant;
+import skep.view.NodeHealth;
 
 /// Lets an administrator's `docker` build with this node's Engine. Thread-safe.
 ///
@@ -61,7 +65,7 @@ final class NodeBuilds {
 
   /// Serves [PushedImages#BUILD], until the client closes the transfer or is lost.
   void session(TransferGrant grant, TransferStream stream) throws IOException {
-    dialer.dial().close();
+    requireEngine();
     // Nodes may share an Engine, so each removes only the tags with its own id.
     var ofNode = REPOSITORY + grant.target() + "-";
     var prefix = ofNode + UUID.randomUUID() + "-";
@@ -71,6 +75,12 @@ final class NodeBuilds {
       stream.writeText(prefix);
       while (true) {
         var tag = stream.readText();
+        if (tag.isEmpty()) {
+          requireEngine();
+          requireSpace();
+          stream.writeText("");
+          continue;
+        }
         if (!tag.startsWith(prefix) || !tag.substring(prefix.length()).matches("\\d{1,9}")) {
           throw new IOException("the tag to adopt belongs to no build of this transfer");
         }
@@ -80,6 +90,24 @@ final class NodeBuilds {
       }
     } finally {
       end(ofNode, prefix);
+    }
+  }
+
+  private void requireEngine() throws IOException {
+    try {
+      dialer.dial().close();
+    } catch (IOException e) {
+      throw new IOException(NodeAbility.ENGINE_SILENT.reason() + ": " + Failures.message(e), e);
+    }
+  }
+
+  /// The leader learns of a full disk only with the node's next description.
+  private void requireSpace() throws IOException {
+    for (var directory : engine.directories()) {
+      var disk = DiskBudget.of(directory);
+      if (new DiskSpace("", disk.totalBytes(), disk.freeBytes()).isNearlyFull(false)) {
+        throw new IOException(NodeAbility.DISK_FULL.reason() + "; " + NodeHealth.FREE_DISK);
+      }
     }
   }
 

@@ -11,6 +11,8 @@ import skep.common.PlanContext;
 import skep.common.UserError;
 import skep.model.Feature;
 import skep.model.Node;
+import skep.model.Node.Availability;
+import skep.model.Node.ManagerStatus;
 import skep.model.NodeAbility;
 import skep.project.env.DeployRights;
 import skep.view.NodeHealth;
@@ -66,7 +68,10 @@ record BuildNodes(SwarmImages swarm, List<SharedBuild> builds) {
   Optional<UserError> refusal(Node node) {
     var ability = NodeAbility.of(node);
     if (ability != NodeAbility.ANY_WORK) {
-      var fix = ability == NodeAbility.DISK_FULL ? NodeHealth.FREE_DISK : "name another node";
+      var fix =
+          ability == NodeAbility.DISK_FULL
+              ? NodeHealth.FREE_DISK + ", which skep sees within a minute"
+              : "wait for it, or name another node";
       return Optional.of(refused(node, ability.reason(), fix + "; " + OTHERWISE));
     }
     if (node.description().level() < Feature.NODE_BUILDS.level()) {
@@ -95,12 +100,17 @@ record BuildNodes(SwarmImages swarm, List<SharedBuild> builds) {
     return new UserError(Exit.FAILED, "cannot build on %s: %s".formatted(node.name(), cause), fix);
   }
 
-  /// The flag with a node on which this user can build, if there is one. A worker comes first,
-  /// because a build may slow a manager down.
+  /// The flag with a node on which this user can build, if there is one. A build slows its node
+  /// down, so drained nodes come first, then workers, and the leader last.
   Optional<String> flag(PlanContext context) {
     return swarm.nodes().stream()
         .filter(node -> refusal(node).isEmpty())
-        .min(Comparator.comparing(Node::isManagerOrToBe).thenComparing(Node::name))
+        .min(
+            Comparator.comparing((Node node) -> node.spec().availability() != Availability.DRAIN)
+                .thenComparing(Node::isManagerOrToBe)
+                .thenComparing(
+                    node -> node.managerStatus().filter(ManagerStatus::leader).isPresent())
+                .thenComparing(Node::name))
         .filter(_ -> DeployRights.deployer(context).isEmpty())
         .map(node -> "`--build-on %s`".formatted(NodeHealth.word(node, swarm.nodes())));
   }

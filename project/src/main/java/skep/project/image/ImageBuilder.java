@@ -155,9 +155,14 @@ final class ImageBuilder {
     if (isOutside || node.isPresent()) {
       named.putAll(inputs.bases());
     }
-    if (node.isPresent() && !hasLoadFlag && !named.isEmpty()) {
+    boolean needsBuildKit =
+        !named.isEmpty()
+            || !contexts.isEmpty()
+            || !build.secrets().isEmpty()
+            || !build.ssh().isEmpty();
+    if (node.isPresent() && !hasLoadFlag && needsBuildKit) {
       throw needsBuildx(
-          "cannot build %s %s without buildx, because it uses the image of another service"
+          "cannot build %s %s without buildx, because it uses secrets, SSH, a further context or the image of another service"
               .formatted(shared.title(), place));
     }
     for (var base : named.entrySet()) {

@@ -38,7 +38,7 @@ record NodeBuild(ProjectContext context, BuildGraph graph, boolean isShown) {
       throw new UserError(
           Exit.FAILED,
           "cannot build on %s: %s".formatted(name, Failures.message(e)),
-          "no service was changed");
+          "no service was changed, so you can run the command again");
     }
   }
 
@@ -52,7 +52,9 @@ record NodeBuild(ProjectContext context, BuildGraph graph, boolean isShown) {
           builder.build(build, ImageBuild.platforms(build, pusher.swarm().usable()).getFirst());
         }
       } catch (UserError e) {
-        engine.requireConnected();
+        if (e.exit() != Exit.INTERRUPTED) {
+          engine.requireSound();
+        }
         throw e;
       }
       var references = new TreeMap<String, String>();

@@ -122,11 +122,13 @@ final class NodeEngine implements BuildEngine, AutoCloseable {
     }
   }
 
-  /// For a failed build, of whose cause `docker` has seen only a closed socket.
+  /// For a failed build, whose cause on the node `docker` may not have seen.
   ///
-  /// @throws IOException if the node was lost, or has refused a connection
-  void requireConnected() throws IOException {
-    session.requireConnected();
+  /// @throws IOException if the node was lost, lacks its Engine or space, or has refused a
+  ///   connection
+  void requireSound() throws IOException {
+    session.writeText("");
+    var _ = session.readText();
     if (refusal.isDone()) {
       throw new IOException(refusal.join());
     }

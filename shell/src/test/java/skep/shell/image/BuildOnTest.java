@@ -42,7 +42,8 @@ final class BuildOnTest {
           printf %s "$socket" >socket
           echo "$DOCKER_CONTEXT $BUILDX_BUILDER [$DOCKER_TLS_VERIFY] $(ls -ld "${socket%/*}")" >used
           case $* in *=broken*) exit 1 ;; esac
-          curl -s --noproxy '*' --unix-socket "$socket" -X POST "http://engine/build?t=${4#--tag=}" ;;
+          curl -s --noproxy '*' --unix-socket "$socket" -X POST "http://engine/build?t=${4#--tag=}"
+          case $* in *=late*) exit 1 ;; esac ;;
       esac
       """;
 
@@ -173,6 +174,15 @@ final class BuildOnTest {
   }
 
   @Test
+  void a_build_that_fails_with_the_nodes_engine_says_so() throws IOException {
+    project("web: {build: {target: late}}");
+    swarm.registry().onBuild(_ -> swarm.registry().refuseConnections());
+
+    assertThat(skep("up --build-on node2").exits(1).err())
+        .contains("cannot build on node2: its Docker Engine does not answer");
+  }
+
+  @Test
   void a_built_base_reaches_the_next_build_under_its_temporary_tag() throws IOException {
     project("a: {build: {dockerfile_inline: FROM base}}, z: {build: ., image: base}");
 
@@ -238,7 +248,7 @@ final class BuildOnTest {
   }
 
   @Test
-  void the_hints_name_a_worker_that_can_build() throws IOException {
+  void the_hints_name_a_drained_node_or_else_a_worker() throws IOException {
     assertThat(skep("up").exits(1).err())
         .contains("no Engine on this machine: Cannot connect", "`--build-on node2`");
 
@@ -248,8 +258,9 @@ final class BuildOnTest {
         .contains("`--build-on node2`");
     assertThat(skep("up --build-on node2").exits(0).err()).doesNotContain("emulate");
 
+    skep("node update --availability drain node3").exits(0);
     variables.put("PATH", "/nowhere");
-    assertThat(skep("up").exits(1).err()).contains("not installed", "`--build-on node2`");
+    assertThat(skep("up").exits(1).err()).contains("not installed", "`--build-on node3`");
     assertThat(skep("up --build-on node2").exits(1).err()).contains("needs no Engine");
   }
 }

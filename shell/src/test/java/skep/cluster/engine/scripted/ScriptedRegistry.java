@@ -26,11 +26,17 @@ public final class ScriptedRegistry implements EngineDialer {
   private final Map<String, String> digests = new ConcurrentHashMap<>();
   private final AtomicInteger requests = new AtomicInteger();
   private volatile boolean isDown;
+  private volatile boolean isListening = true;
   private volatile Consumer<String> builder = _ -> {};
 
   /// @param action gets the tag of each build
   public void onBuild(Consumer<String> action) {
     builder = action;
+  }
+
+  /// As if the Engine had stopped.
+  public void refuseConnections() {
+    isListening = false;
   }
 
   public void setDown(boolean isDown) {
@@ -48,6 +54,9 @@ public final class ScriptedRegistry implements EngineDialer {
 
   @Override
   public EngineConnection dial() throws IOException {
+    if (!isListening) {
+      throw new IOException("Connection refused");
+    }
     var pair = Connections.pair();
     Thread.startVirtualThread(() -> respond(pair.far()));
     return new PipeConnection(pair.near());
