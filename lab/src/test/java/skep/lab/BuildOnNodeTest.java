@@ -133,9 +133,8 @@ final class BuildOnNodeTest {
 
     assertThat(up)
         .containsOnlyOnce("building ")
-        .containsOnlyOnce("Reading the volumes of notes-")
         .contains("building notes-beat, notes-migrate, notes-web, notes-worker on " + CONTAINERD)
-        .doesNotContain("pushed", "warning:");
+        .doesNotContain("pushed", "warning:", "Reading the volumes of notes-");
     assertThat(receivedBytes() - before).as("the base is far larger").isLessThan(10 << 20);
     Project.eventually(() -> assertThat(browser.open("/").body()).contains("<h1>Notes</h1>"));
     BuildKit.assertHasBuiltOn(hosts.host(2));

@@ -49,21 +49,16 @@ record ImagePulls(NodeReader reader, SwarmFacts facts) {
   SortedMap<String, DeclaredVolumes> declared(List<ServiceMounts> services) {
     var pulls = new TreeMap<String, CompletableFuture<DeclaredVolumes>>();
     for (var service : services) {
-      if (!pulls.containsKey(content(service))) {
-        pulls.put(content(service), pull(service, pulls.size()));
+      if (!pulls.containsKey(image(service))) {
+        pulls.put(image(service), pull(service, pulls.size()));
       }
     }
     var declared = new TreeMap<String, DeclaredVolumes>();
     for (var service : services) {
-      await(service, Objects.requireNonNull(pulls.get(content(service))))
+      await(service, Objects.requireNonNull(pulls.get(image(service))))
           .ifPresent(found -> declared.put(image(service), found));
     }
     return declared;
-  }
-
-  /// The same for all names of a shared build.
-  private String content(ServiceMounts service) {
-    return PushedImage.idIn(image(service)).orElse(image(service));
   }
 
   private String image(ServiceMounts service) {
@@ -119,7 +114,9 @@ record ImagePulls(NodeReader reader, SwarmFacts facts) {
 
   /// @throws ApiException if the node cannot be reached
   private DeclaredVolumes pullOn(Node node, ServiceMounts service) throws IOException {
-    sendLogin(node, image(service));
+    if (PushedImage.idIn(image(service)).isEmpty()) {
+      sendLogin(node, image(service));
+    }
     var request =
         new TransferRequest(node.id(), MountSources.PULL, Map.of(MountSources.WITH_PROGRESS, "1"));
     try (var stream = reader.context().query(request)) {

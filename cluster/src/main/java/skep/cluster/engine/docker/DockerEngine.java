@@ -142,7 +142,7 @@ public final class DockerEngine implements Engine, AutoCloseable {
             RUNTIME.resolve("secret-trees"),
             () -> firstUserId,
             () -> node,
-            store.localTags()::of);
+            store::anyName);
     this.streams = new DockerStreams(client, config, clusterId, threads);
     this.outputs = new HeldOutputs(config);
   }

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.EngineImages;
 import skep.model.Fields;
+import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
 import skep.text.ImageName;
 import skep.text.JsonText;
@@ -56,6 +57,21 @@ final class DockerImageStore implements EngineImages {
   @Override
   public void supplyWith(ImageSupply given) {
     supply = Optional.of(given);
+  }
+
+  /// The Engine's name for any image of a spec. A pushed image gets a service's name only with its
+  /// first task here, so any of its names will do.
+  String anyName(String reference) {
+    return PushedImage.idIn(reference).stream()
+        .flatMap(
+            id -> {
+              var patterns = List.of(tags.of("skep.local/*", id), tags.of("skep.local/*/*", id));
+              return client.listImagesCmd().withFilter("reference", patterns).exec().stream()
+                  .flatMap(image -> names(image.getRepoTags()).stream())
+                  .filter(tag -> tags.idIn(tag).equals(Optional.of(id)));
+            })
+        .findFirst()
+        .orElseGet(() -> tags.of(reference));
   }
 
   void setSilent(boolean silent) {
