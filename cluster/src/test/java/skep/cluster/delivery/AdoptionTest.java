@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,15 +81,17 @@ class AdoptionTest {
     var reference = "app@sha256:" + "a".repeat(48) + "736b65702d696d67";
     var pair = Connections.pair();
 
-    try (var sender = TransferStream.over(pair.near(), "receiver");
+    // The executor is closed last, and so waits for the receiver before its directory is deleted.
+    try (var executor = Executors.newVirtualThreadPerTaskExecutor();
+        var sender = TransferStream.over(pair.near(), "receiver");
         var receiver = TransferStream.over(pair.far(), "sender")) {
-      Thread.startVirtualThread(
-          new FutureTask<>(
+      var _ =
+          executor.submit(
               () -> {
                 store.receive(
                     reference, Optional.empty(), new LayerExchange(receiver), (_, _) -> {});
                 return true;
-              }));
+              });
 
       assertThat(new LayerExchange(sender).offer(config, List.of())).containsExactly(LAYER);
     }
