@@ -104,6 +104,13 @@ public final class ProjectCheck {
     return swarm.problemList(now).stream().filter(StatusSheet::splitsData).findFirst();
   }
 
+  /// Whether the problem is a gap in the status of every project that it does not stop.
+  public static boolean isErrorOfSwarm(Problem problem) {
+    return problem.isError()
+        && problem.kind() != ProblemKind.LOGIN_REFUSED
+        && StatusSheet.isOfSwarm(problem);
+  }
+
   private void release(OptionalInt screen) {
     var releases = "skep releases -p " + project.name();
     if (records.revisions().isEmpty()) {

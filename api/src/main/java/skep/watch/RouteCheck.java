@@ -65,7 +65,7 @@ final class RouteCheck {
                 .anyMatch(row -> RouteLabels.hasOwn(row.service().spec().labels()));
     var why =
         ProjectCheck.staleness(swarm)
-            .or(() -> Optional.ofNullable(records.unread().get(StatusTopic.URL)))
+            .or(() -> sheet.whyUnread(StatusTopic.URL))
             .or(() -> areMissing ? Optional.of("the routes could not be read") : Optional.empty());
     if (why.isPresent()) {
       Stream.of(StatusTopic.URL, StatusTopic.ERRORS, StatusTopic.CERTIFICATE)

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -111,7 +112,7 @@ final class StatusSheet {
   }
 
   /// The webhook has a topic of its own, and a failing network matters only to its users.
-  private static boolean isOfSwarm(Problem problem) {
+  static boolean isOfSwarm(Problem problem) {
     return switch (problem.subject()) {
       case NODE, MANAGER, DISK, RESOURCE -> true;
       case SWARM -> problem.kind() != ProblemKind.WEBHOOK_FAILING;
@@ -298,8 +299,16 @@ final class StatusSheet {
 
   /// Adds a line if the topic's data could not be read, and returns whether it did.
   boolean isUnread(StatusTopic topic, String next) {
-    var why = Optional.ofNullable(records.unread().get(topic));
+    var why = whyUnread(topic);
     why.ifPresent(text -> unknown(topic, text, next));
     return why.isPresent();
+  }
+
+  Optional<String> whyUnread(StatusTopic topic) {
+    return swarm.unread().entrySet().stream()
+        .filter(part -> part.getKey().topic() == topic)
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .or(() -> Optional.ofNullable(records.unread().get(topic)));
   }
 }

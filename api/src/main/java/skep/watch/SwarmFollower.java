@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -16,10 +18,7 @@ import skep.client.ApiClient;
 import skep.client.ApiClient.ApiAnswer;
 import skep.client.ApiClient.LineHandler;
 import skep.client.ApiException;
-import skep.client.IngressPort;
-import skep.client.NetworkProblem;
 import skep.client.NodeUsage.UsageReport;
-import skep.client.RouteInfo;
 import skep.client.SwarmEvent;
 import skep.client.SwarmStatus;
 import skep.client.UnreachableException;
@@ -81,6 +80,7 @@ final class SwarmFollower implements AutoCloseable {
 
   private final ApiClient client;
   private final Driver driver;
+  private final ViewReader reader;
   private final VolumePoller volumePoller;
   private final boolean isDetailed;
   private final AtomicBoolean isRefreshWanted = new AtomicBoolean();
@@ -91,6 +91,7 @@ final class SwarmFollower implements AutoCloseable {
   /// Why the daemon does not show the objects; empty if it does.
   private String withheld = "";
 
+  private SortedMap<ViewPart, String> refused = new TreeMap<>();
   private int heartbeats;
   private int failures;
   private boolean hasPast;
@@ -99,7 +100,13 @@ final class SwarmFollower implements AutoCloseable {
   SwarmFollower(ApiClient client, boolean isDetailed, Driver driver) {
     this.client = client;
     this.driver = driver;
-    this.volumePoller = new VolumePoller(client, isDetailed);
+    this.reader =
+        new ViewReader(
+            path -> {
+              var response = client.begin(path.toString());
+              return () -> response.get().body();
+            });
+    this.volumePoller = new VolumePoller(client, reader, isDetailed);
     this.isDetailed = isDetailed;
   }
 
@@ -193,27 +200,25 @@ final class SwarmFollower implements AutoCloseable {
   private Supplier<Observation> beginObservation() {
     long begun = System.nanoTime();
     var own = client.begin("/skep/status");
-    var ports = client.begin("/skep/ingress");
-    var routes = client.begin("/skep/routes");
-    var networks = client.begin("/skep/networks/problems");
+    var observed = reader.beginObserved();
     return () -> {
       var response = own.get();
       var status = ModelJson.read(SwarmStatus.class, response.body());
       var latency = Duration.ofNanos(System.nanoTime() - begun);
       var via = status.source().isEmpty() ? "this node" : status.source();
+      var live = new DaemonConnection.Live(via, latency, withheld);
+      // Without a leader, the requests for its reports would wait for an election.
       return new Observation(
-          new SwarmNews.Observed(
-              status,
-              ofLeader(IngressPort.class, ports, status),
-              ofLeader(RouteInfo.class, routes, status),
-              ofLeader(NetworkProblem.class, networks, status),
-              new DaemonConnection.Live(via, latency, withheld)),
+          status.writable()
+              ? observed.apply(status, live)
+              : new SwarmNews.Observed(status, List.of(), List.of(), List.of(), live),
           response.header(EPOCH));
     };
   }
 
   private void report(Observation observation) throws InterruptedException {
     driver.report(observation.news());
+    reportRefusals();
     lastResponse = driver.now();
   }
 
@@ -225,18 +230,13 @@ final class SwarmFollower implements AutoCloseable {
     if (data.isPresent()) {
       driver.report(new SwarmNews.DataRead(data.get()));
     }
+    reportRefusals();
   }
 
-  /// What only the leader knows: counters of ports, problems of networks.
-  private static <T> List<T> ofLeader(
-      Class<T> type, Supplier<ApiAnswer> response, SwarmStatus status) {
-    if (!status.writable()) {
-      return List.of();
-    }
-    try {
-      return ModelJson.readList(type, response.get().bytes());
-    } catch (ApiException _) {
-      return List.of();
+  private void reportRefusals() throws InterruptedException {
+    if (!refused.equals(reader.unread())) {
+      refused = reader.unread();
+      driver.report(new SwarmNews.Refused(refused));
     }
   }
 

@@ -1,10 +1,14 @@
 package skep.watch;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.pcollections.TreePMap;
@@ -16,9 +20,12 @@ import skep.client.SwarmStatus;
 import skep.model.ClusterObject;
 import skep.model.Node;
 import skep.model.Task;
+import skep.view.Advice;
 import skep.view.EventLine;
 import skep.view.Problem;
+import skep.view.ProblemKind;
 import skep.view.QuorumState;
+import skep.view.Remedy;
 import skep.view.ServiceHealth;
 import skep.view.SwarmHealth;
 import skep.view.SwarmObjects;
@@ -36,6 +43,9 @@ import skep.view.Tone;
 /// @param events newest last, a limited number of them
 /// @param placed when a task was first seen on its node, for tasks that were placed recently
 /// @param asOf when the daemon last answered; [Instant#EPOCH]: never
+/// @param unread the parts that the daemon has refused, with its reasons. Their problems are
+///   missing from the [#problemList]
+@RecordBuilder
 public record SwarmView(
     SwarmObjects objects,
     SwarmHealth health,
@@ -48,7 +58,8 @@ public record SwarmView(
     TreePMap<String, Instant> placed,
     SwarmUsage usage,
     Instant asOf,
-    SwarmData data) {
+    SwarmData data,
+    SortedMap<ViewPart, String> unread) {
 
   /// Limit of the kept events.
   public static final int EVENTS_KEPT = 1000;
@@ -78,6 +89,37 @@ public record SwarmView(
     routes = List.copyOf(routes);
     problems = List.copyOf(problems);
     events = List.copyOf(events);
+    unread = Collections.unmodifiableSortedMap(new TreeMap<>(unread));
+  }
+
+  /// A view of which all parts were read.
+  public SwarmView(
+      SwarmObjects objects,
+      SwarmHealth health,
+      Optional<SwarmStatus> status,
+      List<IngressPort> ports,
+      List<RouteInfo> routes,
+      List<NetworkProblem> problems,
+      DaemonConnection connection,
+      List<EventLine> events,
+      TreePMap<String, Instant> placed,
+      SwarmUsage usage,
+      Instant asOf,
+      SwarmData data) {
+    this(
+        objects,
+        health,
+        status,
+        ports,
+        routes,
+        problems,
+        connection,
+        events,
+        placed,
+        usage,
+        asOf,
+        data,
+        new TreeMap<>());
   }
 
   /// A view without volumes.
@@ -164,6 +206,9 @@ public record SwarmView(
 
     record DataRead(SwarmData data) implements SwarmNews {}
 
+    /// Replaces [SwarmView#unread].
+    record Refused(SortedMap<ViewPart, String> parts) implements SwarmNews {}
+
     record Disconnected(DaemonConnection.Lost lost) implements SwarmNews {}
   }
 
@@ -191,7 +236,8 @@ public record SwarmView(
             case SwarmNews.Observed observed -> next.observed(observed, now);
             case SwarmNews.Measured(var report) ->
                 next.with(next.usage.after(report, next.ports), next.connection, now);
-            case SwarmNews.DataRead(var read) -> next.with(read);
+            case SwarmNews.DataRead(var read) -> next.builder().data(read).build();
+            case SwarmNews.Refused(var parts) -> next.builder().unread(parts).build();
             case SwarmNews.Disconnected(var lost) -> next.lost(lost);
           };
     }
@@ -212,6 +258,28 @@ public record SwarmView(
         objects.certificates().values(),
         status.map(reports::with).orElse(reports),
         now);
+  }
+
+  /// A warning for each [unread][#unread] part, so that a short list of problems is not taken for a
+  /// healthy swarm.
+  public List<Problem> unreadWarnings() {
+    var warnings = new ArrayList<Problem>();
+    unread.forEach(
+        (part, reason) -> {
+          var cause = "could not be read: " + reason;
+          var text = "the %s %s".formatted(part.word(), cause);
+          warnings.add(
+              new Problem(
+                  ProblemKind.UNKNOWN,
+                  part.word(),
+                  part.word(),
+                  Tone.WARNING,
+                  cause,
+                  text,
+                  List.of(),
+                  Advice.of(Remedy.byHand("", "skep doctor"))));
+        });
+    return warnings;
   }
 
   /// Whether the daemon has stopped answering, although no request has timed out yet.
@@ -302,19 +370,12 @@ public record SwarmView(
             && task.nodeId().isPresent()
             && objects.task(task.id()).flatMap(Task::nodeId).isEmpty();
     young = isPlacement ? young.plus(change.object().id(), now) : young;
-    return new SwarmView(
-        objects.with(change),
-        health,
-        status,
-        ports,
-        routes,
-        problems,
-        connection,
-        eventsWith(EventLine.of(change, objects).stream().toList()),
-        young,
-        usage,
-        now,
-        data);
+    return builder()
+        .objects(objects.with(change))
+        .events(eventsWith(EventLine.of(change, objects).stream().toList()))
+        .placed(young)
+        .asOf(now)
+        .build();
   }
 
   private SwarmView observed(SwarmNews.Observed observed, Instant now) {
@@ -328,19 +389,15 @@ public record SwarmView(
       var via = observed.connection().via();
       lines.add(line(now, EventLine.CONNECTION, "is back via " + via, Tone.GOOD));
     }
-    return new SwarmView(
-        objects,
-        health,
-        Optional.of(observed.status()),
-        observed.ports(),
-        observed.routes(),
-        observed.problems(),
-        observed.connection(),
-        eventsWith(lines),
-        placed,
-        usage,
-        now,
-        data);
+    return builder()
+        .status(Optional.of(observed.status()))
+        .ports(observed.ports())
+        .routes(observed.routes())
+        .problems(observed.problems())
+        .connection(observed.connection())
+        .events(eventsWith(lines))
+        .asOf(now)
+        .build();
   }
 
   private SwarmView lost(DaemonConnection.Lost lost) {
@@ -351,52 +408,16 @@ public record SwarmView(
     return with(objects, health, lines).with(usage, lost, asOf);
   }
 
-  private SwarmView with(SwarmData data) {
-    return new SwarmView(
-        objects,
-        health,
-        status,
-        ports,
-        routes,
-        problems,
-        connection,
-        events,
-        placed,
-        usage,
-        asOf,
-        data);
+  private SwarmViewBuilder builder() {
+    return SwarmViewBuilder.builder(this);
   }
 
   private SwarmView with(SwarmUsage usage, DaemonConnection connection, Instant asOf) {
-    return new SwarmView(
-        objects,
-        health,
-        status,
-        ports,
-        routes,
-        problems,
-        connection,
-        events,
-        placed,
-        usage,
-        asOf,
-        data);
+    return builder().usage(usage).connection(connection).asOf(asOf).build();
   }
 
   private SwarmView with(SwarmObjects objects, SwarmHealth health, List<EventLine> lines) {
-    return new SwarmView(
-        objects,
-        health,
-        status,
-        ports,
-        routes,
-        problems,
-        connection,
-        eventsWith(lines),
-        placed,
-        usage,
-        asOf,
-        data);
+    return builder().objects(objects).health(health).events(eventsWith(lines)).build();
   }
 
   /// The newest events, with `lines` numbered and added.

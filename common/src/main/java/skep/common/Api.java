@@ -3,29 +3,37 @@ package skep.common;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 import skep.client.MountSources;
-import skep.client.SwarmReads;
 import skep.client.SwarmStatus.Freshness;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.tree.TreeExchange;
 
-/// Docker's Engine API as a command sees it: JSON in, JSON out. Each call throws
+/// A command's connection to a daemon. Commands send the typed calls of [NodesApi], [ServicesApi]
+/// and their siblings; only implementations of this interface handle paths. Each call throws
 /// [skep.client.ApiException] when refused and [skep.client.UnreachableException] when nobody
 /// answers.
 public interface Api {
   String get(ApiPath path);
 
-  /// The same reads with records as their results.
-  default SwarmReads swarm() {
-    return this::get;
+  default <T> T get(ApiRead<T> read) {
+    return read.send(this);
+  }
+
+  default <T> T send(ApiWrite<T> write) {
+    return write.send(this::post, this::delete);
   }
 
   /// Announces reads that are about to follow, so that a distant daemon gets them in one round
   /// trip. Each response serves one [#get] in the next moments, unless a write comes first.
   default void prefetch(ApiPath... paths) {}
+
+  default void prefetch(ApiRead<?>... reads) {
+    prefetch(Stream.of(reads).map(ApiRead::path).toArray(ApiPath[]::new));
+  }
 
   /// @param json the body; empty: none
   String post(ApiPath path, String json);
@@ -73,6 +81,10 @@ public interface Api {
 
   /// Lines that come as time goes by.
   LineFeed stream(ApiPath path);
+
+  default LineFeed stream(ApiStream feed) {
+    return stream(feed.target.paths().get());
+  }
 
   /// Opens a stream of bulk data to a handler on a node.
   default TransferStream transfer(TransferRequest request) {

@@ -1,31 +1,32 @@
 package skep.common;
 
-import java.util.function.Supplier;
+import java.util.function.Function;
 import skep.client.ApiException;
 
-/// Explains the response of managers that are too old to know a route.
+/// Explains the 404 of managers that are too old to know a route.
 public final class NewerManagers {
   private NewerManagers() {}
 
+  /// For a route that also responds with 404 to an unknown name.
+  ///
   /// @param feature for people: `revisions`
-  public static <T> T require(String feature, Supplier<T> request) {
-    try {
-      return request.get();
-    } catch (ApiException e) {
-      if (e.status() == 404 && "page not found".equals(e.getMessage())) {
-        throw tooOld("this swarm's version of skep does not know " + feature);
-      }
-      throw e;
-    }
+  static <T> Function<ApiException, T> know(String feature) {
+    return refusal -> {
+      throw isUnknownRoute(refusal)
+          ? tooOld("this swarm's version of skep does not know " + feature)
+          : refusal;
+    };
   }
 
-  /// For a route that answers 404 only where it is unknown.
-  public static <T> T requireRoute(String message, Supplier<T> request) {
-    try {
-      return request.get();
-    } catch (ApiException e) {
-      throw e.status() == 404 ? tooOld(message) : e;
-    }
+  /// For a route that responds with 404 only where it is unknown.
+  static <T> Function<ApiException, T> orSay(String message) {
+    return _ -> {
+      throw tooOld(message);
+    };
+  }
+
+  public static boolean isUnknownRoute(ApiException refusal) {
+    return refusal.status() == CallPath.NOT_FOUND && "page not found".equals(refusal.getMessage());
   }
 
   public static UserError tooOld(String message) {

@@ -3,12 +3,9 @@ package skep.common;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Supplier;
-import skep.client.ApiPath;
 import skep.client.StackDocument.StackChanges;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
-import skep.text.JsonText;
-import skep.text.Value;
 
 /// What work on a project needs from its caller: the daemon, time, the environment and the user.
 public interface ProjectContext extends PlanContext {
@@ -19,16 +16,8 @@ public interface ProjectContext extends PlanContext {
   UserInterface ui();
 
   @Override
-  default String read(ApiPath path) {
-    return api().get(path);
-  }
-
-  @Override
-  default String query(ApiPath path, String json) {
-    if (!Api.isQuestion(path)) {
-      throw new IllegalArgumentException(path + " may change the swarm");
-    }
-    return api().post(path, json);
+  default <T> T get(ApiRead<T> read) {
+    return api().get(read);
   }
 
   @Override
@@ -40,8 +29,8 @@ public interface ProjectContext extends PlanContext {
   }
 
   @Override
-  default void prefetch(ApiPath... paths) {
-    api().prefetch(paths);
+  default void prefetch(ApiRead<?>... reads) {
+    api().prefetch(reads);
   }
 
   @Override
@@ -99,9 +88,7 @@ public interface ProjectContext extends PlanContext {
     return write.get();
   }
 
-  /// @return the response; nothing when it is empty
-  default Value post(ApiPath path, Value body) {
-    var response = api().post(path, JsonText.write(body));
-    return response.isBlank() ? Value.nothing() : JsonText.read(response);
+  default <T> T send(ApiWrite<T> write) {
+    return api().send(write);
   }
 }

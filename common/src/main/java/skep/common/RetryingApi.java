@@ -191,7 +191,7 @@ public final class RetryingApi implements Api {
   }
 
   private List<Node> nodes() {
-    return ModelJson.readList(Node.class, api.get(ApiPath.of("nodes")));
+    return api.get(NodesApi.list());
   }
 
   @Override

@@ -1,30 +1,45 @@
 package skep.common;
 
 import java.util.List;
-import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
+import java.util.Optional;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.model.ModelJson;
 import skep.text.JsonText;
 import skep.text.Value;
 
 /// Replaces the spec that an object had when it was read. After a [version
 /// conflict][VersionConflicts] the same spec is sent again, unless somebody else has changed it.
-///
-/// @param segments of the object's path
-/// @param read the document that the new spec is made from
-public record SpecUpdate(List<String> segments, Value read) {
+/// Immutable.
+public final class SpecUpdate {
   private static final List<String> SET_BY_USERS =
       List.of("Spec", "PreviousSpec", "SpecVersion", "SkepVersionID");
 
-  /// @param collection as in the API's paths: `services`
-  public static SpecUpdate of(String collection, Value read) {
-    return new SpecUpdate(List.of(collection, read.get("ID").text()), read);
+  private final CallPath object;
+  private final CallPath update;
+  private final Value read;
+
+  private SpecUpdate(CallPath object, CallPath update, Value read) {
+    this.object = object;
+    this.update = update;
+    this.read = read;
+  }
+
+  /// @param read the document that the new spec is made from
+  public static SpecUpdate ofService(Value read) {
+    return of("services", read);
+  }
+
+  public static SpecUpdate ofFile(FilesApi<?> files, Value read) {
+    return of(files.collection(), read);
   }
 
   public static SpecUpdate ofSwarm(Value read) {
-    return new SpecUpdate(List.of("swarm"), read);
+    return new SpecUpdate(CallPath.of("swarm"), CallPath.of("swarm", "update"), read);
+  }
+
+  private static SpecUpdate of(String collection, Value read) {
+    var id = read.get("ID").text();
+    return new SpecUpdate(CallPath.of(collection, id), CallPath.of(collection, id, "update"), read);
   }
 
   /// The spec that was read, as JSON: an edit of it keeps the fields that this version does not
@@ -38,19 +53,64 @@ public record SpecUpdate(List<String> segments, Value read) {
     return ModelJson.read(type, JsonText.write(read));
   }
 
+  public SpecUpdate dryRun() {
+    return to(update.flag("dryRun", true));
+  }
+
+  /// For a service, which keeps the registry login that its spec has.
+  public SpecUpdate keepingLogin() {
+    return to(update.with("registryAuthFrom", "spec"));
+  }
+
+  /// For a service, which returns to its previous spec.
+  public SpecUpdate rollingBack() {
+    return to(update.with("rollback", "previous"));
+  }
+
+  /// For a secret or config, whose services get new tasks.
+  public SpecUpdate rolling(boolean rolls) {
+    return to(update.flag("roll", rolls));
+  }
+
+  /// For the swarm.
+  public SpecUpdate rotating(SwarmKey key) {
+    return to(update.with(key.parameter, true));
+  }
+
+  /// For the swarm.
+  public SpecUpdate withAddressPool(Optional<String> ranges, Optional<Long> subnetSize) {
+    return to(
+        update.withIfPresent("defaultAddrPool", ranges).withIfPresent("subnetSize", subnetSize));
+  }
+
+  /// A secret of the swarm that an update can replace.
+  public enum SwarmKey {
+    WORKER_TOKEN("rotateWorkerToken"),
+    MANAGER_TOKEN("rotateManagerToken"),
+    UNLOCK_KEY("rotateManagerUnlockKey");
+
+    private final String parameter;
+
+    SwarmKey(String parameter) {
+      this.parameter = parameter;
+    }
+  }
+
+  private SpecUpdate to(CallPath changed) {
+    return new SpecUpdate(object, changed, read);
+  }
+
   /// @return the response
-  public String send(ProjectContext context, Value spec, UnaryOperator<ApiPath> withQuery) {
-    var update = Stream.concat(segments.stream(), Stream.of("update")).toArray(String[]::new);
+  public String send(ProjectContext context, Value spec) {
     var current = read;
     for (int attempt = 1; ; attempt++) {
-      var path = ApiPath.of(update).with("version", current.at("Version.Index").text());
       try {
-        return context.api().post(withQuery.apply(path), JsonText.write(spec));
+        return context.send(update.with("version", current.at("Version.Index").text()).post(spec));
       } catch (ApiException e) {
         if (VersionConflicts.isFinal(e, attempt)) {
           throw e;
         }
-        current = context.get(segments.toArray(String[]::new));
+        current = context.get(object.text().json());
         if (!hasSameSpec(current)) {
           throw e;
         }

@@ -56,7 +56,7 @@ final class LayersTest {
   @CsvSource({
     "base,          base",
     "api,           base api",
-    "common,        base api common",
+    "common,        base api common core",
     "ingress,       base api ingress",
     "core,          base api ingress core",
     "cluster,       base api ingress core cluster",

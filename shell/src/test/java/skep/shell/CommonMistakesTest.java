@@ -8,6 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.model.ModelJson;
 import skep.shell.dispatch.Shell;
 import skep.shell.flags.TimeFlag;
 
@@ -23,6 +24,7 @@ final class CommonMistakesTest {
       new FakeApi()
           .refuse("GET /services/shop", 404, "service shop not found")
           .on("GET /services", "[" + SERVICE.formatted("db") + "," + SERVICE.formatted("web") + "]")
+          .on("GET /skep/status", ModelJson.write(Views.status(3)))
           .on("GET /nodes", "[]")
           .on("GET /tasks", "[]");
 

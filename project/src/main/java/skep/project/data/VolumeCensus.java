@@ -3,9 +3,9 @@ package skep.project.data;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.common.PlanContext;
+import skep.common.ServicesApi;
+import skep.common.VolumesApi;
 import skep.core.volumes.InPlaceVolumes;
 import skep.model.ClusterObject;
 import skep.model.Service;
@@ -19,7 +19,6 @@ import skep.model.VolumeInfo.VolumeType;
 ///
 /// @param homes tell which services used a volume that has no history
 public record VolumeCensus(List<VolumeInfo> volumes, List<Service> services, List<Volume> homes) {
-  private static final int NOT_FOUND = 404;
 
   /// A mount of a volume that has data.
   ///
@@ -32,33 +31,21 @@ public record VolumeCensus(List<VolumeInfo> volumes, List<Service> services, Lis
 
   /// Requests what [#read] always needs.
   public static void prefetch(PlanContext context) {
-    context.prefetch(ApiPath.of("skep", "volumes"), ApiPath.of("services"));
+    context.prefetch(VolumesApi.list(), ServicesApi.list());
   }
 
   public static VolumeCensus read(PlanContext context) {
     prefetch(context);
-    var volumes = volumes(context);
+    var volumes = context.get(VolumesApi.list());
 
     return new VolumeCensus(
         volumes,
-        context.list(Service.class, ApiPath.of("services")).stream()
+        context.get(ServicesApi.list()).stream()
             .filter(service -> service.labels().containsKey(ClusterObject.STACK_LABEL))
             .toList(),
         volumes.stream().anyMatch(VolumeCensus::isUnknown)
-            ? context.list(Volume.class, ApiPath.of("skep", "volume-homes"))
+            ? context.get(VolumesApi.homes())
             : List.of());
-  }
-
-  /// None if the swarm's version has no volumes.
-  public static List<VolumeInfo> volumes(PlanContext context) {
-    try {
-      return context.list(VolumeInfo.class, ApiPath.of("skep", "volumes"));
-    } catch (ApiException e) {
-      if (e.status() != NOT_FOUND) {
-        throw e;
-      }
-      return List.of();
-    }
   }
 
   private static boolean isUnknown(VolumeInfo volume) {
@@ -74,7 +61,8 @@ public record VolumeCensus(List<VolumeInfo> volumes, List<Service> services, Lis
 
   /// The project's volumes, also after `down`.
   public static Stream<VolumeInfo> volumesOf(PlanContext context, String project) {
-    return volumes(context).stream().filter(volume -> projectOf(volume).equals(project));
+    return context.get(VolumesApi.list()).stream()
+        .filter(volume -> projectOf(volume).equals(project));
   }
 
   static String stackOf(Service service) {

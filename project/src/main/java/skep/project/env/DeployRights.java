@@ -12,10 +12,13 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import skep.client.ApiException;
-import skep.client.ApiPath;
+import skep.common.ApiRead;
 import skep.common.Exit;
 import skep.common.PlanContext;
+import skep.common.ServicesApi;
+import skep.common.StacksApi;
 import skep.common.UserError;
+import skep.common.UsersApi;
 import skep.common.WorkingDirectory;
 import skep.compose.ComposeApp;
 import skep.compose.VariableUse;
@@ -26,12 +29,10 @@ import skep.model.User;
 import skep.model.User.UserRole;
 import skep.project.data.VolumeCensus;
 import skep.project.stack.SpecJson;
-import skep.project.stack.Stacks;
 import skep.spec.BackupOptions;
 import skep.spec.DataMounts;
 import skep.spec.ProjectBackup;
 import skep.text.ImageName;
-import skep.text.JsonText;
 import skep.text.ShellWords;
 import skep.text.Value;
 import skep.tree.Utf8Paths;
@@ -57,7 +58,7 @@ public record DeployRights(PlanContext context, SwarmVariables variables, Compos
         context.warn(
             "warning: %s; an administrator renews it with `%s`".formatted(key.text(), key.fix()));
       }
-      askAsDeployer(path().with("pushes", pushes ? "1" : "0"));
+      askAsDeployer(access().ofCaller(pushes));
       return;
     }
     requireNoneOnThisMachine();
@@ -70,11 +71,10 @@ public record DeployRights(PlanContext context, SwarmVariables variables, Compos
     for (var uses : asked.values()) {
       var use = uses.getFirst();
       try {
-        ask(
-            path()
-                .with("as", author(use).orElseThrow())
-                .with("whole", INNER.matcher(use.field()).matches() ? "0" : "1"),
-            uses.stream().map(VariableUse::service).toList());
+        var access = access(uses.stream().map(VariableUse::service).toList());
+        var _ =
+            context.get(
+                access.ofUser(author(use).orElseThrow(), !INNER.matcher(use.field()).matches()));
       } catch (ApiException e) {
         if (e.status() != 403) {
           throw e;
@@ -87,13 +87,13 @@ public record DeployRights(PlanContext context, SwarmVariables variables, Compos
   /// Services that are removed before the deployment take along what it would inherit from them.
   public void beforeRemoval(Collection<String> services) {
     if (!isAdmin()) {
-      askAsDeployer(path().with("without", String.join(",", services)));
+      askAsDeployer(access().afterRemoving(services));
     }
   }
 
-  private void askAsDeployer(ApiPath path) {
+  private void askAsDeployer(ApiRead<String> check) {
     try {
-      ask(path, app.specs().services().keySet());
+      var _ = context.get(check);
     } catch (ApiException e) {
       throw withBackupHint(e);
     }
@@ -112,15 +112,7 @@ public record DeployRights(PlanContext context, SwarmVariables variables, Compos
 
   /// The caller, unless that is an administrator.
   public static Optional<User> deployer(PlanContext context) {
-    try {
-      var user = context.get(User.class, ApiPath.of("skep", "whoami"));
-      return user.role() == UserRole.ADMIN ? Optional.empty() : Optional.of(user);
-    } catch (ApiException e) {
-      if (e.status() != 404) {
-        throw e;
-      }
-      return Optional.empty(); // An older swarm has no users.
-    }
+    return context.get(UsersApi.caller()).filter(user -> user.role() != UserRole.ADMIN);
   }
 
   /// For a project that no flag names. CI often checks out into a directory with another name than
@@ -151,7 +143,7 @@ public record DeployRights(PlanContext context, SwarmVariables variables, Compos
 
   /// Whether the stack has backups, or had them when its services were removed.
   public static boolean hasBackups(PlanContext context, String stack) {
-    return context.get(Stacks.servicesOf(stack)).items().stream()
+    return context.get(ServicesApi.ofStack(stack).json()).items().stream()
             .anyMatch(service -> SpecBackups.areIn(service.get("Spec")))
         || VolumeCensus.volumesOf(context, stack)
             .filter(
@@ -237,19 +229,17 @@ public record DeployRights(PlanContext context, SwarmVariables variables, Compos
             .formatted(app.name(), use.variable()));
   }
 
-  private ApiPath path() {
-    var built = app.builds().values().stream().map(build -> ImageName.complete(build.image()));
-    return ApiPath.of("skep", "stacks", app.name(), "access")
-        .with("built", String.join(",", built.distinct().toList()));
+  private StacksApi.AccessCheck access() {
+    return access(app.specs().services().keySet());
   }
 
-  private void ask(ApiPath path, Collection<String> names) {
+  private StacksApi.AccessCheck access(Collection<String> names) {
+    var built = app.builds().values().stream().map(build -> ImageName.complete(build.image()));
     var services = new TreeMap<>(app.specs().services());
     services.keySet().retainAll(names);
     services.replaceAll((_, service) -> withoutProjectFiles(service));
-    var _ =
-        context.query(
-            path, JsonText.write(Value.noFields().with("services", new Value.Fields(services))));
+    return new StacksApi.AccessCheck(
+        app.name(), built.distinct().toList(), new Value.Fields(services));
   }
 
   private boolean isInProject(Path path) {

@@ -8,11 +8,10 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import skep.client.ApiException;
-import skep.client.ApiPath;
-import skep.client.ProjectChange.ServicesSource;
-import skep.common.NewerManagers;
+import skep.common.NetworksApi;
 import skep.common.PlanContext;
+import skep.common.ServicesApi;
+import skep.common.StacksApi;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectInputs;
@@ -20,10 +19,8 @@ import skep.compose.VariableUse;
 import skep.compose.VariableUse.VariableEffect;
 import skep.model.ClusterObject.Version;
 import skep.model.ComposeLabels;
-import skep.model.ProjectSource;
 import skep.model.ProjectVariables;
 import skep.project.stack.SpecJson;
-import skep.project.stack.Stacks;
 import skep.text.Value;
 
 /// A project as the swarm has it.
@@ -58,16 +55,13 @@ public record DeployedProject(
 
   /// @throws skep.common.UserError if the swarm is too old
   public static DeployedProject read(PlanContext context, String stack) {
-    var variables =
-        NewerManagers.requireRoute(
-            "this swarm's version of skep cannot store a project's variables",
-            () -> context.get(ProjectVariables.class, SwarmVariables.path(stack)));
+    var variables = context.get(StacksApi.editableVariables(stack));
     var networks = new TreeMap<String, String>();
     var specs = new TreeMap<String, Value>();
     var versions = new TreeMap<String, Version>();
     var sources = new TreeMap<String, String>();
-    var services = context.get(Stacks.servicesOf(stack)).items();
-    for (var network : context.get("networks").items()) {
+    var services = context.get(ServicesApi.ofStack(stack).json()).items();
+    for (var network : context.get(NetworksApi.resources().json()).items()) {
       networks.put(network.get("Id").text(), network.get("Name").text());
     }
     for (var service : services) {
@@ -79,7 +73,7 @@ public record DeployedProject(
       sources.put(name, parsed.labels().getOrDefault(ComposeLabels.SOURCE, ""));
     }
     var parts = new ArrayList<DeployedPart>();
-    for (var source : context.list(ProjectSource.class, sourcesOf(stack))) {
+    for (var source : context.get(StacksApi.sources(stack))) {
       part(stack, source.data(), it -> source.id().equals(sources.get(it))).ifPresent(parts::add);
     }
     return new DeployedProject(variables, specs, versions, parts);
@@ -91,30 +85,17 @@ public record DeployedProject(
   /// @param release empty: the services as they are now
   public static List<ReplacedVariable> replacedIn(
       PlanContext context, String stack, Optional<Long> release) {
-    var reads = readsOf(stack, release);
-    try {
-      context.prefetch(reads);
-      var parts = new ArrayList<DeployedPart>();
-      for (var source : context.list(ServicesSource.class, reads[0])) {
-        part(stack, source.data(), source.services()::contains).ifPresent(parts::add);
-      }
-      return ReplacedVariable.find(context.get(ProjectVariables.class, reads[1]), parts);
-    } catch (ApiException e) {
-      if (e.status() != 404) {
-        throw e;
-      }
-      return List.of();
+    prefetchReplaced(context, stack, release);
+    var parts = new ArrayList<DeployedPart>();
+    for (var source : context.get(StacksApi.sourcesOfRelease(stack, release))) {
+      part(stack, source.data(), source.services()::contains).ifPresent(parts::add);
     }
+    return ReplacedVariable.find(context.get(StacksApi.variables(stack)), parts);
   }
 
-  /// The requests of [#replacedIn]: the sources, and the variables.
-  public static ApiPath[] readsOf(String stack, Optional<Long> release) {
-    var sources = sourcesOf(stack).with("of", release.map(Object::toString).orElse("now"));
-    return new ApiPath[] {sources, SwarmVariables.path(stack)};
-  }
-
-  public static ApiPath sourcesOf(String stack) {
-    return ApiPath.of("skep", "stacks", stack, "sources");
+  /// Requests what [#replacedIn] reads.
+  public static void prefetchReplaced(PlanContext context, String stack, Optional<Long> release) {
+    context.prefetch(StacksApi.sourcesOfRelease(stack, release), StacksApi.variables(stack));
   }
 
   /// @param hasSource tests the name of a service

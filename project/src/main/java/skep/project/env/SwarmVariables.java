@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.ProjectChange;
 import skep.client.ProjectChange.ServicesSource;
 import skep.client.UnreachableException;
+import skep.common.FilesApi;
 import skep.common.PlanContext;
+import skep.common.StacksApi;
 import skep.compose.ComposeApp;
 import skep.compose.ProjectOptions.StoredVariables;
-import skep.model.ClusterObject;
 import skep.model.ProjectSecrets;
 import skep.model.ProjectVariables;
 
@@ -30,10 +30,6 @@ public final class SwarmVariables implements StoredVariables {
     this.context = context;
   }
 
-  public static ApiPath path(String project) {
-    return ApiPath.of("skep", "stacks", project, "variables");
-  }
-
   @Override
   public SortedMap<String, String> of(String project) {
     var values = new TreeMap<>(assumed(project).variables());
@@ -44,11 +40,10 @@ public final class SwarmVariables implements StoredVariables {
   @Override
   public boolean hasFile(String project, String kind, String name) {
     var backedUp = kind.equals("secrets") ? assumed(project).secrets() : assumed(project).configs();
-    var own = ApiPath.of(kind).filter("label", ClusterObject.STACK_LABEL + "=" + project);
+    var own = FilesApi.of(kind).list().filtered(StacksApi.filter(project));
     try {
       return backedUp.stream().anyMatch(file -> file.name().equals(name))
-          || context.get(own).items().stream()
-              .anyMatch(it -> it.at("Spec.Name").text().equals(name));
+          || context.get(own).stream().anyMatch(it -> it.name().equals(name));
     } catch (ApiException | UnreachableException _) {
       return false; // Faults of the files are reported also without a swarm.
     }
@@ -93,14 +88,7 @@ public final class SwarmVariables implements StoredVariables {
   }
 
   private ProjectVariables read(String project) {
-    try {
-      return context.get(ProjectVariables.class, path(project));
-    } catch (ApiException e) {
-      if (e.status() != 404) {
-        throw e;
-      }
-      return ProjectVariables.none(project); // An older swarm has none.
-    }
+    return context.get(StacksApi.variables(project));
   }
 
   private boolean isStored(String project, String name) {

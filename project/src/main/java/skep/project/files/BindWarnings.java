@@ -5,9 +5,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import skep.client.ApiException;
-import skep.client.ApiPath;
+import skep.common.NodesApi;
 import skep.common.ProjectContext;
-import skep.model.Node;
 import skep.project.files.ServiceMounts.BindMount;
 import skep.text.Value;
 
@@ -29,7 +28,7 @@ public final class BindWarnings {
     try {
       var paths = new TreeSet<>(binds.stream().map(BindMount::source).toList());
       var sources = new NodeReader(context).sources(paths, List.of());
-      var nodes = context.list(Node.class, ApiPath.of("nodes"));
+      var nodes = context.get(NodesApi.list());
       var facts = new SwarmFacts("", nodes, List.of(), List.of(), List.of(), sources);
       for (var bind : binds) {
         var census = new HostPathCensus(bind.source(), facts);

@@ -19,12 +19,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import skep.base.Failures;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.MountSources;
 import skep.client.MountSources.DeclaredVolumes;
 import skep.client.TransferRequest;
 import skep.client.UnreachableException;
 import skep.common.Exit;
+import skep.common.ImagesApi;
 import skep.common.UserError;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -141,10 +141,7 @@ record ImagePulls(NodeReader reader, SwarmFacts facts) {
   /// Has the leader give the node the swarm's login for the image, if there is one.
   private void sendLogin(Node node, String image) {
     try {
-      reader
-          .context()
-          .query(
-              ApiPath.of("skep", "registry-pull").with("node", node.id()).with("image", image), "");
+      var _ = reader.context().get(ImagesApi.sendLogin(node.id(), image));
     } catch (ApiException _) {
       // Earlier versions store no logins, and the pull reports any other failure.
     }

@@ -10,13 +10,12 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import skep.client.ApiPath;
 import skep.client.MountSources;
 import skep.client.MountSources.NodeSources;
 import skep.client.TransferRequest;
 import skep.common.PlanContext;
 import skep.common.UserError;
-import skep.model.ModelJson;
+import skep.common.VolumesApi;
 import skep.tree.FileTree;
 import skep.tree.SyncReport;
 import skep.tree.TreeExchange;
@@ -58,8 +57,8 @@ public record NodeReader(PlanContext context) {
     var someImages = batches(images);
     for (int i = 0; i < Math.max(somePaths.size(), someImages.size()); i++) {
       var question = new MountSources(batch(somePaths, i), batch(someImages, i));
-      var json = context.query(ApiPath.of("skep", "mount-sources"), ModelJson.write(question));
-      ModelJson.readList(NodeSources.class, json)
+      context
+          .get(VolumesApi.mountSources(question))
           .forEach(each -> responses.merge(each.nodeId(), each, NodeReader::merged));
     }
     return responses;

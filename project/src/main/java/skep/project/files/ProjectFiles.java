@@ -17,10 +17,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.VolumeChanges.VolumeCreation;
 import skep.common.Exit;
+import skep.common.NodesApi;
 import skep.common.PlanContext;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.common.WorkingDirectory;
 import skep.compose.ComposeMounts;
@@ -28,17 +29,14 @@ import skep.compose.ComposeMounts.FileUse;
 import skep.compose.StackSpecs;
 import skep.model.ContainerSpec.Mount;
 import skep.model.Feature;
-import skep.model.Node;
 import skep.model.ProjectMount;
 import skep.model.Service;
-import skep.model.Task;
 import skep.project.data.DataGuard;
 import skep.project.data.DataMount;
 import skep.project.files.MountLayout.VolumePart;
 import skep.project.files.ServiceMounts.BindMount;
 import skep.project.stack.SpecJson;
 import skep.project.stack.SpecJson.MountJson;
-import skep.project.stack.Stacks;
 import skep.spec.DataMounts;
 import skep.spec.ProjectVolume;
 import skep.text.Value;
@@ -212,7 +210,7 @@ public final class ProjectFiles {
   }
 
   private SwarmFacts gather(List<Service> deployed) {
-    var nodes = context.list(Node.class, ApiPath.of("nodes"));
+    var nodes = context.get(NodesApi.list());
     var old = SwarmFacts.managersWithout(nodes, Feature.PROJECT_FILES);
     if (!old.isEmpty()) {
       throw new UserError(
@@ -248,7 +246,7 @@ public final class ProjectFiles {
         given.stack(),
         nodes,
         deployed,
-        binds.isEmpty() ? List.of() : context.list(Task.class, Stacks.tasksOf(given.stack())),
+        binds.isEmpty() ? List.of() : context.get(TasksApi.ofStack(given.stack())),
         data.readVolumes(),
         sources);
   }

@@ -3,12 +3,13 @@ package skep.project.image;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.common.Exit;
+import skep.common.ImagesApi;
 import skep.common.NewerManagers;
+import skep.common.NodesApi;
 import skep.common.PlanContext;
 import skep.common.UserError;
+import skep.common.UsersApi;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.Node.Availability;
@@ -25,11 +26,7 @@ record BuildNodes(SwarmImages swarm, List<SharedBuild> builds) {
 
   /// Reads all that [#require] needs in one round trip.
   static void prefetch(PlanContext context, String name) {
-    context.prefetch(
-        SwarmImages.path(),
-        ApiPath.of("nodes"),
-        ApiPath.of("nodes", name),
-        ApiPath.of("skep", "whoami"));
+    context.prefetch(ImagesApi.list(), NodesApi.list(), NodesApi.get(name), UsersApi.caller());
   }
 
   /// @throws UserError if that node cannot build, or the user may not build on nodes
@@ -52,17 +49,14 @@ record BuildNodes(SwarmImages swarm, List<SharedBuild> builds) {
   }
 
   private static Node find(PlanContext context, String name) {
-    try {
-      return context.get(Node.class, ApiPath.of("nodes", name));
-    } catch (ApiException e) {
-      if (e.status() != 404) {
-        throw e;
-      }
-      throw new UserError(
-          Exit.NOT_FOUND,
-          "cannot build on %s: the swarm has no such node".formatted(name),
-          "`skep node ls` lists the nodes, and " + OTHERWISE);
-    }
+    return context
+        .get(NodesApi.get(name).ifFound())
+        .orElseThrow(
+            () ->
+                new UserError(
+                    Exit.NOT_FOUND,
+                    "cannot build on %s: the swarm has no such node".formatted(name),
+                    "`skep node ls` lists the nodes, and " + OTHERWISE));
   }
 
   Optional<UserError> refusal(Node node) {

@@ -4,23 +4,20 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.common.PlanContext;
 import skep.common.ProjectContext;
+import skep.common.ServicesApi;
+import skep.common.StacksApi;
 import skep.compose.StackSpecs;
 import skep.model.ComposeLabels;
 import skep.model.KeptImages.KeptImage;
 import skep.model.PushedImage;
-import skep.model.Service;
 import skep.project.stack.SpecJson;
-import skep.project.stack.Stacks;
 import skep.text.ImageName;
 import skep.text.Value;
 
 /// The [KeptImages] of a project: what its services ran before `down` or `rm`.
 public final class EarlierImages {
-  private static final int NOT_FOUND = 404;
 
   private EarlierImages() {}
 
@@ -29,7 +26,7 @@ public final class EarlierImages {
     var absent = new TreeSet<>(specs.services().keySet());
     if (!absent.isEmpty()) {
       context
-          .list(Service.class, Stacks.servicesOf(specs.stack()))
+          .get(ServicesApi.ofStack(specs.stack()))
           .forEach(service -> absent.remove(service.name()));
     }
     if (absent.isEmpty()) {
@@ -74,22 +71,11 @@ public final class EarlierImages {
   public static void forget(ProjectContext context, String stack, Predicate<String> isMeant) {
     var names = read(context, stack).stream().map(KeptImage::service).filter(isMeant).toList();
     if (!names.isEmpty()) {
-      context.api().delete(path(stack).with("services", String.join(",", names)));
+      context.send(StacksApi.forgetImages(stack, names));
     }
   }
 
   static List<KeptImage> read(PlanContext context, String stack) {
-    try {
-      return context.list(KeptImage.class, path(stack));
-    } catch (ApiException e) {
-      if (e.status() != NOT_FOUND) {
-        throw e;
-      }
-      return List.of(); // Older managers keep none.
-    }
-  }
-
-  private static ApiPath path(String stack) {
-    return ApiPath.of("skep", "stacks", stack, "kept-images");
+    return context.get(StacksApi.keptImages(stack));
   }
 }

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.PushedImages;
 import skep.client.PushedImages.CopyState;
 import skep.client.TransferRequest;
 import skep.common.ProjectContext;
+import skep.common.TasksApi;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.PushedImage;
@@ -64,7 +64,7 @@ record HolderChecks(ProjectContext context, SwarmImages swarm, HeldLines lines) 
   }
 
   private List<Task> tasksOf(PushedImage image) {
-    var path = ApiPath.of("tasks");
+
     var services =
         swarm.images().stream()
             .filter(use -> use.image().id().equals(image.id()))
@@ -72,7 +72,7 @@ record HolderChecks(ProjectContext context, SwarmImages swarm, HeldLines lines) 
             .toArray(String[]::new);
     return services.length == 0
         ? List.of()
-        : context.list(Task.class, path.filter("service", services)).stream()
+        : context.get(TasksApi.ofService(services)).stream()
             .filter(
                 task ->
                     PushedImage.idIn(task.spec().containerSpec().image())

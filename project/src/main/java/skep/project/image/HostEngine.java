@@ -5,8 +5,8 @@ import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import skep.client.ApiException;
-import skep.client.ApiPath;
+import skep.common.EngineApi;
+import skep.common.NodesApi;
 import skep.common.PlanContext;
 import skep.core.images.HostPins;
 import skep.model.Feature;
@@ -18,7 +18,6 @@ import skep.text.Value;
 
 /// Reads the images of the node on which the command runs, through the daemon's socket.
 public record HostEngine(PlanContext context, Node node) {
-  private static final int NOT_FOUND = 404;
 
   /// @param digests `repository@sha256:...`
   /// @param content all that a container can tell; unlike the id, it is the same in both image
@@ -43,7 +42,7 @@ public record HostEngine(PlanContext context, Node node) {
         .find()
         .filter(
             own ->
-                context.list(Node.class, ApiPath.of("nodes")).stream()
+                context.get(NodesApi.list()).stream()
                     .filter(node -> node.isManagerOrToBe() || node.id().equals(own.id()))
                     .allMatch(node -> node.description().level() >= Feature.HOST_IMAGES.level()))
         .map(own -> new HostEngine(context, own))
@@ -63,8 +62,7 @@ public record HostEngine(PlanContext context, Node node) {
     var pushed = PushedImage.idIn(name);
     var local = pushed.isPresent() ? pushedTag(pushed.get()) : Optional.of(name);
     return local
-        .map(it -> "images/%s/json".formatted(HostPins.idIn(it).orElse(it)))
-        .flatMap(path -> read(ApiPath.of(path.split("/", -1))))
+        .flatMap(it -> context.get(EngineApi.image(HostPins.idIn(it).orElse(it)).ifFound()))
         .map(HostEngine::parsed);
   }
 
@@ -86,17 +84,6 @@ public record HostEngine(PlanContext context, Node node) {
   }
 
   private Optional<Value> pushedImages() {
-    return read(ApiPath.of("images", "json").filter("reference", "skep.local/*"));
-  }
-
-  private Optional<Value> read(ApiPath path) {
-    try {
-      return Optional.of(context.get(path));
-    } catch (ApiException e) {
-      if (e.status() != NOT_FOUND) {
-        throw e;
-      }
-      return Optional.empty();
-    }
+    return context.get(EngineApi.images("skep.local/*").ifFound());
   }
 }

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import skep.common.Exit;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeBuild;
@@ -15,12 +16,10 @@ import skep.compose.StackSpecs;
 import skep.model.ComposeLabels;
 import skep.model.NodeDescription.Platform;
 import skep.model.Service;
-import skep.model.Task;
 import skep.project.image.HostEngine.HostImage;
 import skep.project.image.ImageWish.Supply;
 import skep.project.image.ImageWish.When;
 import skep.project.stack.SpecJson;
-import skep.project.stack.Stacks;
 import skep.text.ImageName;
 import skep.text.Value;
 
@@ -195,7 +194,7 @@ public final class HostImages {
   /// Whether the service has the tag without a digest, and all of its tasks run this image.
   private boolean runsTag(Service service, String name, HostImage image) {
     return service.spec().taskTemplate().containerSpec().image().equals(name)
-        && engine.context().list(Task.class, Stacks.tasksOf(service.stack())).stream()
+        && engine.context().get(TasksApi.ofStack(service.stack())).stream()
             .filter(task -> task.serviceId().equals(service.id()) && task.isLive())
             .map(task -> task.image().filter(it -> it.id().equals(image.id())).isPresent())
             .distinct()

@@ -5,11 +5,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.common.PlanContext;
+import skep.common.ServicesApi;
 import skep.compose.StackSpecs;
 import skep.core.images.HostPins;
-import skep.model.Service;
 import skep.project.stack.SpecJson;
-import skep.project.stack.Stacks;
 import skep.text.ImageName;
 import skep.text.Value;
 
@@ -61,7 +60,7 @@ public record ImagePins(PlanContext context, boolean sendsLogins, String unresol
   }
 
   private List<String> currentImages(String stack) {
-    return context.list(Service.class, Stacks.servicesOf(stack)).stream()
+    return context.get(ServicesApi.ofStack(stack)).stream()
         .map(service -> service.spec().taskTemplate().containerSpec().image())
         .filter(image -> !HostPins.isOne(image))
         .toList();

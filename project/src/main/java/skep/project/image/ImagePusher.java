@@ -15,10 +15,11 @@ import skep.base.Failures;
 import skep.client.PushedImages;
 import skep.client.TransferRequest;
 import skep.common.Exit;
+import skep.common.ImagesApi;
 import skep.common.ProjectContext;
+import skep.common.SystemApi;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
-import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.PushedImage;
 import skep.model.PushedImage.ImageVariant;
@@ -218,8 +219,7 @@ public final class ImagePusher {
         image = image.withBuiltTags(List.of(complete)).withBuilds(List.of(build));
         image = image.withArguments(arguments.getOrDefault(complete, new TreeMap<>()));
       }
-      var path = SwarmImages.path().with("content", "1");
-      context.api().post(isUnnamed ? path.with("unnamed", "1") : path, ModelJson.write(image));
+      context.send(ImagesApi.store(image, isUnnamed));
     }
   }
 
@@ -305,7 +305,7 @@ public final class ImagePusher {
 
   private String entrance() {
     if (entrance.isEmpty()) {
-      entrance = Optional.of(context.get("info").at("Swarm.NodeID").text());
+      entrance = Optional.of(context.get(SystemApi.info().json()).at("Swarm.NodeID").text());
     }
     return entrance.get();
   }

@@ -9,16 +9,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import skep.client.ApiException;
-import skep.client.ApiPath;
-import skep.client.ImageRequests.ResolveImages;
 import skep.client.ImageRequests.ResolvedImage;
 import skep.client.ImageRequests.TaggedImage;
 import skep.common.Exit;
+import skep.common.ImagesApi;
 import skep.common.PlanContext;
 import skep.common.UserError;
 import skep.core.access.Owners;
-import skep.model.ModelJson;
 import skep.model.StatusTexts;
 import skep.project.stack.SpecJson;
 import skep.text.ImageName;
@@ -28,7 +25,6 @@ import skep.text.Value;
 /// node that is asked has its Docker Engine ask the registries. When a registry gives no response,
 /// the caller refuses or warns; a service then keeps its digest for the tag, or uses the tag.
 public final class ImageResolver {
-  private static final int NOT_FOUND = 404;
 
   private final Map<String, ResolvedImage> resolved = new TreeMap<>();
 
@@ -58,7 +54,8 @@ public final class ImageResolver {
       }
     }
     if (!questions.isEmpty()) {
-      answers(context, resolvePath(), new ResolveImages(questions))
+      context
+          .get(ImagesApi.resolve(questions, false))
           .forEach(response -> resolved.put(response.image(), response));
     }
     refuseInvalid();
@@ -112,28 +109,7 @@ public final class ImageResolver {
   public static Optional<ResolvedImage> ofRegistry(
       PlanContext context, String image, String login) {
     var question = new TaggedImage(image, login.isEmpty() ? credentials(context, image) : login);
-    return answers(
-            context, resolvePath().with("registry", "1"), new ResolveImages(List.of(question)))
-        .stream()
-        .findFirst();
-  }
-
-  private static ApiPath resolvePath() {
-    return ApiPath.of("skep", "images", "resolve");
-  }
-
-  private static List<ResolvedImage> answers(
-      PlanContext context, ApiPath path, ResolveImages questions) {
-    try {
-      return ModelJson.readList(
-          ResolvedImage.class, context.query(path, ModelJson.write(questions)));
-    } catch (ApiException e) {
-      if (e.status() == NOT_FOUND) {
-        // An earlier version of the daemon, which uses all tags as they are.
-        return List.of();
-      }
-      throw e;
-    }
+    return context.get(ImagesApi.resolve(List.of(question), true)).stream().findFirst();
   }
 
   /// Asks no credential helper: it may want a passphrase, and most images need no login.

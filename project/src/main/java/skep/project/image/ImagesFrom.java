@@ -7,23 +7,23 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.RevisionInfo;
 import skep.common.Exit;
+import skep.common.NodesApi;
 import skep.common.PlanContext;
+import skep.common.ServicesApi;
+import skep.common.StacksApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.compose.StackSpecs;
 import skep.core.images.HostPins;
 import skep.model.ComposeLabels;
-import skep.model.Node;
 import skep.model.PushedImage;
 import skep.model.Service;
-import skep.model.Task;
 import skep.project.image.ImagePins.Resolve;
 import skep.project.stack.FailedRelease;
 import skep.project.stack.SpecJson;
-import skep.project.stack.Stacks;
 import skep.text.ImageName;
 import skep.text.Value;
 import skep.view.ServiceHealth;
@@ -96,8 +96,7 @@ public final class ImagesFrom {
   /// Empty if the managers keep no revisions, or the user may not read them.
   private static Optional<RevisionInfo> lastRelease(PlanContext context, String source) {
     try {
-      var path = ApiPath.of("skep", "stacks", source, "revisions");
-      return context.list(RevisionInfo.class, path).reversed().stream().findFirst();
+      return context.get(StacksApi.revisions(source)).reversed().stream().findFirst();
     } catch (ApiException e) {
       if (e.status() == 404 || e.status() == 403) {
         return Optional.empty();
@@ -109,15 +108,15 @@ public final class ImagesFrom {
   /// By the name of the project's service.
   private static Map<String, TestedImage> tested(
       PlanContext context, String source, ComposeApp app) {
-    var services = context.list(Service.class, Stacks.servicesOf(source));
+    var services = context.get(ServicesApi.ofStack(source));
     if (services.isEmpty()) {
       throw new UserError(
           Exit.NOT_FOUND,
           source + " is not deployed, so it has no images",
           "deploy it with `skep up -p %s`, or see `skep stack ls`".formatted(source));
     }
-    var tasks = context.list(Task.class, Stacks.tasksOf(source));
-    var nodes = context.list(Node.class, ApiPath.of("nodes"));
+    var tasks = context.get(TasksApi.ofStack(source));
+    var nodes = context.get(NodesApi.list());
     var tested = new TreeMap<String, TestedImage>();
     var faults = new ArrayList<String>();
     for (var name : app.specs().services().keySet()) {
@@ -170,7 +169,7 @@ public final class ImagesFrom {
       if (old.name().equals(name)
           && old.schedule().isEmpty()
           && image.differsFrom(
-              context.list(Task.class, Stacks.tasksOf(old.stack())).stream()
+              context.get(TasksApi.ofStack(old.stack())).stream()
                   .filter(task -> task.serviceId().equals(old.id()))
                   .toList())) {
         return SpecJson.restarted(spec, old.spec());

@@ -2,8 +2,8 @@ package skep.project.image;
 
 import java.util.List;
 import java.util.TreeMap;
-import skep.client.ApiPath;
 import skep.common.ProjectContext;
+import skep.common.ServicesApi;
 import skep.common.VersionConflicts;
 import skep.compose.StackSpecs;
 import skep.model.ComposeLabels;
@@ -30,15 +30,14 @@ public final class PendingPulls {
 
   /// @param image empty removes the label
   private static void setLabel(ProjectContext context, String serviceId, String image) {
-    var document = context.get("services", serviceId);
+    var document = context.get(ServicesApi.get(serviceId).json());
     var spec = document.get("Spec");
-    context.post(
-        ApiPath.of("services", serviceId, "update")
-            .with("version", document.at("Version.Index").text())
-            .with("registryAuthFrom", "spec"),
-        image.isEmpty()
-            ? SpecJson.withoutLabels(spec, LABEL::equals)
-            : SpecJson.withLabel(spec, LABEL, image));
+    context.send(
+        ServicesApi.update(
+            document,
+            image.isEmpty()
+                ? SpecJson.withoutLabels(spec, LABEL::equals)
+                : SpecJson.withLabel(spec, LABEL, image)));
   }
 
   /// Pins the tags that have no digest yet, and were pulled.

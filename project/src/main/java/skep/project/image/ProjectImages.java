@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import skep.base.Failures;
 import skep.common.Exit;
+import skep.common.ImagesApi;
 import skep.common.PlanContext;
 import skep.common.ProjectContext;
 import skep.common.UserError;
@@ -126,7 +127,7 @@ public final class ProjectImages {
     // An image that only others have built stays.
     var images = new StackImages(context, stack);
     if (images.has(name) && images.lender(name).isEmpty()) {
-      context.api().delete(SwarmImages.path().with("name", name).with("stack", stack));
+      context.send(ImagesApi.removeBuild(name, stack));
     }
     try (var docker = new DockerCli(context)) {
       if (docker.hasImage(name)) {

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import skep.client.ImageRequests.ResolvedImage;
 import skep.common.PlanContext;
+import skep.common.ServicesApi;
 import skep.compose.StackSpecs;
 import skep.model.ComposeLabels;
 import skep.model.ContainerOption;
@@ -14,7 +15,6 @@ import skep.model.Service;
 import skep.model.ServiceSpec;
 import skep.project.image.ImagePins.Resolve;
 import skep.project.stack.SpecJson;
-import skep.project.stack.Stacks;
 import skep.text.ImageName;
 import skep.text.Value;
 
@@ -38,8 +38,7 @@ public record RegistryImages(PlanContext context, StackImages pushed, List<Servi
     var pushed = new StackImages(context, specs.stack());
     if (!services.isEmpty() && !pushed.all().isEmpty()) {
       var images =
-          new RegistryImages(
-              context, pushed, context.list(Service.class, Stacks.servicesOf(specs.stack())));
+          new RegistryImages(context, pushed, context.get(ServicesApi.ofStack(specs.stack())));
       specs
           .services()
           .forEach(

@@ -3,8 +3,8 @@ package skep.project.image;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import skep.client.ApiException;
 import skep.client.PushedImages.ImageUse;
+import skep.common.ImagesApi;
 import skep.common.PlanContext;
 import skep.model.Feature;
 import skep.model.PushedImage;
@@ -18,16 +18,9 @@ public record StackImages(PlanContext context, String stack) {
 
   /// Empty if the managers are too old for pushed images.
   List<PushedImage> all() {
-    try {
-      return context.list(ImageUse.class, SwarmImages.path()).stream()
-          .map(ImageUse::image)
-          .toList();
-    } catch (ApiException e) {
-      if (e.status() != 404) {
-        throw e;
-      }
-      return List.of();
-    }
+    return context.get(ImagesApi.list().ifFound()).orElse(List.of()).stream()
+        .map(ImageUse::image)
+        .toList();
   }
 
   /// The managers decide whether the stack may have a name that only others have built.
@@ -37,8 +30,7 @@ public record StackImages(PlanContext context, String stack) {
     if (own.isPresent() || all.stream().allMatch(image -> builders(image, name).isEmpty())) {
       return own.or(() -> all.stream().filter(image -> image.hasTag(name)).findFirst());
     }
-    var path = SwarmImages.path().with("stack", stack).with("name", name);
-    return context.list(ImageUse.class, path).stream().map(ImageUse::image).findFirst();
+    return context.get(ImagesApi.lentTo(stack, name)).stream().map(ImageUse::image).findFirst();
   }
 
   /// Whether the name means an image that was sent to the nodes, and not a registry's.

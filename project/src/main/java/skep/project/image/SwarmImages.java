@@ -5,15 +5,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.PushedImages.ImageUse;
+import skep.common.ImagesApi;
 import skep.common.NewerManagers;
+import skep.common.NodesApi;
 import skep.common.PlanContext;
 import skep.common.ProjectContext;
 import skep.common.UserError;
 import skep.model.Feature;
-import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.NodeAbility;
 import skep.model.PushedImage;
@@ -23,21 +22,11 @@ import skep.text.ImageName;
 /// The swarm's pushed images and nodes, as read at one moment.
 public record SwarmImages(List<ImageUse> images, List<Node> nodes) {
 
-  public static ApiPath path() {
-    return ApiPath.of("skep", "images");
-  }
-
   public static SwarmImages read(PlanContext context) {
-    try {
-      context.prefetch(path(), ApiPath.of("nodes"));
-      return new SwarmImages(
-          context.list(ImageUse.class, path()), context.list(Node.class, ApiPath.of("nodes")));
-    } catch (ApiException e) {
-      if (e.status() == 404) {
-        throw tooOld("the swarm's managers");
-      }
-      throw e;
-    }
+    context.prefetch(ImagesApi.list(), NodesApi.list());
+    var images =
+        context.get(ImagesApi.list().ifFound()).orElseThrow(() -> tooOld("the swarm's managers"));
+    return new SwarmImages(images, context.get(NodesApi.list()));
   }
 
   private static UserError tooOld(String where) {
@@ -151,7 +140,7 @@ public record SwarmImages(List<ImageUse> images, List<Node> nodes) {
     if (image.isPresent()) {
       var variants = image.get().variants().stream().map(it -> it.withNodes(List.of())).toList();
       var named = PushedImage.of(name, variants).withBuiltTags(List.of(name));
-      context.api().post(path(), ModelJson.write(named));
+      context.send(ImagesApi.tag(named));
     }
   }
 }

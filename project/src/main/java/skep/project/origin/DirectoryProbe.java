@@ -4,15 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import skep.client.ApiPath;
 import skep.client.MountSources;
 import skep.client.MountSources.HostPath;
-import skep.client.MountSources.NodeSources;
 import skep.common.Exit;
 import skep.common.ProjectContext;
 import skep.common.Question;
 import skep.common.UserError;
-import skep.model.ModelJson;
+import skep.common.VolumesApi;
 import skep.tree.Utf8Paths;
 
 /// Whether a node's Engine has this very directory. Where the user may write, a short-lived
@@ -37,9 +35,8 @@ record DirectoryProbe(String nodeId, String nodeName, Path directory) implements
 
   private boolean has(ProjectContext context, Path path) {
     var text = Utf8Paths.text(path);
-    var question = ModelJson.write(new MountSources(List.of(text), List.of()));
-    var json = context.query(ApiPath.of("skep", "mount-sources"), question);
-    for (var response : ModelJson.readList(NodeSources.class, json)) {
+    var question = new MountSources(List.of(text), List.of());
+    for (var response : context.get(VolumesApi.mountSources(question))) {
       if (response.nodeId().equals(nodeId)) {
         if (!response.error().isEmpty()) {
           throw new UserError(

@@ -9,8 +9,7 @@ import java.util.Optional;
 import skep.base.AtomicFile;
 import skep.base.Directories;
 import skep.base.Hashes;
-import skep.client.ApiPath;
-import skep.client.SwarmStatus;
+import skep.common.ManagersApi;
 import skep.common.PlanContext;
 import skep.common.ProjectContext;
 import skep.common.UserDirectories;
@@ -23,7 +22,7 @@ public record LastSwarm(Optional<Path> file) {
   /// @param name for people
   public record NamedSwarm(String id, String name) {
     static NamedSwarm of(PlanContext context) {
-      var status = context.get(SwarmStatus.class, ApiPath.of("skep", "status"));
+      var status = context.get(ManagersApi.status());
       var title = context.title();
       var id = status.clusterId();
       return new NamedSwarm(

@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import skep.client.ApiException;
-import skep.client.ApiPath;
-import skep.client.RevisionInfo;
 import skep.common.Exit;
 import skep.common.PlanContext;
 import skep.common.Question;
+import skep.common.StacksApi;
 import skep.common.UserError;
+import skep.common.UsersApi;
 import skep.common.WorkingDirectory;
 import skep.compose.ComposeApp;
 import skep.compose.ProjectOptions;
@@ -127,10 +127,7 @@ public final class OriginGuard {
   /// By its revisions, because the stack may have been rolled back.
   private RevisionSource lastCommitOf(String other) {
     try {
-      return context
-          .list(RevisionInfo.class, ApiPath.of("skep", "stacks", other, "revisions"))
-          .reversed()
-          .stream()
+      return context.get(StacksApi.revisions(other)).reversed().stream()
           .map(revision -> revision.source().withRollback(false))
           .filter(source -> !source.commit().isEmpty())
           .findFirst()
@@ -185,10 +182,9 @@ public final class OriginGuard {
   /// Empty for an operator, who has no name in the swarm.
   private Optional<String> user() {
     try {
-      var name = context.get(User.class, ApiPath.of("skep", "whoami")).name();
-      return Optional.of(name).filter(_ -> !name.isEmpty());
+      return context.get(UsersApi.caller()).map(User::name).filter(name -> !name.isEmpty());
     } catch (ApiException _) {
-      return Optional.empty(); // managers that know no users
+      return Optional.empty(); // The write that follows reports the refusal.
     }
   }
 

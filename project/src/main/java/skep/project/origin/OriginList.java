@@ -8,9 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.common.PlanContext;
+import skep.common.StacksApi;
 import skep.common.WorkingDirectory;
 import skep.model.StackOrigin;
 import skep.model.StackOrigin.InPlaceSite;
@@ -20,24 +19,12 @@ import skep.view.SafeText;
 
 /// The origins that a swarm keeps.
 public final class OriginList {
-  private static final int NOT_FOUND = 404;
 
   private OriginList() {}
 
-  public static ApiPath path() {
-    return ApiPath.of("skep", "stack-origins");
-  }
-
   /// Empty if the swarm's version keeps none.
   public static Optional<List<StackOrigin>> read(PlanContext context) {
-    try {
-      return Optional.of(context.list(StackOrigin.class, path()));
-    } catch (ApiException e) {
-      if (e.status() != NOT_FOUND) {
-        throw e;
-      }
-      return Optional.empty();
-    }
+    return context.get(StacksApi.origins().ifFound());
   }
 
   /// Empty also if the swarm's version keeps none.

@@ -5,10 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import skep.client.ApiException;
-import skep.client.ApiPath;
-import skep.client.DaemonInfo;
+import skep.common.EngineApi;
+import skep.common.NodesApi;
 import skep.common.PlanContext;
+import skep.common.SystemApi;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.model.Node;
@@ -17,17 +17,14 @@ import skep.tree.Utf8Paths;
 /// The node on which the command runs.
 public record ThisNode(PlanContext context) {
   private static final String COMPOSE_PROJECT = "com.docker.compose.project";
-  private static final int NOT_FOUND = 404;
 
   /// Empty if the daemon is reached over SSH.
   public Optional<Node> find() {
     if (!context.isLocal()) {
       return Optional.empty();
     }
-    var id = context.get(DaemonInfo.class, ApiPath.of("info")).id();
-    return context.list(Node.class, ApiPath.of("nodes")).stream()
-        .filter(node -> node.id().equals(id))
-        .findFirst();
+    var id = context.get(SystemApi.info()).id();
+    return context.get(NodesApi.list()).stream().filter(node -> node.id().equals(id)).findFirst();
   }
 
   /// The project's directory without links.
@@ -53,24 +50,13 @@ public record ThisNode(PlanContext context) {
   ///
   /// @throws UserError if the node's Engine has containers that Docker Compose made for the project
   public void requireNoComposeContainers(String project) {
-    var path =
-        ApiPath.of("containers", "json")
-            .with("all", "1")
-            .filter("label", COMPOSE_PROJECT + "=" + project);
-    ComposeContainers found;
-    try {
-      found = ComposeContainers.of(project, context.get(path));
-    } catch (ApiException e) {
-      if (e.status() != NOT_FOUND) {
-        throw e;
-      }
-      return; // The node has no Docker Engine, as in the demo.
-    }
-    found.requireNone(this::engineVolumes);
+    context
+        .get(EngineApi.containers(COMPOSE_PROJECT + "=" + project).ifFound())
+        .ifPresent(all -> ComposeContainers.of(project, all).requireNone(this::engineVolumes));
   }
 
   private List<String> engineVolumes() {
-    var volumes = context.get(ApiPath.of("volumes")).get("Volumes").items();
+    var volumes = context.get(EngineApi.volumes()).get("Volumes").items();
     return volumes.stream().map(it -> it.get("Name").text()).toList();
   }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import skep.client.ApiPath;
+import skep.common.NodesApi;
 import skep.common.ProjectContext;
 import skep.compose.StackSpecs;
 import skep.model.BackupPlan.BackupMethod;
@@ -92,7 +92,7 @@ public final class BackupWarnings {
   private static boolean isTooOldForFiles(
       ProjectContext context, Collection<ServiceSpec> services) {
     var constraints = services.iterator().next().taskTemplate().placement().constraints();
-    return context.list(Node.class, ApiPath.of("nodes")).stream()
+    return context.get(NodesApi.list()).stream()
         .filter(node -> node.isManagerOrToBe() || Constraint.allMet(constraints, node))
         .anyMatch(node -> node.description().level() < Feature.FILE_BACKUPS.level());
   }
@@ -110,7 +110,7 @@ public final class BackupWarnings {
       ProjectContext context, StackSpecs specs, ProjectBackup settings) {
     var lines = new ArrayList<String>();
     var older =
-        context.list(Node.class, ApiPath.of("nodes")).stream()
+        context.get(NodesApi.list()).stream()
             .filter(node -> node.description().level() < Feature.PROJECT_BACKUPS.level())
             .toList();
     if (!older.isEmpty()) {

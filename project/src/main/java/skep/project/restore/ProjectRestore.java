@@ -21,11 +21,14 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.base.Directories;
-import skep.client.ApiPath;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.client.VolumeChanges.VolumeCreation;
 import skep.common.Exit;
+import skep.common.ManagersApi;
+import skep.common.MovesApi;
 import skep.common.ProjectContext;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
@@ -34,7 +37,6 @@ import skep.compose.StackSpecs;
 import skep.core.volumes.InPlaceVolumes;
 import skep.model.BackupInfo;
 import skep.model.BackupResult;
-import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.ProjectMount;
@@ -45,7 +47,6 @@ import skep.model.Task;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
-import skep.model.VolumeMove;
 import skep.project.data.DataGuard;
 import skep.project.data.ProjectName;
 import skep.project.data.VolumeAliases;
@@ -60,7 +61,6 @@ import skep.project.restore.RestorePlan.FoundSnapshot;
 import skep.project.restore.RestorePlan.RestoreStep;
 import skep.project.stack.SpecJson;
 import skep.project.stack.StackWrite;
-import skep.project.stack.Stacks;
 import skep.project.volume.BackupClient;
 import skep.project.volume.MoveWait;
 import skep.project.volume.RepositoryClient;
@@ -155,7 +155,7 @@ public final class ProjectRestore {
       return options;
     }
     var values = new ValueRestore(context, options, variables, name.options(), stack);
-    if (!context.list(Service.class, Stacks.servicesOf(stack)).isEmpty()) {
+    if (!context.get(ServicesApi.ofStack(stack)).isEmpty()) {
       variables.assume(values.missing(new SavedValues(stack)));
       return options;
     }
@@ -224,7 +224,7 @@ public final class ProjectRestore {
             .map(DataUse::volume)
             .toList();
     var running =
-        context.list(VolumeMove.class, ApiPath.of("skep", "volume-moves")).stream()
+        context.get(MovesApi.list()).stream()
             .filter(move -> !move.phase().isOver())
             .filter(move -> move.volumes().keySet().stream().anyMatch(names::contains))
             .toList();
@@ -238,8 +238,7 @@ public final class ProjectRestore {
       List<VolumeCreation> directories, ValueRestore values, Set<String> deployed) {
     var stack = specs.stack();
     var wanted = wantedVolumes();
-    var tasks =
-        vacant.isEmpty() ? List.<Task>of() : context.list(Task.class, Stacks.tasksOf(stack));
+    var tasks = vacant.isEmpty() ? List.<Task>of() : context.get(TasksApi.ofStack(stack));
     vacant.removeIf(file -> !isWanted(file, wanted, tasks));
     boolean lacksFiles =
         Stream.of(StoredNames.values()).anyMatch(kind -> !kind.missing(context, specs).isEmpty());
@@ -590,7 +589,7 @@ public final class ProjectRestore {
   }
 
   private String describe(BackupSnapshot snapshot) {
-    boolean isOwn = context.get(Cluster.class, ApiPath.of("swarm")).id().equals(snapshot.swarm());
+    boolean isOwn = context.get(ManagersApi.swarm()).id().equals(snapshot.swarm());
     return "swarm %s%s, %s (%s)"
         .formatted(
             SafeText.line(snapshot.shownSwarm()),

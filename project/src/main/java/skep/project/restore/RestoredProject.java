@@ -5,12 +5,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.VolumeBackups.DumpLoad;
+import skep.common.BackupsApi;
 import skep.common.ProjectContext;
 import skep.model.BackupPlan;
-import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.ServiceSpec;
 import skep.project.restore.RestorePlan.RestoreAbilities;
@@ -46,16 +44,6 @@ record RestoredProject(ProjectContext context, Map<String, ServiceSpec> specs, L
   @Override
   public Optional<String> refusal(Node node, Set<String> services) {
     var asked = specs.values().stream().filter(spec -> services.contains(spec.name())).toList();
-    var path = ApiPath.of("skep", "restore-nodes", node.id());
-    try {
-      var response =
-          context.api().post(path, "{\"Services\":%s}".formatted(ModelJson.write(asked)));
-      return ModelJson.readList(String.class, response).stream().findFirst();
-    } catch (ApiException e) {
-      if (e.status() != 404) {
-        throw e;
-      }
-      return Optional.empty(); // An older leader cannot tell.
-    }
+    return context.send(BackupsApi.restoreRefusal(node.id(), asked));
   }
 }

@@ -6,8 +6,10 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import skep.common.FilesApi;
 import skep.common.ProjectContext;
 import skep.compose.StackSpecs;
+import skep.model.StoredFile;
 import skep.model.StoredFile.FileSpec;
 import skep.project.stack.SpecJson;
 import skep.text.Value;
@@ -24,7 +26,11 @@ enum StoredNames {
   }
 
   List<String> inSwarm(ProjectContext context) {
-    return context.get(word + "s").items().stream().map(it -> it.at("Spec.Name").text()).toList();
+    return context.get(api().list()).stream().map(StoredFile::name).toList();
+  }
+
+  FilesApi<?> api() {
+    return FilesApi.of(word + "s");
   }
 
   SortedMap<String, Value> inFiles(StackSpecs specs) {

@@ -10,23 +10,23 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import skep.client.ApiPath;
 import skep.client.ProjectChange;
 import skep.common.Exit;
+import skep.common.ManagersApi;
 import skep.common.ProjectContext;
+import skep.common.ServicesApi;
 import skep.common.SpecUpdate;
+import skep.common.StacksApi;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.compose.GivenValue;
 import skep.compose.ProjectOptions;
 import skep.compose.StackSpecs;
-import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.ModelJson;
 import skep.model.ProjectSecrets;
 import skep.model.ProjectSource;
-import skep.model.Service;
 import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.SecretReference;
 import skep.project.env.DeployedProject;
@@ -36,7 +36,6 @@ import skep.project.restore.ProjectRestore.RestoreOptions;
 import skep.project.restore.SavedValues.SavedVariable;
 import skep.project.stack.SpecJson;
 import skep.project.stack.StackWrite;
-import skep.project.stack.Stacks;
 import skep.text.JsonText;
 import skep.text.ShellWords;
 import skep.text.Value;
@@ -76,12 +75,12 @@ final class ValueRestore {
     this.stack = stack;
     this.local = GivenValue.all(project);
     this.git = GitFiles.in(Utf8Paths.of(ComposeApp.directory(project).orElse("/")));
-    boolean isDeployed = !context.list(Service.class, Stacks.servicesOf(stack)).isEmpty();
+    boolean isDeployed = !context.get(ServicesApi.ofStack(stack)).isEmpty();
     this.running = isDeployed ? Optional.of(new SavedValues(stack)) : Optional.empty();
-    var path = DeployedProject.sourcesOf(stack);
-    this.sources = isDeployed ? context.list(ProjectSource.class, path) : List.of();
+
+    this.sources = isDeployed ? context.get(StacksApi.sources(stack)) : List.of();
     running.ifPresent(it -> it.add(sources));
-    this.swarm = context.get(Cluster.class, ApiPath.of("swarm")).id();
+    this.swarm = context.get(ManagersApi.swarm()).id();
   }
 
   /// Whether this swarm has saved the values after it has last changed its own. The two then differ
@@ -213,7 +212,7 @@ final class ValueRestore {
   private boolean updateStaleFiles(SavedValues saved, StackSpecs specs, StoredNames kind) {
     var collection = kind.word + "s";
     boolean hasChanged = false;
-    for (var own : context.get(collection).items()) {
+    for (var own : context.get(kind.api().list().json()).items()) {
       var file = kind.in(saved).get(own.at("Spec.Name").text());
       if (file == null
           || kind.inFiles(specs).containsKey(file.name())
@@ -224,7 +223,7 @@ final class ValueRestore {
       var document = Value.noFields().with(collection, new Value.Fields(Map.of(file.name(), spec)));
       if (!new StackWrite(stack, document).preview(context).changes().isEmpty()) {
         if (!options.isDry()) {
-          SpecUpdate.of(collection, own).send(context, spec, path -> path.with("roll", "1"));
+          SpecUpdate.ofFile(kind.api(), own).rolling(true).send(context, spec);
         }
         say(kind.word + " " + file.name());
         hasChanged = true;
@@ -294,7 +293,7 @@ final class ValueRestore {
       var spec = JsonText.read(ModelJson.write(file));
       boolean isOwn = stack.equals(file.labels().get(ClusterObject.STACK_LABEL));
       spec = isOwn ? SpecJson.withLabel(spec, ComposeLabels.RESTORED, "true") : spec;
-      context.api().post(ApiPath.of(kind.word + "s", "create"), JsonText.write(spec));
+      context.send(kind.api().create(spec));
     }
     say(kind.word + " " + file.name());
   }

@@ -8,10 +8,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.common.Api;
 import skep.common.Api.LineFeed;
+import skep.common.ApiStream;
+import skep.common.NodesApi;
 import skep.common.Pacer;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
 import skep.core.deployments.ProgressUpdate;
 import skep.core.deployments.RolloutJudge;
 import skep.model.Deployment;
@@ -45,7 +48,7 @@ final class ProgressFeed implements AutoCloseable {
 
   private final Api api;
   private final Pacer pacer;
-  private final ApiPath path;
+  private final ApiStream request;
   private final Map<String, Deployment> deployments = new TreeMap<>();
   private final Map<String, Service> services = new TreeMap<>();
   private final Map<String, Task> tasks = new TreeMap<>();
@@ -55,10 +58,10 @@ final class ProgressFeed implements AutoCloseable {
   private boolean isSupported = true;
   private Instant lastLine = Instant.EPOCH;
 
-  ProgressFeed(Api api, Pacer pacer, ApiPath path) {
+  ProgressFeed(Api api, Pacer pacer, ApiStream request) {
     this.api = api;
     this.pacer = pacer;
-    this.path = path;
+    this.request = request;
   }
 
   /// Takes what has arrived, and sends a request only to connect.
@@ -68,7 +71,7 @@ final class ProgressFeed implements AutoCloseable {
     }
     boolean isNew = stream.isEmpty();
     try {
-      stream = Optional.of(stream.orElseGet(() -> api.stream(path)));
+      stream = Optional.of(stream.orElseGet(() -> api.stream(request)));
     } catch (ApiException e) {
       if (e.status() >= SERVER_ERROR) {
         return FeedState.LOST; // For example, the leader died while it was asked.
@@ -119,11 +122,10 @@ final class ProgressFeed implements AutoCloseable {
   /// Reads these services again.
   void poll(List<String> ids) {
     for (var id : ids) {
-      services.put(id, ModelJson.read(Service.class, api.get(ApiPath.of("services", id))));
-      var own = api.get(ApiPath.of("tasks").filter("service", id));
-      tasksOfService.put(id, ModelJson.readList(Task.class, own));
+      services.put(id, api.get(ServicesApi.get(id)));
+      tasksOfService.put(id, api.get(TasksApi.ofService(id)));
     }
-    var all = ModelJson.readList(Node.class, api.get(ApiPath.of("nodes")));
+    var all = api.get(NodesApi.list());
     nodes.clear();
     all.forEach(node -> nodes.put(node.id(), node));
   }

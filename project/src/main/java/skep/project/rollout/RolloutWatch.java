@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import skep.client.ApiPath;
 import skep.common.Api;
 import skep.common.Exit;
 import skep.common.Pacer;
+import skep.common.ServicesApi;
+import skep.common.StacksApi;
 import skep.common.UserError;
 import skep.core.deployments.RolloutJudge;
 import skep.core.deployments.RolloutJudge.RolloutGoal;
@@ -63,14 +63,14 @@ public final class RolloutWatch implements AutoCloseable {
   /// @param fallback what to wait for if the daemon that was asked is older than the leader
   public static RolloutWatch ofDeployment(
       Api api, Pacer pacer, String id, Supplier<List<AwaitedService>> fallback) {
-    var feed = new ProgressFeed(api, pacer, ApiPath.of("skep", "progress").with("deployment", id));
+    var feed = new ProgressFeed(api, pacer, StacksApi.progress(id));
     return new RolloutWatch(feed, true, RolloutGoal.VERSION, fallback);
   }
 
   public static RolloutWatch ofServices(
       Api api, Pacer pacer, List<AwaitedService> services, RolloutGoal goal) {
-    var ids = services.stream().map(AwaitedService::id).collect(Collectors.joining(","));
-    var feed = new ProgressFeed(api, pacer, ApiPath.of("skep", "progress").with("services", ids));
+    var ids = services.stream().map(AwaitedService::id).toList();
+    var feed = new ProgressFeed(api, pacer, ServicesApi.progress(ids));
     return new RolloutWatch(feed, false, goal, () -> services);
   }
 

@@ -3,14 +3,14 @@ package skep.project.stack;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import skep.client.ApiPath;
+import skep.common.NodesApi;
 import skep.common.PlanContext;
+import skep.common.ServicesApi;
 import skep.compose.StackSpecs;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.PortConfig;
-import skep.model.Service;
 import skep.spec.PortSpec;
 import skep.text.JsonText;
 import skep.text.Value;
@@ -34,7 +34,7 @@ public final class AddressFamilies {
       return spec;
     }
     var older =
-        context.list(Node.class, ApiPath.of("nodes")).stream()
+        context.get(NodesApi.list()).stream()
             .filter(node -> node.description().level() < Feature.ADDRESS_FAMILIES.level())
             .map(Node::name)
             .sorted()
@@ -44,7 +44,7 @@ public final class AddressFamilies {
     }
     var name = spec.get("Name").text();
     var deployed =
-        context.list(Service.class, ApiPath.of("services")).stream()
+        context.get(ServicesApi.list()).stream()
             .filter(service -> service.name().equals(name))
             .flatMap(service -> service.spec().endpointSpec().ports().stream())
             .toList();

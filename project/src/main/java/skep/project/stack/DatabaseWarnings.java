@@ -3,9 +3,9 @@ package skep.project.stack;
 import java.util.Collection;
 import java.util.List;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.IngressPort;
 import skep.client.UnreachableException;
+import skep.common.IngressApi;
 import skep.common.PlanContext;
 import skep.model.DatabasePorts;
 import skep.model.ServiceSpec;
@@ -54,7 +54,7 @@ public final class DatabaseWarnings {
 
   private static List<IngressPort> published(PlanContext context) {
     try {
-      return context.list(IngressPort.class, ApiPath.of("skep", "ingress"));
+      return context.get(IngressApi.ports());
     } catch (ApiException | UnreachableException _) {
       return List.of(); // The warning then says nothing about firewalls.
     }

@@ -9,6 +9,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import skep.common.Exit;
 import skep.common.ProjectContext;
+import skep.common.ServicesApi;
 import skep.common.UserError;
 import skep.core.deployments.Deployments;
 import skep.core.deployments.StackRead;
@@ -70,7 +71,7 @@ public final class StackBasis {
   public void requireServices(ProjectContext context, List<Service> staying) {
     snapshot.forget();
     var now = state.flatMap(_ -> snapshot.load(stack, reads));
-    if (!versions(context.list(Service.class, Stacks.servicesOf(stack))).equals(versions(staying))
+    if (!versions(context.get(ServicesApi.ofStack(stack))).equals(versions(staying))
         || (now.isPresent() && rival(state.get(), now.get(), _ -> false).isPresent())) {
       throw new OutdatedPlan();
     }

@@ -6,14 +6,15 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.ProjectChange;
 import skep.client.StackDocument.StackChanges;
 import skep.common.Exit;
 import skep.common.PlanContext;
 import skep.common.ProjectContext;
+import skep.common.StackRequest;
+import skep.common.StackRequest.StackParameter;
 import skep.common.UserError;
 import skep.common.VersionConflicts;
 import skep.compose.StackSpecs;
@@ -30,19 +31,18 @@ import skep.text.Value;
 /// The request that has the leader make a stack what a document says. The leader changes all
 /// services at once, or none. Used for one request.
 public final class StackWrite {
-  private static final int NOT_FOUND = 404;
 
-  private final ApiPath path;
+  private StackRequest request;
   private Value document;
   private Optional<StackBasis> basis = Optional.empty();
 
   public StackWrite(String stack, Value document) {
-    this(ApiPath.of("skep", "stacks", stack), document);
+    this(StackRequest.of(stack), document);
   }
 
   /// @param document nothing for a rollback, whose specs the leader has
-  public StackWrite(ApiPath path, Value document) {
-    this.path = path;
+  public StackWrite(StackRequest request, Value document) {
+    this.request = request;
     this.document = document;
   }
 
@@ -55,43 +55,43 @@ public final class StackWrite {
   /// @param spared names of services that stay nevertheless
   public StackWrite pruning(boolean prunes, Collection<String> spared) {
     if (prunes && !spared.isEmpty()) {
-      path.with("spare", String.join(",", spared));
+      set(StackParameter.SPARE, String.join(",", spared));
     }
-    return flag("prune", prunes);
+    return flag(StackParameter.PRUNE, prunes);
   }
 
   /// The leader only says what it would change.
   public StackWrite dry(boolean isDry) {
-    return flag("dryRun", isDry);
+    return flag(StackParameter.DRY_RUN, isDry);
   }
 
   /// Stops a one-shot of an earlier version that still runs, which the leader otherwise awaits.
   public StackWrite interrupting(boolean interrupts) {
-    return flag("interrupt", interrupts);
+    return flag(StackParameter.INTERRUPT, interrupts);
   }
 
   /// Asks for a canary of each changed service, in place of what its file says.
   public StackWrite withCanary(Optional<CanaryRule> rule) {
-    rule.ifPresent(given -> path.with("canary", given.toString()));
+    rule.ifPresent(given -> set(StackParameter.CANARY, given.toString()));
     return this;
   }
 
   /// An older leader ignores the terms.
   public StackWrite judgedBy(VisitorTerms terms) {
     if (terms.urlTimeout().isPositive()) {
-      path.with("urlTimeout", GoDuration.format(terms.urlTimeout()));
+      set(StackParameter.URL_TIMEOUT, GoDuration.format(terms.urlTimeout()));
     }
-    return flag("takeBack", terms.takesBack());
+    return flag(StackParameter.TAKE_BACK, terms.takesBack());
   }
 
   /// A version that is held or on trial stays so. An older leader ignores this.
   public StackWrite editing() {
-    return flag("edit", true);
+    return flag(StackParameter.EDIT, true);
   }
 
   /// Lets a stack that runs in place leave its node or directory.
   public StackWrite changingSite(boolean changes) {
-    return flag("changeSite", changes);
+    return flag(StackParameter.CHANGE_SITE, changes);
   }
 
   /// Makes [#send] throw [OutdatedPlan] if the stack or its variables have changed. The basis
@@ -101,11 +101,15 @@ public final class StackWrite {
     return this;
   }
 
-  private StackWrite flag(String name, boolean isOn) {
+  private StackWrite flag(StackParameter parameter, boolean isOn) {
     if (isOn) {
-      path.with(name, "1");
+      set(parameter, "1");
     }
     return this;
+  }
+
+  private void set(StackParameter parameter, String value) {
+    request = request.with(parameter, value);
   }
 
   /// An older leader ignores it.
@@ -134,15 +138,15 @@ public final class StackWrite {
 
   /// Only the executor of steps calls this.
   public StackChanges send(ProjectContext context) {
-    return send(context, text -> context.api().post(path, text));
+    return send(context, text -> context.send(request.write(text)));
   }
 
   /// What the leader would change.
   public StackChanges preview(PlanContext context) {
-    return dry(true).send(context, text -> context.query(path, text));
+    return send(context, text -> context.get(request.preview(text)));
   }
 
-  private StackChanges send(PlanContext context, UnaryOperator<String> post) {
+  private StackChanges send(PlanContext context, Function<String, StackChanges> post) {
     var services = new LinkedHashMap<>(document.get("services").fields());
     services.replaceAll((_, spec) -> AddressFamilies.fitted(context, spec));
     var text =
@@ -150,7 +154,7 @@ public final class StackWrite {
             ? JsonText.write(document.withFilled("services", new Value.Fields(services)))
             : "";
     var token = basis.flatMap(StackBasis::token);
-    token.ifPresent(it -> path.with("basis", it));
+    token.ifPresent(it -> set(StackParameter.BASIS, it));
     int bytes = text.getBytes(UTF_8).length;
     if (bytes > Limits.STACK_BYTES_MAX) {
       throw new UserError(
@@ -161,17 +165,12 @@ public final class StackWrite {
               + " external; nothing was changed");
     }
     try {
-      return ModelJson.read(StackChanges.class, post.apply(text));
+      return post.apply(text);
     } catch (ApiException e) {
       if (token.isPresent() && VersionConflicts.isConflict(e)) {
         throw new OutdatedPlan();
       }
-      if (e.status() == NOT_FOUND && "page not found".equals(e.getMessage())) {
-        throw new UserError(
-            Exit.FAILED,
-            "the leader's version of skep does not know stacks",
-            "upgrade the managers first; nothing was changed");
-      }
+
       throw e;
     }
   }

@@ -3,12 +3,10 @@ package skep.project.stack;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import skep.client.ApiPath;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.common.UserError;
 import skep.core.images.HostPins;
-import skep.model.ClusterObject;
 import skep.model.ComposeOrder;
 import skep.model.Service;
 import skep.text.ImageName;
@@ -27,19 +25,6 @@ public final class Stacks {
           "it has letters, digits, _ . - and begins with a letter or digit");
     }
     return stack;
-  }
-
-  public static ApiPath servicesOf(String stack) {
-    return ApiPath.of("services").filter("label", ClusterObject.STACK_LABEL + "=" + stack);
-  }
-
-  public static ApiPath tasksOf(String stack) {
-    return ApiPath.of("tasks").filter("label", ClusterObject.STACK_LABEL + "=" + stack);
-  }
-
-  /// The tasks of a service that are meant to run.
-  public static ApiPath runningTasksOf(String service) {
-    return ApiPath.of("tasks").filter("service", service).filter("desired-state", "running");
   }
 
   /// Whether other services await the completion of the service with this spec.

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import skep.common.Exit;
 import skep.common.PlanContext;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeConfig;
@@ -136,7 +137,7 @@ final class AdjustedServices {
       return false;
     }
     var live =
-        context.list(Task.class, Stacks.tasksOf(stack)).stream()
+        context.get(TasksApi.ofStack(stack)).stream()
             .filter(task -> task.serviceId().equals(service.id()) && task.isLive())
             .toList();
     return !live.isEmpty() && live.stream().allMatch(Task::isRemoved);
@@ -203,7 +204,7 @@ final class AdjustedServices {
   }
 
   private boolean isRunning(Service service) {
-    return context.list(Task.class, Stacks.tasksOf(stack)).stream()
+    return context.get(TasksApi.ofStack(stack)).stream()
         .anyMatch(task -> task.serviceId().equals(service.id()) && task.asEnded().isLive());
   }
 

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import skep.common.Exit;
 import skep.common.ProjectContext;
+import skep.common.ServicesApi;
 import skep.common.UserError;
 import skep.common.UserInterface.DataDecision;
 import skep.common.WorkingDirectory;
@@ -132,7 +133,7 @@ public final class EditedFiles {
             new NodeReader(context),
             data,
             app.specs().withServices(wanted),
-            context.list(Service.class, Stacks.servicesOf(app.name())),
+            context.get(ServicesApi.ofStack(app.name())),
             uses);
     wanted.keySet().forEach(this::compare);
     askLeader();

@@ -7,9 +7,10 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.base.Hashes;
-import skep.client.ApiPath;
 import skep.common.Exit;
+import skep.common.NetworksApi;
 import skep.common.PlanContext;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
@@ -18,12 +19,9 @@ import skep.compose.StackSpecs;
 import skep.model.ComposeLabels;
 import skep.model.Feature;
 import skep.model.IpRange;
-import skep.model.Network;
 import skep.model.StackOrigin.InPlaceSite;
-import skep.model.Task;
 import skep.project.stack.FileFaults;
 import skep.project.stack.SpecJson;
-import skep.project.stack.Stacks;
 import skep.text.Value;
 
 /// What a project's networks get only in place: fixed addresses, IPv6 without a subnet in the
@@ -55,9 +53,7 @@ record InPlaceNetworks(
     SpecJson.read(app.specs())
         .values()
         .forEach(it -> lacking.addAll(it.taskTemplate().networkIds()));
-    context
-        .list(Network.class, ApiPath.of("skep", "networks"))
-        .forEach(it -> lacking.remove(it.name()));
+    context.get(NetworksApi.list()).forEach(it -> lacking.remove(it.name()));
     var local = new TreeSet<String>();
     var leftovers = new ArrayList<String>();
     for (var name : lacking) {
@@ -96,7 +92,7 @@ record InPlaceNetworks(
             "choose another address, or create the network with --subnet");
       }
       var others = new TreeMap<>(network.containers());
-      context.list(Task.class, Stacks.tasksOf(app.name())).stream()
+      context.get(TasksApi.ofStack(app.name())).stream()
           .filter(task -> task.serviceName().equals(fixed.service()))
           .flatMap(task -> task.status().containerStatus().stream())
           .forEach(status -> others.remove(status.containerId()));

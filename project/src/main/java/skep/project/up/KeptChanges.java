@@ -7,12 +7,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
-import skep.client.ApiPath;
+import skep.common.NetworksApi;
 import skep.common.PlanContext;
+import skep.common.ServicesApi;
 import skep.compose.StackSpecs;
-import skep.model.Network;
 import skep.model.Service;
-import skep.project.stack.Stacks;
 import skep.spec.CommandChanges;
 import skep.spec.CommandChanges.Overruled;
 import skep.spec.ServiceSetting;
@@ -27,7 +26,7 @@ public record KeptChanges(
 
   static KeptChanges read(PlanContext context, StackSpecs files, boolean resets) {
     var changed =
-        context.list(Service.class, Stacks.servicesOf(files.stack())).stream()
+        context.get(ServicesApi.ofStack(files.stack())).stream()
             .filter(service -> !service.spec().setByCommand().isEmpty())
             .toList();
     var merges = new TreeMap<String, CommandChanges>();
@@ -47,9 +46,7 @@ public record KeptChanges(
 
   private static UnaryOperator<String> networkNames(PlanContext context) {
     var names = new TreeMap<String, String>();
-    context
-        .list(Network.class, ApiPath.of("skep", "networks"))
-        .forEach(network -> names.put(network.id(), network.name()));
+    context.get(NetworksApi.list()).forEach(network -> names.put(network.id(), network.name()));
     return id -> names.getOrDefault(id, id);
   }
 

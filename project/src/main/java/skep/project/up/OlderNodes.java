@@ -3,8 +3,8 @@ package skep.project.up;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import skep.client.ApiPath;
 import skep.common.Exit;
+import skep.common.NodesApi;
 import skep.common.PlanContext;
 import skep.common.UserError;
 import skep.compose.StackSpecs;
@@ -137,6 +137,6 @@ public record OlderNodes(List<Node> nodes) {
   }
 
   public static OlderNodes of(PlanContext context) {
-    return new OlderNodes(context.list(Node.class, ApiPath.of("nodes")));
+    return new OlderNodes(context.get(NodesApi.list()));
   }
 }

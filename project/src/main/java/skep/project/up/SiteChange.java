@@ -3,10 +3,11 @@ package skep.project.up;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import skep.client.ApiPath;
 import skep.common.Exit;
 import skep.common.PlanContext;
+import skep.common.ServicesApi;
 import skep.common.UserError;
+import skep.common.VolumesApi;
 import skep.compose.StackSpecs;
 import skep.core.access.Owners;
 import skep.core.volumes.InPlaceVolumes;
@@ -14,7 +15,6 @@ import skep.model.ProjectMount;
 import skep.model.Service;
 import skep.model.StackOrigin.InPlaceSite;
 import skep.model.VolumeInfo;
-import skep.project.data.VolumeCensus;
 import skep.project.origin.ThisNode;
 import skep.project.stack.SpecJson;
 import skep.tree.Utf8Paths;
@@ -36,7 +36,7 @@ public record SiteChange(String stack, Optional<InPlaceSite> before, Optional<In
   /// The services that have to go before the deployment, with the jobs of `run`.
   List<Service> leaving(PlanContext context) {
     return isChange()
-        ? context.list(Service.class, ApiPath.of("services")).stream()
+        ? context.get(ServicesApi.list()).stream()
             .filter(service -> Owners.stackOf(service.spec()).equals(stack))
             .sorted(Comparator.comparing(Service::name))
             .toList()
@@ -86,7 +86,7 @@ public record SiteChange(String stack, Optional<InPlaceSite> before, Optional<In
   /// The volumes of the earlier directory that no other stack mounts.
   List<VolumeInfo> volumes(PlanContext context) {
     var prefix = before.orElseThrow().directory() + "/";
-    return VolumeCensus.volumes(context).stream()
+    return context.get(VolumesApi.list()).stream()
         .filter(
             volume ->
                 InPlaceVolumes.directory(volume.name())

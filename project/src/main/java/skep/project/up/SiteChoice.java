@@ -7,6 +7,7 @@ import skep.common.Exit;
 import skep.common.PlanContext;
 import skep.common.Question;
 import skep.common.UserError;
+import skep.common.VolumesApi;
 import skep.common.WorkingDirectory;
 import skep.compose.ComposeApp;
 import skep.model.Feature;
@@ -14,7 +15,6 @@ import skep.model.Node;
 import skep.model.Service;
 import skep.model.StackOrigin.InPlaceSite;
 import skep.project.data.CopiedPath;
-import skep.project.data.VolumeCensus;
 import skep.project.origin.OriginList;
 import skep.project.origin.ThisNode;
 import skep.project.stack.SpecJson;
@@ -151,7 +151,7 @@ record SiteChoice(
   }
 
   private List<CopiedPath> copies(ComposeApp app) {
-    return CopiedPath.of(app.name(), VolumeCensus.volumes(context));
+    return CopiedPath.of(app.name(), context.get(VolumesApi.list()));
   }
 
   private InPlaceSite establish(ComposeApp app) {

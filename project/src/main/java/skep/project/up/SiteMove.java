@@ -4,19 +4,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.common.Exit;
+import skep.common.NodesApi;
 import skep.common.ProjectContext;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
+import skep.common.VolumesApi;
 import skep.common.Wait;
 import skep.model.BackupInfo;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.Service;
-import skep.model.Task;
 import skep.project.origin.OriginList;
 import skep.project.stack.StackWrite;
-import skep.project.volume.VolumeClient;
 import skep.text.Value;
 
 /// Performs the steps by which a stack changes its site; see [SiteChange].
@@ -43,7 +44,7 @@ public record SiteMove(ProjectContext context) {
         "removing the services of %s first; if this command fails, `skep up` brings them back as they were"
             .formatted(stack));
     var ids = step.services().stream().map(Service::id).toList();
-    ids.forEach(id -> context.api().delete(ApiPath.of("services", id)));
+    ids.forEach(id -> context.send(ServicesApi.remove(id)));
     var exit =
         new Wait(context.pacer(), step.timeout(), POLL)
             .until(context, "", () -> haveEnded(ids), () -> Exit.TIMED_OUT);
@@ -58,11 +59,11 @@ public record SiteMove(ProjectContext context) {
   /// A host that has joined again leaves its tasks on a node that stays down.
   private boolean haveEnded(List<String> serviceIds) {
     var up =
-        context.list(Node.class, ApiPath.of("nodes")).stream()
+        context.get(NodesApi.list()).stream()
             .filter(node -> node.status().state() != NodeState.DOWN)
             .map(Node::id)
             .toList();
-    return context.list(Task.class, ApiPath.of("tasks")).stream()
+    return context.get(TasksApi.list()).stream()
         .filter(task -> serviceIds.contains(task.serviceId()))
         .allMatch(
             task -> task.state().isTerminal() || task.nodeId().filter(up::contains).isEmpty());
@@ -104,7 +105,7 @@ public record SiteMove(ProjectContext context) {
               .until(
                   context,
                   "",
-                  () -> context.api().delete(VolumeClient.path(volume)).isBlank(),
+                  () -> context.send(VolumesApi.remove(volume, Optional.empty())),
                   () -> Exit.TIMED_OUT)
           == Exit.OK;
     } catch (ApiException e) {

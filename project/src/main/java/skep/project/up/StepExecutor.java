@@ -11,22 +11,22 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import skep.base.Failures;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.StackDocument.StackChanges;
 import skep.client.UnreachableException;
+import skep.common.EngineApi;
 import skep.common.Exit;
 import skep.common.ProjectContext;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
+import skep.common.VolumesApi;
 import skep.common.Wait;
-import skep.model.ModelJson;
 import skep.model.Service;
-import skep.model.Task;
 import skep.project.data.LabelChange;
 import skep.project.data.VolumeCensus;
 import skep.project.image.SwarmImages;
 import skep.project.restore.ProjectRestore;
 import skep.project.stack.StackWrite;
-import skep.project.stack.Stacks;
 
 /// Performs steps. It decides nothing, and keeps what they have done. Used for one run.
 public final class StepExecutor {
@@ -79,10 +79,9 @@ public final class StepExecutor {
       case UpStep.PlanAgain _ -> throw new IllegalStateException("that is up to the caller");
       case UpStep.RemoveContainers(var services) -> up.orElseThrow().removal().accept(services);
       case UpStep.SendFiles(var upload) -> upload.send(context);
-      case UpStep.CreateHome(var home) ->
-          context.api().post(ApiPath.of("skep", "volumes", "create"), ModelJson.write(home));
+      case UpStep.CreateHome(var home) -> context.send(VolumesApi.create(home));
       case UpStep.RemoveNetwork(var name) -> {
-        context.api().delete(LocalNetwork.path(name));
+        context.send(EngineApi.removeNetwork(name));
         context.line("removed the unused network %s of Docker Compose".formatted(name));
       }
       case UpStep.CheckDeployment(var write) -> write.preview(context);
@@ -117,8 +116,7 @@ public final class StepExecutor {
   private void label(Supplier<List<LabelChange>> labels, boolean isRequired) {
     try {
       for (var each : labels.get()) {
-        var path = ApiPath.of("skep", "volumes", each.volume(), "update");
-        context.api().post(path, ModelJson.write(each.update()));
+        context.send(VolumesApi.update(each.volume(), each.update()));
       }
     } catch (ApiException | UnreachableException e) {
       if (isRequired) {
@@ -132,7 +130,7 @@ public final class StepExecutor {
 
   private void handOver(UpStep.HandOver step) {
     for (var service : step.removed()) {
-      context.api().delete(ApiPath.of("services", service.id()));
+      context.send(ServicesApi.remove(service.id()));
       removed.add(service.name());
       context.line("removed %s, whose data is kept".formatted(service.name()));
     }
@@ -149,7 +147,7 @@ public final class StepExecutor {
 
   private boolean haveWritersEnded(UpStep.HandOver step) {
     var staying = step.staying().stream().map(Service::id).toList();
-    return context.list(Task.class, Stacks.tasksOf(step.stack())).stream()
+    return context.get(TasksApi.ofStack(step.stack())).stream()
         .filter(task -> !task.state().isTerminal() && !staying.contains(task.serviceId()))
         .flatMap(task -> task.spec().containerSpec().mounts().stream())
         .noneMatch(mount -> step.data().stream().anyMatch(each -> each.overlaps(mount.source())));

@@ -7,18 +7,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import skep.client.ApiPath;
 import skep.common.Exit;
+import skep.common.FilesApi;
+import skep.common.NetworksApi;
 import skep.common.PlanContext;
+import skep.common.ServicesApi;
 import skep.common.UserError;
 import skep.common.WorkingDirectory;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeProject;
 import skep.compose.ProjectOptions;
-import skep.model.Network;
-import skep.model.Service;
-import skep.model.StoredFile.Config;
-import skep.model.StoredFile.Secret;
 import skep.project.data.DataGuard;
 import skep.project.origin.OriginList;
 import skep.project.stack.SpecJson;
@@ -36,9 +34,7 @@ final class UpClashes {
       DataGuard data,
       ComposeApp app,
       Predicate<String> isWithheld) {
-    var copies =
-        ProjectCopies.find(
-            app, data.usualName(), context.list(Service.class, ApiPath.of("services")));
+    var copies = ProjectCopies.find(app, data.usualName(), context.get(ServicesApi.list()));
     var report = new ClashReport(() -> ComposeProject.merged(data.options()));
     var specs = app.specs().services();
     var addresses = new AddressClashes(copies, report);
@@ -71,14 +67,14 @@ final class UpClashes {
 
   private static void checkNames(PlanContext context, ProjectCopies copies, ClashReport report) {
     var specs = copies.app().specs();
-    var networks = context.list(Network.class, ApiPath.of("skep", "networks"));
+    var networks = context.get(NetworksApi.list());
     var names = new NameClashes(copies, networks, report);
     names.objects("networks", specs.networks(), networks);
     if (!specs.secrets().isEmpty()) {
-      names.objects("secrets", specs.secrets(), context.list(Secret.class, ApiPath.of("secrets")));
+      names.objects("secrets", specs.secrets(), context.get(FilesApi.SECRETS.list()));
     }
     if (!specs.configs().isEmpty()) {
-      names.objects("configs", specs.configs(), context.list(Config.class, ApiPath.of("configs")));
+      names.objects("configs", specs.configs(), context.get(FilesApi.CONFIGS.list()));
     }
     SpecJson.read(specs).values().forEach(names::check);
   }

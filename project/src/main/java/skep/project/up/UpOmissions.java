@@ -7,9 +7,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import skep.client.ApiPath;
 import skep.common.Exit;
+import skep.common.NetworksApi;
 import skep.common.PlanContext;
+import skep.common.ServicesApi;
 import skep.common.UserError;
 import skep.compose.StackSpecs;
 import skep.model.Network;
@@ -65,9 +66,9 @@ final class UpOmissions {
     if (shared.isEmpty() || DeployRights.deployer(context).isEmpty()) {
       return specs;
     }
-    var swarm = context.list(Service.class, ApiPath.of("services"));
+    var swarm = context.get(ServicesApi.list());
     var services = new TreeMap<>(specs.services());
-    for (var network : context.list(Network.class, ApiPath.of("skep", "networks"))) {
+    for (var network : context.get(NetworksApi.list())) {
       if (shared.contains(network.name())) {
         services.replaceAll(
             (name, spec) ->

@@ -2,13 +2,12 @@ package skep.project.up;
 
 import java.util.List;
 import java.util.TreeMap;
-import skep.client.ApiPath;
 import skep.client.MountSources;
 import skep.client.MountSources.NodeSources;
 import skep.common.PlanContext;
+import skep.common.VolumesApi;
 import skep.compose.StackSpecs;
 import skep.model.DevicePaths;
-import skep.model.ModelJson;
 import skep.model.Service;
 import skep.model.SoftMemoryLimit;
 import skep.project.stack.SpecJson;
@@ -34,9 +33,7 @@ final class UpPlacement {
     if (paths.isEmpty()) {
       return specs;
     }
-    var question = ModelJson.write(new MountSources(paths, List.of()));
-    var json = context.query(ApiPath.of("skep", "mount-sources"), question);
-    var nodes = ModelJson.readList(NodeSources.class, json);
+    var nodes = context.get(VolumesApi.mountSources(new MountSources(paths, List.of())));
     var services = new TreeMap<>(specs.services());
     services.replaceAll((_, spec) -> withLackedDevices(spec, nodes));
     return specs.withServices(services);

@@ -9,11 +9,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.common.Exit;
+import skep.common.NetworksApi;
 import skep.common.PlanContext;
+import skep.common.ServicesApi;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
@@ -87,7 +88,7 @@ final class UpPlanner {
     this.options = options;
     this.variables = target.variables();
     this.images = facts.images();
-    this.deployed = context.list(Service.class, Stacks.servicesOf(data.app().name()));
+    this.deployed = context.get(ServicesApi.ofStack(data.app().name()));
     this.adjusted = new AdjustedServices(context, images, options, data, deployed);
     this.app = withOmissions(adjusted.app());
     if (options.restore().isPresent()) {
@@ -127,7 +128,7 @@ final class UpPlanner {
     this.spared = checkOrphans();
     UpClashes.check(context, options, target.given(), data, app, adjusted::withholds);
     if (options.restore().isEmpty()) {
-      context.list(Network.class, ApiPath.of("skep", "networks")).forEach(this::requireProtection);
+      context.get(NetworksApi.list()).forEach(this::requireProtection);
     }
     older.requireSharedNetworks(app.specs());
     older.requireHooks(app.specs());
@@ -155,7 +156,7 @@ final class UpPlanner {
     if (lacksInternal || (encrypts && !network.isEncrypted())) {
       // `down` keeps a network that others use. A one-off job has its stack only on its containers.
       var others =
-          context.list(Service.class, ApiPath.of("services")).stream()
+          context.get(ServicesApi.list()).stream()
               .filter(it -> it.uses().contains(network.id()) && !app.name().equals(stackOf(it)))
               .map(Service::name)
               .collect(Collectors.joining(", "));

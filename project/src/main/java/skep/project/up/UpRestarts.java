@@ -7,10 +7,11 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import skep.client.ApiPath;
 import skep.client.StackDocument.StackChanges;
 import skep.common.PlanContext;
 import skep.common.ProjectContext;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
 import skep.common.VersionConflicts;
 import skep.compose.StackSpecs;
 import skep.model.ModelJson;
@@ -62,8 +63,7 @@ public record UpRestarts(SortedMap<String, Service> services) {
     }
 
     private Map<String, List<Task>> read(String stack) {
-      return context.list(Task.class, Stacks.tasksOf(stack)).stream()
-          .collect(groupingBy(Task::serviceId));
+      return context.get(TasksApi.ofStack(stack)).stream().collect(groupingBy(Task::serviceId));
     }
   }
 
@@ -119,15 +119,11 @@ public record UpRestarts(SortedMap<String, Service> services) {
   }
 
   private static void restart(ProjectContext context, Service old) {
-    var now = context.get("services", old.id());
+    var now = context.get(ServicesApi.get(old.id()).json());
     if (ModelJson.read(Service.class, JsonText.write(now))
         .specVersion()
         .equals(old.specVersion())) {
-      context.post(
-          ApiPath.of("services", old.id(), "update")
-              .with("version", now.at("Version.Index").text())
-              .with("registryAuthFrom", "spec"),
-          SpecJson.restarted(now.get("Spec")));
+      context.send(ServicesApi.update(now, SpecJson.restarted(now.get("Spec"))));
     }
   }
 }

@@ -6,11 +6,11 @@ import java.util.TreeMap;
 import skep.client.StackDocument.StackChanges;
 import skep.common.Exit;
 import skep.common.ProjectContext;
+import skep.common.ServicesApi;
 import skep.common.UserError;
 import skep.common.VersionConflicts;
 import skep.compose.StackSpecs;
 import skep.core.deployments.VisitorTerms;
-import skep.model.Service;
 import skep.project.env.DeployedProject;
 import skep.project.env.VariablePlan;
 import skep.project.image.ImagePins;
@@ -20,7 +20,6 @@ import skep.project.image.RunningDigests;
 import skep.project.stack.DatabaseWarnings;
 import skep.project.stack.SpecJson;
 import skep.project.stack.StackWrite;
-import skep.project.stack.Stacks;
 
 /// Changes a project's variables together with the services that use them.
 ///
@@ -80,7 +79,7 @@ public record VariableUpdate(
                 Resolve.CHANGED,
                 true)
             .services());
-    var deployed = context.list(Service.class, Stacks.servicesOf(specs.stack()));
+    var deployed = context.get(ServicesApi.ofStack(specs.stack()));
     return RunningDigests.applied(context, specs.withServices(all), deployed, _ -> false);
   }
 }

@@ -9,28 +9,27 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import skep.client.ApiPath;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.client.VolumeBackups;
 import skep.client.VolumeBackups.BackupRequest;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.client.VolumeBackups.DumpLoad;
-import skep.client.VolumeBackups.RepositoryTicket;
 import skep.client.VolumeBackups.RestoreSpec;
+import skep.common.BackupsApi;
 import skep.common.Exit;
-import skep.common.NewerManagers;
+import skep.common.ManagersApi;
+import skep.common.NodesApi;
 import skep.common.ProjectContext;
+import skep.common.ServicesApi;
 import skep.common.UserError;
 import skep.model.BackupPlan;
 import skep.model.BackupResult;
 import skep.model.BackupRetention;
-import skep.model.Cluster;
 import skep.model.Feature;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeState;
-import skep.model.Service;
 import skep.model.VolumeBackup;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
@@ -48,19 +47,13 @@ public record BackupClient(ProjectContext context, String volume) {
     }
   }
 
-  public ApiPath path(String part) {
-    return ApiPath.of("skep", "volume-backups", volume, part);
-  }
-
   public VolumeBackup stored() {
-    return NewerManagers.requireRoute(
-        "the swarm's version of skep does not back up volumes",
-        () -> context.get(VolumeBackup.class, ApiPath.of("skep", "volume-backups", volume)));
+    return context.get(BackupsApi.get(volume));
   }
 
   /// The hold of retention on the plan that has made a snapshot, if this swarm has made it.
   public static Optional<BackupRetention> holdOn(ProjectContext context, BackupSnapshot snapshot) {
-    if (!context.get(Cluster.class, ApiPath.of("swarm")).id().equals(snapshot.swarm())) {
+    if (!context.get(ManagersApi.swarm()).id().equals(snapshot.swarm())) {
       return Optional.empty();
     }
     return snapshot.volumes().stream()
@@ -87,10 +80,6 @@ public record BackupClient(ProjectContext context, String volume) {
         .orElse(this);
   }
 
-  public String request(SortedMap<String, String> options) {
-    return ModelJson.write(new BackupRequest(options, ""));
-  }
-
   /// The ready node that has the plan's directory repository, or else the volume's only home.
   ///
   /// @param options of the repository; empty: the plan's
@@ -113,7 +102,7 @@ public record BackupClient(ProjectContext context, String volume) {
 
   /// Those that can read backups, managers first.
   public List<Node> readyNodes() {
-    return context.list(Node.class, ApiPath.of("nodes")).stream()
+    return context.get(NodesApi.list()).stream()
         .filter(node -> node.status().state() == NodeState.READY)
         .filter(node -> node.description().level() >= Feature.VOLUME_BACKUPS.level())
         .sorted(
@@ -147,16 +136,14 @@ public record BackupClient(ProjectContext context, String volume) {
     if (command.isEmpty()) {
       return Optional.empty();
     }
-    var spec = context.get(Service.class, ApiPath.of("services", users.getFirst())).spec();
+    var spec = context.get(ServicesApi.get(users.getFirst())).spec();
     return Optional.of(new DumpLoad(spec, volume, command.get()));
   }
 
   private TransferStream open(
       String kind, Node node, BackupRequest asked, Map<String, String> params) {
     var owner = asked.options().isEmpty() ? planOwner() : this;
-    var request = ModelJson.write(asked);
-    var ticket =
-        ModelJson.read(RepositoryTicket.class, context.api().post(owner.path("ticket"), request));
+    var ticket = context.send(BackupsApi.ticket(owner.volume(), asked));
     var all = new TreeMap<>(params);
     all.put(VolumeBackups.TICKET, ticket.id());
     return context.api().transfer(new TransferRequest(node.id(), kind, all));

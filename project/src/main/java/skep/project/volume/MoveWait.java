@@ -5,9 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import skep.client.ApiPath;
 import skep.common.Exit;
+import skep.common.MovesApi;
 import skep.common.ProjectContext;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.model.Task;
@@ -76,7 +77,7 @@ public final class MoveWait {
   }
 
   private Optional<VolumeMove> ended(String id) {
-    var move = context.get(VolumeMove.class, ApiPath.of("skep", "volume-moves", id));
+    var move = context.get(MovesApi.get(id));
     // Without a job to wait for, that phase lasts a few milliseconds.
     boolean isPassing =
         move.phase() == MovePhase.WAITING
@@ -129,7 +130,7 @@ public final class MoveWait {
               .flatMap(home -> home.tasks().stream())
               .toList();
       for (var service : volume.services()) {
-        context.list(Task.class, ApiPath.of("tasks").filter("service", service)).stream()
+        context.get(TasksApi.ofService(service)).stream()
             .filter(task -> task.isLive() && task.state() != TaskState.RUNNING)
             .filter(task -> names.contains(task.name()))
             .forEach(task -> waiting.put(task.name(), task));

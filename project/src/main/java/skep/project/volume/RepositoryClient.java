@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.TransferRequest;
 import skep.client.VolumeBackups;
 import skep.client.VolumeBackups.BackupSnapshot;
@@ -16,6 +15,7 @@ import skep.client.VolumeBackups.DumpLoad;
 import skep.client.VolumeBackups.RestoreSpec;
 import skep.client.VolumeChanges.InstallOrder;
 import skep.common.Exit;
+import skep.common.MovesApi;
 import skep.common.ProjectContext;
 import skep.common.UserError;
 import skep.model.ModelJson;
@@ -94,19 +94,18 @@ public record RepositoryClient(ProjectContext context, SortedMap<String, String>
       SortedMap<String, String> sources,
       String copy,
       Optional<Instant> takenAt) {
-    var path = ApiPath.of("skep", "volume-moves", "install");
-    takenAt.ifPresent(at -> path.with("takenAt", at.toString()));
+
     var order = new InstallOrder(List.copyOf(sources.keySet()), node.id(), copy);
-    String begun;
+    VolumeMove begun;
     try {
-      begun = context.api().post(path, ModelJson.write(order));
+      begun = context.send(MovesApi.install(order, takenAt));
     } catch (ApiException e) {
       if (Exit.of(e) != Exit.TIMED_OUT) {
         discard(context, node, copy);
       }
       throw e;
     }
-    var move = new MoveWait(context).follow(ModelJson.read(VolumeMove.class, begun));
+    var move = new MoveWait(context).follow(begun);
     context.line("restored %s on %s".formatted(move.name(), node.name()));
     new VolumeClient(context).reportOldCopies(move.volumes().keySet());
     return Exit.OK;

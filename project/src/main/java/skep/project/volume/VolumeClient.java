@@ -3,20 +3,23 @@ package skep.project.volume;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.DataWarning;
 import skep.client.UnreachableException;
-import skep.common.NewerManagers;
+import skep.common.MovesApi;
+import skep.common.NodesApi;
 import skep.common.ProjectContext;
+import skep.common.ServicesApi;
+import skep.common.StacksApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
+import skep.common.VolumesApi;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.SlotNodes.SlotNode;
-import skep.model.Task;
 import skep.model.VolumeInfo;
-import skep.model.VolumeInfo.CopySize;
 import skep.view.Advice;
 import skep.view.NodeData;
 import skep.view.OldCopy;
@@ -26,34 +29,14 @@ import skep.view.StandbyText;
 
 /// Reads volumes from the API for commands.
 public record VolumeClient(ProjectContext context) {
-  private static final int NOT_FOUND = 404;
-
-  public static ApiPath path() {
-    return ApiPath.of("skep", "volumes");
-  }
-
-  /// Also lists the single files that can be backed up.
-  public static ApiPath pathWithFiles() {
-    return path().with("files", "1");
-  }
-
-  /// @throws UserError for a name that would address the list instead
-  public static ApiPath path(String name) {
-    if (name.isEmpty() || name.contains("/") || name.startsWith(".")) {
-      throw UserError.usage("invalid volume name \"%s\"".formatted(name), "see `skep volume ls`");
-    }
-    return ApiPath.of("skep", "volumes", name);
-  }
 
   public VolumeInfo get(String name) {
-    return context.get(VolumeInfo.class, path(name));
+    return context.get(VolumesApi.get(name));
   }
 
   /// An older daemon answers 404, which must not read as "no such volume".
   public void requireMoves() {
-    NewerManagers.requireRoute(
-        "the swarm's version of skep cannot copy volumes",
-        () -> context.api().get(ApiPath.of("skep", "volume-moves")));
+    var _ = context.get(MovesApi.list());
   }
 
   public VolumeInfo getWithSizes(String name) {
@@ -65,12 +48,10 @@ public record VolumeClient(ProjectContext context) {
     if (volumes.isEmpty()) {
       return volumes;
     }
-    var path = ApiPath.of("skep", "volume-sizes");
-    if (volumes.size() == 1) {
-      path.with("name", volumes.getFirst().name());
-    }
+    var only =
+        volumes.size() == 1 ? Optional.of(volumes.getFirst().name()) : Optional.<String>empty();
     try {
-      var sizes = context.list(CopySize.class, path);
+      var sizes = context.get(VolumesApi.sizes(only));
       return volumes.stream().map(volume -> volume.withSizes(sizes)).toList();
     } catch (ApiException _) {
       return volumes;
@@ -78,16 +59,16 @@ public record VolumeClient(ProjectContext context) {
   }
 
   public List<VolumeInfo> all() {
-    return listIfFound(VolumeInfo.class, path());
+    return context.get(VolumesApi.list());
   }
 
   public List<VolumeInfo> allWithFiles() {
-    return listIfFound(VolumeInfo.class, pathWithFiles());
+    return context.get(VolumesApi.withFiles());
   }
 
   /// @param service name or id
   public List<VolumeInfo> ofService(String service) {
-    return listIfFound(VolumeInfo.class, path().filter("service", service));
+    return context.get(VolumesApi.list().filtered(Map.of("service", List.of(service))));
   }
 
   /// The volumes that removing a service leaves behind. Empty if the read fails, as without a
@@ -102,15 +83,15 @@ public record VolumeClient(ProjectContext context) {
 
   /// Where the service's slots left data that has no home, in slot order.
   public List<SlotNode> lastNodes(String serviceId) {
-    return listIfFound(SlotNode.class, ApiPath.of("skep", "services", serviceId, "last-nodes"));
+    return context.get(ServicesApi.lastNodes(serviceId));
   }
 
   public NodeData onNode(String id, String name) {
     return new NodeData(
         id,
         name,
-        listIfFound(VolumeInfo.class, path()),
-        listIfFound(Task.class, ApiPath.of("tasks").filter("node", id)));
+        context.get(VolumesApi.list()),
+        context.get(TasksApi.ofNode(id).ifFound()).orElse(List.of()));
   }
 
   /// Of several nodes with one name, as after a host has joined again, the one that is ready.
@@ -119,19 +100,17 @@ public record VolumeClient(ProjectContext context) {
       throw UserError.usage("the node's name is empty", "see `skep node ls`");
     }
     var ready =
-        context.list(Node.class, ApiPath.of("nodes")).stream()
+        context.get(NodesApi.list()).stream()
             .filter(
                 node ->
                     node.names().contains(reference) && node.status().state() == NodeState.READY)
             .toList();
-    return ready.size() == 1
-        ? ready.getFirst()
-        : context.get(Node.class, ApiPath.of("nodes", reference));
+    return ready.size() == 1 ? ready.getFirst() : context.get(NodesApi.get(reference));
   }
 
   /// The node that `node rm` means: of several with one name, the one that is down.
   public Optional<Node> nodeToRemove(String reference) {
-    var nodes = listIfFound(Node.class, ApiPath.of("nodes"));
+    var nodes = context.get(NodesApi.list());
     return nodes.stream()
         .filter(node -> node.names().contains(reference))
         .max(Comparator.comparing(node -> node.status().state() == NodeState.DOWN))
@@ -145,9 +124,7 @@ public record VolumeClient(ProjectContext context) {
   /// Risks to a service's data that show only once its tasks run.
   public List<String> warnings(String serviceId) {
     try {
-      return context
-          .list(DataWarning.class, ApiPath.of("skep", "services", serviceId, "data-warnings"))
-          .stream()
+      return context.get(ServicesApi.dataWarnings(serviceId)).stream()
           .map(DataWarning::text)
           .toList();
     } catch (ApiException | UnreachableException _) {
@@ -159,9 +136,7 @@ public record VolumeClient(ProjectContext context) {
   /// The same for several services of a stack, in one request where the leader knows that.
   public List<String> warnings(String stack, List<String> serviceIds) {
     try {
-      return context
-          .list(DataWarning.class, ApiPath.of("skep", "stacks", stack, "data-warnings"))
-          .stream()
+      return context.get(StacksApi.dataWarnings(stack)).stream()
           .filter(warning -> serviceIds.contains(warning.serviceId()))
           .map(DataWarning::text)
           .toList();
@@ -175,27 +150,15 @@ public record VolumeClient(ProjectContext context) {
     lines.forEach(line -> context.warn("warning: " + SafeText.line(line)));
   }
 
-  /// Empty if a filter names nothing, or the daemon is of a version without volumes.
-  private <T> List<T> listIfFound(Class<T> type, ApiPath path) {
-    try {
-      return context.list(type, path);
-    } catch (ApiException e) {
-      if (e.status() == NOT_FOUND) {
-        return List.of();
-      }
-      throw e;
-    }
-  }
-
   /// Returns the volume's remedies. Only those for unavailable data depend on other objects.
   public Advice advice(VolumeInfo volume) {
     var now = context.pacer().now();
     if (volume.problem().isEmpty() && !StandbyText.isLost(volume)) {
       return Advice.ofVolume(volume, List.of(), List.of(), List.of(), now);
     }
-    var nodes = context.api().swarm().nodes();
+    var nodes = context.get(NodesApi.list());
     var services =
-        context.api().swarm().services().stream()
+        context.get(ServicesApi.list()).stream()
             .map(it -> ServiceHealth.of(it, List.of(), nodes, now))
             .toList();
     return Advice.ofVolume(volume, all(), services, nodes, now);

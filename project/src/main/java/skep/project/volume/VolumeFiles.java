@@ -21,6 +21,7 @@ import skep.client.TransferRequest;
 import skep.client.VolumeBackups;
 import skep.client.VolumeBackups.ExportSpec;
 import skep.client.VolumeBackups.RestoreSpec;
+import skep.common.BackupsApi;
 import skep.common.ProjectContext;
 import skep.common.UserError;
 import skep.model.ModelJson;
@@ -81,9 +82,7 @@ public record VolumeFiles(ProjectContext context, String volume) {
 
   /// The node and the marker of the volume's current data, without the volumes beside it.
   private BackupSource source() {
-    var all =
-        context.get(
-            BackupSource.class, new BackupClient(context, volume).path("source").with("dump", "0"));
+    var all = context.get(BackupsApi.source(volume, Optional.empty(), Optional.of(false)));
     var markers = new TreeMap<>(all.markers());
     markers.keySet().retainAll(Set.of(volume));
     return new BackupSource(all.nodeId(), all.node(), List.of(volume), markers, "");

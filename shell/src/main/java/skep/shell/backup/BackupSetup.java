@@ -5,12 +5,11 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import skep.base.Failures;
-import skep.client.ApiPath;
 import skep.common.Exit;
+import skep.common.NodesApi;
 import skep.common.UserError;
 import skep.core.volumes.BackupLabels;
 import skep.model.BackupInfo;
-import skep.model.Node;
 import skep.model.VolumeInfo;
 import skep.project.volume.BackupClient;
 import skep.shell.backup.SetupAnswers.RepositoryCredential;
@@ -49,7 +48,7 @@ record BackupSetup(CommandContext context, ProjectVolumes project, SetupFile fil
     answers.check(needed);
     var values = new LinkedHashMap<RepositoryCredential, String>();
     needed.forEach(credential -> values.put(credential, answers.credential(credential)));
-    if (context.list(Node.class, ApiPath.of("nodes")).size() > 1) {
+    if (context.get(NodesApi.list()).size() > 1) {
       settings.put(ProjectBackup.STANDBY, "5m");
     }
     var secrets = new SetupSecrets(context);

@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import skep.common.BackupsApi;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.compose.ComposeConfig;
 import skep.compose.ComposeFaults.ComposeException;
-import skep.model.VolumeBackup.BackupSource;
 import skep.model.VolumeInfo;
 import skep.project.env.DeployRights;
 import skep.project.origin.OriginGuard;
@@ -194,8 +194,8 @@ public final class ProjectBackupCommand {
   }
 
   private static Optional<String> storedOwner(CommandContext context, VolumeInfo volume) {
-    var source = new BackupClient(context, volume.name()).path("source");
-    return context.get(BackupSource.class, source).volumes().stream()
+    var source = BackupsApi.source(volume.name(), Optional.empty(), Optional.empty());
+    return context.get(source).volumes().stream()
         .filter(
             name ->
                 new BackupClient(context, name)

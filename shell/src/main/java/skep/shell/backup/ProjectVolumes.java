@@ -7,11 +7,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import skep.common.Exit;
 import skep.common.ProjectContext;
+import skep.common.ServicesApi;
 import skep.common.UserError;
+import skep.common.VolumesApi;
 import skep.model.BackupInfo;
 import skep.model.Service;
 import skep.model.VolumeInfo;
-import skep.project.stack.Stacks;
 import skep.project.volume.VolumeClient;
 import skep.spec.ProjectData;
 import skep.spec.ProjectData.DataCoverage;
@@ -22,8 +23,8 @@ import skep.spec.ProjectData.DataKind;
 record ProjectVolumes(String stack, ProjectData data) {
   /// @throws UserError if there is nothing to back up
   static ProjectVolumes read(ProjectContext context, String stack) {
-    context.api().prefetch(Stacks.servicesOf(stack), VolumeClient.pathWithFiles());
-    var services = context.list(Service.class, Stacks.servicesOf(stack));
+    context.prefetch(ServicesApi.ofStack(stack), VolumesApi.withFiles());
+    var services = context.get(ServicesApi.ofStack(stack));
     if (services.isEmpty()) {
       throw new UserError(
           Exit.NOT_FOUND,

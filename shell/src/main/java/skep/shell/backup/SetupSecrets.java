@@ -7,9 +7,10 @@ import java.util.Base64;
 import java.util.List;
 import skep.base.Failures;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.DryRun;
 import skep.client.UnreachableException;
+import skep.common.BackupsApi;
+import skep.common.FilesApi;
 import skep.common.ProjectContext;
 import skep.common.SpecUpdate;
 import skep.common.UserError;
@@ -35,14 +36,14 @@ final class SetupSecrets implements AutoCloseable {
   synchronized String store(String name, String value) {
     requireOpen();
     var data = Base64.getEncoder().encodeToString(value.getBytes(UTF_8));
-    var existing = context.get("secrets").items();
+    var existing = context.get(FilesApi.SECRETS.list().json()).items();
     for (int number = 1; ; number++) {
       var candidate = number == 1 ? name : name + "-" + number;
       var taken =
           existing.stream().filter(it -> it.at("Spec.Name").text().equals(candidate)).findFirst();
       if (taken.isEmpty()) {
         var spec = Value.noFields().with("Name", candidate).with("Data", data);
-        context.post(ApiPath.of("secrets", "create"), spec);
+        context.send(FilesApi.SECRETS.create(spec));
         created.add(candidate);
         return candidate;
       }
@@ -55,8 +56,7 @@ final class SetupSecrets implements AutoCloseable {
   /// Nobody can read a secret, but a dry run tells whether this data would change it.
   private boolean has(Value secret, String data) {
     var spec = secret.get("Spec").with("Data", data);
-    var response =
-        SpecUpdate.of("secrets", secret).send(context, spec, path -> path.with("dryRun", "1"));
+    var response = SpecUpdate.ofFile(FilesApi.SECRETS, secret).dryRun().send(context, spec);
     return ModelJson.read(DryRun.class, response).changes().isEmpty();
   }
 
@@ -84,7 +84,7 @@ final class SetupSecrets implements AutoCloseable {
     try {
       volumes.forEach(this::cancelOwnRun);
       while (!created.isEmpty()) {
-        context.api().delete(ApiPath.of("secrets", created.getFirst()));
+        context.send(FilesApi.SECRETS.remove(created.getFirst()));
         created.removeFirst();
       }
     } catch (ApiException | UnreachableException e) {
@@ -104,7 +104,7 @@ final class SetupSecrets implements AutoCloseable {
     var used = client.stored().run().map(run -> run.plan().repository().secretNames());
     if (used.orElse(List.of()).stream().anyMatch(created::contains)) {
       try {
-        context.api().delete(client.path("run"));
+        context.send(BackupsApi.cancel(volume));
       } catch (ApiException _) {
         // It has just ended. If not, the removal of its secrets fails, and says so.
       }

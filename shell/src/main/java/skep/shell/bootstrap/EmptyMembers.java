@@ -2,15 +2,15 @@ package skep.shell.bootstrap;
 
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import skep.client.ApiPath;
 import skep.client.VolumeChanges.HomeChoice;
+import skep.common.NodesApi;
+import skep.common.ServicesApi;
+import skep.common.VolumesApi;
 import skep.model.ClusterInfo;
 import skep.model.ClusterInfo.MemberInfo;
-import skep.model.ModelJson;
 import skep.model.Node;
 import skep.project.volume.VolumeClient;
 import skep.shell.command.CommandContext;
-import skep.shell.waits.ClusterWaits;
 
 /// Offers to start the members of clusters empty on a new host, when the node with their data has
 /// been removed.
@@ -20,9 +20,9 @@ record EmptyMembers(CommandContext context, Predicate<String> asks) {
 
   /// @param nodeId of the new host
   void offer(String nodeId) {
-    var nodes = context.api().swarm().nodes().stream().map(Node::id).toList();
-    var node = context.api().swarm().node(nodeId).name();
-    for (var cluster : ClusterWaits.read(context.api())) {
+    var nodes = context.get(NodesApi.list()).stream().map(Node::id).toList();
+    var node = context.get(NodesApi.get(nodeId)).name();
+    for (var cluster : context.api().get(ServicesApi.clusters())) {
       var lost =
           cluster.members().stream()
               .filter(member -> !member.volumes().isEmpty() && !member.nodeId().isEmpty())
@@ -58,10 +58,8 @@ record EmptyMembers(CommandContext context, Predicate<String> asks) {
           "warning: %s was not started empty, because cluster %s has no healthy majority; once it has: %s"
               .formatted(member.name(), cluster.name(), commands));
     } else {
-      var choice = ModelJson.write(new HomeChoice(nodeId, "", true));
-      member
-          .volumes()
-          .forEach(name -> context.api().post(ApiPath.of("skep", "volumes", name, "home"), choice));
+      var choice = new HomeChoice(nodeId, "", true);
+      member.volumes().forEach(name -> context.send(VolumesApi.chooseHome(name, choice)));
       context.warn(
           "%s starts empty on %s; `skep status -p %s` shows when it is healthy"
               .formatted(member.name(), node, cluster.stack()));
@@ -71,7 +69,7 @@ record EmptyMembers(CommandContext context, Predicate<String> asks) {
   /// Both as it was seen and now, because the question may have taken long.
   private boolean hasMajority(ClusterInfo seen) {
     return seen.hasMajority()
-        && ClusterWaits.read(context.api()).stream()
+        && context.api().get(ServicesApi.clusters()).stream()
             .filter(it -> it.stack().equals(seen.stack()) && it.name().equals(seen.name()))
             .anyMatch(ClusterInfo::hasMajority);
   }

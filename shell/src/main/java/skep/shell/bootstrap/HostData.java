@@ -1,14 +1,15 @@
 package skep.shell.bootstrap;
 
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import skep.bootstrap.host.RemoteHost;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.UnreachableException;
-import skep.model.ModelJson;
-import skep.model.Task;
-import skep.model.VolumeInfo;
+import skep.common.Api;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
+import skep.common.VolumesApi;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.project.volume.VolumeClient;
 import skep.shell.command.CommandContext;
@@ -31,8 +32,7 @@ final class HostData {
       String nodeId,
       String host,
       Function<NodeData, List<String>> effects) {
-    var api = ApiOverSsh.client("its socket", manager);
-    var lines = lines(path -> api.get(path.toString()).body(), nodeId, host, effects);
+    var lines = lines(HostStore.on(manager).api(), nodeId, host, effects);
     context.console().out().flush();
     new VolumeClient(context).warn(lines);
   }
@@ -50,7 +50,7 @@ final class HostData {
   /// Members without a volume of their own follow a removed node without a further question.
   static void warnOfEmptyMembers(CommandContext context, RemoteHost manager, String nodeId) {
     try {
-      ClusterWaits.read(through(context, manager).api()).stream()
+      through(context, manager).api().get(ServicesApi.clusters()).stream()
           .flatMap(cluster -> cluster.members().stream())
           .filter(member -> member.nodeId().equals(nodeId) && member.volumes().isEmpty())
           .forEach(
@@ -76,12 +76,9 @@ final class HostData {
   }
 
   static List<String> lines(
-      Function<ApiPath, String> get,
-      String nodeId,
-      String host,
-      Function<NodeData, List<String>> effects) {
+      Api api, String nodeId, String host, Function<NodeData, List<String>> effects) {
     try {
-      return effects.apply(read(get, nodeId, host));
+      return effects.apply(read(api, nodeId, host));
     } catch (ApiException | UnreachableException _) {
       return List.of(
           "the swarm cannot list the volumes on %s; they stay on the host".formatted(host));
@@ -90,17 +87,12 @@ final class HostData {
 
   /// For a guard: it fails if the swarm cannot tell.
   static NodeData of(RemoteHost manager, String nodeId, String host) {
-    return read(HostStore.on(manager).api()::get, nodeId, host);
+    return read(HostStore.on(manager).api(), nodeId, host);
   }
 
-  private static NodeData read(Function<ApiPath, String> get, String nodeId, String host) {
-    var volumes = get.apply(ApiPath.of("skep", "volumes"));
-    var tasks = get.apply(ApiPath.of("tasks").filter("node", nodeId));
+  private static NodeData read(Api api, String nodeId, String host) {
     return new NodeData(
-        nodeId,
-        host,
-        ModelJson.readList(VolumeInfo.class, volumes),
-        ModelJson.readList(Task.class, tasks));
+        nodeId, host, api.get(VolumesApi.matching(Map.of())), api.get(TasksApi.ofNode(nodeId)));
   }
 
   /// The effects when the whole swarm ends.

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.function.Function;
 import skep.bootstrap.host.RemoteHost;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.common.Api;
 import skep.common.Exit;
+import skep.common.ManagersApi;
+import skep.common.NodesApi;
 import skep.common.UserDirectories;
 import skep.common.UserError;
 import skep.common.VersionConflicts;
 import skep.model.HostList;
-import skep.model.ModelJson;
 import skep.shell.command.CommandContext;
 import skep.shell.context.ConnectionConsole;
 import skep.shell.context.Contexts;
@@ -61,7 +61,7 @@ record HostStore(Api api) {
   HostList list() {
     HostList list;
     try {
-      list = ModelJson.read(HostList.class, api.get(path()));
+      list = api.get(NodesApi.hosts());
     } catch (ApiException e) {
       if (isTooOld(e)) {
         return HostList.EMPTY;
@@ -79,11 +79,11 @@ record HostStore(Api api) {
   }
 
   HostRoster read() {
-    return new HostRoster(list(), api.swarm().nodes());
+    return new HostRoster(list(), api.get(NodesApi.list()));
   }
 
   boolean hasQuorum() {
-    return api.swarm().status().writable();
+    return api.get(ManagersApi.status()).writable();
   }
 
   /// Applies a change to the latest list, again if another administrator wrote in between.
@@ -93,7 +93,7 @@ record HostStore(Api api) {
           var before = read();
           var after = change.apply(before);
           if (!after.equals(before.list())) {
-            api.post(path(), ModelJson.write(after));
+            api.send(NodesApi.storeHosts(after));
           }
         });
   }
@@ -103,9 +103,5 @@ record HostStore(Api api) {
     return e.status() == 404
         || e.status() == 501
         || e.kind().filter("PRECONDITION"::equals).isPresent();
-  }
-
-  private static ApiPath path() {
-    return ApiPath.of("skep", "hosts");
   }
 }

@@ -13,6 +13,9 @@ import skep.bootstrap.host.RebootNeed;
 import skep.bootstrap.plan.HostReport;
 import skep.common.Api;
 import skep.common.Exit;
+import skep.common.ManagersApi;
+import skep.common.NodesApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
 import skep.shell.bootstrap.HostRoster.HostSource;
@@ -76,7 +79,7 @@ record RebootCommand(CommandContext context, Arguments arguments, Bootstrap boot
     var named = arguments.positionals().stream().map(word -> HostNames.find(bootstrap, word));
     var hosts = arguments.positionals().isEmpty() ? bootstrap.sights() : named.distinct().toList();
     var api = managerBesides("");
-    var nodes = api.swarm().nodes();
+    var nodes = api.get(NodesApi.list());
     var listed = bootstrap.sights().stream().map(this::nodeId).toList();
     nodes.stream()
         .filter(node -> arguments.positionals().isEmpty() && !listed.contains(node.id()))
@@ -88,12 +91,12 @@ record RebootCommand(CommandContext context, Arguments arguments, Bootstrap boot
     return RebootPlan.of(
             hosts.stream().map(this::candidate).toList(),
             nodes,
-            api.swarm().cluster().spec().encryption().autoLockManagers(),
+            api.get(ManagersApi.swarm()).spec().encryption().autoLockManagers(),
             new RebootCosts(
-                    RehearseCommand.copy(api), api.swarm().tasks(), RouteNames.of(api, nodes))
+                    RehearseCommand.copy(api), api.get(TasksApi.list()), RouteNames.of(api, nodes))
                 ::of,
             balancerWait)
-        .checkLinks(api.swarm().status().brokenLinks(), nodes);
+        .checkLinks(api.get(ManagersApi.status()).brokenLinks(), nodes);
   }
 
   private String nodeId(HostReport host) {

@@ -17,11 +17,13 @@ import skep.base.Failures;
 import skep.bootstrap.host.HostException;
 import skep.bootstrap.plan.Deletions;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.UnreachableException;
 import skep.common.Api;
 import skep.common.Exit;
+import skep.common.ManagersApi;
+import skep.common.NodesApi;
 import skep.common.Pacer;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.common.VersionConflicts;
 import skep.model.ModelJson;
@@ -37,6 +39,7 @@ import skep.model.TaskCause.CauseKind;
 import skep.shell.bootstrap.RebootPlan.RebootHost;
 import skep.shell.bootstrap.RebootPlan.Turn;
 import skep.shell.waits.ClusterWaits;
+import skep.text.JsonText;
 
 /// Carries out a [RebootPlan], one host at a time. The leader decides which tasks leave a host, and
 /// ends a [RebootTurn] without this command, unless the node or a manager has an earlier version.
@@ -133,7 +136,7 @@ final class RebootRunner {
   private void awaitOthers(Turn next) throws HostException, InterruptedException {
     var now = pacer.now();
     var last =
-        hosts.manager(next.host()).swarm().nodes().stream()
+        hosts.manager(next.host()).get(NodesApi.list()).stream()
             .filter(node -> !node.id().equals(next.host().nodeId()))
             .map(Node::updatedAt)
             .max(Comparator.naturalOrder());
@@ -274,9 +277,9 @@ final class RebootRunner {
         Duration.ZERO,
         "see skep node ls",
         () -> {
-          var swarm = hosts.manager(host).swarm();
+          var api = hosts.manager(host);
           var missing =
-              swarm.nodes().stream()
+              api.get(NodesApi.list()).stream()
                   .filter(
                       node ->
                           RebootPlan.isMissingManager(node)
@@ -284,7 +287,10 @@ final class RebootRunner {
                   .map(Node::name)
                   .collect(Collectors.joining(", "));
           return missingIf(!missing.isEmpty(), "the swarm misses " + missing)
-              .or(() -> missingIf(!swarm.status().writable(), "the swarm has no leader"));
+              .or(
+                  () ->
+                      missingIf(
+                          !api.get(ManagersApi.status()).writable(), "the swarm has no leader"));
         });
   }
 
@@ -295,7 +301,7 @@ final class RebootRunner {
 
   /// A node whose Engine has not come up is READY for a while, but has no Engine version.
   private Optional<String> missingEngine(RebootHost host) throws HostException {
-    var node = hosts.manager(host).swarm().node(host.nodeId());
+    var node = hosts.manager(host).get(NodesApi.get(host.nodeId()));
     var ability = NodeAbility.of(node);
     boolean hasNoEngine = node.description().engine().engineVersion().isEmpty();
     return missingIf(hasNoEngine, "its Docker Engine has not started")
@@ -311,7 +317,7 @@ final class RebootRunner {
         "see skep swarm status",
         () -> {
           var api = hosts.manager(host);
-          var managers = api.swarm().nodes().stream().filter(Node::isManagerOrToBe).toList();
+          var managers = api.get(NodesApi.list()).stream().filter(Node::isManagerOrToBe).toList();
           var leader =
               managers.stream()
                   .filter(node -> node.managerStatus().filter(ManagerStatus::leader).isPresent())
@@ -320,7 +326,7 @@ final class RebootRunner {
           boolean leads = managers.size() > 1 && leader.equals(Optional.of(host.nodeId()));
           if (leads) {
             say(host, "handing over the leadership");
-            api.post(ApiPath.of("skep", "transfer-leader"), "");
+            api.send(ManagersApi.transferLeader(Optional.empty()));
           }
           return missingIf(leads || leader.isEmpty(), "no other manager leads");
         });
@@ -346,9 +352,10 @@ final class RebootRunner {
   /// The slots with a task that should serve and does not, or that has yet to end on the host. A
   /// host whose Engine hangs ends no task before its reboot.
   private static SortedSet<String> unsettled(Api api, RebootHost host, boolean needsAll) {
-    var ready = api.swarm().nodes().stream().filter(RebootRunner::isReady).map(Node::id).toList();
-    var node = api.swarm().node(host.nodeId());
-    var tasks = api.swarm().tasks();
+    var ready =
+        api.get(NodesApi.list()).stream().filter(RebootRunner::isReady).map(Node::id).toList();
+    var node = api.get(NodesApi.get(host.nodeId()));
+    var tasks = api.get(TasksApi.list());
     return tasks.stream()
         .filter(task -> task.jobIteration().isEmpty() && !task.staysStopped())
         .filter(
@@ -427,12 +434,11 @@ final class RebootRunner {
       Api api, RebootHost host, Function<RebootTurn, NodeSpec> change) {
     return VersionConflicts.retried(
         () -> {
-          var node = api.swarm().node(host.nodeId());
+          var node = api.get(NodesApi.get(host.nodeId()));
           var spec = change.apply(new RebootTurn(node));
           if (!spec.equals(node.spec())) {
-            var path = ApiPath.of("nodes", node.id(), "update");
-            api.post(
-                path.with("version", Long.toString(node.version().index())), ModelJson.write(spec));
+            var document = JsonText.read(ModelJson.write(spec));
+            api.send(NodesApi.update(node.id(), node.version().index(), document));
           }
           return new RebootTurn(node.withSpec(spec));
         });

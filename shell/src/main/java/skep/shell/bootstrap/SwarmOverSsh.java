@@ -4,10 +4,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.UUID;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import skep.base.ProgressWait;
@@ -24,19 +23,23 @@ import skep.bootstrap.run.RunContext.WaitLimits;
 import skep.bootstrap.run.SwarmAdmin;
 import skep.client.ApiClient;
 import skep.client.ApiException;
-import skep.client.ApiPath;
-import skep.client.SwarmReads;
 import skep.client.SwarmStatus;
 import skep.client.UnreachableException;
 import skep.cluster.api.MemberState;
 import skep.cluster.api.VolumeGeneration;
+import skep.common.ApiRead;
+import skep.common.ApiWrite;
 import skep.common.Exit;
+import skep.common.ManagersApi;
+import skep.common.NodesApi;
+import skep.common.SystemApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.common.VersionConflicts;
+import skep.common.VolumesApi;
 import skep.core.requests.KeptHomes;
 import skep.model.Cluster;
 import skep.model.Cluster.JoinTokens;
-import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
@@ -61,20 +64,19 @@ final class SwarmOverSsh implements SwarmAdmin {
 
   @Override
   public SwarmMembership membership(RemoteHost host) throws HostException {
-    var info = answer(() -> read(host, ApiPath.of("info")));
-    SwarmReads received = _ -> info;
-    var self = received.membership();
-    var version = ask(host, SwarmReads::version).version();
+    var info = ask(host, SystemApi.info().json());
+    var self = SystemApi.membership().from(_ -> JsonText.write(info));
+    var version = ask(host, SystemApi.version()).version();
     var labels = new TreeMap<String, String>();
     if (!self.nodeId().isEmpty() && self.isActive()) {
       try {
-        labels.putAll(ask(host, swarm -> swarm.node(self.nodeId())).spec().labels());
+        labels.putAll(ask(host, NodesApi.get(self.nodeId())).spec().labels());
       } catch (HostException _) {
         // without a quorum they are not known; then nothing is done either
       }
     }
     // The first release has no address pool, and the record would fill in the default one.
-    var cluster = JsonText.read(info).at("Swarm.Cluster");
+    var cluster = info.at("Swarm.Cluster");
     var member =
         self.localNodeState().equals("inactive")
             ? Optional.<MemberState>empty()
@@ -112,7 +114,7 @@ final class SwarmOverSsh implements SwarmAdmin {
   /// A manager that does not respond may have a quorum.
   private static boolean hasQuorum(RemoteHost manager) {
     try {
-      return ask(manager, SwarmReads::status).writable();
+      return ask(manager, ManagersApi.status()).writable();
     } catch (HostException _) {
       return true;
     }
@@ -123,8 +125,7 @@ final class SwarmOverSsh implements SwarmAdmin {
     return answer(
         () -> {
           try {
-            return Optional.of(
-                ModelJson.read(MemberState.class, read(host, ApiPath.of("skep", "member"))));
+            return Optional.of(read(host, ManagersApi.member(MemberState.class)));
           } catch (ApiException _) {
             return Optional.empty();
           }
@@ -134,8 +135,7 @@ final class SwarmOverSsh implements SwarmAdmin {
   @Override
   public void rejoin(RemoteHost host, RemoteHost manager) throws HostException {
     var id = membership(host).node();
-    var ticket = answer(() -> write(manager, ApiPath.of("skep", "nodes", id, "rejoin-ticket"), ""));
-    post(host, ApiPath.of("skep", "rejoin"), ticket);
+    send(host, ManagersApi.rejoin(send(manager, NodesApi.rejoinTicket(id))));
     awaitReady(manager, id);
   }
 
@@ -143,20 +143,18 @@ final class SwarmOverSsh implements SwarmAdmin {
     WaitLimits.USUAL.await(
         "it has joined the swarm",
         () -> {
-          var node = ask(manager, swarm -> swarm.node(id));
+          var node = ask(manager, NodesApi.get(id));
           boolean isOutdated = !node.description().outdatedManager().isEmpty();
           return pending(!isReady(node) || isOutdated, "its node is not ready");
         });
   }
 
   List<VolumeInfo> volumes(RemoteHost manager) throws HostException {
-    return answer(
-        () -> ModelJson.readList(VolumeInfo.class, read(manager, ApiPath.of("skep", "volumes"))));
+    return ask(manager, VolumesApi.matching(Map.of()));
   }
 
   List<VolumeGeneration> ownVolumes(RemoteHost host) throws HostException {
-    var path = ApiPath.of("skep", "member", "volumes");
-    return answer(() -> ModelJson.readList(VolumeGeneration.class, read(host, path)));
+    return ask(host, ManagersApi.memberVolumes(VolumeGeneration.class));
   }
 
   /// Asks the kept side to raise the generations that the other side would exceed.
@@ -165,11 +163,11 @@ final class SwarmOverSsh implements SwarmAdmin {
   /// @throws UserError if the swarm refuses, or does not know the request
   void keepHomes(RemoteHost manager, KeptHomes.OtherSide other, boolean isDry)
       throws HostException {
-    var path = ApiPath.of("skep", "volumes", "keep").with("dryRun", isDry ? "1" : "0");
+
     answer(
         () -> {
           try {
-            return write(manager, path, ModelJson.write(other));
+            return write(manager, VolumesApi.keepHomes(other, isDry));
           } catch (ApiException e) {
             throw switch (e.status()) {
               case 400 ->
@@ -197,13 +195,13 @@ final class SwarmOverSsh implements SwarmAdmin {
             .withFilled("DefaultAddrPool", Value.ofTexts(work.pool().ranges()))
             .withFilled("SubnetSize", Value.of(work.pool().maskLength()))
             .with("Spec", Value.noFields().with("Name", "default"));
-    post(host, ApiPath.of("swarm", "init"), JsonText.write(request));
+    enter(host, ManagersApi.init(JsonText.write(request)));
   }
 
   @Override
   public void join(RemoteHost host, Work.Join work, RemoteHost manager, String address)
       throws HostException {
-    var tokens = ask(manager, SwarmReads::cluster).joinTokens();
+    var tokens = ask(manager, ManagersApi.swarm()).joinTokens();
     var token =
         tokens
             .map(work.role() == Role.MANAGER ? JoinTokens::manager : JoinTokens::worker)
@@ -215,7 +213,7 @@ final class SwarmOverSsh implements SwarmAdmin {
             .with("RemoteAddrs", Value.ofTexts(List.of(address)))
             .with("JoinToken", token);
     try {
-      post(host, ApiPath.of("swarm", "join"), JsonText.write(request));
+      enter(host, ManagersApi.join(request));
     } catch (HostException e) {
       // The host was admitted and knows no obstacle, but it cannot see that the managers are slow.
       if (!e.text().contains("in the background")) {
@@ -249,17 +247,16 @@ final class SwarmOverSsh implements SwarmAdmin {
         () ->
             VersionConflicts.retried(
                 () -> {
-                  var now = JsonText.read(read(manager, ApiPath.of("nodes", node)));
-                  var path =
-                      ApiPath.of("nodes", node, "update")
-                          .with("version", now.at("Version.Index").text());
-                  return write(manager, path, JsonText.write(edit.apply(now.get("Spec"))));
+                  var now = read(manager, NodesApi.get(node).json());
+                  long version = now.at("Version.Index").number();
+                  return write(
+                      manager, NodesApi.update(node, version, edit.apply(now.get("Spec"))));
                 }));
   }
 
   @Override
   public Health health(RemoteHost host) throws HostException {
-    var status = ask(host, SwarmReads::status);
+    var status = ask(host, ManagersApi.status());
     var nodes = visibleNodes(host);
     boolean hasQuorum = status.reachable() >= status.quorum();
     var unready =
@@ -289,13 +286,13 @@ final class SwarmOverSsh implements SwarmAdmin {
   /// All nodes; on a worker that may not see them, its own.
   private static List<Node> visibleNodes(RemoteHost host) throws HostException {
     try {
-      return ask(host, SwarmReads::nodes);
+      return ask(host, NodesApi.list());
     } catch (HostException e) {
-      var self = ask(host, SwarmReads::membership);
+      var self = ask(host, SystemApi.membership());
       if (self.controlAvailable()) {
         throw e;
       }
-      return ask(host, swarm -> List.of(swarm.node(self.nodeId())));
+      return List.of(ask(host, NodesApi.get(self.nodeId())));
     }
   }
 
@@ -309,17 +306,13 @@ final class SwarmOverSsh implements SwarmAdmin {
 
   @Override
   public void handOver(RemoteHost manager) throws HostException {
-    post(manager, ApiPath.of("skep", "transfer-leader"), "");
+    send(manager, ManagersApi.transferLeader(Optional.empty()));
   }
 
   @Override
   public void announceRestart(RemoteHost host, Duration gracePeriod) throws HostException {
-    var node = ask(host, SwarmReads::membership).nodeId();
-    post(
-        host,
-        ApiPath.of("skep", "nodes", node, "await")
-            .with("seconds", Long.toString(gracePeriod.toSeconds())),
-        "");
+    var node = ask(host, SystemApi.membership()).nodeId();
+    send(host, NodesApi.announceRestart(node, gracePeriod));
   }
 
   @Override
@@ -334,7 +327,7 @@ final class SwarmOverSsh implements SwarmAdmin {
       WaitLimits.USUAL.await(
           "it is a worker", () -> pending(membership(host).isManager(), "it is still a manager"));
     }
-    post(host, ApiPath.of("swarm", "leave").with("force", "true"), "");
+    send(host, ManagersApi.leave(true));
     if (!others.isEmpty()) {
       delete(others.getFirst(), membership.node());
     }
@@ -359,7 +352,7 @@ final class SwarmOverSsh implements SwarmAdmin {
   }
 
   List<NodeRow> nodes(RemoteHost manager) throws HostException {
-    return ask(manager, SwarmReads::nodes).stream()
+    return ask(manager, NodesApi.list()).stream()
         .map(
             node ->
                 new NodeRow(
@@ -384,7 +377,7 @@ final class SwarmOverSsh implements SwarmAdmin {
           node.hostname() + " is a worker",
           () ->
               pending(
-                  hasManagerAddress(ask(manager, swarm -> swarm.node(node.id()))),
+                  hasManagerAddress(ask(manager, NodesApi.get(node.id()))),
                   "it is still a manager"));
     }
     delete(manager, node.id());
@@ -401,7 +394,7 @@ final class SwarmOverSsh implements SwarmAdmin {
     boolean isReady =
         nodes(manager).stream().anyMatch(row -> row.id().equals(node) && row.isReady());
     long count =
-        ask(manager, SwarmReads::tasks).stream()
+        ask(manager, TasksApi.list()).stream()
             .filter(task -> task.state() == TaskState.RUNNING || task.state() == TaskState.STARTING)
             .filter(task -> task.nodeId().equals(Optional.of(node)))
             .count();
@@ -416,32 +409,32 @@ final class SwarmOverSsh implements SwarmAdmin {
   }
 
   private void delete(RemoteHost manager, String node) throws HostException {
-    var row = ApiPath.of("nodes", node).with("force", "true");
-    answer(() -> api(manager).delete(row.toString(), UUID.randomUUID().toString()).body());
+    answer(() -> NodesApi.remove(node, true).to(api(manager)));
   }
 
   private static Optional<String> pending(boolean isPending, String state) {
     return isPending ? Optional.of(state) : Optional.empty();
   }
 
-  private static <T> T ask(RemoteHost host, Function<SwarmReads, T> query) throws HostException {
-    return answer(() -> query.apply(path -> read(host, path)));
+  private static <T> T ask(RemoteHost host, ApiRead<T> read) throws HostException {
+    return answer(() -> read(host, read));
   }
 
-  private static void post(RemoteHost host, ApiPath path, String json) throws HostException {
-    answer(() -> write(host, path, json));
+  private static <T> T send(RemoteHost host, ApiWrite<T> write) throws HostException {
+    return answer(() -> write(host, write));
   }
 
-  private static String read(RemoteHost host, ApiPath path) {
-    return api(host).withTimeout(READ_TIMEOUT).read(path);
+  /// The daemon itself ends an init or a join that makes no progress.
+  private static void enter(RemoteHost host, ApiWrite<String> entry) throws HostException {
+    answer(() -> entry.to(api(host).withTimeout(ProgressWait.LONGEST)));
   }
 
-  private static String write(RemoteHost host, ApiPath path, String json) {
-    boolean isEntering = List.of("/swarm/init", "/swarm/join").contains(path.toString());
-    return api(host)
-        .withTimeout(isEntering ? ProgressWait.LONGEST : WRITE_TIMEOUT)
-        .post(path.toString(), json, UUID.randomUUID().toString())
-        .body();
+  private static <T> T read(RemoteHost host, ApiRead<T> read) {
+    return read.from(api(host).withTimeout(READ_TIMEOUT));
+  }
+
+  private static <T> T write(RemoteHost host, ApiWrite<T> write) {
+    return write.to(api(host).withTimeout(WRITE_TIMEOUT));
   }
 
   private static <T> T answer(Supplier<T> call) throws HostException {

@@ -149,7 +149,7 @@ public record CommandContext(
 
     /// Starts the daemon and sends it a request that makes this host a member. A host that has
     /// become one starts its daemon at boot, even if the request failed or never returned.
-    default String enterSwarm(Supplier<String> request) {
+    default <T> T enterSwarm(Supplier<T> request) {
       ensureRunning();
       return request.get();
     }

@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.Retries;
+import skep.common.StacksApi;
 import skep.common.UserError;
 import skep.core.deployments.StackState;
 import skep.model.Deployment;
@@ -112,9 +112,9 @@ public record ReleaseReport(CommandContext context) {
 
   /// Empty if it cannot be read, because a missing number must not fail a deployment.
   private Optional<StackState> state() {
-    var path = ApiPath.of("skep", "stacks", context.result().get("Project").text());
+    var state = StacksApi.state(context.result().get("Project").text());
     try {
-      return Optional.of(Retries.off(() -> context.get(StackState.class, path)));
+      return Retries.off(() -> context.get(state));
     } catch (ApiException | UnreachableException _) {
       return Optional.empty();
     }

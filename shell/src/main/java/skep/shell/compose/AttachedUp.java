@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import skep.client.LogLine;
 import skep.common.Exit;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.common.UserError.PassedOnExit;
 import skep.compose.StackSpecs;
@@ -18,7 +19,6 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.ContainerStatus;
 import skep.model.Task.TaskState;
-import skep.project.stack.Stacks;
 import skep.project.up.UpOptions.ExitWatch;
 import skep.shell.command.Arguments;
 import skep.shell.logs.MergedLog;
@@ -45,7 +45,7 @@ final class AttachedUp {
     Stream.of("--attach", "--no-attach", CODE_FROM)
         .flatMap(flag -> arguments.texts(flag).stream())
         .forEach(before::require);
-    for (var task : before.context().list(Task.class, Stacks.tasksOf(before.name()))) {
+    for (var task : before.context().get(TasksApi.ofStack(before.name()))) {
       earlier.add(task.id());
       if (task.state().isTerminal()) {
         endedEarlier.add(task.id());

@@ -10,13 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import skep.client.ApiPath;
-import skep.client.NetworkRequests.NetworkResource;
 import skep.common.Exit;
+import skep.common.NetworksApi;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
 import skep.core.orchestrator.ContainerLabels;
 import skep.model.ClusterObject;
-import skep.model.Service;
-import skep.model.Task;
 import skep.project.origin.OriginList;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
@@ -114,7 +113,7 @@ final class ComposeLists {
       // The default table has no use for these requests.
       if (arguments.has("--format")) {
         var origin = OriginList.of(context, stack.name());
-        var networks = context.list(NetworkResource.class, ApiPath.of("networks"));
+        var networks = context.get(NetworksApi.resources());
         listing =
             listing
                 .field("Labels", row -> Value.of(row.labels(origin)))
@@ -165,11 +164,9 @@ final class ComposeLists {
         filters(arguments, "name").stream()
             .map(text -> arguments.parsed("--filter", text, Pattern::compile))
             .toList();
-    var tasks =
-        context.list(Task.class, ApiPath.of("tasks").filter("label", ClusterObject.STACK_LABEL));
+    var tasks = context.get(TasksApi.labeled(ClusterObject.STACK_LABEL));
     var projects = new TreeMap<String, Map<String, Integer>>();
-    var ofStacks = ApiPath.of("services").filter("label", ClusterObject.STACK_LABEL);
-    for (var service : context.list(Service.class, ofStacks)) {
+    for (var service : context.get(ServicesApi.labeled(ClusterObject.STACK_LABEL))) {
       if (patterns.isEmpty()
           || patterns.stream().anyMatch(p -> p.matcher(service.stack()).find())) {
         var own = tasks.stream().filter(task -> task.serviceId().equals(service.id())).toList();

@@ -1,6 +1,5 @@
 package skep.shell.compose;
 
-import static java.util.stream.Collectors.joining;
 import static skep.shell.command.Command.Option.flag;
 import static skep.shell.command.Command.Option.value;
 
@@ -12,11 +11,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import skep.client.ApiPath;
 import skep.client.LogLine;
 import skep.client.LogPattern;
 import skep.client.SavedLogs;
 import skep.common.Exit;
+import skep.common.LogsRequest;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.model.Service;
@@ -211,20 +210,10 @@ final class ComposeLogs implements MergedLog.Lines {
   }
 
   @Override
-  public ApiPath query() {
-    var query =
-        ApiPath.of("skep", "logs")
-            .with("of", services.stream().map(Service::id).collect(joining(",")))
-            .with("format", "json")
-            .with("stdout", "1")
-            .with("stderr", "1");
-    stack
-        .arguments()
-        .parsed(MergedLog.GREP.name(), LogPattern::of)
-        .ifPresent(wanted -> query.with("match", wanted.pattern().pattern()));
-    MergedLog.time(stack.context(), stack.arguments(), "--until")
-        .ifPresent(until -> query.with("until", until));
-    return query;
+  public LogsRequest query() {
+    return LogsRequest.merged(services.stream().map(Service::id).toList())
+        .matching(stack.arguments().parsed(MergedLog.GREP.name(), LogPattern::of))
+        .until(MergedLog.time(stack.context(), stack.arguments(), "--until"));
   }
 
   @Override

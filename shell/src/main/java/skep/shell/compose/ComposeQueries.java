@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.client.ApiException;
-import skep.client.ApiPath;
+import skep.common.EngineApi;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.UserError.PassedOnExit;
@@ -138,9 +138,8 @@ final class ComposeQueries {
             .with("Repository", ImageName.repository(name))
             .with("Tag", ImageName.tag(ImageName.complete(name)).orElse(""));
     try {
-      var container =
-          context.get(ApiPath.of("containers", row.containerId().orElseThrow(), "json"));
-      var found = context.get(ApiPath.of("images", container.get("Image").text(), "json"));
+      var container = context.get(EngineApi.container(row.containerId().orElseThrow()));
+      var found = context.get(EngineApi.image(container.get("Image").text()));
       return image
           .with("ID", found.get("Id"))
           .with("Platform", found.get("Os").text() + "/" + found.get("Architecture").text())

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import skep.common.Exit;
+import skep.common.NodesApi;
 import skep.common.UserError;
 import skep.model.ComposeLabels;
 import skep.model.Feature;
@@ -130,7 +131,7 @@ final class ComposeRun {
   }
 
   private static Value removedAtEnd(CommandContext context, Value job) {
-    if (context.api().swarm().nodes().stream()
+    if (context.get(NodesApi.list()).stream()
         .filter(Node::isManagerOrToBe)
         .allMatch(node -> node.description().level() >= Feature.REMOVED_RUNS.level())) {
       return SpecJson.withLabel(job, ComposeLabels.AUTO_REMOVE, "true");

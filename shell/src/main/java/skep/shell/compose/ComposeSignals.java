@@ -3,9 +3,10 @@ package skep.shell.compose;
 import static skep.shell.command.Command.Option.value;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
-import skep.client.ApiPath;
 import skep.common.Exit;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.model.Task;
 import skep.shell.command.Arguments;
@@ -95,12 +96,11 @@ final class ComposeSignals {
         progress.line("would %s %s".formatted(verb, task.name()));
         continue;
       }
-      var path = ApiPath.of("skep", "tasks", task.id(), verb);
-      boolean hasSignal = verb.equals("kill") && arguments.has("--signal");
-      stack
-          .context()
-          .api()
-          .post(hasSignal ? path.with("signal", arguments.text("--signal")) : path, "");
+      var signal =
+          verb.equals("kill")
+              ? arguments.parsed("--signal", text -> text)
+              : Optional.<String>empty();
+      stack.context().send(TasksApi.signal(task.id(), verb, signal));
       progress.line(task.name());
     }
     new KeptContainers(stack.context()).awaitReports(stack.selected());

@@ -10,9 +10,10 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import skep.client.ApiPath;
 import skep.common.Exit;
 import skep.common.ProjectContext;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.compose.ComposeConfig;
 import skep.compose.ComposeFaults.ComposeException;
@@ -22,7 +23,6 @@ import skep.model.ComposeOrder;
 import skep.model.Service;
 import skep.model.Task;
 import skep.project.stack.FileFaults;
-import skep.project.stack.Stacks;
 import skep.shell.command.Arguments;
 import skep.shell.command.CommandContext;
 import skep.shell.project.CommandProject;
@@ -105,7 +105,7 @@ record ComposeStack(
   }
 
   private static List<Service> deployed(ProjectContext context, String name) {
-    return context.list(Service.class, Stacks.servicesOf(name)).stream()
+    return context.get(ServicesApi.ofStack(name)).stream()
         .sorted(Comparator.comparing(Service::name))
         .toList();
   }
@@ -224,18 +224,14 @@ record ComposeStack(
 
   /// The tasks of a service now, the newest first.
   List<Task> tasks(Service service) {
-    return context.list(Task.class, tasksOf(service)).stream()
+    return context.get(TasksApi.ofService(service.id())).stream()
         .sorted(Comparator.comparing(Task::createdAt).reversed())
         .toList();
   }
 
   /// For [#tasks] of each, in one round trip.
   void prefetchTasks(List<Service> services) {
-    context.api().prefetch(services.stream().map(ComposeStack::tasksOf).toArray(ApiPath[]::new));
-  }
-
-  private static ApiPath tasksOf(Service service) {
-    return ApiPath.of("tasks").filter("service", service.id());
+    services.forEach(service -> context.prefetch(TasksApi.ofService(service.id())));
   }
 
   List<Service> dependencies(Service service) {

@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import skep.base.Failures;
 import skep.base.Subprocess;
-import skep.client.ApiPath;
+import skep.common.EngineApi;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.UserError.PassedOnExit;
@@ -191,7 +191,7 @@ final class EngineCommands {
     var titles = List.<String>of();
     for (var row : ComposeLists.rows(stack, false)) {
       if (row.hasProcesses()) {
-        var top = context.get(ApiPath.of("containers", row.containerId().orElseThrow(), "top"));
+        var top = context.get(EngineApi.processes(row.containerId().orElseThrow()));
         titles = top.get("Titles").texts();
         for (var process : top.get("Processes").items()) {
           rows.add(new ArrayList<>(List.of(row.key(), String.valueOf(row.number()))));

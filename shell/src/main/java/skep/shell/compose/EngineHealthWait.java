@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import skep.client.ApiException;
 import skep.common.Exit;
+import skep.common.NodesApi;
 import skep.common.Retries;
 import skep.common.UserError;
 import skep.common.Wait;
@@ -68,7 +69,7 @@ record EngineHealthWait(ComposeStack stack, Instant began) {
       throw error(Exit.FAILED, task, "is unhealthy: " + task.unhealthy().get());
     }
     try {
-      var running = stack.context().get("skep", "nodes", task.nodeId().orElseThrow(), "containers");
+      var running = stack.context().get(NodesApi.containers(task.nodeId().orElseThrow()));
       var state = running.get(task.id());
       return state.isPresent() && !state.text().equals(EarlyChecks.NOT_HEALTHY);
     } catch (ApiException e) {

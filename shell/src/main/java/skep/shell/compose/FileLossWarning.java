@@ -16,10 +16,10 @@ import skep.client.TaskTransfers;
 import skep.client.TaskTransfers.UnsavedFiles;
 import skep.client.TransferRequest;
 import skep.common.Api;
+import skep.common.TasksApi;
 import skep.model.ModelJson;
 import skep.model.Service;
 import skep.model.Task;
-import skep.project.stack.Stacks;
 import skep.shell.service.TaskStart;
 import skep.view.SafeText;
 
@@ -38,7 +38,7 @@ final class FileLossWarning {
     }
     var ids = services.stream().map(Service::id).toList();
     var responses = new TreeMap<String, List<CompletableFuture<Optional<UnsavedFiles>>>>();
-    for (var task : context.list(Task.class, Stacks.tasksOf(stack.name()))) {
+    for (var task : context.get(TasksApi.ofStack(stack.name()))) {
       if (ids.contains(task.serviceId()) && task.isLive() && TaskStart.isUp(task)) {
         responses
             .computeIfAbsent(stack.keyOf(task.serviceName()), _ -> new ArrayList<>())

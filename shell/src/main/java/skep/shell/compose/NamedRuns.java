@@ -2,7 +2,7 @@ package skep.shell.compose;
 
 import java.util.Optional;
 import skep.client.ApiException;
-import skep.client.ApiPath;
+import skep.common.EngineApi;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.Service;
@@ -47,7 +47,7 @@ final class NamedRuns {
     }
     var id = task.status().containerStatus().orElseThrow().containerId();
     try {
-      var _ = stack.context().get(ApiPath.of("containers", id, "json"));
+      var _ = stack.context().get(EngineApi.container(id));
       return false;
     } catch (ApiException e) {
       return e.status() == NOT_FOUND;

@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import skep.client.ApiPath;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.common.WorkingDirectory;
 import skep.compose.ComposeApp;
@@ -194,7 +195,7 @@ final class OneOffSpec {
                         : mount));
     var deployed = stack.service(key);
     if (deployed.isPresent()) {
-      var document = stack.context().get("services", deployed.get().id());
+      var document = stack.context().get(ServicesApi.get(deployed.get().id()).json());
       spec = ServiceRun.withData(stack.context(), document.with("Spec", spec));
     }
     var ofFirst =
@@ -236,7 +237,7 @@ final class OneOffSpec {
             .toList();
     var label = ClusterObject.STACK_LABEL + "=" + stack.name();
     var places =
-        context.list(Task.class, ApiPath.of("tasks").filter("label", label)).stream()
+        context.get(TasksApi.labeled(label)).stream()
             .filter(Task::isLive)
             .flatMap(task -> task.nodeId().stream())
             .toList();

@@ -4,15 +4,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import skep.client.ApiException;
-import skep.client.ApiPath;
-import skep.client.DaemonInfo;
 import skep.client.DaemonInfo.SwarmInfo;
 import skep.client.UnreachableException;
 import skep.common.Exit;
+import skep.common.IngressApi;
+import skep.common.NodesApi;
 import skep.common.Retries;
+import skep.common.SystemApi;
 import skep.common.UserError;
 import skep.common.Wait;
-import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.shell.command.CommandContext;
 
@@ -76,15 +76,15 @@ final class PluginWait {
     unreachable = Optional.empty();
     try {
       awaited = Awaited.DAEMON;
-      var info = context.get(DaemonInfo.class, ApiPath.of("info"));
+      var info = context.get(SystemApi.info());
       if (info.swarm().filter(SwarmInfo::isActive).isEmpty()) {
         return true;
       }
       awaited = Awaited.LEADER;
-      var _ = context.read(leaderPath());
+      // Other reads would succeed without a leader, and warn of stale data.
+      var _ = context.get(IngressApi.unconfirmedNodes());
       awaited = Awaited.NODE;
-      return context.get(Node.class, ApiPath.of("nodes", info.id())).status().state()
-          == NodeState.READY;
+      return context.get(NodesApi.get(info.id())).status().state() == NodeState.READY;
     } catch (ApiException e) {
       return !Retries.isTemporary(e);
     } catch (UnreachableException e) {
@@ -110,10 +110,5 @@ final class PluginWait {
           awaited.hint + "; nothing was changed");
     }
     return false;
-  }
-
-  /// A small read that only a leader answers. Other reads would warn of stale data.
-  private static ApiPath leaderPath() {
-    return ApiPath.of("skep", "routes", "unconfirmed");
   }
 }

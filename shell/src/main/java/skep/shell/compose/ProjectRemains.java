@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.client.ApiException;
-import skep.client.ApiPath;
-import skep.client.MaintenanceInfo;
 import skep.client.RouteInfo;
+import skep.common.CertificatesApi;
+import skep.common.IngressApi;
 import skep.model.Certificate;
 import skep.model.Certificate.CertificateSource;
 import skep.model.Service;
@@ -43,7 +43,7 @@ record ProjectRemains(List<String> variables, List<String> hosts, boolean isInMa
   }
 
   private static List<RouteInfo> routes(CommandContext context) {
-    return context.list(RouteInfo.class, ApiPath.of("skep", "routes"));
+    return context.get(IngressApi.routes());
   }
 
   void announce(CommandContext context, boolean isDry) {
@@ -64,7 +64,7 @@ record ProjectRemains(List<String> variables, List<String> hosts, boolean isInMa
     }
     if (isInMaintenance) {
       context.line("Ending the maintenance of " + stack);
-      var _ = context.api().delete(MaintenanceInfo.path(stack));
+      context.send(IngressApi.endMaintenance(stack));
     }
     if (hosts.isEmpty()) {
       return;
@@ -74,7 +74,7 @@ record ProjectRemains(List<String> variables, List<String> hosts, boolean isInMa
       unused.remove(route.host());
       unused.remove(route.tls());
     }
-    for (var certificate : context.list(Certificate.class, ApiPath.of("certificates"))) {
+    for (var certificate : context.get(CertificatesApi.list())) {
       // The swarm cannot get a certificate again that a user has added.
       if (unused.contains(certificate.name())
           && certificate.source() != CertificateSource.GIVEN
@@ -86,7 +86,7 @@ record ProjectRemains(List<String> variables, List<String> hosts, boolean isInMa
 
   private static void remove(CommandContext context, Certificate certificate) {
     try {
-      context.api().delete(ApiPath.of("certificates", certificate.id()));
+      context.send(CertificatesApi.remove(certificate.id()));
       context.line("Removing certificate " + certificate.name());
     } catch (ApiException e) {
       if (e.status() != 403) {

@@ -8,7 +8,7 @@ import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.DaemonDialer;
 import skep.client.UnreachableException;
-import skep.text.JsonText;
+import skep.common.ManagersApi;
 
 /// Keeps a long-lived process with its swarm. Once armed, it remembers the id of the first swarm
 /// that answers, and refuses every connection to a daemon of another one. A recovered or restored
@@ -101,8 +101,7 @@ public final class SwarmPin {
   private static Optional<String> swarmOf(DaemonDialer daemon) throws IOException {
     var client = ApiClient.over("", "", daemon).withTimeout(TIMEOUT).withConnectTimeout(TIMEOUT);
     try {
-      return Optional.of(JsonText.read(client.get("/swarm?local=1").body()).get("ID").text())
-          .filter(found -> !found.isEmpty());
+      return Optional.of(ManagersApi.localId().from(client)).filter(found -> !found.isEmpty());
     } catch (ApiException _) {
       return Optional.empty();
     } catch (UnreachableException e) {

@@ -21,6 +21,7 @@ import skep.client.PushedImages.ImageUse;
 import skep.client.PushedImages.PrunedImages;
 import skep.client.TransferRequest;
 import skep.common.Exit;
+import skep.common.ImagesApi;
 import skep.common.UserError;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -210,8 +211,7 @@ public final class ImageCommands {
         context.console(),
         arguments.positionals(),
         name -> {
-          var path = SwarmImages.path().with("name", name);
-          context.api().delete(arguments.isOn("--force") ? path.with("force", "1") : path);
+          context.send(ImagesApi.remove(name, arguments.isOn("--force")));
           context.line(name);
         });
   }

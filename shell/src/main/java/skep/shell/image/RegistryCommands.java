@@ -4,9 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import skep.client.ApiPath;
 import skep.common.Exit;
-import skep.common.NewerManagers;
+import skep.common.ImagesApi;
 import skep.common.UserError;
 import skep.model.RegistryLogin;
 import skep.shell.command.Arguments;
@@ -21,7 +20,6 @@ import skep.text.Value;
 
 /// `skep registry ...`: logins that the swarm keeps for its nodes.
 public final class RegistryCommands {
-  private static final String FEATURE = "registry logins";
   private static final String STDIN = "--password-stdin";
   private static final String USERNAME = "--username";
 
@@ -71,8 +69,7 @@ public final class RegistryCommands {
             .with("ID", arguments.positional(0))
             .with("Username", username)
             .with("Password", password);
-    var stored =
-        NewerManagers.require(FEATURE, () -> context.post(ApiPath.of("skep", "registries"), login));
+    var stored = context.send(ImagesApi.login(login));
     stored.get("Warnings").texts().forEach(warning -> context.warn("warning: " + warning));
     context.line("stored the login for " + stored.get("ID").text());
     return Exit.OK;
@@ -80,17 +77,13 @@ public final class RegistryCommands {
 
   private static Exit runLogout(CommandContext context, Arguments arguments) {
     var registry = RegistryLogin.registry(arguments.positional(0));
-    var _ =
-        NewerManagers.require(
-            FEATURE, () -> context.api().delete(ApiPath.of("skep", "registries", registry)));
+    context.send(ImagesApi.logout(registry));
     context.line("removed the login for " + registry);
     return Exit.OK;
   }
 
   private static Exit runLs(CommandContext context, Arguments arguments) {
-    var logins =
-        NewerManagers.require(
-            FEATURE, () -> context.list(RegistryLogin.class, ApiPath.of("skep", "registries")));
+    var logins = context.get(ImagesApi.logins());
     var now = Instant.now();
     OutputFlags.list(
         context,

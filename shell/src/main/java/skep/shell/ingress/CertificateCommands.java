@@ -14,9 +14,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.RouteInfo;
+import skep.common.CertificatesApi;
 import skep.common.Exit;
+import skep.common.IngressApi;
 import skep.common.TakenTerminal;
 import skep.common.UserError;
 import skep.model.Certificate;
@@ -36,7 +37,6 @@ import skep.view.NaturalOrder;
 /// `skep certificate ...`: by which every node serves HTTPS.
 public final class CertificateCommands {
   private static final List<String> FILTERS = List.of("id", "name", "source");
-  private static final String CERTIFICATES = "certificates";
 
   private CertificateCommands() {}
 
@@ -63,7 +63,7 @@ public final class CertificateCommands {
             .runs(
                 OutputFlags.inspecting(
                     Certificate.class,
-                    (context, name) -> context.get(CERTIFICATES, name),
+                    (context, name) -> context.get(CertificatesApi.get(name)),
                     Value::text)),
         Command.of("certificate ls", "List certificates")
             .flags(OutputFlags.LIST)
@@ -92,11 +92,11 @@ public final class CertificateCommands {
   /// Empty without a leader, which alone knows the routes.
   private static Optional<List<CertificateUse>> uses(CommandContext context) {
     try {
-      var all = context.list(Certificate.class, ApiPath.of(CERTIFICATES));
+      var all = context.get(CertificatesApi.list());
       if (context.api().staleness().isPresent()) {
         return Optional.empty();
       }
-      var routes = context.list(RouteInfo.class, ApiPath.of("skep", "routes"));
+      var routes = context.get(IngressApi.routes());
       var uses = new ArrayList<CertificateUse>();
       for (var route : routes) {
         var used = route.certificate(routes, all, context.pacer().now());
@@ -125,13 +125,13 @@ public final class CertificateCommands {
 
   private static void add(
       CommandContext context, String name, CertificateSource source, String chain, String key) {
-    context.post(
-        ApiPath.of(CERTIFICATES, "create"),
-        Value.noFields()
-            .with("Name", name)
-            .with("Source", source.wire())
-            .with("ChainPem", chain)
-            .with("KeyPem", key));
+    context.send(
+        CertificatesApi.create(
+            Value.noFields()
+                .with("Name", name)
+                .with("Source", source.wire())
+                .with("ChainPem", chain)
+                .with("KeyPem", key)));
   }
 
   private static String file(CommandContext context, String name) {
@@ -147,8 +147,7 @@ public final class CertificateCommands {
   }
 
   private static Exit runCa(CommandContext context, Arguments arguments) {
-    var ca = context.post(ApiPath.of("skep", "web-authority"), Value.noFields());
-    context.line(ca.get("CertificatePem").text().strip());
+    context.line(context.send(CertificatesApi.webCa()).strip());
     return Exit.OK;
   }
 
@@ -206,8 +205,8 @@ public final class CertificateCommands {
   }
 
   private static Exit runLs(CommandContext context, Arguments arguments) {
-    var path = OutputFlags.filtered(ApiPath.of(CERTIFICATES), arguments, FILTERS);
-    var certificates = new ArrayList<>(context.list(Certificate.class, path));
+    var filters = OutputFlags.filters(arguments, FILTERS);
+    var certificates = new ArrayList<>(context.get(CertificatesApi.list().filtered(filters)));
     certificates.sort(Comparator.comparing(Certificate::name, NaturalOrder.ORDER));
     var now = context.pacer().now();
     var uses = uses(context);
@@ -237,6 +236,6 @@ public final class CertificateCommands {
   }
 
   private static Exit runRm(CommandContext context, Arguments arguments) {
-    return ForEachName.delete(context, arguments, name -> ApiPath.of(CERTIFICATES, name));
+    return ForEachName.delete(context, arguments, CertificatesApi::remove);
   }
 }

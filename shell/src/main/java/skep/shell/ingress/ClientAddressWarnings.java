@@ -7,8 +7,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.UnreachableException;
+import skep.common.ApiRead;
+import skep.common.NodesApi;
 import skep.model.ClientAddress;
 import skep.model.Feature;
 import skep.model.Node;
@@ -32,17 +33,18 @@ public final class ClientAddressWarnings {
   ///
   /// @param names of the services
   /// @param services a request that lists them
-  public static void print(CommandContext context, Collection<String> names, ApiPath services) {
+  public static void print(
+      CommandContext context, Collection<String> names, ApiRead<List<Service>> services) {
     try {
       var sensitive =
-          context.list(Service.class, services).stream()
+          context.get(services).stream()
               .filter(service -> names.contains(service.name()))
               .filter(service -> !sensitivePorts(service).isEmpty())
               .toList();
       if (sensitive.isEmpty()) {
         return;
       }
-      var nodes = context.list(Node.class, ApiPath.of("nodes"));
+      var nodes = context.get(NodesApi.list());
       for (var service : sensitive) {
         afterDeploy(service, nodes)
             .ifPresent(

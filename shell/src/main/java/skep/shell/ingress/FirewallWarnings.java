@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.BlockedPort;
 import skep.client.UnreachableException;
+import skep.common.IngressApi;
 import skep.shell.command.CommandContext;
 import skep.view.SafeText;
 
@@ -61,7 +61,7 @@ public final class FirewallWarnings {
     var uninformed = Optional.<Set<String>>empty();
     while (true) {
       var ports =
-          context.list(BlockedPort.class, path()).stream()
+          context.get(IngressApi.blockedPorts(false)).stream()
               .filter(
                   port -> services.contains(port.service()) || services.contains(port.serviceId()))
               .toList();
@@ -109,9 +109,5 @@ public final class FirewallWarnings {
     return port.fix().isEmpty()
         ? new Warning("still %s on %s".formatted(port.problem(), nodes), "")
         : new Warning(port.problem() + " on " + nodes, "on %s: %s".formatted(nodes, port.fix()));
-  }
-
-  public static ApiPath path() {
-    return ApiPath.of("skep", "blocked-ports");
   }
 }

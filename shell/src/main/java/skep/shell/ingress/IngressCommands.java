@@ -19,6 +19,7 @@ import skep.base.Failures;
 import skep.client.ApiException;
 import skep.client.IngressPort;
 import skep.common.Exit;
+import skep.common.IngressApi;
 import skep.common.UserError;
 import skep.model.ModelJson;
 import skep.model.PortConfig;
@@ -58,8 +59,7 @@ public final class IngressCommands {
             .reads()
             .runs(
                 (context, arguments) -> {
-                  OutputFlags.list(
-                      context, arguments, listing(context.api().swarm().ingressPorts()));
+                  OutputFlags.list(context, arguments, listing(context.get(IngressApi.ports())));
                   return Exit.OK;
                 }),
         Command.of("ingress test", "Ask every node for a published port and show who answers")
@@ -128,7 +128,7 @@ public final class IngressCommands {
   /// By `80` or `80/udp`.
   private static IngressPort find(CommandContext context, String name) {
     var wanted = name.contains("/") ? name : name + "/tcp";
-    var all = context.api().swarm().ingressPorts();
+    var all = context.get(IngressApi.ports());
     return all.stream()
         .filter(port -> name(port).equals(wanted))
         .findFirst()
@@ -352,7 +352,7 @@ public final class IngressCommands {
         return;
       }
       try {
-        context.api().swarm().ingressPorts().stream()
+        context.get(IngressApi.ports()).stream()
             .filter(port -> port.serviceId().equals(service.id()))
             .flatMap(port -> lines(port).stream())
             .forEach(context::warn);

@@ -13,10 +13,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import skep.client.ApiPath;
 import skep.client.MiddlewareInfo;
-import skep.client.MiddlewareInfo.Imported;
 import skep.common.Exit;
+import skep.common.IngressApi;
 import skep.common.UserError;
 import skep.model.ModelJson;
 import skep.shell.command.Arguments;
@@ -89,8 +88,11 @@ public final class MiddlewareCommands {
     }
     var all = new ArrayList<MiddlewareInfo>();
     found.forEach((name, options) -> all.add(new MiddlewareInfo(name, "", options, "", List.of())));
-    context.post(path(), JsonText.read(ModelJson.write(new Imported(all))));
-    var stored = list(context).stream().filter(each -> found.containsKey(each.name())).toList();
+    context.send(IngressApi.importMiddlewares(all));
+    var stored =
+        context.get(IngressApi.middlewares()).stream()
+            .filter(each -> found.containsKey(each.name()))
+            .toList();
     stored.forEach(each -> context.line(each.name()));
     stored.stream().flatMap(each -> each.notes().stream()).distinct().forEach(context::warn);
     return Exit.OK;
@@ -149,12 +151,8 @@ public final class MiddlewareCommands {
     }
   }
 
-  private static List<MiddlewareInfo> list(CommandContext context) {
-    return context.list(MiddlewareInfo.class, path());
-  }
-
   private static Value document(CommandContext context, String name) {
-    return list(context).stream()
+    return context.get(IngressApi.middlewares()).stream()
         .filter(each -> each.name().equalsIgnoreCase(name.replaceFirst("@file$", "")))
         .findFirst()
         .map(each -> JsonText.read(ModelJson.write(each)))
@@ -166,7 +164,7 @@ public final class MiddlewareCommands {
 
   private static Exit runLs(CommandContext context, Arguments arguments) {
     var listing =
-        Listing.of(list(context))
+        Listing.of(context.get(IngressApi.middlewares()))
             .column("Name", each -> each.name())
             .column("Type", each -> each.type())
             .column("State", each -> each.closed().isEmpty() ? "usable" : "closes routes")
@@ -176,10 +174,6 @@ public final class MiddlewareCommands {
   }
 
   private static Exit runRm(CommandContext context, Arguments arguments) {
-    return ForEachName.delete(context, arguments, name -> ApiPath.of("skep", "middlewares", name));
-  }
-
-  private static ApiPath path() {
-    return ApiPath.of("skep", "middlewares");
+    return ForEachName.delete(context, arguments, IngressApi::removeMiddleware);
   }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import skep.client.RouteInfo;
 import skep.common.Exit;
+import skep.common.IngressApi;
 import skep.common.UserError;
 import skep.model.ModelJson;
 import skep.shell.command.Command;
@@ -39,7 +40,7 @@ public final class RouteCommands {
             .reads()
             .runs(
                 (context, arguments) -> {
-                  OutputFlags.list(context, arguments, listing(context.api().swarm().routes()));
+                  OutputFlags.list(context, arguments, listing(context.get(IngressApi.routes())));
                   return Exit.OK;
                 }));
   }
@@ -82,7 +83,7 @@ public final class RouteCommands {
   }
 
   private static Value document(CommandContext context, String name) {
-    return context.api().swarm().routes().stream()
+    return context.get(IngressApi.routes()).stream()
         .filter(route -> route.route().equalsIgnoreCase(name))
         .findFirst()
         .map(route -> JsonText.read(ModelJson.write(route)))

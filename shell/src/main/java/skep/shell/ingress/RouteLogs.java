@@ -5,8 +5,8 @@ import static skep.shell.command.Command.Option.value;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
-import skep.client.ApiPath;
 import skep.client.LogLine;
+import skep.common.LogsRequest;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
@@ -33,12 +33,9 @@ record RouteLogs(CommandContext context, Arguments arguments) implements MergedL
   }
 
   @Override
-  public ApiPath query() {
-    var path = ApiPath.of("skep", "routes", "logs");
-    if (!arguments.positionals().isEmpty()) {
-      path.with("route", arguments.positional(0).toLowerCase(Locale.ROOT));
-    }
-    return path;
+  public LogsRequest query() {
+    return LogsRequest.ofRoute(
+        arguments.positionals().stream().findFirst().map(it -> it.toLowerCase(Locale.ROOT)));
   }
 
   /// `TIME NODE CLIENT METHOD HOST PATH STATUS BYTES DURATION TASK`; `-` for what there is not.

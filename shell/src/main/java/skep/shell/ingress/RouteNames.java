@@ -13,12 +13,12 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.RouteInfo;
 import skep.common.Api;
+import skep.common.IngressApi;
+import skep.common.NodesApi;
 import skep.model.HostList;
 import skep.model.IpRange;
-import skep.model.ModelJson;
 import skep.model.Node;
 
 /// Finds the host names of routes that lead to only one of several nodes, as this machine's DNS
@@ -50,10 +50,7 @@ public final class RouteNames {
     }
     List<String> routes;
     try {
-      routes =
-          ModelJson.readList(RouteInfo.class, api.get(ApiPath.of("skep", "routes"))).stream()
-              .map(RouteInfo::route)
-              .toList();
+      routes = api.get(IngressApi.routes()).stream().map(RouteInfo::route).toList();
     } catch (ApiException _) {
       return List.of();
     }
@@ -62,9 +59,9 @@ public final class RouteNames {
 
   private static HostList hosts(Api api) {
     try {
-      return ModelJson.read(HostList.class, api.get(ApiPath.of("skep", "hosts")));
+      return api.get(NodesApi.hosts());
     } catch (ApiException _) {
-      return HostList.EMPTY; // an older swarm, or no administrator
+      return HostList.EMPTY; // The user is no administrator.
     }
   }
 

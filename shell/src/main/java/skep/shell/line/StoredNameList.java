@@ -2,20 +2,16 @@ package skep.shell.line;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.SequencedMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.client.ApiClient;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.RevisionInfo;
+import skep.client.SwarmReads;
 import skep.client.UnreachableException;
-import skep.model.ModelJson;
-import skep.model.ProjectVariables;
+import skep.common.StacksApi;
 import skep.model.StatusTexts;
-import skep.project.env.SwarmVariables;
 
 /// A list of names that the swarm stores for one project. No watch reports these names, so Tab
 /// requests them.
@@ -30,18 +26,17 @@ public record StoredNameList(String stack, StoredKind kind) {
 
   /// The names with their descriptions; none if the daemon refuses or does not respond.
   public SequencedMap<String, String> read(ApiClient client) {
-    return read(path -> client.withTimeout(TIMEOUT).get(path.toString()).body());
+    return readFrom(client.withTimeout(TIMEOUT));
   }
 
-  /// @param get returns the body of the response to a GET request
-  public SequencedMap<String, String> read(Function<ApiPath, String> get) {
+  public SequencedMap<String, String> readFrom(SwarmReads daemon) {
     var names = new LinkedHashMap<String, String>();
     try {
       if (kind == StoredKind.VARIABLES) {
-        var stored = ModelJson.read(ProjectVariables.class, get.apply(SwarmVariables.path(stack)));
+        var stored = StacksApi.variables(stack).from(daemon);
         stored.values().keySet().forEach(name -> names.put(name, ""));
       } else {
-        for (var release : releases(stack, get).reversed()) {
+        for (var release : StacksApi.revisions(stack).from(daemon).reversed()) {
           names.put(Long.toString(release.number()), describe(release, names.isEmpty()));
         }
       }
@@ -49,12 +44,6 @@ public record StoredNameList(String stack, StoredKind kind) {
       // Tab has no place for an error; the command itself reports it.
     }
     return names;
-  }
-
-  /// The releases of a project, oldest first.
-  public static List<RevisionInfo> releases(String stack, Function<ApiPath, String> get) {
-    var path = ApiPath.of("skep", "stacks", stack, "revisions");
-    return ModelJson.readList(RevisionInfo.class, get.apply(path));
   }
 
   /// `current, succeeded in 12s, 1a2b3c4 Add the basket`

@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
-import skep.client.UserRequests;
-import skep.model.ModelJson;
+import skep.common.UserError;
+import skep.common.UsersApi;
 import skep.model.User;
 import skep.model.User.UserRole;
 
@@ -32,9 +32,8 @@ public final class UserNames {
   /// None if the daemon does not tell them.
   public static SequencedMap<String, String> read(ApiClient client) {
     try {
-      var json = client.withTimeout(TIMEOUT).get(UserRequests.PATH).body();
-      return of(ModelJson.readList(User.class, json));
-    } catch (ApiException | UnreachableException _) {
+      return of(UsersApi.list().from(client.withTimeout(TIMEOUT)));
+    } catch (ApiException | UnreachableException | UserError _) {
       return new TreeMap<>();
     }
   }

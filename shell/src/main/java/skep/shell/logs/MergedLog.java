@@ -7,11 +7,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import skep.client.ApiPath;
 import skep.client.LogLine;
-import skep.client.SavedLogs;
 import skep.common.Api.LineFeed;
 import skep.common.Exit;
+import skep.common.LogsRequest;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.model.ModelJson;
@@ -56,7 +55,7 @@ public final class MergedLog {
   /// What a command reads, and how it prints it.
   public interface Lines {
     /// The request, without `follow`, `since` and `tail`.
-    ApiPath query();
+    LogsRequest query();
 
     /// The saved logs to read too, see [SavedLogs]; empty: none.
     default List<String> saved() {
@@ -168,25 +167,17 @@ public final class MergedLog {
         : new Wait(context.pacer(), RECONNECT, RETRY).answer(() -> context.api().stream(query()));
   }
 
-  private ApiPath query() {
-    var query = lines.query();
-    if (!lines.saved().isEmpty()) {
-      query.with(SavedLogs.PARAMETER, String.join(",", lines.saved()));
-    }
+  private LogsRequest query() {
+    var query = lines.query().withSaved(lines.saved());
     if (arguments.isOn("--follow")) {
-      query.with("follow", "1");
-      if (!lines.followed().isEmpty()) {
-        query.with("names", String.join(",", lines.followed()));
-      }
+      query = query.following(lines.followed());
     }
     if (last.isPresent()) {
-      return query.with("since", TimeFlag.seconds(last.get().plusNanos(1)));
+      return query.since(last.map(time -> TimeFlag.seconds(time.plusNanos(1))));
     }
-    time(context, arguments, "--since").ifPresent(since -> query.with("since", since));
-    if (arguments.has("--tail") && !arguments.text("--tail").equals("all")) {
-      query.with("tail", String.valueOf(arguments.count("--tail").orElse(0L)));
-    }
-    return query;
+    query = query.since(time(context, arguments, "--since"));
+    boolean hasTail = arguments.has("--tail") && !arguments.text("--tail").equals("all");
+    return hasTail ? query.tail(arguments.count("--tail").orElse(0L)) : query;
   }
 
   /// The flag's time as the API takes it.

@@ -2,23 +2,19 @@ package skep.shell.logs;
 
 import java.util.List;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.SavedLogs;
+import skep.common.ServicesApi;
 import skep.shell.command.CommandContext;
 
 /// Asks the leader which logs the nodes have saved.
 public final class SavedLogClient {
   private SavedLogClient() {}
 
-  public static ApiPath path(List<String> names) {
-    return ApiPath.of("skep", "saved-logs").with(SavedLogs.PARAMETER, String.join(",", names));
-  }
-
   /// Empty if the leader is too old, or refuses.
   public static List<SavedLogs> of(CommandContext context, String name) {
     try {
       return name.matches("\\w[\\w.-]*")
-          ? context.list(SavedLogs.class, path(List.of(name)))
+          ? context.get(ServicesApi.savedLogs(List.of(name)).ifFound()).orElse(List.of())
           : List.of();
     } catch (ApiException _) {
       return List.of();

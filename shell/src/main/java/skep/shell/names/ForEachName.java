@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import skep.client.ApiException;
-import skep.client.ApiPath;
+import skep.common.ApiWrite;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.shell.command.Arguments;
@@ -26,12 +26,12 @@ public final class ForEachName {
 
   /// Deletes each object that a command was given, and prints its name.
   public static Exit delete(
-      CommandContext context, Arguments arguments, Function<String, ApiPath> path) {
+      CommandContext context, Arguments arguments, Function<String, ApiWrite<?>> removal) {
     return run(
         context.console(),
         arguments.positionals(),
         name -> {
-          context.api().delete(path.apply(name));
+          context.send(removal.apply(name));
           context.line(name);
         });
   }

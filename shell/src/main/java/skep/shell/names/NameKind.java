@@ -2,9 +2,14 @@ package skep.shell.names;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import skep.client.ApiPath;
-import skep.project.stack.Stacks;
+import skep.common.ApiRead;
+import skep.common.FilesApi;
+import skep.common.NetworksApi;
+import skep.common.NodesApi;
+import skep.common.ServicesApi;
+import skep.common.VolumesApi;
 import skep.shell.command.CommandContext;
 import skep.text.Value;
 
@@ -39,15 +44,17 @@ enum NameKind {
 
   /// Includes all that start with `prefix`.
   List<String> names(CommandContext context, String prefix) {
-    return listPath(prefix).map(path -> texts(context.get(path), nameField())).orElse(List.of());
+    return list(prefix).map(read -> texts(context.get(read.json()), nameField())).orElse(List.of());
   }
 
-  private Optional<ApiPath> listPath(String prefix) {
-    var path = ApiPath.of(word() + "s");
+  private Optional<ApiRead<?>> list(String prefix) {
     return switch (this) {
-      case SERVICE, SECRET, CONFIG -> Optional.of(path.filter("name", prefix));
-      case NETWORK, NODE -> Optional.of(path);
-      case VOLUME -> Optional.of(ApiPath.of("skep", "volumes"));
+      case SERVICE -> Optional.of(ServicesApi.named(prefix));
+      case SECRET, CONFIG ->
+          Optional.of(FilesApi.of(word() + "s").list().filtered(Map.of("name", List.of(prefix))));
+      case NETWORK -> Optional.of(NetworksApi.resources());
+      case NODE -> Optional.of(NodesApi.list());
+      case VOLUME -> Optional.of(VolumesApi.list());
       case TASK, STACK -> Optional.empty();
     };
   }
@@ -62,13 +69,15 @@ enum NameKind {
 
   /// Requests what [#exists] reads.
   void prefetch(CommandContext context, String name) {
-    var path = this == STACK ? Optional.of(Stacks.servicesOf(name)) : listPath(name);
-    path.ifPresent(context.api()::prefetch);
+    if (this == STACK) {
+      context.prefetch(ServicesApi.ofStack(name));
+    }
+    list(name).ifPresent(context::prefetch);
   }
 
   /// The names of a stack's services.
   static List<String> servicesOf(CommandContext context, String stack) {
-    return texts(context.get(Stacks.servicesOf(stack)), "Spec.Name");
+    return texts(context.get(ServicesApi.ofStack(stack).json()), "Spec.Name");
   }
 
   private static List<String> texts(Value list, String field) {

@@ -4,8 +4,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.common.Exit;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.core.orchestrator.ContainerNames;
 import skep.model.Service;
@@ -24,7 +25,7 @@ public record NamedContainer(Service service, Optional<Task> task) {
   public static Optional<NamedContainer> find(
       CommandContext context, String word, Optional<String> stack) {
     try {
-      var services = context.list(Service.class, ApiPath.of("services"));
+      var services = context.get(ServicesApi.list());
       var named =
           services.stream().filter(each -> ContainerNames.replica(each, word).isPresent()).toList();
       if (named.isEmpty()) {
@@ -51,7 +52,7 @@ public record NamedContainer(Service service, Optional<Task> task) {
     // The only replica is the first, whatever its slot; those of a global service have none.
     boolean isAny = number == 1 && (isSingle(service) || !service.spec().mode().isReplicated());
     var task =
-        context.list(Task.class, ApiPath.of("tasks").filter("service", service.id())).stream()
+        context.get(TasksApi.ofService(service.id())).stream()
             .filter(each -> isAny || each.number() == number)
             .max(
                 Comparator.comparing((Task each) -> each.state() == TaskState.RUNNING)
@@ -67,7 +68,7 @@ public record NamedContainer(Service service, Optional<Task> task) {
     if (!word.matches("[0-9a-f]{12,64}|.+\\..+\\..+")) {
       return Optional.empty();
     }
-    return context.list(Task.class, ApiPath.of("tasks")).stream()
+    return context.get(TasksApi.list()).stream()
         .filter(
             task ->
                 word.equals(task.name() + "." + task.id())

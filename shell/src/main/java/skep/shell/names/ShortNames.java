@@ -7,13 +7,14 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.common.Exit;
+import skep.common.ServicesApi;
+import skep.common.StacksApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.compose.StackSpecs;
 import skep.project.data.VolumeCensus;
 import skep.project.origin.OriginGuard;
-import skep.project.origin.OriginList;
 import skep.project.stack.Stacks;
 import skep.shell.command.Arguments;
 import skep.shell.command.CommandContext;
@@ -202,13 +203,13 @@ public final class ShortNames {
     if (kinds.contains(NameKind.SERVICE)) {
       var service = StackSpecs.serviceName(likelyStack, word);
       NameKind.SERVICE.prefetch(context, service);
-      context.api().prefetch(ApiPath.of("services", service));
+      context.prefetch(ServicesApi.get(service));
       if (arguments.command().path().getLast().equals("exec")) {
-        context.api().prefetch(Stacks.runningTasksOf(service));
+        context.prefetch(TasksApi.runningOf(service));
       }
     }
     if (arguments.command().projectUse().writes()) {
-      context.api().prefetch(OriginList.path());
+      context.prefetch(StacksApi.origins());
     }
   }
 

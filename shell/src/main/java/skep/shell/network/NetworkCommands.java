@@ -8,15 +8,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import skep.client.ApiException;
-import skep.client.ApiPath;
-import skep.client.NetworkRequests.NetworkCreated;
 import skep.client.NetworkRequests.NetworkResource;
-import skep.client.NetworkRequests.NetworksPruned;
 import skep.common.Exit;
+import skep.common.NetworksApi;
 import skep.common.UserError;
 import skep.model.Fields;
 import skep.model.IpRange;
-import skep.model.ModelJson;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
@@ -112,8 +109,7 @@ public final class NetworkCommands {
             .with("IPAM.Config", new Value.Items(subnets(arguments)))
             .with("Options", map(arguments.texts("--opt")))
             .with("Labels", map(arguments.texts("--label")));
-    var response = context.api().post(ApiPath.of("networks", "create"), JsonText.write(body));
-    var created = ModelJson.read(NetworkCreated.class, response);
+    var created = context.send(NetworksApi.create(body));
     context.line(created.id());
     if (!Fields.text(created.warning()).isEmpty()) {
       context.warn(created.warning());
@@ -123,22 +119,24 @@ public final class NetworkCommands {
 
   private static Exit runConnect(CommandContext context, Arguments arguments) {
     var aliases = arguments.texts("--alias").stream().<Value>map(Value::of).toList();
-    context.post(
-        ApiPath.of("networks", arguments.positional(0), "connect"),
-        Value.noFields()
-            .with("Container", Value.of(arguments.positional(1)))
-            .with("EndpointConfig.Aliases", new Value.Items(aliases))
-            .with("EndpointConfig.IPAMConfig.IPv4Address", Value.of(arguments.text("--ip")))
-            .with("EndpointConfig.IPAMConfig.IPv6Address", Value.of(arguments.text("--ip6"))));
+    context.send(
+        NetworksApi.connect(
+            arguments.positional(0),
+            Value.noFields()
+                .with("Container", Value.of(arguments.positional(1)))
+                .with("EndpointConfig.Aliases", new Value.Items(aliases))
+                .with("EndpointConfig.IPAMConfig.IPv4Address", Value.of(arguments.text("--ip")))
+                .with("EndpointConfig.IPAMConfig.IPv6Address", Value.of(arguments.text("--ip6")))));
     return Exit.OK;
   }
 
   private static Exit runDisconnect(CommandContext context, Arguments arguments) {
-    context.post(
-        ApiPath.of("networks", arguments.positional(0), "disconnect"),
-        Value.noFields()
-            .with("Container", Value.of(arguments.positional(1)))
-            .with("Force", Value.of(arguments.isOn("--force"))));
+    context.send(
+        NetworksApi.disconnect(
+            arguments.positional(0),
+            Value.noFields()
+                .with("Container", Value.of(arguments.positional(1)))
+                .with("Force", Value.of(arguments.isOn("--force")))));
     return Exit.OK;
   }
 
@@ -181,18 +179,18 @@ public final class NetworkCommands {
   }
 
   private static Exit runInspect(CommandContext context, Arguments arguments) {
-    var verbose = Boolean.toString(arguments.isOn("--verbose"));
+
     return OutputFlags.inspect(
         context,
         arguments,
         NetworkResource.class,
-        name -> context.get(ApiPath.of("networks", name).with("verbose", verbose)),
+        name -> context.get(NetworksApi.inspect(name, arguments.isOn("--verbose"))),
         JsonText::write);
   }
 
   private static Exit runLs(CommandContext context, Arguments arguments) {
-    var path = OutputFlags.filtered(ApiPath.of("networks"), arguments, FILTERS);
-    var networks = new ArrayList<>(context.list(NetworkResource.class, path));
+    var filters = OutputFlags.filters(arguments, FILTERS);
+    var networks = new ArrayList<>(context.get(NetworksApi.resources().filtered(filters)));
     networks.sort((a, b) -> NaturalOrder.ORDER.compare(a.name(), b.name()));
     boolean isWhole = arguments.isOn("--no-trunc");
     var listing =
@@ -209,8 +207,8 @@ public final class NetworkCommands {
   }
 
   private static Exit runPrune(CommandContext context, Arguments arguments) {
-    var path = OutputFlags.filtered(ApiPath.of("networks", "prune"), arguments, List.of("label"));
-    var deleted = ModelJson.read(NetworksPruned.class, context.api().post(path, "{}")).deleted();
+    var filters = OutputFlags.filters(arguments, List.of("label"));
+    var deleted = context.send(NetworksApi.prune(filters)).deleted();
     if (!deleted.isEmpty()) {
       context.line("Deleted Networks:");
       deleted.forEach(context::line);
@@ -224,7 +222,7 @@ public final class NetworkCommands {
         arguments.positionals(),
         name -> {
           try {
-            context.api().delete(ApiPath.of("networks", name));
+            context.send(NetworksApi.remove(name));
           } catch (ApiException e) {
             if (!arguments.isOn("--force") || e.status() != 404) {
               throw e;

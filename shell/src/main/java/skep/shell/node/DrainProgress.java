@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import skep.client.SwarmReads;
+import skep.common.Api;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
 import skep.model.ComposeLabels;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -14,7 +16,7 @@ import skep.model.Task.TaskState;
 /// Follows nodes until they have no tasks, and the successors that can be placed run. Not
 /// thread-safe.
 public final class DrainProgress {
-  private final SwarmReads swarm;
+  private final Api api;
 
   /// Ids of the tasks that were seen on the nodes before they ended, and the names of their slots.
   private final Set<String> moved = new TreeSet<>();
@@ -22,8 +24,8 @@ public final class DrainProgress {
   private final Set<String> slots = new TreeSet<>();
   private final List<String> unplaced = new ArrayList<>();
 
-  public DrainProgress(SwarmReads swarm) {
-    this.swarm = swarm;
+  public DrainProgress(Api api) {
+    this.api = api;
   }
 
   /// Reads the swarm, and returns what is left to wait for.
@@ -34,7 +36,7 @@ public final class DrainProgress {
     var stopped = new ArrayList<Task>();
     nodes.forEach(
         (name, id) -> {
-          var tasks = swarm.tasksOfNode(id);
+          var tasks = api.get(TasksApi.ofNode(id));
           var live = tasks.stream().filter(task -> !task.state().isTerminal()).toList();
           live.forEach(task -> moved.add(task.id()));
           live.forEach(task -> slots.add(task.name()));
@@ -59,7 +61,7 @@ public final class DrainProgress {
   private List<String> starting(List<Task> stopped) {
     var open = new ArrayList<String>();
     unplaced.clear();
-    for (var service : swarm.servicesWithStatus()) {
+    for (var service : api.get(ServicesApi.withStatus())) {
       long running = service.serviceStatus().map(status -> status.runningTasks()).orElse(0L);
       long desired = service.serviceStatus().map(status -> status.desiredTasks()).orElse(0L);
       if (running >= desired
@@ -68,7 +70,7 @@ public final class DrainProgress {
         continue;
       }
       boolean isAwaited = false;
-      for (var task : successors(swarm.tasksOfService(service.id()), stopped)) {
+      for (var task : successors(api.get(TasksApi.ofService(service.id())), stopped)) {
         if (task.state() == TaskState.PENDING && !task.status().err().isEmpty()) {
           unplaced.add("warning: %s cannot run: %s".formatted(task.name(), task.status().err()));
         } else {

@@ -11,9 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import skep.client.ApiPath;
 import skep.client.DaemonInfo.SwarmInfo;
 import skep.common.Exit;
+import skep.common.NodesApi;
+import skep.common.SystemApi;
 import skep.common.UserError;
 import skep.common.VersionConflicts;
 import skep.model.Cluster;
@@ -69,8 +70,7 @@ public final class NodeCommands {
             .dryRunEach()
             .runs(
                 (context, arguments) ->
-                    ForEachName.delete(
-                        context, arguments, name -> ApiPath.of("skep", "nodes", name, "writes"))),
+                    ForEachName.delete(context, arguments, NodesApi::forgetWrites)),
         Command.of("node inspect", "Display detailed information on one or more nodes")
             .takes(Positionals.some("self|NODE [NODE...]"))
             .flags(OutputFlags.INSPECT_FORMAT, OutputFlags.PRETTY)
@@ -115,15 +115,15 @@ public final class NodeCommands {
   }
 
   private static Exit runLs(CommandContext context, Arguments arguments) {
-    var path = OutputFlags.filtered(ApiPath.of("nodes"), arguments, FILTERS);
-    var nodes = new ArrayList<>(context.list(Node.class, path));
+    var filters = OutputFlags.filters(arguments, FILTERS);
+    var nodes = new ArrayList<>(context.get(NodesApi.list().filtered(filters)));
     if (context.api().staleness().isPresent()) {
       nodes.replaceAll(Node::withoutLeader);
     }
     nodes.sort(NodeCommands::byName);
     boolean needsInfo = !nodes.isEmpty() && !arguments.isOn("--quiet");
     var self =
-        needsInfo ? Optional.of(context.api().swarm().membership()) : Optional.<SwarmInfo>empty();
+        needsInfo ? Optional.of(context.get(SystemApi.membership())) : Optional.<SwarmInfo>empty();
     OutputFlags.list(context, arguments, NodeRows.listing(nodes, self));
     if (needsInfo) {
       nodes.forEach(node -> warnOfNetworks(context, node));
@@ -238,13 +238,13 @@ public final class NodeCommands {
   }
 
   private static Exit runRm(CommandContext context, Arguments arguments) {
-    var force = Boolean.toString(arguments.isOn("--force"));
+
     return ForEachName.run(
         context.console(),
         arguments.positionals(),
         name -> {
           warnOfRemoval(context, name);
-          context.api().delete(ApiPath.of("nodes", name).with("force", force));
+          context.send(NodesApi.remove(name, arguments.isOn("--force")));
           context.line(name);
         });
   }
@@ -266,19 +266,18 @@ public final class NodeCommands {
     VersionConflicts.retry(
         () -> {
           var node = document(context, name);
-          var path =
-              ApiPath.of("nodes", node.get("ID").text(), "update")
-                  .with("version", node.at("Version.Index").text());
-          context.api().post(path, JsonText.write(edit.apply(node.get("Spec"))));
+          long version = node.at("Version.Index").number();
+          context.send(
+              NodesApi.update(node.get("ID").text(), version, edit.apply(node.get("Spec"))));
         });
   }
 
   static Node fetch(CommandContext context, String name) {
-    return context.api().swarm().node(resolved(context, name));
+    return context.get(NodesApi.get(resolved(context, name)));
   }
 
   private static Value document(CommandContext context, String name) {
-    var document = context.get("nodes", resolved(context, name));
+    var document = context.get(NodesApi.get(resolved(context, name)).json());
     if (context.api().staleness().isEmpty()) {
       return document;
     }
@@ -291,7 +290,7 @@ public final class NodeCommands {
     if (!name.equals("self")) {
       return name;
     }
-    var id = context.api().swarm().membership().nodeId();
+    var id = context.get(SystemApi.membership()).nodeId();
     if (id.isEmpty()) {
       throw new UserError(
           Exit.FAILED,

@@ -4,12 +4,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import skep.client.ApiPath;
 import skep.client.NodeDisks;
 import skep.client.NodeDisks.DiskSpace;
 import skep.client.NodeDisks.EngineUsage;
 import skep.common.Exit;
-import skep.common.NewerManagers;
+import skep.common.NodesApi;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
@@ -36,9 +35,7 @@ final class NodeDf {
   }
 
   private static Exit run(CommandContext context, Arguments arguments) {
-    var path = ApiPath.of("skep", "disks");
-    arguments.positionals().forEach(node -> path.with("node", node));
-    var nodes = measured(context, path);
+    var nodes = measured(context, arguments.positionals().stream().findFirst());
     OutputFlags.list(
         context,
         arguments,
@@ -82,11 +79,11 @@ final class NodeDf {
     return incomplete.isEmpty() ? Exit.OK : Exit.PARTLY_FAILED;
   }
 
-  private static List<NodeDisks> measured(CommandContext context, ApiPath path) {
+  private static List<NodeDisks> measured(CommandContext context, Optional<String> name) {
     List<NodeDisks> nodes;
     int requests = 0;
     do {
-      nodes = NewerManagers.require("node df", () -> context.list(NodeDisks.class, path));
+      nodes = context.get(NodesApi.disks(name));
     } while (++requests < REQUESTS_MAX && nodes.stream().anyMatch(NodeDisks::isMeasuring));
     return nodes.stream()
         .sorted(Comparator.comparing(NodeDisks::node, NaturalOrder.ORDER))

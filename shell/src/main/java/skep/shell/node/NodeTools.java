@@ -317,7 +317,7 @@ public final class NodeTools {
     if (!what.equals("empty")) {
       return node.status().state().wire().equals(what);
     }
-    var drain = drains.computeIfAbsent(name, _ -> new DrainProgress(context.api().swarm()));
+    var drain = drains.computeIfAbsent(name, _ -> new DrainProgress(context.api()));
     if (!drain.remaining(Map.of(name, node.id())).isEmpty()) {
       return false;
     }
@@ -341,7 +341,7 @@ public final class NodeTools {
       this.context = context;
       this.nodes = nodes;
       this.deadline = deadline;
-      this.progress = new DrainProgress(context.api().swarm());
+      this.progress = new DrainProgress(context.api());
     }
 
     /// @param explained completes the error at the deadline

@@ -9,6 +9,8 @@ import skep.base.ProgressWait;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
+import skep.common.NodesApi;
+import skep.common.SystemApi;
 import skep.common.Wait;
 import skep.model.Node;
 import skep.model.Node.ManagerStatus;
@@ -48,7 +50,7 @@ public final class RoleChange {
 
   /// What the change does to the managers, to be asked before it is made.
   String effect(Node node, String role) {
-    var nodes = context.api().swarm().nodes();
+    var nodes = context.get(NodesApi.list());
     var before = ManagerCount.of(nodes);
     boolean isAnswering =
         nodes.stream()
@@ -125,7 +127,7 @@ public final class RoleChange {
   /// @param demoted ids of nodes that are not to be suggested as managers
   private static void advise(CommandContext context, List<String> demoted) {
     try {
-      var nodes = context.api().swarm().nodes();
+      var nodes = context.get(NodesApi.list());
       var others = nodes.stream().filter(node -> !demoted.contains(node.id())).toList();
       ManagerAdvice.of(ManagerCount.of(nodes), ManagerCount.candidates(others))
           .ifPresent(advice -> context.warn(advice));
@@ -177,7 +179,7 @@ public final class RoleChange {
   /// Nothing while the managers sort out who leads, as they do when the leader is demoted.
   private List<Node> found() {
     try {
-      return context.api().swarm().nodes();
+      return context.get(NodesApi.list());
     } catch (ApiException _) {
       forgetSelf();
       return List.of();
@@ -190,7 +192,7 @@ public final class RoleChange {
   /// nodes ({@code swarm update --worker-access}).
   private void forgetSelf() {
     try {
-      var swarm = context.api().swarm().membership();
+      var swarm = context.get(SystemApi.membership());
       var self = swarm.nodeId();
       boolean isWorker = !swarm.controlAvailable();
       Optional.ofNullable(asked.get(self))

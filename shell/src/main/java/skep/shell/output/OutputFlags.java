@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.shell.command.Arguments;
@@ -96,10 +96,10 @@ public final class OutputFlags {
     return given.equals("iso");
   }
 
-  /// Adds the `--filter` flags to a path.
+  /// The values of the `--filter` flags, by key.
   ///
   /// @param known keys the API understands
-  public static ApiPath filtered(ApiPath path, Arguments arguments, List<String> known) {
+  public static Map<String, List<String>> filters(Arguments arguments, List<String> known) {
     var byKey = new TreeMap<String, List<String>>();
     for (var filter : arguments.texts("--filter")) {
       int equals = filter.indexOf('=');
@@ -116,8 +116,7 @@ public final class OutputFlags {
       }
       byKey.computeIfAbsent(key, _ -> new ArrayList<>()).add(filter.substring(equals + 1).strip());
     }
-    byKey.forEach((key, values) -> path.filter(key, values.toArray(String[]::new)));
-    return path;
+    return byKey;
   }
 
   /// The handler of a command that only calls [#inspect].

@@ -15,8 +15,11 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import skep.client.ApiException;
-import skep.client.ApiPath;
+import skep.common.ApiRead;
 import skep.common.Exit;
+import skep.common.NodesApi;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.model.PortConfig;
 import skep.model.RolloutState.Held;
@@ -85,9 +88,9 @@ public final class TaskRows {
             names,
             name -> {
               for (var only : ids.apply(name)) {
-                var path = OutputFlags.filtered(ApiPath.of("tasks"), arguments, known);
+                var read = TasksApi.list().filtered(OutputFlags.filters(arguments, known));
                 context
-                    .list(Task.class, path.filter(filter, only))
+                    .get(read.filtered(Map.of(filter, List.of(only))))
                     .forEach(task -> tasks.put(task.id(), task));
               }
             });
@@ -99,11 +102,11 @@ public final class TaskRows {
 
   /// Requests what [#print] needs beside the tasks.
   public static void prefetch(CommandContext context) {
-    context.api().prefetch(ApiPath.of("nodes"), markedServices());
+    context.prefetch(NodesApi.list(), markedServices());
   }
 
-  private static ApiPath markedServices() {
-    return ApiPath.of("services").filter("label", ServiceRules.STATED_FILTER);
+  private static ApiRead<List<Service>> markedServices() {
+    return ServicesApi.labeled(ServiceRules.STATED_FILTER);
   }
 
   public static void print(CommandContext context, Arguments arguments, List<Task> tasks) {
@@ -129,7 +132,7 @@ public final class TaskRows {
     }
     var ids = tasks.stream().map(Task::serviceId).collect(Collectors.toSet());
     try {
-      return context.list(Service.class, markedServices()).stream()
+      return context.get(markedServices()).stream()
           .filter(service -> ids.contains(service.id()))
           .toList();
     } catch (ApiException _) {
@@ -148,7 +151,7 @@ public final class TaskRows {
   private static Map<String, String> nodeNames(CommandContext context) {
     var names = new TreeMap<String, String>();
     try {
-      for (var node : context.api().swarm().nodes()) {
+      for (var node : context.get(NodesApi.list())) {
         names.put(node.id(), node.name());
       }
     } catch (ApiException _) {
@@ -269,13 +272,13 @@ public final class TaskRows {
     /// @throws UserError when there is none
     public static Task find(CommandContext context, String name) {
       try {
-        return context.api().swarm().task(name);
+        return context.get(TasksApi.get(name));
       } catch (ApiException e) {
         if (Failure.of(e).exit() != Exit.NOT_FOUND) {
           throw e;
         }
       }
-      return context.list(Task.class, ApiPath.of("tasks").filter("name", name)).stream()
+      return context.get(TasksApi.named(name)).stream()
           .filter(task -> task.name().equals(name))
           .max(
               Comparator.comparing((Task task) -> task.state() == TaskState.RUNNING)
@@ -284,7 +287,7 @@ public final class TaskRows {
               () ->
                   NamedContainer.find(context, name, Optional.empty())
                       .flatMap(NamedContainer::task)
-                      .map(task -> context.api().swarm().task(task.id())))
+                      .map(task -> context.get(TasksApi.get(task.id()))))
           .orElseThrow(
               () ->
                   new UserError(
@@ -295,7 +298,7 @@ public final class TaskRows {
 
     private static String nearService(CommandContext context, String name) {
       try {
-        context.get("services", name);
+        context.get(ServicesApi.get(name).json());
       } catch (ApiException e) {
         if (e.hint().isPresent()) {
           return e.hint().get();

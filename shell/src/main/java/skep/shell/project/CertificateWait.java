@@ -5,9 +5,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import skep.client.ApiPath;
 import skep.client.RouteInfo;
 import skep.common.Exit;
+import skep.common.IngressApi;
 import skep.common.UserError;
 import skep.shell.command.Arguments;
 import skep.shell.command.CommandContext;
@@ -58,7 +58,7 @@ final class CertificateWait {
 
   private boolean poll() {
     routes =
-        context.list(RouteInfo.class, ApiPath.of("skep", "routes")).stream()
+        context.get(IngressApi.routes()).stream()
             .filter(route -> services.contains(route.service()))
             .toList();
     if (routes.stream().anyMatch(isBroken)) {

@@ -18,9 +18,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import skep.base.Failures;
-import skep.client.ApiPath;
 import skep.client.RouteInfo;
 import skep.cluster.probe.HttpProbe;
+import skep.common.TasksApi;
 import skep.core.urls.ProbeReply;
 import skep.core.urls.ProbeRequest;
 import skep.core.urls.WebPorts;
@@ -32,7 +32,6 @@ import skep.model.RouteLabels;
 import skep.model.RouteSpec;
 import skep.model.RouteSpec.Match;
 import skep.model.Service;
-import skep.model.Task;
 import skep.shell.command.CommandContext;
 import skep.shell.project.AnswerWait.ProbeTarget;
 import skep.shell.project.ProjectAddresses.ProjectAddress;
@@ -78,7 +77,7 @@ final class CheckedAddresses {
         new AnswerWait(context.pacer(), limit, context::line, isJudged),
         context::warn,
         service ->
-            context.list(Task.class, ApiPath.of("tasks").filter("service", service.id())).stream()
+            context.get(TasksApi.ofService(service.id())).stream()
                 .anyMatch(task -> task.asEnded().isLive()),
         (service, port) -> new PublishedPortDialer(context, service.id(), port));
   }

@@ -2,13 +2,14 @@ package skep.shell.project;
 
 import java.util.List;
 import java.util.Optional;
+import skep.common.ServicesApi;
+import skep.common.StacksApi;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.ProjectOptions;
 import skep.project.data.ProjectName;
 import skep.project.env.DeployRights;
 import skep.project.env.SwarmVariables;
 import skep.project.origin.OriginGuard;
-import skep.project.origin.OriginList;
 import skep.project.stack.Stacks;
 import skep.project.up.UpTarget;
 import skep.shell.command.Arguments;
@@ -47,9 +48,9 @@ public record CommandProject(ProjectOptions given, ProjectName name, Optional<Or
 
   /// Requests what most commands read of a project that has not been renamed.
   private static void prefetch(CommandContext context, String stack, ProjectUse use) {
-    context.api().prefetch(Stacks.servicesOf(Stacks.checked(stack)), SwarmVariables.path(stack));
+    context.prefetch(ServicesApi.ofStack(Stacks.checked(stack)), StacksApi.variables(stack));
     if (use.writes()) {
-      context.api().prefetch(OriginList.path());
+      context.prefetch(StacksApi.origins());
     }
   }
 

@@ -3,9 +3,12 @@ package skep.shell.project;
 import static skep.shell.command.Command.Option.flag;
 
 import java.util.List;
+import java.util.Optional;
 import skep.client.ApiException;
 import skep.common.Exit;
+import skep.common.ServicesApi;
 import skep.common.UserError;
+import skep.common.VolumesApi;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.core.volumes.InPlaceVolumes;
 import skep.model.ProjectMount;
@@ -15,7 +18,6 @@ import skep.project.data.VolumeCensus;
 import skep.project.env.DeployRights;
 import skep.project.origin.OriginGuard;
 import skep.project.stack.FileFaults;
-import skep.project.stack.Stacks;
 import skep.project.up.KeptChanges;
 import skep.project.up.StepExecutor;
 import skep.project.up.UpStep;
@@ -88,7 +90,7 @@ public final class DownCommand {
     requireRight(() -> StackRemoval.send(context, stack, staying, true), "");
     for (var volume : deleted) {
       requireRight(
-          () -> context.api().delete(VolumeClient.path(volume).with("dryRun", "1")),
+          () -> context.send(VolumesApi.remove(volume, Optional.empty()).dryRun()),
           "without --volumes and --purge the data stays; ");
     }
   }
@@ -118,7 +120,7 @@ public final class DownCommand {
     project.name().noteEarlierName();
     var name = project.stack();
     var services =
-        context.list(Service.class, Stacks.servicesOf(name)).stream()
+        context.get(ServicesApi.ofStack(name)).stream()
             .filter(service -> !staying.contains(service.name()))
             .toList();
     var leaving = services.stream().map(Service::name).toList();

@@ -6,11 +6,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import skep.client.MaintenanceInfo;
 import skep.client.UnconfirmedNodes;
 import skep.common.Exit;
-import skep.common.NewerManagers;
+import skep.common.IngressApi;
 import skep.common.UserError;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.model.Maintenance.MaintenanceSpec;
-import skep.model.ModelJson;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Option;
@@ -25,7 +24,6 @@ import skep.text.ShellWords;
 
 /// `skep maintenance ...`: a 503 page in place of a project's or a host name's routes.
 public final class MaintenanceCommands {
-  private static final String FEATURE = "maintenance";
   private static final Positionals NAME = Positionals.optional("[PROJECT|HOST]");
   private static final Option ALLOW =
       Option.many("--allow", "Address or range whose clients still get through");
@@ -82,11 +80,7 @@ public final class MaintenanceCommands {
                 .toList(),
             arguments.duration(RETRY_AFTER.name()).orElse(MaintenanceSpec.DEFAULT_RETRY_AFTER));
     var name = name(context, arguments);
-    var path =
-        arguments.positionals().isEmpty()
-            ? MaintenanceInfo.path(name).with("project", "1")
-            : MaintenanceInfo.path(name);
-    var _ = NewerManagers.require(FEATURE, () -> context.api().post(path, ModelJson.write(spec)));
+    context.send(IngressApi.beginMaintenance(name, arguments.positionals().isEmpty(), spec));
     var exit = awaitNodes(context, arguments);
     if (exit == Exit.OK) {
       var except =
@@ -100,8 +94,8 @@ public final class MaintenanceCommands {
 
   private static Exit runOff(CommandContext context, Arguments arguments) {
     var name = name(context, arguments);
-    var before = list(context);
-    var _ = context.api().delete(MaintenanceInfo.path(name));
+    var before = context.get(IngressApi.maintenance());
+    context.send(IngressApi.endMaintenance(name));
     var exit = awaitNodes(context, arguments);
     if (exit == Exit.OK) {
       context.line("the maintenance of %s has ended".formatted(name));
@@ -158,7 +152,7 @@ public final class MaintenanceCommands {
                 context,
                 "The change is stored, and is on its way to the nodes.",
                 () -> {
-                  last.set(context.get(UnconfirmedNodes.class, UnconfirmedNodes.path()));
+                  last.set(context.get(IngressApi.unconfirmedNodes()));
                   return last.get().awaited().isEmpty();
                 },
                 () -> {
@@ -177,15 +171,10 @@ public final class MaintenanceCommands {
     return exit;
   }
 
-  private static List<MaintenanceInfo> list(CommandContext context) {
-    return NewerManagers.require(
-        FEATURE, () -> context.list(MaintenanceInfo.class, MaintenanceInfo.path()));
-  }
-
   private static Exit runLs(CommandContext context, Arguments arguments) {
     var now = context.pacer().now();
     var listing =
-        Listing.of(list(context))
+        Listing.of(context.get(IngressApi.maintenance()))
             .column("Name", each -> each.name())
             .column("Scope", each -> each.scope().wire())
             .column("Since", each -> HumanTime.of(Duration.between(each.since(), now)) + " ago")

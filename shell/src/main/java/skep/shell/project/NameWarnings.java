@@ -1,9 +1,9 @@
 package skep.shell.project;
 
+import skep.common.TasksApi;
 import skep.model.ComposeLabels;
 import skep.model.Task;
 import skep.model.Task.ContainerStatus;
-import skep.project.stack.Stacks;
 import skep.project.up.UpResult;
 import skep.shell.command.CommandContext;
 
@@ -18,7 +18,7 @@ public final class NameWarnings {
         specs.services().values().stream()
             .anyMatch(spec -> spec.get("Labels").get(ComposeLabels.CONTAINER_NAME).isPresent());
     if (!result.changes().changes().isEmpty() && (isCompose || givesNames)) {
-      context.list(Task.class, Stacks.tasksOf(specs.stack())).forEach(task -> print(context, task));
+      context.get(TasksApi.ofStack(specs.stack())).forEach(task -> print(context, task));
     }
   }
 

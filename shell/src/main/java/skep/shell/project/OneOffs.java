@@ -3,7 +3,7 @@ package skep.shell.project;
 import java.util.List;
 import java.util.TreeMap;
 import skep.client.ApiException;
-import skep.client.ApiPath;
+import skep.common.ServicesApi;
 import skep.core.orchestrator.ContainerLabels;
 import skep.model.Service;
 import skep.shell.command.CommandContext;
@@ -20,7 +20,7 @@ public final class OneOffs {
   private OneOffs() {}
 
   public static List<Service> of(CommandContext context, String stack) {
-    return context.list(Service.class, ApiPath.of("services").filter("label", STACK + "=" + stack));
+    return context.get(ServicesApi.labeled(STACK + "=" + stack));
   }
 
   /// These and the jobs of `skep run`, which all keep the stack's networks and volumes in use.
@@ -44,7 +44,7 @@ public final class OneOffs {
   /// A job that is gone is no error, because its own command or `--rm` removes it when it ends.
   public static void delete(CommandContext context, String jobId) {
     try {
-      context.api().delete(ApiPath.of("services", jobId));
+      context.send(ServicesApi.remove(jobId));
     } catch (ApiException e) {
       if (e.status() != 404) {
         throw e;

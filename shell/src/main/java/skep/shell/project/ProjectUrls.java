@@ -1,7 +1,6 @@
 package skep.shell.project;
 
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,11 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.RouteInfo;
 import skep.client.TcpProbe;
 import skep.common.Exit;
+import skep.common.NodesApi;
+import skep.common.ServicesApi;
+import skep.common.StacksApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.compose.StackSpecs;
 import skep.core.deployments.StackState;
@@ -23,10 +24,8 @@ import skep.model.Deployment;
 import skep.model.Node;
 import skep.model.PortConfig;
 import skep.model.Service;
-import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.UrlCheck.UrlOutcome;
-import skep.project.stack.Stacks;
 import skep.shell.command.Arguments;
 import skep.shell.command.CommandContext;
 import skep.shell.context.DirectHosts;
@@ -59,11 +58,11 @@ final class ProjectUrls {
       return exit;
     }
     var services =
-        context.list(Service.class, Stacks.servicesOf(specs.stack())).stream()
+        context.get(ServicesApi.ofStack(specs.stack())).stream()
             .filter(service -> specs.services().containsKey(service.name()))
             .toList();
     var served = wait.routes().stream().filter(ProjectUrls::isServed).toList();
-    var nodes = context.list(Node.class, ApiPath.of("nodes"));
+    var nodes = context.get(NodesApi.list());
     var ports = ports(context, services, nodes);
     var addresses =
         ProjectAddresses.sorted(
@@ -86,14 +85,7 @@ final class ProjectUrls {
 
   /// None if the managers keep no deployments.
   private static List<Deployment> deployments(CommandContext context, String stack) {
-    try {
-      return context.get(StackState.class, ApiPath.of("skep", "stacks", stack)).deployments();
-    } catch (ApiException e) {
-      if (e.status() != HttpURLConnection.HTTP_NOT_FOUND) {
-        throw e;
-      }
-      return List.of();
-    }
+    return context.get(StacksApi.state(stack)).map(StackState::deployments).orElse(List.of());
   }
 
   /// Whether the leader has passed the URLs of this deployment. A command that has changed nothing
@@ -198,7 +190,7 @@ final class ProjectUrls {
   private static List<Published> hostPorts(
       CommandContext context, Service service, PortConfig port, List<Node> nodes) {
     var running =
-        context.list(Task.class, Stacks.tasksOf(service.stack())).stream()
+        context.get(TasksApi.ofStack(service.stack())).stream()
             .filter(
                 task ->
                     task.serviceId().equals(service.id())

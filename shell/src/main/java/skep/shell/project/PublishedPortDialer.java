@@ -8,12 +8,12 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.TaskTransfers;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.client.UnreachableException;
 import skep.cluster.probe.HttpProbe;
+import skep.common.TasksApi;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.shell.command.CommandContext;
@@ -36,11 +36,10 @@ final class PublishedPortDialer implements HttpProbe.Dialer {
   @Override
   public Socket dial() throws IOException {
     try {
-      var path =
-          ApiPath.of("tasks").filter("service", serviceId).filter("desired-state", "running");
+
       // A task that was kept on a Down node has an error.
       var running =
-          context.list(Task.class, path).stream()
+          context.get(TasksApi.runningOf(serviceId)).stream()
               .filter(
                   task ->
                       task.containerState() == TaskState.RUNNING && task.status().err().isEmpty())

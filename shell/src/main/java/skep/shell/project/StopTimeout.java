@@ -9,11 +9,11 @@ import skep.client.ApiPath;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.common.Api;
+import skep.common.NodesApi;
+import skep.common.TasksApi;
 import skep.model.Feature;
-import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
-import skep.project.stack.Stacks;
 import skep.shell.command.Arguments;
 import skep.shell.command.CommandContext;
 import skep.text.GoDuration;
@@ -43,7 +43,7 @@ public record StopTimeout(Duration time) {
   public void warnOfOldNodes(
       CommandContext context, Collection<Service> services, Function<String, String> names) {
     var old =
-        context.list(Node.class, ApiPath.of("nodes")).stream()
+        context.get(NodesApi.list()).stream()
             .filter(node -> node.description().level() < Feature.STOP_TIMEOUTS.level())
             .toList();
     if (old.isEmpty() || services.isEmpty()) {
@@ -52,7 +52,7 @@ public record StopTimeout(Duration time) {
     var ids = services.stream().map(Service::id).toList();
     var graces = new TreeSet<String>();
     var causes = new TreeSet<String>();
-    for (var task : context.list(Task.class, Stacks.tasksOf(services.iterator().next().stack()))) {
+    for (var task : context.get(TasksApi.ofStack(services.iterator().next().stack()))) {
       if (!ids.contains(task.serviceId()) || !task.isLive() || task.stopGrace().equals(time)) {
         continue;
       }

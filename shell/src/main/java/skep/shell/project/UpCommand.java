@@ -7,12 +7,11 @@ import java.util.List;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.common.Exit;
+import skep.common.ServicesApi;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
-import skep.model.Service;
 import skep.project.stack.FileFaults;
-import skep.project.stack.Stacks;
 import skep.project.up.UpOptions.ServiceOverrides;
 import skep.project.up.UpPlan;
 import skep.project.up.UpStep;
@@ -160,9 +159,7 @@ public final class UpCommand {
     context.result().put("Project", Value.of(target.name().stack()));
     new KeptContainers(context)
         .requireReports(
-            target
-                .context()
-                .list(Service.class, Stacks.servicesOf(CommandProject.of(target).stack())));
+            target.context().get(ServicesApi.ofStack(CommandProject.of(target).stack())));
     var plans = new ArrayList<UpPlan>();
     var result = run.deploy(target, options, plans::add);
     // The rows of the builds end here. The rollout has rows only for services that change.

@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import skep.client.RouteInfo;
 import skep.common.Exit;
+import skep.common.ServicesApi;
 import skep.common.UserError;
 import skep.model.Service;
 import skep.project.stack.DatabaseWarnings;
 import skep.project.stack.SpecJson;
-import skep.project.stack.Stacks;
 import skep.project.up.FileNotes;
 import skep.project.up.ProjectUp;
 import skep.project.up.UpOptions;
@@ -59,7 +59,7 @@ public record UpRun(CommandContext context, UpFlags flags) {
       var earlier = result.get().plan().changes().deployed().stream().map(Service::spec).toList();
       DatabaseWarnings.after(shared, SpecJson.read(specs).values(), earlier);
       ClientAddressWarnings.print(
-          shared, specs.services().keySet(), Stacks.servicesOf(specs.stack()));
+          shared, specs.services().keySet(), ServicesApi.ofStack(specs.stack()));
     }
     return result;
   }

@@ -27,6 +27,7 @@ import org.jline.utils.AttributedStyle;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.client.UserRequests;
+import skep.common.StacksApi;
 import skep.model.User;
 import skep.model.User.UserRole;
 import skep.shell.line.LastKnown;
@@ -126,10 +127,7 @@ final class PromptScreen implements AutoCloseable {
 
   private SwarmWatch watch(SwarmConnection of) {
     var client = of.client().withTimeout(RELEASES_TIMEOUT);
-    var news =
-        new ProjectNews(
-            Instant.now(),
-            stack -> StoredNameList.releases(stack, path -> client.get(path.toString()).body()));
+    var news = new ProjectNews(Instant.now(), stack -> StacksApi.revisions(stack).from(client));
     return SwarmWatch.of(
         of.client(),
         false,

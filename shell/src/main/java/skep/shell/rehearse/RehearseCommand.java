@@ -8,11 +8,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
-import skep.client.ApiPath;
 import skep.client.ReportedProblem;
 import skep.common.Api;
 import skep.common.Exit;
-import skep.common.NewerManagers;
+import skep.common.ManagersApi;
+import skep.common.NodesApi;
 import skep.common.UserError;
 import skep.core.rehearse.Outage;
 import skep.core.rehearse.RehearsalText;
@@ -114,10 +114,9 @@ public final class RehearseCommand {
 
   /// The state that a rehearsal begins with.
   public static StateCopy copy(Api api) {
-    var json =
-        NewerManagers.require("rehearse", () -> api.get(ApiPath.of("skep", "rehearsal-state")));
+    var json = api.get(ManagersApi.rehearsalState());
     var problems =
-        api.swarm().status().problems().stream().map(ReportedProblem::toProblem).toList();
+        api.get(ManagersApi.status()).problems().stream().map(ReportedProblem::toProblem).toList();
     try {
       return StateCopy.read(json.getBytes(UTF_8)).withProblems(problems);
     } catch (IllegalArgumentException e) {
@@ -143,7 +142,7 @@ public final class RehearseCommand {
   private static Node node(CommandContext context, ClusterState state, String name) {
     return state
         .node(name)
-        .or(() -> state.node(context.get(Node.class, ApiPath.of("nodes", name)).id()))
+        .or(() -> state.node(context.get(NodesApi.get(name)).id()))
         .orElseThrow(
             () -> new UserError(Exit.CONFLICT, "node " + name + " has just joined", "try again"));
   }

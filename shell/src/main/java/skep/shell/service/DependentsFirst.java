@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import skep.client.ApiPath;
+import skep.common.ServicesApi;
 import skep.model.ComposeOrder;
 import skep.model.Service;
 import skep.shell.command.CommandContext;
@@ -16,9 +16,7 @@ final class DependentsFirst {
 
   /// `names` in their order, except that each comes before those that it depends on.
   static List<String> of(CommandContext context, List<String> names) {
-    return names.size() < 2
-        ? names
-        : of(context.list(Service.class, ApiPath.of("services")), names);
+    return names.size() < 2 ? names : of(context.get(ServicesApi.list()), names);
   }
 
   static List<String> of(List<Service> services, List<String> names) {

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import skep.base.Failures;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.ExecChannel;
 import skep.client.ExecChannel.Packet;
 import skep.client.ExecSpec;
@@ -16,6 +15,7 @@ import skep.client.TransferStream;
 import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.UserError.PassedOnExit;
+import skep.common.UsersApi;
 import skep.model.ModelJson;
 import skep.shell.command.CommandContext;
 import skep.shell.service.ServiceExec.ExecInput;
@@ -141,7 +141,7 @@ final class ExecTransfer {
   /// A revoked key ends a transfer like a broken connection.
   private static void requireKey(CommandContext context) {
     try {
-      var _ = context.api().get(ApiPath.of("skep", "whoami"));
+      var _ = context.get(UsersApi.caller());
     } catch (ApiException e) {
       if (e.status() == 401) {
         throw e;

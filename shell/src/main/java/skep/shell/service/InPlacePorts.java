@@ -5,15 +5,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import skep.client.ApiPath;
 import skep.client.BlockedPort;
 import skep.common.Exit;
+import skep.common.IngressApi;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.model.ServiceSpec;
 import skep.model.StatusTexts;
 import skep.shell.command.CommandContext;
-import skep.shell.ingress.FirewallWarnings;
 
 /// Waits until the host of services in place has closed or opened their published ports, because
 /// the next command of a script relies on that.
@@ -58,7 +57,7 @@ public record InPlacePorts(CommandContext context) {
     var services = all.stream().filter(InPlacePorts::appliesTo).map(ServiceSpec::name).toList();
     Supplier<List<BlockedPort>> read =
         () ->
-            context.list(BlockedPort.class, path()).stream()
+            context.get(IngressApi.blockedPorts(true)).stream()
                 .filter(port -> port.state().equals(state))
                 .filter(port -> services.contains(port.service()))
                 .toList();
@@ -70,9 +69,5 @@ public record InPlacePorts(CommandContext context) {
     } catch (InterruptedException _) {
       throw UserError.interrupted("interrupted", "`skep ingress ls` shows the open ports");
     }
-  }
-
-  private static ApiPath path() {
-    return FirewallWarnings.path().with("inPlace", "1");
   }
 }

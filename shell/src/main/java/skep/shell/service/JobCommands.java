@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import skep.client.ApiPath;
 import skep.common.Exit;
+import skep.common.ServicesApi;
 import skep.common.UserError;
 import skep.core.deployments.RolloutJudge.RolloutGoal;
 import skep.model.JobSchedule;
@@ -45,10 +45,10 @@ public final class JobCommands {
   }
 
   private static Exit runLs(CommandContext context, Arguments arguments) {
-    var path =
-        OutputFlags.filtered(ApiPath.of("services"), arguments, FILTERS).with("status", "true");
     var jobs =
-        context.list(Service.class, path).stream()
+        context
+            .get(ServicesApi.withStatus().filtered(OutputFlags.filters(arguments, FILTERS)))
+            .stream()
             .filter(service -> service.spec().mode().isJob())
             .sorted(Comparator.comparing(Service::name, NaturalOrder.ORDER))
             .toList();
@@ -89,7 +89,7 @@ public final class JobCommands {
 
   private static Exit runNow(CommandContext context, Arguments arguments) {
     var name = arguments.positional(0);
-    var job = context.get(Service.class, ApiPath.of("services", name));
+    var job = context.get(ServicesApi.get(name));
     if (!job.spec().mode().isJob()) {
       throw new UserError(
           Exit.FAILED,

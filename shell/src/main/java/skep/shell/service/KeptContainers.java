@@ -9,23 +9,22 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import skep.client.ApiException;
-import skep.client.ApiPath;
-import skep.client.ServiceCreated.ServiceUpdated;
 import skep.common.Exit;
+import skep.common.NodesApi;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.core.orchestrator.ContainerOrders;
 import skep.model.ComposeLabels;
 import skep.model.ContainerOrder;
 import skep.model.ContainerOrder.ContainerAction;
-import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.RunState;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
-import skep.project.stack.Stacks;
 import skep.shell.command.CommandContext;
 import skep.shell.service.RunTable.RunCase;
 import skep.shell.service.RunTable.RunStep;
@@ -43,7 +42,7 @@ public record KeptContainers(CommandContext context) {
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(10);
 
   private List<Task> tasks(Service service) {
-    return context.list(Task.class, ApiPath.of("tasks").filter("service", service.id()));
+    return context.get(TasksApi.ofService(service.id()));
   }
 
   private List<Task> live(Service service) {
@@ -104,8 +103,7 @@ public record KeptContainers(CommandContext context) {
   /// Whether the service's containers outlive a stop.
   public boolean appliesTo(Service service) {
     return ContainerOrders.appliesTo(service)
-        && ContainerOrders.appliesTo(
-            service, live(service), context.list(Node.class, ApiPath.of("nodes")));
+        && ContainerOrders.appliesTo(service, live(service), context.get(NodesApi.list()));
   }
 
   /// Whether its containers are kept, it has live tasks, and all of them pass the test.
@@ -121,9 +119,8 @@ public record KeptContainers(CommandContext context) {
 
   /// Does not wait for the node.
   void order(Service service, ContainerAction action) {
-    var path = ApiPath.of("skep", "services", service.id(), "containers");
-    var response = context.api().post(path.with("action", action.wire()), "");
-    ModelJson.read(ServiceUpdated.class, response)
+    context
+        .send(ServicesApi.orderContainers(service.id(), action))
         .warnings()
         .forEach(it -> context.warn("warning: " + it));
   }
@@ -188,14 +185,14 @@ public record KeptContainers(CommandContext context) {
     var stack = services.getFirst().stack();
     Supplier<List<Task>> tasks =
         () ->
-            context.list(Task.class, Stacks.tasksOf(stack)).stream()
+            context.get(TasksApi.ofStack(stack)).stream()
                 .filter(task -> ids.contains(task.serviceId()) && ContainerOrders.takesOrders(task))
                 // One that waits for its data has no process, and may stay so.
                 .filter(task -> TaskStart.hasStarted(task) || task.status().err().isEmpty())
                 .toList();
     var begin = "cannot tell which containers of %s run: ".formatted(stack);
     try {
-      context.api().prefetch(Stacks.tasksOf(stack), ApiPath.of("nodes"));
+      context.prefetch(TasksApi.ofStack(stack), NodesApi.list());
       // The first attempt is outside the wait, which would sit out a missing leader.
       BooleanSupplier agree = () -> differing(tasks.get()).isEmpty();
       if (agree.getAsBoolean() || await(REPORT_TIMEOUT, agree)) {
@@ -229,7 +226,7 @@ public record KeptContainers(CommandContext context) {
   /// manager has an earlier skep. A project must be able to leave such a node.
   private Optional<Node> reportingNode(List<Task> tasks) {
     var id = tasks.stream().flatMap(task -> task.nodeId().stream()).findFirst();
-    var nodes = id.isEmpty() ? List.<Node>of() : context.list(Node.class, ApiPath.of("nodes"));
+    var nodes = id.isEmpty() ? List.<Node>of() : context.get(NodesApi.list());
     return nodes.stream()
         .filter(node -> id.get().equals(node.id()) && node.status().state() != NodeState.DOWN)
         .filter(node -> ContainerOrders.areKnown(List.of(node.id()), nodes))
@@ -237,7 +234,7 @@ public record KeptContainers(CommandContext context) {
   }
 
   private Value running(Node node) {
-    return context.get("skep", "nodes", node.id(), "containers");
+    return context.get(NodesApi.containers(node.id()));
   }
 
   private boolean await(Duration timeout, BooleanSupplier condition) {

@@ -5,13 +5,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.UnreachableException;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
 import skep.core.access.RunOutput;
 import skep.model.ClusterObject;
 import skep.model.ContainerSpec;
 import skep.model.Service;
-import skep.model.Task;
 import skep.shell.command.CommandContext;
 
 /// The jobs that `run` has left running when it lost its terminal or its connection.
@@ -23,7 +23,7 @@ public final class LeftJobs {
 
   /// The attached jobs of a stack's services. Only their containers have the stack's label.
   public static List<Service> ofStack(CommandContext context, String stack) {
-    return context.list(Service.class, ApiPath.of("services").filter("name", stack + "_")).stream()
+    return context.get(ServicesApi.named(stack + "_")).stream()
         .filter(
             job ->
                 isOfRun(job) && stack.equals(containerLabels(job).get(ClusterObject.STACK_LABEL)))
@@ -39,11 +39,11 @@ public final class LeftJobs {
       return;
     }
     var limit = context.pacer().now().minus(KEPT);
-    var siblings = ApiPath.of("services").filter("name", next.substring(0, end) + RunOutput.INFIX);
+    var siblings = ServicesApi.named(next.substring(0, end) + RunOutput.INFIX);
     try {
-      for (var job : context.list(Service.class, siblings)) {
+      for (var job : context.get(siblings)) {
         if (isOfRun(job) && !job.name().equals(next) && hasEnded(context, job, limit)) {
-          context.api().delete(ApiPath.of("services", job.id()));
+          context.send(ServicesApi.remove(job.id()));
         }
       }
     } catch (ApiException | UnreachableException _) {
@@ -62,7 +62,7 @@ public final class LeftJobs {
   }
 
   private static boolean hasEnded(CommandContext context, Service job, Instant before) {
-    var tasks = context.list(Task.class, ApiPath.of("tasks").filter("service", job.id()));
+    var tasks = context.get(TasksApi.ofService(job.id()));
     return !tasks.isEmpty()
         && tasks.stream()
             .allMatch(

@@ -2,24 +2,21 @@ package skep.shell.service;
 
 import java.util.List;
 import java.util.stream.Stream;
-import skep.client.ApiException;
 import skep.client.SavedLogs;
 import skep.common.Exit;
+import skep.common.ServicesApi;
 import skep.common.UserError;
 import skep.core.access.RunOutput;
-import skep.model.ModelJson;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Option;
 import skep.shell.command.Command.Positionals;
 import skep.shell.command.CommandContext;
-import skep.shell.logs.SavedLogClient;
 import skep.text.ByteSize;
 import skep.view.SafeText;
 
 /// `skep service purge-logs`: deletes the saved logs of removed tasks on all nodes.
 final class PurgeLogs {
-  private static final int NOT_FOUND = 404;
 
   private PurgeLogs() {}
 
@@ -84,18 +81,8 @@ final class PurgeLogs {
   }
 
   private static List<SavedLogs> purge(CommandContext context, List<String> names, boolean isDry) {
-    var path = SavedLogClient.path(names);
-    try {
-      return ModelJson.readList(
-          SavedLogs.class, isDry ? context.api().get(path) : context.api().delete(path));
-    } catch (ApiException e) {
-      if (e.status() == NOT_FOUND) {
-        throw new UserError(
-            Exit.FAILED,
-            "the swarm's leader runs an earlier skep, which saves no logs",
-            "upgrade it with `skep bootstrap apply`");
-      }
-      throw e;
-    }
+    return isDry
+        ? context.get(ServicesApi.savedLogs(names))
+        : context.send(ServicesApi.purgeLogs(names));
   }
 }

@@ -9,8 +9,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.common.Exit;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.model.RunState;
 import skep.model.Service;
@@ -115,11 +115,10 @@ final class ReplicaCommands {
                 .ignoreIfAsked(arguments);
           } else {
             var task = TaskNames.find(context, name).id();
-            var path =
+            context.send(
                 arguments.isOn(ClusterWaits.FLAG.name())
-                    ? ClusterWaits.ignoring(task).with("restart", "1")
-                    : ApiPath.of("skep", "tasks", task, "restart");
-            context.api().post(path, "");
+                    ? TasksApi.ignoreCluster(task, true)
+                    : TasksApi.restart(task));
           }
           context.line(name);
           UnsentEdits.warn(context, write.service());

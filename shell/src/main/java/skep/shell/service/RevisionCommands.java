@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import skep.client.ApiPath;
 import skep.client.RevisionInfo;
 import skep.client.StackDocument.StackChanges;
 import skep.common.Exit;
-import skep.common.NewerManagers;
+import skep.common.RevisionsApi;
+import skep.common.ServicesApi;
 import skep.common.UserError;
 import skep.compose.SpecDifference;
 import skep.core.deployments.VisitorTerms;
@@ -24,7 +24,6 @@ import skep.model.StatusTexts;
 import skep.project.env.DeployedProject;
 import skep.project.stack.FailedRelease;
 import skep.project.stack.StackWrite;
-import skep.project.stack.Stacks;
 import skep.project.up.StepExecutor;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
@@ -35,7 +34,6 @@ import skep.shell.command.ReleaseReport;
 import skep.shell.format.HumanTime;
 import skep.shell.format.Listing;
 import skep.shell.output.OutputFlags;
-import skep.text.GoDuration;
 import skep.text.Value;
 import skep.view.DifferenceText;
 import skep.watch.ReleaseText;
@@ -149,17 +147,11 @@ public record RevisionCommands(String noun) {
   }
 
   private List<RevisionInfo> list(CommandContext context, String name) {
-    return NewerManagers.require(
-        versionWord(context) + "s",
-        () -> context.list(RevisionInfo.class, path(name, "revisions")));
+    return context.get(new RevisionsApi(noun, name, versionWord(context) + "s").list());
   }
 
   private String versionWord(CommandContext context) {
     return noun.equals("stack") ? context.releaseWord() : "revision";
-  }
-
-  private ApiPath path(String name, String last) {
-    return ApiPath.of("skep", noun + "s", name, last);
   }
 
   /// Shows the difference to the revision of `--to`, or to the last good one, and returns to it.
@@ -188,8 +180,8 @@ public record RevisionCommands(String noun) {
         isRelease && context.isForPerson()
             ? heading(context, name, number, revisions)
             : "Returning %s to %s %d:".formatted(name, word, number);
-    var path = path(name, "rollback").with("to", Long.toString(number));
-    var preview = NewerManagers.require(word + "s", () -> context.get(StackChanges.class, path));
+    var api = new RevisionsApi(noun, name, word + "s");
+    var preview = context.get(api.preview(number));
     Consumer<String> warn =
         text -> context.warn("warning: " + (isRelease ? StatusTexts.forPerson(text) : text));
     preview.warnings().forEach(warn);
@@ -215,8 +207,8 @@ public record RevisionCommands(String noun) {
         .filter(revision -> revision.number() == number && !restoresSuccess(revision, revisions))
         .forEach(it -> FailedRelease.confirm(context, name, it, asks && !arguments.isOn("--yes")));
     var timeout = arguments.duration("--timeout").orElse(VisitorTerms.DEFAULT_URL_TIMEOUT);
-    path.with("urlTimeout", GoDuration.format(timeout));
-    var changes = StepExecutor.deploy(context, new StackWrite(path, Value.nothing()));
+    var write = new StackWrite(api.rollback(number, timeout), Value.nothing());
+    var changes = StepExecutor.deploy(context, write);
     changes.warnings().stream().filter(it -> !preview.warnings().contains(it)).forEach(warn);
     return changes;
   }
@@ -301,7 +293,7 @@ public record RevisionCommands(String noun) {
   private static Optional<RevisionInfo> byVerdicts(
       CommandContext context, String stack, List<RevisionInfo> revisions) {
     long newest =
-        context.list(Service.class, Stacks.servicesOf(stack)).stream()
+        context.get(ServicesApi.ofStack(stack)).stream()
             .flatMap(service -> service.rollout().hold().stream())
             .filter(hold -> hold.serving().isPresent())
             .map(DeployHold::stackRevision)

@@ -3,13 +3,11 @@ package skep.shell.service;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 import skep.client.ApiException;
-import skep.client.ApiPath;
+import skep.common.SwarmViews;
 import skep.common.UserError;
-import skep.model.Node;
 import skep.model.Service;
 import skep.shell.command.CommandContext;
-import skep.shell.system.ProblemReader;
-import skep.view.ServiceHealth;
+import skep.view.Problem;
 
 /// Adds a rollback to the hint of a command that has failed, if `skep status` would advise one. The
 /// swarm's problems decide that.
@@ -29,13 +27,13 @@ public final class RollbackAdvice {
   }
 
   /// A failure to read the problems must not hide the command's own error.
-  private static Optional<String> command(CommandContext context, Service known) {
+  private static Optional<String> command(CommandContext context, Service service) {
     try {
-      var nodes = context.list(Node.class, ApiPath.of("nodes"));
-      var service = context.get(Service.class, ApiPath.of("services", known.id()));
-      var tasks = context.api().swarm().tasksOfService(service.id());
-      var health = ServiceHealth.of(service, tasks, nodes, context.pacer().now());
-      return new ProblemReader(context, (_, _) -> {}).rollback(health, nodes);
+      var swarm = new SwarmViews(context.api()).around(service);
+      return swarm.problemList(swarm.asOf()).stream()
+          .filter(Problem::isFixedByRollback)
+          .map(Problem::fix)
+          .findFirst();
     } catch (ApiException | UncheckedIOException | UserError _) {
       return Optional.empty();
     }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import skep.client.ApiPath;
+import skep.common.TasksApi;
 import skep.model.Constraint;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -113,7 +113,7 @@ final class RunVolumes {
   private static Optional<Task> firstRunningTask(
       CommandContext context, Service service, List<Node> nodes) {
     var active = nodes.stream().map(Node::id).toList();
-    return context.list(Task.class, ApiPath.of("tasks").filter("service", service.id())).stream()
+    return context.get(TasksApi.ofService(service.id())).stream()
         .filter(
             task ->
                 task.isLive()

@@ -3,10 +3,10 @@ package skep.shell.service;
 import java.util.Optional;
 import java.util.Set;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.UnreachableException;
+import skep.common.NodesApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
-import skep.model.Node;
 import skep.model.Service;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.VolumeType;
@@ -42,8 +42,8 @@ final class ScaleNote {
 
   /// `shop_web runs 3 tasks on n1; its volume shop_media keeps them all there`
   static void printNodes(CommandContext context, Service service) {
-    var tasks = context.api().swarm().tasksOfService(service.id());
-    var nodes = context.list(Node.class, ApiPath.of("nodes"));
+    var tasks = context.get(TasksApi.ofService(service.id()));
+    var nodes = context.get(NodesApi.list());
     var health = ServiceHealth.of(service, tasks, nodes, context.now());
     long count = health.tasks().stream().filter(it -> it.task().isLive() && it.isRunning()).count();
     if (count == 0) {

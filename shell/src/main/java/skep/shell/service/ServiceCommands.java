@@ -9,16 +9,17 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import skep.client.ApiException;
-import skep.client.ApiPath;
-import skep.client.NetworkRequests.NetworkResource;
 import skep.client.RandomName;
 import skep.common.Exit;
+import skep.common.NetworksApi;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.core.deployments.RolloutJudge.RolloutGoal;
 import skep.model.ComposeLabels;
 import skep.model.PortConfig;
 import skep.model.Service;
-import skep.model.Task;
+import skep.model.Task.TaskState;
 import skep.project.image.ImageResolver;
 import skep.project.rollout.AwaitedService;
 import skep.project.stack.AddressFamilies;
@@ -80,8 +81,7 @@ public final class ServiceCommands {
             .runs(
                 OutputFlags.inspecting(
                     Service.class,
-                    (context, name) ->
-                        context.get(ApiPath.of("services", name).with("insertDefaults", "true")),
+                    (context, name) -> context.get(ServicesApi.withDefaults(name)),
                     PrettyService::of)),
         ServiceLogs.command(),
         Command.of("service ls", "List services")
@@ -259,9 +259,7 @@ public final class ServiceCommands {
       var named = new ArrayList<Value>();
       for (var network : spec.at(ListFlag.NETWORKS).items()) {
         var id = network.get("Target").text();
-        named.add(
-            network.with(
-                "Target", context.get(NetworkResource.class, ApiPath.of("networks", id)).name()));
+        named.add(network.with("Target", context.get(NetworksApi.get(id)).name()));
       }
       for (var name : arguments.texts("--network-rm")) {
         if (named.stream().noneMatch(network -> network.get("Target").text().equals(name))) {
@@ -302,7 +300,7 @@ public final class ServiceCommands {
 
   private static Exit runWait(CommandContext context, Arguments arguments) {
     for (var name : arguments.positionals()) {
-      var service = AwaitedService.anyVersion(context.api().swarm().service(name).id(), name);
+      var service = AwaitedService.anyVersion(context.get(ServicesApi.get(name)).id(), name);
       var exit = ConvergenceWait.run(context, arguments, service, RolloutGoal.ALL_TASKS);
       if (exit != Exit.OK) {
         return exit;
@@ -321,17 +319,16 @@ public final class ServiceCommands {
   }
 
   private static Exit runLs(CommandContext context, Arguments arguments) {
-    var path =
-        OutputFlags.filtered(ApiPath.of("services"), arguments, FILTERS).with("status", "true");
-    ServiceRows.print(context, arguments, context.list(Service.class, path));
+    var filters = OutputFlags.filters(arguments, FILTERS);
+    ServiceRows.print(context, arguments, context.get(ServicesApi.withStatus().filtered(filters)));
     return Exit.OK;
   }
 
   private static Exit runPs(CommandContext context, Arguments arguments) {
     if (arguments.positionals().isEmpty()) {
-      var all = OutputFlags.filtered(ApiPath.of("tasks"), arguments, TaskRows.SERVICE_FILTERS);
+      var all = TasksApi.list().filtered(OutputFlags.filters(arguments, TaskRows.SERVICE_FILTERS));
       TaskRows.prefetch(context);
-      var tasks = context.list(Task.class, all.filter("desired-state", "running"));
+      var tasks = context.get(all.filtered(TasksApi.desired(TaskState.RUNNING)));
       var stack = ProjectScope.stack(arguments).orElse("");
       var own =
           tasks.stream().filter(task -> stack.isEmpty() || task.stack().equals(stack)).toList();
@@ -360,7 +357,7 @@ public final class ServiceCommands {
         DependentsFirst.of(context, arguments.positionals()),
         name -> {
           var volumes = new VolumeClient(context).leftByRemovalOf(name);
-          context.api().delete(ApiPath.of("services", name));
+          context.send(ServicesApi.remove(name));
           context.line(name);
           for (var volume : volumes) {
             context.warn(

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -19,14 +18,13 @@ import org.apache.commons.io.input.CloseShieldInputStream;
 import skep.base.Closeables;
 import skep.base.Failures;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.ExecSpec;
-import skep.client.ExecSpec.ExecCreated;
 import skep.client.ExecSpec.ExecLine;
 import skep.client.LogLine;
 import skep.client.UnreachableException;
 import skep.common.Api.LineFeed;
 import skep.common.Exit;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.common.UserError.PassedOnExit;
 import skep.model.ModelJson;
@@ -124,16 +122,14 @@ public final class ServiceExec {
 
   /// Slow, but every version can do it.
   private static Exit runThroughLeader(CommandContext context, String taskId, ExecSpec spec) {
-    var created =
-        context.api().post(ApiPath.of("skep", "tasks", taskId, "exec"), ModelJson.write(spec));
-    var id = ModelJson.read(ExecCreated.class, created).id();
+    var id = context.send(TasksApi.createExec(taskId, spec)).id();
     return new ServiceExec(context, taskId, id).attach(spec.isTty(), spec.hasInput());
   }
 
   private Exit attach(boolean isTty, boolean hasInput) {
     var terminal =
         isTty && hasInput ? ExecInput.rawTerminal(context) : Optional.<RawTerminal>empty();
-    try (var feed = context.api().stream(path("exec"));
+    try (var feed = context.api().stream(TasksApi.execOutput(taskId, execId));
         var input =
             new ExecInput(
                 context.console().keyboard().input(),
@@ -151,12 +147,6 @@ public final class ServiceExec {
     } finally {
       terminal.ifPresent(RawTerminal::close);
     }
-  }
-
-  private ApiPath path(String... rest) {
-    var segments = new ArrayList<>(List.of("skep", "tasks", taskId));
-    segments.addAll(List.of(rest));
-    return ApiPath.of(segments.toArray(String[]::new)).with("exec", execId);
   }
 
   private Exit output(LineFeed feed, ExecInput input) throws InterruptedException {
@@ -204,11 +194,10 @@ public final class ServiceExec {
   /// @param at how many bytes came before
   /// @return whether the command takes more
   private boolean send(byte[] bytes, long at, boolean isEnd) throws InterruptedException {
-    var path = path("exec", "input").with("at", String.valueOf(at)).with("end", isEnd ? "1" : "0");
-    var body = Base64.getEncoder().encodeToString(bytes);
+    var input = TasksApi.execInput(taskId, execId, bytes, at, isEnd);
     while (true) {
       try {
-        context.api().post(path, body);
+        context.send(input);
         return true;
       } catch (ApiException e) {
         if (e.status() != 429 && Failure.of(e).exit() != Exit.NO_LEADER) {
@@ -224,13 +213,7 @@ public final class ServiceExec {
 
   private void resize(RawTerminal.Size size) {
     try {
-      context
-          .api()
-          .post(
-              path("exec", "resize")
-                  .with("rows", String.valueOf(size.rows()))
-                  .with("columns", String.valueOf(size.columns())),
-              "");
+      context.send(TasksApi.resizeExec(taskId, execId, size.rows(), size.columns()));
     } catch (ApiException | UnreachableException _) {
       // A failed resize does not end the command.
     }

@@ -12,11 +12,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.LogLine;
 import skep.client.LogPattern;
 import skep.client.SavedLogs;
 import skep.common.Exit;
+import skep.common.LogsRequest;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.model.Service;
 import skep.model.Task;
@@ -62,7 +64,11 @@ public final class ServiceLogs implements MergedLog.Lines {
   /// @param saved the name of its saved logs
   /// @param followed see [MergedLog.Lines#followed]; the id if that was given
   /// @param widest number of digits of its highest slot
-  private record LogSource(String path, String id, String saved, String followed, int widest) {}
+  private record LogSource(String path, String id, String saved, String followed, int widest) {
+    LogsRequest query() {
+      return path.equals("tasks") ? LogsRequest.ofTask(id) : LogsRequest.ofService(id);
+    }
+  }
 
   private ServiceLogs(CommandContext context, Arguments arguments, List<LogSource> sources) {
     this.context = context;
@@ -153,8 +159,7 @@ public final class ServiceLogs implements MergedLog.Lines {
         || services.isEmpty()) {
       return hidden;
     }
-    var path = ApiPath.of("tasks").filter("service", services.toArray(String[]::new));
-    var all = context.list(Task.class, path).stream();
+    var all = context.get(TasksApi.ofService(services.toArray(String[]::new))).stream();
     for (var tasks : all.collect(groupingBy(Task::serviceId)).values()) {
       var ended =
           tasks.stream()
@@ -177,7 +182,7 @@ public final class ServiceLogs implements MergedLog.Lines {
     var stack = ProjectScope.stack(arguments);
     if (stack.isPresent()) {
       long others =
-          context.list(Service.class, ApiPath.of("services")).stream()
+          context.get(ServicesApi.list()).stream()
               .filter(service -> !service.stack().equals(stack.get()))
               .count();
       parts.addAll(ProjectScope.counted(others, "service", " outside project " + stack.get()));
@@ -307,20 +312,10 @@ public final class ServiceLogs implements MergedLog.Lines {
   }
 
   @Override
-  public ApiPath query() {
-    var query =
-        isOfOne()
-            ? ApiPath.of(sources.getFirst().path(), sources.getFirst().id(), "logs")
-            : ApiPath.of("skep", "logs");
+  public LogsRequest query() {
     var ids = sources.stream().map(LogSource::id).filter(id -> !id.isEmpty()).toList();
-    if (!isOfOne() && !ids.isEmpty()) {
-      query.with("of", String.join(",", ids));
-    }
-    pattern.ifPresent(wanted -> query.with("match", wanted.pattern().pattern()));
-    query.with("format", "json");
-    query.with("stdout", "1").with("stderr", "1");
-    MergedLog.time(context, arguments, "--until").ifPresent(until -> query.with("until", until));
-    return query;
+    var query = isOfOne() ? sources.getFirst().query() : LogsRequest.merged(ids);
+    return query.matching(pattern).until(MergedLog.time(context, arguments, "--until"));
   }
 
   @Override

@@ -13,13 +13,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.ExecSpec;
 import skep.client.LogLine;
 import skep.client.TaskTransfers;
 import skep.client.UnreachableException;
 import skep.common.Api.LineFeed;
 import skep.common.Exit;
+import skep.common.LogsRequest;
+import skep.common.NodesApi;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.common.UserError.PassedOnExit;
 import skep.common.Wait;
@@ -128,7 +131,7 @@ public final class ServiceRun {
 
   private static Exit run(CommandContext context, Arguments arguments, ExecStreams streams) {
     var words = arguments.positionals();
-    var service = withServingSpec(context, context.get("services", words.getFirst()));
+    var service = withServingSpec(context, context.get(ServicesApi.get(words.getFirst()).json()));
     var command = ServiceExec.command(words);
     var spec = spec(RunVolumes.spec(context, service), command, arguments.texts("--env"));
     spec = withFlags(withReplacedImage(spec, service), arguments);
@@ -170,7 +173,7 @@ public final class ServiceRun {
     if (!rollout.isHeld() && !rollout.isPaused()) {
       return document;
     }
-    var tasks = context.api().swarm().tasksOfService(service.id());
+    var tasks = context.get(TasksApi.ofService(service.id()));
     var earlier = rollout.keptByHold().isPresent() ? "SkepHold.Serving" : "PreviousSpec";
     return rollout.servingAfterFailure(tasks).isPresent()
         ? document.with("Spec", document.at(earlier))
@@ -212,7 +215,7 @@ public final class ServiceRun {
 
   /// The nodes that may get a job.
   public static List<Node> activeNodes(CommandContext context) {
-    return context.api().swarm().nodes().stream()
+    return context.get(NodesApi.list()).stream()
         .filter(
             node ->
                 node.status().state() == NodeState.READY
@@ -422,7 +425,7 @@ public final class ServiceRun {
   }
 
   private Optional<Task> task() {
-    return context.api().swarm().tasksOfService(id).stream().findFirst();
+    return context.get(TasksApi.ofService(id)).stream().findFirst();
   }
 
   private static TaskTarget target(Task task) {
@@ -459,13 +462,7 @@ public final class ServiceRun {
 
   /// For nodes that do not hold the output. The Engine's log replaces bytes that are not UTF-8.
   private Exit printLog(Task started) throws InterruptedException {
-    var query =
-        ApiPath.of("tasks", started.id(), "logs")
-            .with("format", "json")
-            .with("stdout", "1")
-            .with("stderr", "1")
-            .with("follow", "1");
-    try (var feed = context.api().stream(query)) {
+    try (var feed = context.api().stream(LogsRequest.ofTask(started.id()).following(List.of()))) {
       boolean hasMore = true;
       for (var task = started; ; task = task().orElse(task)) {
         reportWait(task);
@@ -531,7 +528,7 @@ public final class ServiceRun {
   private void remove() {
     isRemoved = true;
     try {
-      context.api().delete(ApiPath.of("services", id));
+      context.send(ServicesApi.remove(id));
     } catch (ApiException | UnreachableException e) {
       if (!(e instanceof ApiException refused) || refused.status() != 404) {
         context.warn("the container may still run; remove it with: skep service rm " + id);

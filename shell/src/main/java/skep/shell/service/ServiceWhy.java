@@ -3,6 +3,7 @@ package skep.shell.service;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -10,12 +11,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.LogLine;
-import skep.client.NetworkProblem;
-import skep.client.SwarmStatus;
+import skep.client.RevisionInfo;
 import skep.client.UnreachableException;
 import skep.common.Exit;
+import skep.common.LogsRequest;
+import skep.common.ServicesApi;
+import skep.common.StacksApi;
+import skep.common.SwarmViews;
 import skep.common.UserError;
 import skep.core.deployments.RolloutJudge;
 import skep.model.ComposeLabels;
@@ -30,7 +33,6 @@ import skep.model.Node.Availability;
 import skep.model.Node.NodeState;
 import skep.model.RolloutState.Held;
 import skep.model.RunState;
-import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
@@ -41,7 +43,6 @@ import skep.shell.command.Command.Positionals;
 import skep.shell.command.CommandContext;
 import skep.shell.command.CommandResult;
 import skep.shell.format.HumanTime;
-import skep.shell.system.ProblemReader;
 import skep.text.Value;
 import skep.view.Advice;
 import skep.view.CauseText;
@@ -63,6 +64,7 @@ import skep.view.VolumeText;
 import skep.watch.Diagnosis;
 import skep.watch.ProblemList;
 import skep.watch.SwarmData;
+import skep.watch.SwarmView;
 
 /// `skep service why`: why a service is not what it should be, from what the swarm knows: where its
 /// tasks cannot go, what they logged when they failed, which nodes are missing.
@@ -71,15 +73,17 @@ public final class ServiceWhy {
   private static final Duration LOG_LIMIT = Duration.ofSeconds(4);
 
   private final CommandContext context;
+  private final SwarmView swarm;
   private final ServiceHealth health;
   private final List<Node> nodes;
   private final Instant now;
 
-  private ServiceWhy(CommandContext context, ServiceHealth health, List<Node> nodes) {
+  private ServiceWhy(CommandContext context, SwarmView swarm, ServiceHealth health) {
     this.context = context;
+    this.swarm = swarm;
     this.health = health;
-    this.nodes = nodes;
-    this.now = context.pacer().now();
+    this.nodes = List.copyOf(swarm.objects().nodes().values());
+    this.now = swarm.asOf();
   }
 
   public static Command command() {
@@ -95,11 +99,26 @@ public final class ServiceWhy {
     var shown = new TreeSet<String>();
     var result = context.result().put("Service", Value.of(arguments.positional(0)));
     var reasons = new ArrayList<Value>();
-    for (var service : StackServices.find(context, arguments.positional(0))) {
-      reasons.addAll(explain(context, service, shown));
+    var services = StackServices.find(context, arguments.positional(0));
+    var swarm = new SwarmViews(context.api()).around(services.getFirst());
+    for (var service : services) {
+      var health =
+          swarm
+              .health()
+              .service(service.id())
+              .orElseThrow(
+                  () ->
+                      new UserError(
+                          Exit.NOT_FOUND,
+                          "service %s has just been removed".formatted(service.name()),
+                          ""));
+      var why = new ServiceWhy(context, swarm, health);
+      var findings = why.findings();
+      why.explain(findings, shown);
+      reasons.addAll(why.reasons(findings));
     }
-    if (result.isWanted()
-        && !context.get(SwarmStatus.class, ApiPath.of("skep", "status")).writable()) {
+    swarm.unreadWarnings().forEach(it -> context.line(SafeText.line("not checked: " + it.text())));
+    if (result.isWanted() && !swarm.status().orElseThrow().writable()) {
       throw new UserError(
           Exit.NO_LEADER,
           "the swarm has no working leader, so the service's health is not known",
@@ -110,23 +129,39 @@ public final class ServiceWhy {
     return Exit.OK;
   }
 
-  /// @param shown the causes that were printed for other services
-  /// @return the reasons for the command's result
-  private static List<Value> explain(CommandContext context, Service service, Set<String> shown) {
-    var own = ApiPath.of("tasks").filter("service", service.id());
-    context.api().prefetch(own);
-    ProblemReader.prefetch(context);
-    ProblemReader.prefetchProject(context, service.stack());
-    var nodes = context.api().swarm().nodes();
-    var tasks = context.list(Task.class, own);
-    var health = ServiceHealth.of(service, tasks, nodes, context.pacer().now());
-    var findings = new ProblemReader(context, (_, _) -> {}).of(health, nodes);
-    var why = new ServiceWhy(context, health, nodes);
-    why.explain(findings, shown);
-    return why.reasons(findings);
+  /// What is wrong with one service.
+  ///
+  /// @param problems those that no incident explains
+  private record ServiceFindings(List<Diagnosis> incidents, List<Problem> problems) {}
+
+  /// Judges the service together with the rest of its project, as `skep status` does.
+  private ServiceFindings findings() {
+    var all = swarm.problemList(now);
+    var project = swarm.health().services();
+    var names = project.stream().map(ServiceHealth::name).toList();
+    boolean hasProblems = all.stream().anyMatch(it -> !Collections.disjoint(it.services(), names));
+    var revisions = hasProblems ? revisions() : List.<RevisionInfo>of();
+    var incidents =
+        Diagnosis.of(project, List.of(health.name()), all, nodes, swarm.data(), revisions, now);
+    return new ServiceFindings(
+        incidents.stream().filter(incident -> incident.affects(health.name())).toList(),
+        all.stream()
+            .filter(problem -> problem.services().contains(health.name()))
+            .filter(problem -> incidents.stream().noneMatch(one -> one.explains(problem)))
+            .toList());
   }
 
-  private List<Value> reasons(ProblemReader.ServiceFindings findings) {
+  /// The releases only add detail to a problem that is reported anyway.
+  private List<RevisionInfo> revisions() {
+    var stack = health.service().stack();
+    try {
+      return stack.isEmpty() ? List.of() : context.get(StacksApi.revisions(stack));
+    } catch (ApiException _) {
+      return List.of();
+    }
+  }
+
+  private List<Value> reasons(ServiceFindings findings) {
     var all = new ArrayList<Value>();
     findings.incidents().forEach(it -> all.add(reason(it.cause(), it.command(), false)));
     findings.problems().forEach(it -> all.add(reason(it.text(), it.fix(), it.tone() != Tone.BAD)));
@@ -139,6 +174,7 @@ public final class ServiceWhy {
       all.add(
           reason(health.reason().isEmpty() ? state : state + ": " + health.reason(), "", false));
     }
+    swarm.unreadWarnings().forEach(it -> all.add(reason(it.text(), it.fix(), false)));
     return all;
   }
 
@@ -150,7 +186,7 @@ public final class ServiceWhy {
         .with("Warning", isWarning);
   }
 
-  private void explain(ProblemReader.ServiceFindings findings, Set<String> shown) {
+  private void explain(ServiceFindings findings, Set<String> shown) {
     findings.incidents().stream().filter(it -> shown.add(it.cause())).forEach(this::incident);
     var service = health.service();
     boolean isJob = service.spec().mode().isJob();
@@ -502,13 +538,7 @@ public final class ServiceWhy {
   /// The end of a task's log; nothing when it is gone.
   static List<String> lastLines(CommandContext context, String taskId, int count) {
     var lines = new ArrayList<String>();
-    var path =
-        ApiPath.of("tasks", taskId, "logs")
-            .with("format", "json")
-            .with("stdout", "1")
-            .with("stderr", "1")
-            .with("tail", String.valueOf(count));
-    try (var feed = context.api().stream(path)) {
+    try (var feed = context.api().stream(LogsRequest.ofTask(taskId).tail(count))) {
       var line = feed.next(LOG_LIMIT);
       while (line.isPresent()) {
         var read = ModelJson.read(LogLine.class, line.get());
@@ -542,10 +572,10 @@ public final class ServiceWhy {
         }
         return;
       }
-      var services = context.api().swarm().services();
+      var services = context.get(ServicesApi.list());
       var all =
           services.stream().map(each -> ServiceHealth.of(each, List.of(), nodes, now)).toList();
-      var networks = context.api().swarm().networks();
+      var networks = swarm.objects().networks().values();
       for (var network : networks) {
         if (isWell && ids.contains(network.id())) {
           explain(NetworkHealth.of(network, all));
@@ -578,22 +608,17 @@ public final class ServiceWhy {
 
     /// Only the leader knows them.
     private void problems(List<String> networks) {
-      try {
-        var path = ApiPath.of("skep", "networks", "problems");
-        for (var problem : context.list(NetworkProblem.class, path)) {
-          // The list of problems has the blocked paths of this service.
-          if (!problem.isBlockedPath()
-              && (problem.network().isEmpty() || networks.contains(problem.network()))) {
-            line(
-                "%s%s: %s"
-                    .formatted(
-                        problem.network().isEmpty() ? "" : "network " + problem.network() + " on ",
-                        problem.node(),
-                        problem.explained()));
-          }
+      for (var problem :
+          swarm.problems()) { // The list of problems has the blocked paths of this service.
+        if (!problem.isBlockedPath()
+            && (problem.network().isEmpty() || networks.contains(problem.network()))) {
+          line(
+              "%s%s: %s"
+                  .formatted(
+                      problem.network().isEmpty() ? "" : "network " + problem.network() + " on ",
+                      problem.node(),
+                      problem.explained()));
         }
-      } catch (ApiException _) {
-        // Everything that is known has been shown.
       }
     }
   }

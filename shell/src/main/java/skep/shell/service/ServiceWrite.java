@@ -1,15 +1,13 @@
 package skep.shell.service;
 
 import java.util.Optional;
-import skep.client.ApiPath;
-import skep.client.ServiceCreated;
 import skep.client.ServiceCreated.ServiceUpdated;
+import skep.common.ServicesApi;
 import skep.common.SpecUpdate;
 import skep.model.ModelJson;
 import skep.model.Service;
 import skep.project.rollout.AwaitedService;
 import skep.shell.command.CommandContext;
-import skep.text.JsonText;
 import skep.text.Value;
 
 /// A service as it was read, and the writes that replace its spec.
@@ -17,14 +15,13 @@ import skep.text.Value;
 /// @param service for decisions; edits start from [#spec], which keeps unknown fields
 record ServiceWrite(CommandContext context, Service service, SpecUpdate stored) {
   static ServiceWrite read(CommandContext context, String name) {
-    var stored = SpecUpdate.of("services", context.get("services", name));
+    var stored = SpecUpdate.ofService(context.get(ServicesApi.get(name).json()));
     return new ServiceWrite(context, stored.before(Service.class), stored);
   }
 
   /// @return the new service's id
   static String create(CommandContext context, Value spec) {
-    var response = context.api().post(ApiPath.of("services", "create"), JsonText.write(spec));
-    var created = ModelJson.read(ServiceCreated.class, response);
+    var created = context.send(ServicesApi.create(spec));
     created.warnings().forEach(context::warn);
     return created.id();
   }
@@ -34,15 +31,15 @@ record ServiceWrite(CommandContext context, Service service, SpecUpdate stored) 
   }
 
   AwaitedService update(Value spec) {
-    return awaited(spec, stored.send(context, spec, path -> path.with("registryAuthFrom", "spec")));
+    return awaited(spec, stored.keepingLogin().send(context, spec));
   }
 
   AwaitedService rollBack() {
-    return awaited(spec(), stored.send(context, spec(), path -> path.with("rollback", "previous")));
+    return awaited(spec(), stored.rollingBack().send(context, spec()));
   }
 
   String dryRun(Value spec) {
-    return stored.send(context, spec, path -> path.with("dryRun", "1"));
+    return stored.dryRun().send(context, spec);
   }
 
   private AwaitedService awaited(Value spec, String response) {

@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import skep.client.ApiException;
 import skep.common.Exit;
+import skep.common.ServicesApi;
 import skep.model.Service;
 import skep.shell.command.CommandContext;
 import skep.shell.command.Failure;
@@ -18,7 +19,7 @@ final class StackServices {
   /// @throws ApiException for the service, when there is neither
   static List<Service> find(CommandContext context, String name) {
     try {
-      return List.of(context.api().swarm().service(name));
+      return List.of(context.get(ServicesApi.get(name)));
     } catch (ApiException e) {
       var services =
           Failure.of(e).exit() == Exit.NOT_FOUND ? of(context, name) : List.<Service>of();
@@ -30,7 +31,7 @@ final class StackServices {
   }
 
   static List<Service> of(CommandContext context, String stack) {
-    return context.api().swarm().servicesOfStack(stack).stream()
+    return context.get(ServicesApi.ofStack(stack)).stream()
         .filter(service -> service.stack().equals(stack))
         .sorted(Comparator.comparing(Service::name, NaturalOrder.ORDER))
         .toList();

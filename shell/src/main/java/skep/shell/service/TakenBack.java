@@ -4,19 +4,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import skep.client.ApiPath;
 import skep.client.RevisionInfo;
 import skep.client.RouteInfo;
 import skep.common.Exit;
+import skep.common.IngressApi;
+import skep.common.NodesApi;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentCause;
 import skep.model.Deployment.DeploymentVerdict;
-import skep.model.Node;
-import skep.model.Service;
-import skep.model.Task;
-import skep.project.stack.Stacks;
 import skep.shell.command.CommandContext;
 import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
@@ -58,7 +57,7 @@ final class TakenBack {
   }
 
   private static boolean fails(CommandContext context, String stack) {
-    var routes = context.list(RouteInfo.class, ApiPath.of("skep", "routes"));
+    var routes = context.get(IngressApi.routes());
     return health(context, stack).stream()
         .anyMatch(
             health ->
@@ -103,9 +102,9 @@ final class TakenBack {
   }
 
   private static List<ServiceHealth> health(CommandContext context, String stack) {
-    var nodes = context.list(Node.class, ApiPath.of("nodes"));
-    var tasks = context.list(Task.class, Stacks.tasksOf(stack));
-    return context.list(Service.class, Stacks.servicesOf(stack)).stream()
+    var nodes = context.get(NodesApi.list());
+    var tasks = context.get(TasksApi.ofStack(stack));
+    return context.get(ServicesApi.ofStack(stack)).stream()
         .map(
             service -> {
               var own = tasks.stream().filter(it -> it.serviceId().equals(service.id())).toList();

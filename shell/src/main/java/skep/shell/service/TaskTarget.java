@@ -4,16 +4,16 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.TaskTransfers;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.common.Exit;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.model.ComposeLabels;
 import skep.model.Task;
 import skep.model.Task.TaskState;
-import skep.project.stack.Stacks;
 import skep.shell.command.CommandContext;
 import skep.shell.command.Failure;
 import skep.shell.output.TaskRows.TaskNames;
@@ -35,14 +35,14 @@ record TaskTarget(String id, String nodeId, boolean isUp) {
 
   private static Task task(CommandContext context, String name) {
     try {
-      var service = context.api().swarm().service(name);
+      var service = context.get(ServicesApi.get(name));
       // ShortNames has requested the running tasks already, when only the name was known.
-      var path =
+      var tasks =
           ComposeLabels.isCreated(service.labels())
-              ? ApiPath.of("tasks").filter("service", service.id()).filter("desired-state", "ready")
-              : Stacks.runningTasksOf(service.name());
+              ? TasksApi.ofService(service.id()).filtered(TasksApi.desired(TaskState.READY))
+              : TasksApi.runningOf(service.name());
       // A task that was kept on a Down node has an error.
-      return context.list(Task.class, path).stream()
+      return context.get(tasks).stream()
           .filter(task -> task.serviceId().equals(service.id()))
           .filter(
               task ->

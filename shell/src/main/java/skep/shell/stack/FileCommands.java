@@ -15,8 +15,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import skep.client.ApiPath;
 import skep.common.Exit;
+import skep.common.FilesApi;
+import skep.common.ServicesApi;
 import skep.common.SpecUpdate;
 import skep.common.TakenTerminal;
 import skep.common.UserError;
@@ -62,7 +63,9 @@ public record FileCommands(String noun) {
             .reads()
             .runs(
                 OutputFlags.inspecting(
-                    type(), (context, name) -> context.get(noun + "s", name), this::pretty)),
+                    api().type(),
+                    (context, name) -> context.get(api().get(name).json()),
+                    this::pretty)),
         Command.of(noun + " ls", "List " + noun + "s")
             .flags(OutputFlags.LIST)
             .examples("skep %s ls".formatted(noun))
@@ -90,8 +93,8 @@ public record FileCommands(String noun) {
             .runs(this::runUpdate));
   }
 
-  private Class<? extends StoredFile> type() {
-    return noun.equals("secret") ? StoredFile.Secret.class : StoredFile.Config.class;
+  private FilesApi<?> api() {
+    return FilesApi.of(noun + "s");
   }
 
   private Exit runCreate(CommandContext context, Arguments arguments) {
@@ -110,7 +113,7 @@ public record FileCommands(String noun) {
     if (arguments.has("--template-driver")) {
       spec = spec.with("Templating.Name", Value.of(arguments.text("--template-driver")));
     }
-    context.line(context.post(ApiPath.of(noun + "s", "create"), spec).get("ID").text());
+    context.line(context.send(api().create(spec)));
     return Exit.OK;
   }
 
@@ -130,8 +133,8 @@ public record FileCommands(String noun) {
   }
 
   private Exit runLs(CommandContext context, Arguments arguments) {
-    var path = OutputFlags.filtered(ApiPath.of(noun + "s"), arguments, FILTERS);
-    var files = new ArrayList<StoredFile>(context.list(type(), path));
+    var filters = OutputFlags.filters(arguments, FILTERS);
+    var files = new ArrayList<StoredFile>(context.get(api().list().filtered(filters)));
     files.sort(Comparator.comparing(StoredFile::name, NaturalOrder.ORDER));
     var now = context.pacer().now();
     var listing =
@@ -158,7 +161,7 @@ public record FileCommands(String noun) {
   }
 
   private String pretty(Value document) {
-    StoredFile file = ModelJson.read(type(), JsonText.write(document));
+    StoredFile file = ModelJson.read(api().type(), JsonText.write(document));
     var text = new StringBuilder("ID:\t\t\t" + file.id() + "\n");
     text.append("Name:\t\t\t").append(file.name()).append('\n');
     var labels = file.labels();
@@ -180,17 +183,17 @@ public record FileCommands(String noun) {
     if (arguments.positionals().size() < 2 && !isRolled) {
       throw UserError.usage("the new data is missing", "name a file, or - for stdin");
     }
-    var update = SpecUpdate.of(noun + "s", context.get(noun + "s", name));
+    var update = SpecUpdate.ofFile(api(), context.get(api().get(name).json()));
     var spec = update.spec();
     if (arguments.positionals().size() == 2) {
       spec = spec.with("Data", data(context, arguments.positional(1)));
     }
-    update.send(context, spec, path -> isRolled ? path.with("roll", "1") : path);
+    update.rolling(isRolled).send(context, spec);
     context.line(name);
-    StoredFile file = context.get(type(), ApiPath.of(noun + "s", name));
+    StoredFile file = context.get(api().get(name));
     if (file instanceof StoredFile.Secret && arguments.positionals().size() == 2) {
       var volumes =
-          context.get("skep", "file-users").items().stream()
+          context.get(FilesApi.users()).items().stream()
               .filter(it -> it.get("ID").text().equals(file.id()))
               .filter(it -> it.get("Kind").text().equals("backup"))
               .map(it -> it.get("Name").text())
@@ -203,7 +206,7 @@ public record FileCommands(String noun) {
     }
     var users = new TreeMap<String, String>();
     var behind = new TreeSet<String>();
-    for (var service : context.api().swarm().services()) {
+    for (var service : context.get(ServicesApi.list())) {
       for (var use : service.spec().taskTemplate().containerSpec().files()) {
         if (use.id().equals(file.id())) {
           users.put(service.name(), service.id());
@@ -232,6 +235,6 @@ public record FileCommands(String noun) {
   }
 
   private Exit runRm(CommandContext context, Arguments arguments) {
-    return ForEachName.delete(context, arguments, name -> ApiPath.of(noun + "s", name));
+    return ForEachName.delete(context, arguments, api()::remove);
   }
 }

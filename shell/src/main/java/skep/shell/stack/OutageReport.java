@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import skep.client.ApiException;
+import skep.common.IngressApi;
 import skep.core.deployments.RolloutJudge;
 import skep.core.orchestrator.ReleaseCrashes;
 import skep.core.routing.HoldTime;
@@ -122,7 +123,7 @@ final class OutageReport {
   /// The visitors of a route in maintenance get its page. A failed read is tried again.
   private List<String> urls(ServiceRollout rollout) {
     try {
-      return context.api().swarm().routes().stream()
+      return context.get(IngressApi.routes()).stream()
           .filter(it -> it.serviceId().equals(rollout.id()) && it.targetPort() != 0)
           .filter(it -> !it.isInMaintenance())
           .map(it -> (it.tls().isEmpty() ? "http://" : "https://") + it.route())

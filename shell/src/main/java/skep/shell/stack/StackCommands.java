@@ -6,16 +6,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import skep.client.ApiPath;
+import skep.common.ApiRead;
 import skep.common.Exit;
-import skep.common.NewerManagers;
+import skep.common.ServicesApi;
+import skep.common.StacksApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.core.deployments.StackState;
 import skep.model.ClusterObject;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Service;
 import skep.model.StatusTexts;
-import skep.model.Task;
 import skep.project.rollout.AwaitedService;
 import skep.project.rollout.RolloutWatch;
 import skep.project.stack.FileFaults;
@@ -147,8 +148,11 @@ public final class StackCommands {
         .runs(StackCommands::runRollback);
   }
 
-  private static ApiPath of(ApiPath path, String stack) {
-    return path.filter("label", ClusterObject.STACK_LABEL + "=" + Stacks.checked(stack));
+  /// Those of `all` that belong to the stack of the arguments, and match their filters.
+  private static <T> ApiRead<T> chosen(
+      ApiRead<T> all, Arguments arguments, List<String> filterKeys) {
+    return all.filtered(OutputFlags.filters(arguments, filterKeys))
+        .filtered(StacksApi.filter(Stacks.checked(arguments.positional(0))));
   }
 
   private static Exit runConfig(CommandContext context, Arguments arguments) {
@@ -160,8 +164,7 @@ public final class StackCommands {
 
   private static Exit runLs(CommandContext context, Arguments arguments) {
     var stacks = new TreeMap<String, Integer>(NaturalOrder.ORDER);
-    var path = ApiPath.of("services").filter("label", ClusterObject.STACK_LABEL);
-    for (var service : context.list(Service.class, path)) {
+    for (var service : context.get(ServicesApi.labeled(ClusterObject.STACK_LABEL))) {
       stacks.merge(service.stack(), 1, Integer::sum);
     }
     var listing =
@@ -178,8 +181,7 @@ public final class StackCommands {
 
   private static Exit runPs(CommandContext context, Arguments arguments) {
     var stack = arguments.positional(0);
-    var path = OutputFlags.filtered(ApiPath.of("tasks"), arguments, TaskRows.SERVICE_FILTERS);
-    var tasks = context.list(Task.class, of(path, stack));
+    var tasks = context.get(chosen(TasksApi.list(), arguments, TaskRows.SERVICE_FILTERS));
     if (tasks.isEmpty()) {
       throw new UserError(
           Exit.NOT_FOUND, "nothing found in stack: " + stack, "see `skep stack ls`");
@@ -190,10 +192,7 @@ public final class StackCommands {
 
   private static Exit runServices(CommandContext context, Arguments arguments) {
     var stack = arguments.positional(0);
-    var path =
-        OutputFlags.filtered(ApiPath.of("services"), arguments, SERVICE_FILTERS)
-            .with("status", "true");
-    var services = context.list(Service.class, of(path, stack));
+    var services = context.get(chosen(ServicesApi.withStatus(), arguments, SERVICE_FILTERS));
     if (services.isEmpty()) {
       warnOfUnknown(context, stack);
       return Exit.OK;
@@ -229,15 +228,14 @@ public final class StackCommands {
   /// A manager without a leader may not know the newest release.
   private static StackState confirmedState(
       CommandContext context, Arguments arguments, String stack) {
-    var path = ApiPath.of("skep", "stacks", stack);
-    var state = NewerManagers.require("deployments", () -> context.get(StackState.class, path));
+    var state = context.get(StacksApi.requiredState(stack));
     if (context.api().staleness().isEmpty()) {
       return state;
     }
     try {
       return ConvergenceWait.asLongAs(context, arguments)
           .found(
-              () -> Optional.of(context.get(StackState.class, path)),
+              () -> context.get(StacksApi.state(stack)),
               () -> {
                 throw new UserError(
                     Exit.TIMED_OUT,
@@ -317,7 +315,7 @@ public final class StackCommands {
   private static void warnOfUnknown(CommandContext context, String stack) {
     context.warn("Nothing found in stack: " + stack);
     var stacks =
-        context.list(Service.class, ApiPath.of("services")).stream()
+        context.get(ServicesApi.list()).stream()
             .map(Service::stack)
             .filter(name -> !name.isEmpty())
             .toList();

@@ -9,6 +9,8 @@ import java.util.stream.Stream;
 import skep.client.StackDocument.StackChange;
 import skep.client.StackDocument.StackChanges;
 import skep.common.Exit;
+import skep.common.ServicesApi;
+import skep.common.StacksApi;
 import skep.common.UserError;
 import skep.compose.StackSpecs;
 import skep.core.deployments.Deployments;
@@ -114,7 +116,7 @@ public final class StackDeploy {
         isKnown
             ? List.<Service>of()
             : context
-                .list(Service.class, Stacks.servicesOf(specs.stack()).with("status", "true"))
+                .get(ServicesApi.withStatus().filtered(StacksApi.filter(specs.stack())))
                 .stream()
                 .filter(service -> names.contains(service.name()))
                 .toList();

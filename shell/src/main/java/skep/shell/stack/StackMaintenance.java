@@ -4,8 +4,8 @@ import static java.util.stream.Collectors.joining;
 
 import java.util.List;
 import java.util.function.Function;
-import skep.client.ApiException;
 import skep.client.MaintenanceInfo;
+import skep.common.IngressApi;
 import skep.model.Maintenance.MaintenanceScope;
 import skep.shell.command.CommandContext;
 import skep.shell.format.Listing;
@@ -15,14 +15,7 @@ public record StackMaintenance(List<MaintenanceInfo> all) {
 
   /// Managers that do not know maintenance have none.
   public static StackMaintenance read(CommandContext context) {
-    try {
-      return new StackMaintenance(context.list(MaintenanceInfo.class, MaintenanceInfo.path()));
-    } catch (ApiException e) {
-      if (e.status() != 404) {
-        throw e;
-      }
-      return new StackMaintenance(List.of());
-    }
+    return new StackMaintenance(context.get(IngressApi.maintenance().ifFound()).orElse(List.of()));
   }
 
   /// Whether the project as a whole is in maintenance.

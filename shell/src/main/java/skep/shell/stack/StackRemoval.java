@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import skep.client.ApiPath;
 import skep.client.StackDocument.StackChanges;
 import skep.common.Exit;
 import skep.common.NewerManagers;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.compose.StackSpecs;
 import skep.model.ClusterObject;
@@ -98,7 +98,7 @@ public final class StackRemoval {
 
   private static Stream<Task> ending(CommandContext context, String stack, List<String> staying) {
     var label = ClusterObject.STACK_LABEL + "=" + stack;
-    return context.list(Task.class, ApiPath.of("tasks").filter("label", label)).stream()
+    return context.get(TasksApi.labeled(label)).stream()
         .filter(task -> !task.state().isTerminal() && !staying.contains(task.serviceName()));
   }
 }

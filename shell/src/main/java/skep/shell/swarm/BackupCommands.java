@@ -23,15 +23,13 @@ import skep.backup.BackupFile;
 import skep.backup.BackupSecret;
 import skep.base.AtomicFile;
 import skep.base.ProcessDirectory;
-import skep.client.ApiPath;
-import skep.client.SwarmRequests.Recovered;
 import skep.client.SwarmRequests.RestoreRequest;
 import skep.common.Exit;
+import skep.common.ManagersApi;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
 import skep.model.Backup;
 import skep.model.Limits;
-import skep.model.ModelJson;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Option;
@@ -132,7 +130,7 @@ public final class BackupCommands {
       throw exists(target);
     }
     var secret = secret(context, arguments, true);
-    var backup = context.get(Backup.class, ApiPath.of("skep", "backup"));
+    var backup = context.get(ManagersApi.backup());
     var sealed = BackupFile.seal(backup, secret, new SecureRandom());
     if (isStream) {
       context.console().out().writeBytes(sealed);
@@ -199,10 +197,7 @@ public final class BackupCommands {
     var request =
         new RestoreRequest(
             listen.isEmpty() ? "0.0.0.0:2377" : listen, arguments.text("--advertise-addr"), backup);
-    var response =
-        starter.enterSwarm(
-            () -> context.api().post(ApiPath.of("skep", "restore"), ModelJson.write(request)));
-    var restored = ModelJson.read(Recovered.class, response);
+    var restored = starter.enterSwarm(() -> context.send(ManagersApi.restore(request)));
     context.line(
         """
         Swarm %s restored to revision %d of %s: it goes on in epoch %d with this node (%s) as its only manager.

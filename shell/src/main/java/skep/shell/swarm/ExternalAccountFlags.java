@@ -4,10 +4,9 @@ import static skep.shell.command.Command.Option.value;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import skep.client.ApiPath;
 import skep.common.Exit;
+import skep.common.ManagersApi;
 import skep.common.UserError;
-import skep.model.Cluster;
 import skep.model.ClusterSpec.AcmeConfig;
 import skep.model.ClusterSpec.ExternalAccount;
 import skep.model.ModelJson;
@@ -59,7 +58,7 @@ final class ExternalAccountFlags {
     if (!arguments.has(KEY_FLAG)) {
       return;
     }
-    var acme = context.get(Cluster.class, ApiPath.of("swarm")).spec().acme();
+    var acme = context.get(ManagersApi.swarm()).spec().acme();
     if (acme.flatMap(AcmeConfig::externalAccount).isEmpty()) {
       throw new UserError(
           Exit.FAILED,

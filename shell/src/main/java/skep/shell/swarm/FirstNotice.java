@@ -1,9 +1,9 @@
 package skep.shell.swarm;
 
 import java.time.Duration;
-import skep.client.ApiPath;
 import skep.client.SwarmStatus;
 import skep.common.Exit;
+import skep.common.ManagersApi;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.shell.command.CommandContext;
@@ -38,7 +38,7 @@ final class FirstNotice {
   }
 
   private static boolean isSettled(CommandContext context, long revision) {
-    var status = context.get(SwarmStatus.class, ApiPath.of("skep", "status"));
+    var status = context.get(ManagersApi.status());
     if (status.revision() < revision) {
       return false; // A follower still has the previous webhook.
     }

@@ -3,15 +3,14 @@ package skep.shell.swarm;
 import static skep.shell.command.Command.Option.many;
 import static skep.shell.command.Command.Option.value;
 
-import skep.client.ApiPath;
+import java.util.Optional;
 import skep.common.Exit;
+import skep.common.ManagersApi;
+import skep.common.SpecUpdate;
 import skep.common.UserError;
-import skep.model.Cluster;
-import skep.model.ModelJson;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command.Option;
 import skep.shell.command.CommandContext;
-import skep.text.JsonText;
 
 /// The flags of `swarm update` that change the address pool.
 final class PoolFlags {
@@ -24,14 +23,11 @@ final class PoolFlags {
 
   private PoolFlags() {}
 
-  /// The path of the update with the flags that were given.
-  static ApiPath addTo(ApiPath update, Arguments arguments) {
-    var path =
-        arguments.has(RANGES_FLAG) ? update.with("defaultAddrPool", ranges(arguments)) : update;
-    return arguments
-        .count(SIZE_FLAG)
-        .map(size -> path.with("subnetSize", size.toString()))
-        .orElse(path);
+  /// The update with the flags that were given.
+  static SpecUpdate addTo(SpecUpdate update, Arguments arguments) {
+    return update.withAddressPool(
+        arguments.has(RANGES_FLAG) ? Optional.of(ranges(arguments)) : Optional.empty(),
+        arguments.count(SIZE_FLAG));
   }
 
   /// @throws UserError when the leader has ignored the flags, as earlier versions do
@@ -39,7 +35,7 @@ final class PoolFlags {
     if (!arguments.has(RANGES_FLAG) && !arguments.has(SIZE_FLAG)) {
       return;
     }
-    var swarm = ModelJson.read(Cluster.class, JsonText.write(context.get("swarm")));
+    var swarm = context.get(ManagersApi.swarm());
     if ((arguments.has(RANGES_FLAG)
             && !String.join(",", swarm.addressPool()).equals(ranges(arguments)))
         || arguments.count(SIZE_FLAG).filter(size -> size != swarm.subnetSize()).isPresent()) {

@@ -4,11 +4,10 @@ import static skep.shell.command.Command.Option.flag;
 import static skep.shell.command.Command.Option.many;
 import static skep.shell.command.Command.Option.value;
 
-import skep.client.ApiPath;
 import skep.client.ReaddressRequest;
 import skep.common.Exit;
+import skep.common.ManagersApi;
 import skep.common.UserError;
-import skep.model.ModelJson;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.CommandContext;
@@ -48,7 +47,7 @@ final class ReaddressCommand {
       throw UserError.usage(
           "no address was given", "use --advertise-addr, --data-path-addr or --manager");
     }
-    context.api().post(ApiPath.of("skep", "readdress"), ModelJson.write(request));
+    context.send(ManagersApi.readdress(request));
     context.line("Addresses updated.");
     return Exit.OK;
   }

@@ -8,16 +8,15 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import skep.client.ApiPath;
 import skep.client.ManagerReport.PeerReport;
 import skep.client.ManagerReport.Survey;
 import skep.client.SwarmRequests.LeaderTransferred;
 import skep.client.SwarmRequests.Recovered;
 import skep.client.SwarmStatus;
 import skep.common.Exit;
+import skep.common.ManagersApi;
 import skep.common.UserError;
 import skep.common.Wait;
-import skep.model.ModelJson;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
@@ -60,18 +59,15 @@ public final class RecoveryCommands {
   }
 
   private static Exit runRecover(CommandContext context, Arguments arguments) {
-    var survey = context.get(Survey.class, ApiPath.of("skep", "survey"));
+    var survey = context.get(ManagersApi.survey());
     context.console().out().print(table(survey));
     refuse(survey, arguments.text("--from"));
-    var path = ApiPath.of("skep", "recover");
-    if (arguments.has("--advertise-addr")) {
-      if (survey.level() == 0) {
-        throw new UserError(
-            Exit.CONFLICT,
-            "this daemon is too old for --advertise-addr",
-            "upgrade skep on its host, and run this again");
-      }
-      path = path.with("advertise-addr", arguments.text("--advertise-addr"));
+    var address = arguments.parsed("--advertise-addr", text -> text);
+    if (address.isPresent() && survey.level() == 0) {
+      throw new UserError(
+          Exit.CONFLICT,
+          "this daemon is too old for --advertise-addr",
+          "upgrade skep on its host, and run this again");
     }
     var self = survey.row(survey.self()).orElseThrow();
     context.line("");
@@ -84,18 +80,15 @@ public final class RecoveryCommands {
         "swarm",
         title.isEmpty() ? survey.clusterName() : title,
         survey.clusterName());
-    var response =
-        context
-            .api()
-            .post(arguments.has("--from") ? path.with("even-if-behind", "true") : path, "");
-    context.console().out().print(outcome(survey, self, ModelJson.read(Recovered.class, response)));
+    var recovered = context.send(ManagersApi.recover(address, arguments.has("--from")));
+    context.console().out().print(outcome(survey, self, recovered));
     return Exit.OK;
   }
 
   /// Runs `force`, the request of `swarm init --force-new-cluster`, and warns of the changes and
   /// managers that were lost.
   static String forced(CommandContext context, Supplier<String> force) {
-    var survey = context.get(Survey.class, ApiPath.of("skep", "survey"));
+    var survey = context.get(ManagersApi.survey());
     var response = force.get();
     if (!others(survey).isEmpty()) {
       context.warn("warning: " + loss(survey));
@@ -239,10 +232,10 @@ public final class RecoveryCommands {
     if (arguments.positionals().size() > 1) {
       throw UserError.usage("\"skep swarm transfer-leader\" takes one node at most", "");
     }
-    var path = ApiPath.of("skep", "transfer-leader");
+
     var begun = context.pacer().now();
-    var asked = arguments.positionals().isEmpty() ? path : path.with("to", arguments.positional(0));
-    var response = ModelJson.read(LeaderTransferred.class, context.api().post(asked, ""));
+    var response =
+        context.send(ManagersApi.transferLeader(arguments.positionals().stream().findFirst()));
     if (response.from().equals(response.to())) {
       var names = names(status(context), response);
       context.line(names.to() + " leads already.");
@@ -288,7 +281,7 @@ public final class RecoveryCommands {
   }
 
   private static SwarmStatus status(CommandContext context) {
-    return context.get(SwarmStatus.class, ApiPath.of("skep", "status"));
+    return context.get(ManagersApi.status());
   }
 
   /// Who leads, by name, and who did.

@@ -2,16 +2,15 @@ package skep.shell.swarm;
 
 import java.time.Duration;
 import java.util.SortedMap;
-import skep.client.ApiPath;
 import skep.client.VolumeBackups.BackupRequest;
 import skep.client.VolumeBackups.BackupStarted;
+import skep.common.BackupsApi;
 import skep.common.Exit;
-import skep.common.NewerManagers;
+import skep.common.NodesApi;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.model.BackupResult;
 import skep.model.Feature;
-import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.VolumeBackup;
 import skep.shell.command.CommandContext;
@@ -25,17 +24,13 @@ import skep.view.SafeText;
 record RepositoryPlan(CommandContext context) {
   private static final Duration POLL = Duration.ofMillis(300);
 
-  private static ApiPath path(String part) {
-    return ApiPath.of("skep", "volume-backups", VolumeBackup.OF_SWARM, part);
-  }
-
   /// @param options the flags without dashes; empty: run the stored plan
   Exit run(SortedMap<String, String> options) {
     if ("off".equals(options.get("schedule"))) {
       if (options.size() > 1 || stored().schedule().isEmpty()) {
         throw UserError.usage("--schedule off needs a schedule to end, and no other flag", "");
       }
-      context.api().delete(path("plan"));
+      context.send(BackupsApi.removePlan(VolumeBackup.OF_SWARM));
       context.line("the swarm is no longer backed up on a schedule");
       return Exit.OK;
     }
@@ -52,9 +47,9 @@ record RepositoryPlan(CommandContext context) {
       options.put("command", "skep swarm backup");
     }
     requireManagers();
-    var request = ModelJson.write(new BackupRequest(options, ""));
+    var request = new BackupRequest(options, "");
     if (options.containsKey("schedule")) {
-      context.api().post(path("plan"), request);
+      context.send(BackupsApi.storePlan(VolumeBackup.OF_SWARM, request));
       var stored = stored();
       context.line(
           "the swarm is backed up "
@@ -62,28 +57,24 @@ record RepositoryPlan(CommandContext context) {
       context.warn("Try it now with `skep swarm backup`.");
       return Exit.OK;
     }
-    return await(ModelJson.read(BackupStarted.class, context.api().post(path("run"), request)));
+    return await(context.send(BackupsApi.run(VolumeBackup.OF_SWARM, request)));
   }
 
   Exit resumeRetention() {
     requireManagers();
-    context.api().delete(path("hold"));
+    context.send(BackupsApi.resumeRetention(VolumeBackup.OF_SWARM));
     context.line("retention of the swarm's backups resumes with the next scheduled one");
     return Exit.OK;
   }
 
   private VolumeBackup stored() {
-    return NewerManagers.requireRoute(
-        "the swarm's version of skep cannot back up to a repository",
-        () ->
-            context.get(
-                VolumeBackup.class, ApiPath.of("skep", "volume-backups", VolumeBackup.OF_SWARM)));
+    return context.get(BackupsApi.get(VolumeBackup.OF_SWARM));
   }
 
   /// An older leader would only say that there is no such volume.
   private void requireManagers() {
     var older =
-        context.list(Node.class, ApiPath.of("nodes")).stream()
+        context.get(NodesApi.list()).stream()
             .filter(Node::isManagerOrToBe)
             .filter(node -> node.description().level() < Feature.STATE_BACKUPS.level())
             .map(Node::name)

@@ -10,11 +10,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import skep.client.ApiException;
-import skep.client.ApiPath;
-import skep.client.DaemonInfo;
 import skep.client.DaemonInfo.SwarmInfo;
 import skep.cluster.node.join.Founding;
+import skep.common.ApiWrite;
 import skep.common.Exit;
+import skep.common.ManagersApi;
+import skep.common.NodesApi;
+import skep.common.SpecUpdate;
+import skep.common.SystemApi;
 import skep.common.UserError;
 import skep.model.AddressPool;
 import skep.model.Cluster.JoinTokens;
@@ -28,7 +31,6 @@ import skep.shell.command.CommandContext.DaemonStarter;
 import skep.shell.command.Confirmation;
 import skep.shell.ingress.IngressCommands.IngressSettings;
 import skep.shell.node.RoleChange;
-import skep.shell.output.OutputFlags;
 import skep.text.JsonText;
 import skep.text.Value;
 
@@ -193,7 +195,8 @@ public final class SwarmCommands {
 
   /// A swarm whose first node does not reach itself is taken back by the daemon.
   private static String founded(CommandContext context, Arguments arguments, String request) {
-    Supplier<String> init = () -> enter(context, "init", request, "this node leads the new swarm");
+    Supplier<String> init =
+        () -> enter(context, ManagersApi.init(request), "this node leads the new swarm");
     try {
       return arguments.isOn("--force-new-cluster") && !arguments.isOn("--dry-run")
           ? RecoveryCommands.forced(context, init)
@@ -217,12 +220,12 @@ public final class SwarmCommands {
   }
 
   /// Sends an init or a join, and names its goal if the daemon takes long.
-  private static String enter(CommandContext context, String verb, String request, String goal) {
+  private static String enter(CommandContext context, ApiWrite<String> entry, String goal) {
     var text = "note: waiting until %s; a slow host gets up to 10 minutes".formatted(goal);
     var later = CompletableFuture.delayedExecutor(NOTE_AFTER_SECONDS, TimeUnit.SECONDS);
     var note = CompletableFuture.runAsync(() -> context.warn(text), later);
     try {
-      return context.api().post(ApiPath.of("swarm", verb), request);
+      return context.send(entry);
     } finally {
       note.cancel(false);
     }
@@ -235,13 +238,8 @@ public final class SwarmCommands {
             .with("JoinToken", joinToken(context, arguments));
     var starter = starter(context, arguments);
     starter.enterSwarm(
-        () ->
-            enter(
-                context,
-                "join",
-                JsonText.write(request),
-                "this node has caught up with the swarm"));
-    var role = context.api().swarm().membership().controlAvailable() ? "manager" : "worker";
+        () -> enter(context, ManagersApi.join(request), "this node has caught up with the swarm"));
+    var role = context.get(SystemApi.membership()).controlAvailable() ? "manager" : "worker";
     context.line("This node joined a swarm as a " + role + ".");
     starter.startAtBoot(true);
     RoleChange.advise(context);
@@ -284,20 +282,23 @@ public final class SwarmCommands {
       context.line(token(context, role));
       return Exit.OK;
     }
-    printJoinCommand(context, context.api().swarm().membership().nodeId(), role);
+    printJoinCommand(context, context.get(SystemApi.membership()).nodeId(), role);
     return Exit.OK;
   }
 
   private static void rotate(CommandContext context, String role) {
     var swarm = SwarmTrustCommands.swarm(context);
-    var flag = "rotate" + OutputFlags.capital(role) + "Token";
-    swarm.send(context, swarm.spec(), path -> path.with(flag, "true"));
+    var key =
+        role.equals("manager")
+            ? SpecUpdate.SwarmKey.MANAGER_TOKEN
+            : SpecUpdate.SwarmKey.WORKER_TOKEN;
+    swarm.rotating(key).send(context, swarm.spec());
   }
 
   private static Exit runLeave(CommandContext context, Arguments arguments) {
-    var force = Boolean.toString(arguments.isOn("--force"));
+
     var name = context.api().isLocal() ? "" : remoteNode(context, arguments);
-    var response = context.api().post(ApiPath.of("swarm", "leave").with("force", force), "");
+    var response = context.send(ManagersApi.leave(arguments.isOn("--force")));
     context.line((name.isEmpty() ? "Node" : "Node " + name) + " left the swarm.");
     if (!response.isEmpty()) {
       context.line("The data of its manager was moved to " + JsonText.read(response).text());
@@ -313,7 +314,7 @@ public final class SwarmCommands {
   /// The node at the other end of a context, which the user has not named: asks whether it is
   /// meant.
   private static String remoteNode(CommandContext context, Arguments arguments) {
-    var info = context.get(DaemonInfo.class, ApiPath.of("info"));
+    var info = context.get(SystemApi.info());
     var name = info.name();
     if (!info.swarm().map(SwarmInfo::localNodeState).orElse("").equals("inactive")) {
       context.warn("%s reaches node %s.".formatted(context.api().place(), name));
@@ -341,13 +342,13 @@ public final class SwarmCommands {
   }
 
   private static String token(CommandContext context, String role) {
-    var tokens = context.api().swarm().cluster().joinTokens();
+    var tokens = context.get(ManagersApi.swarm()).joinTokens();
     return tokens.map(role.equals("manager") ? JoinTokens::manager : JoinTokens::worker).orElse("");
   }
 
   /// Prints how others join; false when this node's address is not known.
   private static boolean printJoinCommand(CommandContext context, String nodeId, String role) {
-    var node = context.api().swarm().node(nodeId);
+    var node = context.get(NodesApi.get(nodeId));
     var address = node.managerStatus().map(ManagerStatus::addr).orElse("");
     if (address.isEmpty()) {
       return false;

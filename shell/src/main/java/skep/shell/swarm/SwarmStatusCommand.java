@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.SwarmStatus;
 import skep.client.UnreachableException;
 import skep.common.Exit;
+import skep.common.ManagersApi;
 import skep.model.ModelJson;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
@@ -36,7 +36,7 @@ public final class SwarmStatusCommand {
   /// The quorum in one line; gives the reason when it is unknown.
   public static String line(CommandContext context) {
     try {
-      return SwarmStatusText.summary(read(context.api().get(ApiPath.of("skep", "status"))));
+      return SwarmStatusText.summary(context.get(ManagersApi.status()));
     } catch (ApiException e) {
       return "not known: " + ApiException.reason(e);
     } catch (UnreachableException e) {
@@ -45,11 +45,11 @@ public final class SwarmStatusCommand {
   }
 
   private static Exit run(CommandContext context, Arguments arguments) {
-    var json = context.api().get(ApiPath.of("skep", "status").with("check", "1"));
-    var status = read(json);
+    var json = context.get(ManagersApi.checkedStatus().json());
+    var status = ModelJson.read(SwarmStatus.class, JsonText.write(json));
     var format = arguments.text("--format");
     if (!format.isEmpty()) {
-      context.console().data(OutputFlags.document(format, SwarmStatus.class, JsonText.read(json)));
+      context.console().data(OutputFlags.document(format, SwarmStatus.class, json));
     } else {
       context.console().out().print(SwarmStatusText.of(status));
       status.warnings().forEach(warning -> context.warn("warning: " + warning));
@@ -71,10 +71,6 @@ public final class SwarmStatusCommand {
     }
     // A newer daemon's word.
     return Exit.OK;
-  }
-
-  private static SwarmStatus read(String json) {
-    return ModelJson.read(SwarmStatus.class, json);
   }
 
   /// Output of `swarm status`, and the line of it that `info` shows.

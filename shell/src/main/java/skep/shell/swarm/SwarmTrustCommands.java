@@ -11,17 +11,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import skep.base.Hashes;
-import skep.client.ApiPath;
-import skep.client.SwarmRequests.UnlockKeyBody;
 import skep.common.Exit;
+import skep.common.ManagersApi;
+import skep.common.NodesApi;
+import skep.common.ServicesApi;
 import skep.common.SpecUpdate;
+import skep.common.SystemApi;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
 import skep.common.Wait;
 import skep.model.Cluster;
 import skep.model.ClusterSpec.WorkerAccess;
 import skep.model.MetricsAddress;
-import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription.TlsInfo;
@@ -178,7 +179,7 @@ public final class SwarmTrustCommands {
             .with("CAConfig.SigningCACert", file(arguments, "--ca-cert"))
             .with("CAConfig.SigningCAKey", file(arguments, "--ca-key"))
             .with("CAConfig.ForceRotate", rotations + 1);
-    swarm.send(context, settings(spec, arguments), path -> path);
+    swarm.send(context, settings(spec, arguments));
     if (arguments.isOn("--detach")) {
       return Exit.OK;
     }
@@ -189,7 +190,7 @@ public final class SwarmTrustCommands {
   }
 
   private static Exit printRoot(CommandContext context) {
-    var root = context.api().swarm().cluster().tlsInfo().map(TlsInfo::trustRoot).orElse("");
+    var root = context.get(ManagersApi.swarm()).tlsInfo().map(TlsInfo::trustRoot).orElse("");
     if (root.isEmpty()) {
       throw new UserError(Exit.FAILED, "no CA information available", "");
     }
@@ -198,7 +199,7 @@ public final class SwarmTrustCommands {
   }
 
   private static Exit runUnlock(CommandContext context, Arguments arguments) {
-    var state = context.api().swarm().membership().localNodeState();
+    var state = context.get(SystemApi.membership()).localNodeState();
     if (state.isEmpty() || state.equals("inactive") || state.equals("error")) {
       throw new UserError(Exit.FAILED, "this node is not part of a swarm", "");
     }
@@ -210,7 +211,7 @@ public final class SwarmTrustCommands {
       throw new UserError(
           Exit.FAILED, "no unlock key was given", "type it, or: skep swarm unlock <key-file");
     }
-    context.api().post(ApiPath.of("swarm", "unlock"), ModelJson.write(new UnlockKeyBody(key)));
+    context.send(ManagersApi.unlock(key));
     return Exit.OK;
   }
 
@@ -230,7 +231,7 @@ public final class SwarmTrustCommands {
             "cannot rotate because autolock is not turned on",
             "turn it on with: skep swarm update --autolock");
       }
-      swarm.send(context, swarm.spec(), path -> path.with("rotateManagerUnlockKey", "true"));
+      swarm.rotating(SpecUpdate.SwarmKey.UNLOCK_KEY).send(context, swarm.spec());
       if (!isQuiet) {
         context.line("Successfully rotated manager unlock key.\n");
       }
@@ -268,7 +269,7 @@ public final class SwarmTrustCommands {
       webhook = webhook.equals("-") ? secret(context.console().keyboard(), "URL") : webhook;
       spec = spec.with("SkepWebhook", webhook);
     }
-    swarm.send(context, spec, path -> PoolFlags.addTo(path, arguments));
+    PoolFlags.addTo(swarm, arguments).send(context, spec);
     PoolFlags.verify(context, arguments);
     ExternalAccountFlags.verify(context, arguments);
     context.line("Swarm updated.");
@@ -286,7 +287,7 @@ public final class SwarmTrustCommands {
     } else if (arguments.isOn("--detach")) {
       context.line(FirstNotice.NOT_AWAITED);
     } else {
-      return FirstNotice.await(context, context.api().swarm().cluster().version().index());
+      return FirstNotice.await(context, context.get(ManagersApi.swarm()).version().index());
     }
     return Exit.OK;
   }
@@ -295,7 +296,7 @@ public final class SwarmTrustCommands {
   private static Exit buildTunnels(CommandContext context) {
     var swarm = swarm(context);
     if (swarm.before(Cluster.class).spec().encryptPorts().isEmpty()) {
-      swarm.send(context, swarm.spec().with(PORTS, false), path -> path);
+      swarm.send(context, swarm.spec().with(PORTS, false));
     }
     return new Wait(context.pacer(), TUNNELS_TIMEOUT, TUNNELS_POLL)
         .until(
@@ -312,7 +313,7 @@ public final class SwarmTrustCommands {
   }
 
   private static List<String> withoutTunnel(CommandContext context) {
-    return context.api().swarm().nodes().stream()
+    return context.get(NodesApi.list()).stream()
         .filter(node -> node.status().state() != NodeState.DOWN)
         .filter(node -> !node.description().hasPortTunnel())
         .map(Node::name)
@@ -324,7 +325,7 @@ public final class SwarmTrustCommands {
     if (was.equals(arguments.text(SOCKET_ACCESS))) {
       return;
     }
-    context.api().swarm().services().stream()
+    context.get(ServicesApi.list()).stream()
         .map(Service::spec)
         .filter(SocketAccess::isAskedBy)
         .filter(service -> !service.labels().containsKey(SocketAccess.LABEL))
@@ -411,11 +412,11 @@ public final class SwarmTrustCommands {
   }
 
   static String unlockKey(CommandContext context) {
-    return context.get(UnlockKeyBody.class, ApiPath.of("swarm", "unlockkey")).unlockKey();
+    return context.get(ManagersApi.unlockKey()).unlockKey();
   }
 
   static SpecUpdate swarm(CommandContext context) {
-    return SpecUpdate.ofSwarm(context.get("swarm"));
+    return SpecUpdate.ofSwarm(context.get(ManagersApi.swarm().json()));
   }
 
   static String file(Arguments arguments, String flag) {
@@ -473,9 +474,9 @@ public final class SwarmTrustCommands {
     }
 
     private boolean poll() {
-      var swarm = context.api().swarm().cluster();
+      var swarm = context.get(ManagersApi.swarm());
       var wanted = swarm.tlsInfo().orElse(NO_TLS);
-      var nodes = context.api().swarm().nodes();
+      var nodes = context.get(NodesApi.list());
       boolean isGoingOn = swarm.rootRotationInProgress();
       int certificates = 0;
       int roots = 0;

@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.ChangeHistory;
 import skep.client.Incident;
+import skep.common.ApiRead;
 import skep.common.Exit;
-import skep.common.NewerManagers;
+import skep.common.SystemApi;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.Author;
 import skep.shell.command.Arguments;
@@ -31,7 +31,6 @@ import skep.view.SafeText;
 
 /// `skep changes`: who changed what, and what failed, on one time line.
 public record ChangesCommand(CommandContext context, Arguments arguments) {
-  private static final int NOT_FOUND = 404;
 
   public static Command command() {
     return Command.of("changes", "Show who changed what, and what failed, oldest first")
@@ -54,14 +53,11 @@ public record ChangesCommand(CommandContext context, Arguments arguments) {
     boolean isFolded = List.of("", "table").contains(arguments.text("--format"));
     var project = arguments.text(ProjectScope.NAME.name());
     long limit = isFolded || !project.isEmpty() ? 0 : Math.min(tail.orElse(0L), 1_000_000);
-    var path = ChangeHistory.path(name, since, (int) limit);
-    var incidents =
-        ApiPath.of("skep", "stats", "incidents")
-            .with("since", "" + Math.max(0, since.map(Instant::getEpochSecond).orElse(0L)));
+    var incidents = SystemApi.incidents(Math.max(0, since.map(Instant::getEpochSecond).orElse(0L)));
     if (isFolded) {
-      context.api().prefetch(incidents);
+      context.prefetch(incidents);
     }
-    var history = NewerManagers.require("history", () -> context.get(ChangeHistory.class, path));
+    var history = context.get(SystemApi.changes(name, since, (int) limit));
     reportStart(history, since.orElse(Instant.MIN));
     var entries = history.entries().stream().filter(it -> admits(arguments, it.stack())).toList();
     if (entries.isEmpty() && !project.isEmpty()) {
@@ -78,13 +74,11 @@ public record ChangesCommand(CommandContext context, Arguments arguments) {
   }
 
   /// Failing routes are not in the history, but among the recorded numbers.
-  private List<Incident> incidents(ApiPath path) {
+  private List<Incident> incidents(ApiRead<List<Incident>> read) {
     try {
-      return context.list(Incident.class, path);
+      return context.get(read);
     } catch (ApiException e) {
-      if (e.status() != NOT_FOUND) {
-        context.warn("Failing routes are left out: " + ApiException.reason(e));
-      }
+      context.warn("Failing routes are left out: " + ApiException.reason(e));
       return List.of();
     }
   }

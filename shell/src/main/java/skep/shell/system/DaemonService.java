@@ -90,7 +90,7 @@ public final class DaemonService implements DaemonStarter {
 
   /// The unit is enabled first: a manager that loses its power right after its join has a vote.
   @Override
-  public String enterSwarm(Supplier<String> request) {
+  public <T> T enterSwarm(Supplier<T> request) {
     ensureRunning();
     if (!unit.isSystemd() || !isRoot || !unit.isInstalled() || unit.isEnabled()) {
       return request.get();

@@ -16,11 +16,11 @@ import skep.base.ProcessDirectory;
 import skep.base.ProgressWait;
 import skep.base.Subprocess;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.UnreachableException;
 import skep.common.Api;
 import skep.common.Exit;
 import skep.common.Pacer;
+import skep.common.SystemApi;
 import skep.common.UserError;
 import skep.shell.command.CommandContext.DaemonStarter;
 
@@ -150,7 +150,7 @@ public final class DetachedDaemon implements DaemonStarter {
 
   boolean isAnswering() {
     try {
-      api.get(ApiPath.of("_ping"));
+      api.get(SystemApi.ping());
       return true;
     } catch (UnreachableException e) {
       if (e.isDenied()) {

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import skep.view.Problem;
 import skep.view.ProblemKind;
+import skep.watch.ViewPart;
 
 /// The checks of `skep doctor`. What one of them finds broken in the swarm must be in the list of
 /// problems too, because only that reaches the dashboard, the metrics and the webhook.
@@ -162,5 +163,17 @@ public enum DoctorCheck {
 
   CheckScope scope() {
     return scope;
+  }
+
+  /// The check that cannot be made without this part.
+  static DoctorCheck of(ViewPart part) {
+    return switch (part) {
+      case CERTIFICATES -> CERTIFICATES;
+      case NETWORKS, NETWORK_PROBLEMS -> NETWORKS;
+      case PORTS -> INGRESS;
+      case ROUTES -> ROUTES;
+      case VOLUMES, DATA_WARNINGS -> VOLUMES;
+      case IMAGES -> IMAGES;
+    };
   }
 }

@@ -23,32 +23,29 @@ import skep.base.Inodes;
 import skep.base.ProcessDirectory;
 import skep.client.ApiClient;
 import skep.client.ApiException;
-import skep.client.ApiPath;
-import skep.client.BlockedPort;
 import skep.client.DaemonDialer;
-import skep.client.DaemonInfo;
-import skep.client.DaemonInfo.DaemonVersion;
 import skep.client.DaemonInfo.SwarmInfo;
-import skep.client.EngineSocketTask;
-import skep.client.IngressPort;
-import skep.client.OutgoingCheck;
 import skep.client.ProbeReport;
 import skep.client.RegistryRequests.CheckedLogins;
 import skep.client.SwarmStatus;
 import skep.client.TcpProbe;
 import skep.client.UnreachableException;
-import skep.client.UserRequests.LoginCheck;
 import skep.common.Exit;
+import skep.common.ImagesApi;
+import skep.common.IngressApi;
+import skep.common.ManagersApi;
+import skep.common.NetworksApi;
+import skep.common.NewerManagers;
+import skep.common.NodesApi;
+import skep.common.SwarmViews;
+import skep.common.SystemApi;
 import skep.common.UserDirectories;
 import skep.common.UserError;
-import skep.model.ClusterObject;
+import skep.common.UsersApi;
 import skep.model.ModelJson;
-import skep.model.Network;
 import skep.model.Node;
 import skep.model.Service;
-import skep.model.Task;
-import skep.model.User;
-import skep.model.User.UserRole;
+import skep.project.env.DeployRights;
 import skep.project.stack.DatabaseWarnings;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
@@ -64,13 +61,12 @@ import skep.shell.output.OutputFlags;
 import skep.shell.system.Finding.Grade;
 import skep.shell.system.HostFindings.Dialled;
 import skep.shell.system.HostFindings.LocalPort;
-import skep.text.JsonText;
 import skep.view.NetworkWarnings;
 import skep.view.ProblemKind;
-import skep.view.SwarmHealth;
-import skep.view.SwarmObjects;
+import skep.view.ServiceHealth;
 import skep.watch.ProblemList;
 import skep.watch.SwarmReports;
+import skep.watch.SwarmView;
 
 /// `skep doctor`: checks a daemon and its swarm, and this machine too if the daemon runs here. It
 /// prints the list of problems unchanged, and adds what only its own checks can find. It changes no
@@ -126,7 +122,7 @@ final class DoctorCommand {
 
   private boolean daemon() {
     try {
-      var daemon = context.get(DaemonVersion.class, ApiPath.of("version")).version();
+      var daemon = context.get(SystemApi.version()).version();
       findings.add(Finding.ok(DoctorCheck.DAEMON, "skep " + daemon + place()));
       findings.add(
           daemon.equals(context.version())
@@ -161,7 +157,7 @@ final class DoctorCommand {
   }
 
   private boolean membership() {
-    var info = context.get(DaemonInfo.class, ApiPath.of("info"));
+    var info = context.get(SystemApi.info());
     name = info.name();
     isSimulated = info.serverVersion().startsWith("embedded");
     isManager = info.swarm().filter(SwarmInfo::controlAvailable).isPresent();
@@ -195,7 +191,7 @@ final class DoctorCommand {
   }
 
   private SwarmStatus status() {
-    return context.get(SwarmStatus.class, ApiPath.of("skep", "status"));
+    return context.get(ManagersApi.status());
   }
 
   private void swarm() {
@@ -214,7 +210,7 @@ final class DoctorCommand {
     check(
         DoctorCheck.NODES,
         () -> {
-          listedNodes = list(Node.class, ApiPath.of("nodes"));
+          listedNodes = context.get(NodesApi.list());
           return context.api().staleness().isPresent()
               ? List.of(
                   Finding.unknown(DoctorCheck.NODES, "only a leader knows which nodes are ready"))
@@ -224,8 +220,11 @@ final class DoctorCommand {
         DoctorCheck.TUNNELS,
         () ->
             SwarmFindings.tunnels(
-                context.get("info").at("Swarm.Cluster.Spec.SkepEncryptPorts").isTrue(),
-                list(Node.class, ApiPath.of("nodes")),
+                context
+                    .get(SystemApi.info().json())
+                    .at("Swarm.Cluster.Spec.SkepEncryptPorts")
+                    .isTrue(),
+                context.get(NodesApi.list()),
                 checkedStatus.filter(SwarmFindings::listsProblems).isPresent()));
     boolean isLimited = isLimited();
     if (!isLimited && exit == Exit.OK) {
@@ -240,11 +239,11 @@ final class DoctorCommand {
           "sockets, outgoing connections, logins and probes need the role admin");
       return;
     }
-    var sockets = ApiPath.of("skep", "engine-sockets");
-    check(DoctorCheck.SOCKETS, () -> SwarmFindings.sockets(list(EngineSocketTask.class, sockets)));
+
+    check(DoctorCheck.SOCKETS, () -> SwarmFindings.sockets(context.get(SystemApi.engineSockets())));
 
     check(DoctorCheck.OUTGOING, this::outgoing);
-    check(DoctorCheck.USERS, () -> SwarmFindings.logins(logins()));
+    check(DoctorCheck.USERS, () -> SwarmFindings.logins(context.get(UsersApi.logins())));
     check(DoctorCheck.INGRESS, this::ingress);
     check(DoctorCheck.DNS, this::routeNames);
     check(DoctorCheck.PROBES, this::probes);
@@ -257,7 +256,7 @@ final class DoctorCommand {
 
   private SwarmStatus readCheckedStatus() {
     var askedAt = context.pacer().now();
-    var status = context.get(SwarmStatus.class, ApiPath.of("skep", "status").with("check", "1"));
+    var status = context.get(ManagersApi.checkedStatus());
     checkedStatus = Optional.of(status);
     // The request can take long, because it waits for silent managers. So that this does not count
     // as clock skew, take the moment of the request that is closest to the manager's time.
@@ -268,20 +267,12 @@ final class DoctorCommand {
 
   /// Has the leader check the logins now. A refusal comes with the status, as a problem.
   private List<Finding> registryLogins() {
-    CheckedLogins checked;
-    try {
-      var response = context.api().post(ApiPath.of("skep", "registry-check"), "{}");
-      checked = ModelJson.read(CheckedLogins.class, response);
-    } catch (ApiException e) {
-      if (e.status() == 404) {
-        return List.of(); // Earlier versions check no logins.
-      }
-      throw e;
-    }
-    if (checked.isChanged()) {
+    var checked = context.send(ImagesApi.checkLogins());
+    if (checked.filter(CheckedLogins::isChanged).isPresent()) {
       readCheckedStatus();
     }
-    return checked.unchecked().stream()
+    return checked.stream()
+        .flatMap(it -> it.unchecked().stream())
         .map(
             "the login for %s could not be checked: it is away, slow or limits the rate"::formatted)
         .map(text -> Finding.unknown(DoctorCheck.IMAGES, text))
@@ -295,17 +286,13 @@ final class DoctorCommand {
         .ifPresent(rows -> findings.addAll(clocksRow, rows));
   }
 
-  private <T> List<T> list(Class<T> type, ApiPath path) {
-    return context.list(type, path);
-  }
-
   /// Runs one check. A refused request ends only that check, because the daemon may accept others.
   private void check(DoctorCheck check, Supplier<List<Finding>> test) {
     try {
       findings.addAll(test.get());
     } catch (ApiException e) {
       var why =
-          "page not found".equals(e.getMessage())
+          NewerManagers.isUnknownRoute(e)
               ? "the managers' skep is too old for this check"
               : ApiException.reason(e);
       notChecked(check, why);
@@ -328,10 +315,9 @@ final class DoctorCommand {
 
   /// Returns a row for each entry of the list of problems, and for warnings about ports.
   private List<Finding> problems() {
-    var reader = new ProblemReader(context, this::notChecked);
-    List<Node> nodes;
+    SwarmView swarm;
     try {
-      nodes = list(Node.class, ApiPath.of("nodes"));
+      swarm = new SwarmViews(context.api()).with(checkedStatus.orElseGet(this::status));
     } catch (ApiException e) {
       // Every node may read the status, which has a part of the list.
       var reports = checkedStatus.map(SwarmReports.NONE::with).orElse(SwarmReports.NONE);
@@ -339,15 +325,12 @@ final class DoctorCommand {
           .forEach(problem -> findings.add(SwarmFindings.of(problem)));
       throw e;
     }
-    var objects = new ArrayList<ClusterObject>(nodes);
-    var stored = reader.list(DoctorCheck.SERVICES, Service.class, "services");
-    var tasks = reader.list(DoctorCheck.SERVICES, Task.class, "tasks");
-    objects.addAll(stored);
-    objects.addAll(tasks);
-    var services =
-        SwarmHealth.of(SwarmObjects.of(1, objects), "", context.pacer().now()).services();
+    swarm.unread().forEach((part, why) -> notChecked(DoctorCheck.of(part), why));
+    var nodes = List.copyOf(swarm.objects().nodes().values());
+    var stored = swarm.health().services().stream().map(ServiceHealth::service).toList();
+    var tasks = List.copyOf(swarm.objects().tasks().values());
     return Stream.of(
-            reader.read(services, nodes, checkedStatus).stream().map(SwarmFindings::of),
+            swarm.problemList(swarm.asOf()).stream().map(SwarmFindings::of),
             DatabaseWarnings.read(context, stored.stream().map(Service::spec).toList()).stream()
                 .map(port -> Finding.note(DoctorCheck.INGRESS, port.text(), port.advice())),
             ClientAddressWarnings.ofGateways(stored, tasks, nodes).stream()
@@ -358,9 +341,7 @@ final class DoctorCommand {
 
   /// A failing webhook gets one row. The probe's row wins, because it names the managers.
   private List<Finding> outgoing() {
-    var found =
-        new ArrayList<>(
-            OutgoingFindings.of(list(OutgoingCheck.class, ApiPath.of("skep", "outgoing"))));
+    var found = new ArrayList<>(OutgoingFindings.of(context.get(SystemApi.outgoing())));
     if (found.stream().anyMatch(DoctorCommand::isWebhookFailure)) {
       findings.removeIf(DoctorCommand::isWebhookFailure);
     } else if (findings.stream().anyMatch(DoctorCommand::isWebhookFailure)) {
@@ -388,26 +369,15 @@ final class DoctorCommand {
   /// Whether the user is no administrator. Such a user's refused checks would fill the history.
   private boolean isLimited() {
     try {
-      return context.get(User.class, ApiPath.of("skep", "whoami")).role() != UserRole.ADMIN;
+      return DeployRights.deployer(context).isPresent();
     } catch (ApiException | UnreachableException _) {
-      return false; // Earlier versions have no users, and the checks report anything else.
-    }
-  }
-
-  private List<LoginCheck> logins() {
-    try {
-      return list(LoginCheck.class, ApiPath.of("skep", "logins"));
-    } catch (ApiException e) {
-      if (e.status() == 404) {
-        return List.of(); // Earlier versions have no users.
-      }
-      throw e;
+      return false; // The checks report the cause.
     }
   }
 
   private List<Finding> networkWarnings() {
-    var networks = list(Network.class, ApiPath.of("skep", "networks"));
-    var nodes = list(Node.class, ApiPath.of("nodes"));
+    var networks = context.get(NetworksApi.list());
+    var nodes = context.get(NodesApi.list());
     // A lost data path is in the list of problems.
     var listed =
         nodes.stream().flatMap(node -> NetworkWarnings.lostDataPath(node).stream()).toList();
@@ -418,7 +388,7 @@ final class DoctorCommand {
   }
 
   private List<Finding> routeNames() {
-    return RouteNames.of(context.api(), list(Node.class, ApiPath.of("nodes"))).stream()
+    return RouteNames.of(context.api(), context.get(NodesApi.list())).stream()
         .map(
             one ->
                 one.isCertain()
@@ -429,14 +399,14 @@ final class DoctorCommand {
 
   /// A port that a firewall blocks is listed once, with the command that opens it.
   private List<Finding> ingress() {
-    var found = new ArrayList<>(SwarmFindings.ingress(list(IngressPort.class, ingressPath())));
+    var found = new ArrayList<>(SwarmFindings.ingress(context.get(IngressApi.ports())));
     if (findings.stream().anyMatch(each -> each.check() == DoctorCheck.INGRESS)) {
       found.removeIf(finding -> finding.grade() == Grade.OK);
     }
     check(
         DoctorCheck.FIREWALL,
         () -> {
-          var blocked = list(BlockedPort.class, FirewallWarnings.path());
+          var blocked = context.get(IngressApi.blockedPorts(false));
           blocked.stream()
               .filter(port -> !port.problem().isEmpty())
               .forEach(
@@ -454,10 +424,10 @@ final class DoctorCommand {
 
   /// Has every node test its network.
   private List<Finding> probes() {
-    var probes = new ProbeFindings(list(Node.class, ApiPath.of("nodes")), reports());
+    var probes = new ProbeFindings(context.get(NodesApi.list()), reports());
     clockSkews = probes.clockSkews();
     var published =
-        list(IngressPort.class, ingressPath()).stream()
+        context.get(IngressApi.ports()).stream()
             .filter(port -> !port.onLoopbackOnly())
             .filter(port -> port.nodes().stream().allMatch(node -> node.firewall().isEmpty()))
             .map(port -> port.publishedPort() + "/" + port.protocol());
@@ -480,7 +450,7 @@ final class DoctorCommand {
   /// stalls, the missing nodes count as not tested.
   private List<ProbeReport> reports() {
     var reports = new ArrayList<ProbeReport>();
-    try (var lines = context.api().stream(ApiPath.of("skep", "probes"))) {
+    try (var lines = context.api().stream(SystemApi.probes())) {
       int silentSeconds = 0;
       while (true) {
         var line = lines.next(Duration.ofSeconds(1));
@@ -572,7 +542,7 @@ final class DoctorCommand {
           ApiClient.over(path, "systemctl start docker", DaemonDialer.unix(Path.of(path)))
               .withTimeout(PROBE_TIMEOUT);
       try {
-        var info = JsonText.read(client.get("/info").body());
+        var info = SystemApi.info().json().from(client);
         return new HostFindings.Engine.Answers(
             path, info.get("ServerVersion").text(), info.at("Swarm.LocalNodeState").text());
       } catch (UnreachableException e) {
@@ -650,9 +620,5 @@ final class DoctorCommand {
       var address = (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
       return new Dialled(manager, address, TcpProbe.failure(host, port).orElse(""));
     }
-  }
-
-  private static ApiPath ingressPath() {
-    return ApiPath.of("skep", "ingress");
   }
 }

@@ -15,10 +15,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.UnreachableException;
 import skep.common.Api.LineFeed;
+import skep.common.ApiStream;
 import skep.common.Exit;
+import skep.common.ManagersApi;
+import skep.common.NodesApi;
+import skep.common.SystemApi;
 import skep.common.UserError;
 import skep.common.Wait;
 import skep.model.ModelJson;
@@ -116,7 +119,7 @@ public final class EventsCommand {
   }
 
   private Exit run() {
-    context.api().swarm().nodes().forEach(node -> nodes.put(node.id(), node.hostname()));
+    context.get(NodesApi.list()).forEach(node -> nodes.put(node.id(), node.hostname()));
     if (context.console().isTerminal()
         && !arguments.has("--since")
         && !arguments.isOn("--follow")) {
@@ -135,10 +138,8 @@ public final class EventsCommand {
     }
   }
 
-  private ApiPath first() {
-    var path = ApiPath.of("skep", "events").with("from", TimeFlag.seconds(from));
-    path.with("start", "1");
-    return arguments.isOn("--follow") ? path.with("follow", "1") : path;
+  private ApiStream first() {
+    return SystemApi.eventsFrom(TimeFlag.seconds(from), arguments.isOn("--follow"));
   }
 
   private void reportStart(Instant start) {
@@ -155,11 +156,10 @@ public final class EventsCommand {
       return context.api().stream(first());
     }
     // After a restore or a recovery the revisions may begin again below the last one.
-    var status = context.api().swarm().status();
+    var status = context.get(ManagersApi.status());
     if (!status.writable() || status.revision() >= revision) {
       try {
-        return context.api().stream(
-            ApiPath.of("skep", "events").with("since", String.valueOf(revision)));
+        return context.api().stream(SystemApi.eventsAfter(revision));
       } catch (ApiException e) {
         if (e.status() != 410) {
           throw e;
@@ -206,7 +206,7 @@ public final class EventsCommand {
   private void reportLeader() {
     boolean hadLeader = hasLeader;
     try {
-      hasLeader = context.api().swarm().status().writable();
+      hasLeader = context.get(ManagersApi.status()).writable();
     } catch (ApiException | UnreachableException _) {
       hasLeader = false;
     }

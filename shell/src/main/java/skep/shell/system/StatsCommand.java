@@ -13,18 +13,17 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import skep.client.ApiPath;
-import skep.client.RouteInfo;
 import skep.client.StatsHistory;
 import skep.client.StatsPoint;
 import skep.client.StatsSeries;
 import skep.common.Exit;
-import skep.common.NewerManagers;
+import skep.common.IngressApi;
+import skep.common.NodesApi;
+import skep.common.ServicesApi;
+import skep.common.SystemApi;
 import skep.common.UserError;
 import skep.model.ModelJson;
-import skep.model.Node;
 import skep.model.SeriesKind;
-import skep.model.Service;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
@@ -111,9 +110,7 @@ public record StatsCommand(CommandContext context, Arguments arguments) {
   }
 
   private StatsHistory read(String name, Instant since, Instant until, int points) {
-    var path = StatsHistory.path(name, since, until, points);
-    var all =
-        NewerManagers.require("recorded numbers", () -> context.get(StatsHistory.class, path));
+    var all = context.get(SystemApi.stats(name, since, until, points));
     var own = all.series().stream().filter(it -> admits(arguments, it.stack())).toList();
     if (own.isEmpty() && arguments.has(ProjectScope.NAME.name())) {
       ShortNames.requireDeployed(context, arguments.text(ProjectScope.NAME.name()));
@@ -141,13 +138,11 @@ public record StatsCommand(CommandContext context, Arguments arguments) {
   /// Where nothing is recorded, only the swarm can tell a wrong name from a new one.
   private void requirePresent(String name) {
     var present = new TreeSet<String>();
-    for (var service : context.list(Service.class, ApiPath.of("services"))) {
+    for (var service : context.get(ServicesApi.list())) {
       present.addAll(List.of(service.name(), service.stack()));
     }
-    context.list(Node.class, ApiPath.of("nodes")).forEach(node -> present.add(node.name()));
-    context
-        .list(RouteInfo.class, ApiPath.of("skep", "routes"))
-        .forEach(route -> present.add(route.route()));
+    context.get(NodesApi.list()).forEach(node -> present.add(node.name()));
+    context.get(IngressApi.routes()).forEach(route -> present.add(route.route()));
     present.remove("");
     if (!present.contains(name)) {
       throw new UserError(

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import skep.client.DaemonInfo;
 import skep.client.DaemonInfo.SwarmInfo;
 import skep.common.Exit;
+import skep.common.SystemApi;
 import skep.common.UserError;
 import skep.model.ClusterSpec;
 import skep.model.ClusterSpec.IngressConfig;
@@ -89,7 +90,7 @@ public final class SystemCommands {
   }
 
   private static Exit runInfo(CommandContext context, Arguments arguments) {
-    var document = context.get("info");
+    var document = context.get(SystemApi.info().json());
     var info = ModelJson.read(DaemonInfo.class, JsonText.write(document));
     boolean isMember = info.swarm().filter(SwarmInfo::isActive).isPresent();
     var quorum = isMember && !arguments.has("--format") ? SwarmStatusCommand.line(context) : "";
@@ -108,7 +109,7 @@ public final class SystemCommands {
               .with("Client.GitCommit", commit)
               .with("Client.Java", Runtime.version().toString())
               .with("Client.OsArch", platform)
-              .with("Server", context.get("version"));
+              .with("Server", context.get(SystemApi.version().json()));
       show(context, arguments, Object.class, both, "");
       return Exit.OK;
     }
@@ -121,7 +122,7 @@ public final class SystemCommands {
             .add(" Java version:      " + Runtime.version())
             .add(" OS/Arch:           " + platform));
     out.flush();
-    var server = context.api().swarm().version();
+    var server = context.get(SystemApi.version());
     out.print(
         new Lines()
             .add("")

@@ -14,15 +14,14 @@ import java.util.Optional;
 import java.util.function.Function;
 import skep.base.ProcessDirectory;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.UnreachableException;
 import skep.client.UserRequests.LoginCheck;
 import skep.common.Exit;
-import skep.common.NewerManagers;
+import skep.common.ManagersApi;
 import skep.common.UserError;
 import skep.common.UserError.FileTrouble;
+import skep.common.UsersApi;
 import skep.core.access.PublicKeys;
-import skep.model.ModelJson;
 import skep.model.User;
 import skep.model.User.UserRole;
 import skep.model.UserKey;
@@ -76,12 +75,8 @@ public record UserCommands(CommandContext context, Arguments arguments) {
             .runs((context, arguments) -> new UserCommands(context, arguments).remove()));
   }
 
-  private static ApiPath path() {
-    return ApiPath.of("skep", "users");
-  }
-
   private List<User> users() {
-    return NewerManagers.require("users", () -> context.list(User.class, path()));
+    return context.get(UsersApi.list());
   }
 
   private Optional<User> find(String name) {
@@ -98,7 +93,7 @@ public record UserCommands(CommandContext context, Arguments arguments) {
     var known = find(name);
     var user = new UserEdit(arguments, keys, pacer.now(), pacer.zone()).applyTo(known);
     var exposed = known.filter(_ -> user.role() != UserRole.ADMIN).flatMap(this::exposed);
-    var _ = context.api().post(path(), ModelJson.write(user));
+    context.send(UsersApi.store(user));
     context.line(
         "%s %s: %s".formatted(known.isEmpty() ? "added" : "updated", user.name(), rights(user)));
     known
@@ -125,7 +120,7 @@ public record UserCommands(CommandContext context, Arguments arguments) {
     if (user.role() != UserRole.ADMIN) {
       return Optional.empty();
     }
-    boolean isLocked = context.api().swarm().cluster().spec().encryption().autoLockManagers();
+    boolean isLocked = context.get(ManagersApi.swarm()).spec().encryption().autoLockManagers();
     return Optional.of(
         """
         note: an administrator's key could read all of these; replace them if they may have been copied:
@@ -160,7 +155,7 @@ public record UserCommands(CommandContext context, Arguments arguments) {
   private void reportLogins() {
     List<LoginCheck> checks;
     try {
-      checks = context.list(LoginCheck.class, ApiPath.of("skep", "logins"));
+      checks = context.get(UsersApi.logins());
     } catch (ApiException | UnreachableException e) {
       context.warn("warning: logins were not checked: " + ApiException.reason(e));
       return;
@@ -274,8 +269,7 @@ public record UserCommands(CommandContext context, Arguments arguments) {
             name -> {
               var exposed = find(name).flatMap(this::exposed);
               if (fingerprints.isEmpty()) {
-                var one = ApiPath.of("skep", "users", name);
-                var _ = NewerManagers.require("users", () -> context.api().delete(one));
+                context.send(UsersApi.remove(name));
               } else {
                 removeKeys(name, fingerprints);
               }
@@ -310,6 +304,6 @@ public record UserCommands(CommandContext context, Arguments arguments) {
     fingerprints.forEach(given -> keys.removeAll(keysOf(user, given)));
     var changed =
         new User(name, user.version(), user.updatedAt(), user.role(), keys, user.grants());
-    var _ = context.api().post(path(), ModelJson.write(changed));
+    context.send(UsersApi.store(changed));
   }
 }

@@ -12,6 +12,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import skep.client.ApiException;
+import skep.client.VolumeBackups.BackupRequest;
+import skep.common.BackupsApi;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.BackupResult;
@@ -86,7 +88,7 @@ public final class BackupRound {
 
   private void begin(BackupClient client) {
     report(client.volume(), BackupVerdict.UNKNOWN, row -> row);
-    context.api().post(client.path("run"), client.request(options));
+    context.send(BackupsApi.run(client.volume(), new BackupRequest(options, "")));
     hasRunning = true;
     report(client.volume(), BackupVerdict.RUNNING, row -> row);
     context.line(

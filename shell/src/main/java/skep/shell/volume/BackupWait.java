@@ -2,16 +2,15 @@ package skep.shell.volume;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.function.Function;
 import skep.client.ApiException;
 import skep.client.UnreachableException;
 import skep.client.VolumeBackups.BackupStarted;
+import skep.common.ApiWrite;
 import skep.common.Exit;
 import skep.common.StaleReads;
 import skep.common.UserError;
 import skep.model.BackupResult;
-import skep.model.ModelJson;
 import skep.model.VolumeBackup;
 import skep.model.VolumeBackup.BackupRun;
 import skep.project.volume.BackupClient;
@@ -36,15 +35,12 @@ record BackupWait(BackupClient client, String noun, Optional<String> ifInterrupt
                 .formatted(noun, client.volume())));
   }
 
-  /// @param route the last part of the path that starts it
   BackupResult run(
-      String route,
-      SortedMap<String, String> options,
-      Function<VolumeBackup, Optional<BackupResult>> lastResult) {
+      ApiWrite<BackupStarted> start, Function<VolumeBackup, Optional<BackupResult>> lastResult) {
     var context = client.context();
-    var started = context.api().post(client.path(route), client.request(options));
+    var started = context.send(start);
     try (var _ = context.pacer().onInterrupt(() -> ifInterrupted.ifPresent(context::warn))) {
-      return await(ModelJson.read(BackupStarted.class, started).runId(), lastResult);
+      return await(started.runId(), lastResult);
     } catch (InterruptedException e) {
       throw UserError.interrupted("interrupted", ifInterrupted.orElse(""));
     }

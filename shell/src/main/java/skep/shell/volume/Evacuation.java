@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import skep.client.VolumeChanges.MoveOrder;
+import skep.common.MovesApi;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeInfo.VolumeType;
@@ -31,7 +32,7 @@ public record Evacuation(CommandContext context, String nodeId, String target, L
     for (var volume : client.all()) {
       if (isHere(volume) && !planned.contains(volume.name())) {
         client.requireMoves();
-        moves.add(MoveCommands.plan(context, volume.name(), "move", order()));
+        moves.add(context.get(MovesApi.planMove(volume.name(), order())));
         planned.addAll(moves.getLast().volumes().keySet());
       }
     }
@@ -41,8 +42,7 @@ public record Evacuation(CommandContext context, String nodeId, String target, L
   /// Returns when the services run on their new nodes.
   public void run() {
     for (var planned : plan()) {
-      var path = MoveCommands.action(planned.volumes().firstKey(), "move");
-      var begun = MoveCommands.post(context, path, order());
+      var begun = context.send(MovesApi.move(planned.volumes().firstKey(), order()));
       context.warn("moving " + describe(begun));
       var move = new MoveWait(context).follow(begun);
       new VolumeClient(context).reportOldCopies(move.volumes().keySet());

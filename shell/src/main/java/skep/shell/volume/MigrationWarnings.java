@@ -4,7 +4,8 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import skep.client.ApiPath;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
 import skep.model.ComposeOrder;
 import skep.model.Service;
 import skep.model.Task;
@@ -26,7 +27,7 @@ final class MigrationWarnings {
     if (users.isEmpty()) {
       return;
     }
-    var services = context.list(Service.class, ApiPath.of("services"));
+    var services = context.get(ServicesApi.list());
     for (var service : services) {
       if (ComposeOrder.of(service.spec()).isOneShot()
           && reaches(service, users, services, DEPTH_MAX)
@@ -49,7 +50,7 @@ final class MigrationWarnings {
   }
 
   private static Optional<Instant> lastRun(CommandContext context, Service service) {
-    return context.list(Task.class, ApiPath.of("tasks").filter("service", service.id())).stream()
+    return context.get(TasksApi.ofService(service.id())).stream()
         .filter(task -> task.state() == TaskState.COMPLETE)
         .map(Task::updatedAt)
         .max(Instant::compareTo);

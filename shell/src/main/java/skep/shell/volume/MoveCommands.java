@@ -6,10 +6,11 @@ import static skep.shell.command.Command.Option.value;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import skep.client.ApiPath;
+import java.util.Optional;
 import skep.client.VolumeChanges.InstallOrder;
 import skep.client.VolumeChanges.MoveOrder;
 import skep.common.Exit;
+import skep.common.MovesApi;
 import skep.common.UserError;
 import skep.model.ModelJson;
 import skep.model.VolumeInfo;
@@ -81,7 +82,7 @@ final class MoveCommands {
         throw UserError.usage(
             "--cancel takes no node", "run `skep volume mv --cancel " + name + "`");
       }
-      var move = post(context, action(name, "cancel-move"), new MoveOrder("", "", List.of()));
+      var move = context.send(MovesApi.cancel(name));
       return print(
           context,
           arguments,
@@ -105,7 +106,7 @@ final class MoveCommands {
       return finish(context, arguments, done.get());
     }
     var order = new MoveOrder(node, arguments.text("--from"), List.of());
-    return finish(context, arguments, post(context, action(name, "move"), order));
+    return finish(context, arguments, context.send(MovesApi.move(name, order)));
   }
 
   private static Exit runPromote(CommandContext context, Arguments arguments) {
@@ -117,11 +118,11 @@ final class MoveCommands {
     var order = new MoveOrder("", arguments.text("--from"), List.of());
     if (StandbyText.runningMove(volume).isEmpty()) {
       // A refusal comes before the question.
-      var plan = plan(context, volume.name(), "promote", order);
+      var plan = context.get(MovesApi.planPromotion(volume.name(), order));
       warnOfLoss(context, volume, plan);
       Confirmation.severe(context, arguments, "volume", volume.name());
     }
-    return finish(context, arguments, post(context, action(volume.name(), "promote"), order));
+    return finish(context, arguments, context.send(MovesApi.promote(volume.name(), order)));
   }
 
   private static void warnOfLoss(CommandContext context, VolumeInfo volume, VolumeMove plan) {
@@ -172,11 +173,8 @@ final class MoveCommands {
                         "volume %s has no old copy with the id \"%s\"".formatted(volume.name(), id),
                         "see `skep volume old-copies %s`".formatted(volume.name())));
     var order = new InstallOrder(copy.volumes(), copy.nodeId(), copy.id());
-    context
-        .api()
-        .post(
-            ApiPath.of("skep", "volume-moves", "install").with("dryRun", "1"),
-            ModelJson.write(order));
+    var install = MovesApi.install(order, Optional.empty());
+    context.send(install.dryRun());
     context.warn(
         "Volume %s goes back to the old copy on %s, which has no writes after %s. The current data is set aside, not deleted."
             .formatted(
@@ -185,8 +183,7 @@ final class MoveCommands {
                 instant(copy.asOf().orElse(copy.updatedAt()), context.pacer().now())));
     MigrationWarnings.print(context, volume.services(), copy.asOf().orElse(copy.updatedAt()));
     Confirmation.severe(context, arguments, "volume", volume.name());
-    return finish(
-        context, arguments, post(context, ApiPath.of("skep", "volume-moves", "install"), order));
+    return finish(context, arguments, context.send(install));
   }
 
   private static void check(CommandContext context, Arguments arguments) {
@@ -218,23 +215,5 @@ final class MoveCommands {
       CommandContext context, Arguments arguments, VolumeMove move, String text) {
     context.line(arguments.has("--format") ? ModelJson.write(move) : text);
     return Exit.OK;
-  }
-
-  static ApiPath action(String name, String action) {
-    return ApiPath.of("skep", "volumes", name, action);
-  }
-
-  /// The move that the request would begin; throws the leader's refusal.
-  static VolumeMove plan(CommandContext context, String name, String action, MoveOrder order) {
-    return context.get(
-        VolumeMove.class,
-        action(name, action + "-plan")
-            .with("node", order.node())
-            .with("from", order.from())
-            .with("avoid", String.join(",", order.avoid())));
-  }
-
-  static VolumeMove post(CommandContext context, ApiPath path, Object order) {
-    return ModelJson.read(VolumeMove.class, context.api().post(path, ModelJson.write(order)));
   }
 }

@@ -1,9 +1,8 @@
 package skep.shell.volume;
 
 import java.util.List;
-import skep.client.ApiPath;
-import skep.client.SwarmStatus;
 import skep.common.Exit;
+import skep.common.ManagersApi;
 import skep.project.volume.VolumeClient;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
@@ -67,7 +66,7 @@ final class OldCopiesCommand {
       }
     }
     // The swarm cannot list the volumes of a host that has left it.
-    context.get(SwarmStatus.class, ApiPath.of("skep", "status")).problems().stream()
+    context.get(ManagersApi.status()).problems().stream()
         .filter(problem -> ProblemKind.of(problem.kind()) == ProblemKind.WRITES_LEFT_BEHIND)
         .forEach(problem -> client.warn(List.of(problem.text() + "; see `skep doctor`")));
     return Exit.OK;

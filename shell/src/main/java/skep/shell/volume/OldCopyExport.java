@@ -4,15 +4,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import skep.client.ApiPath;
 import skep.client.TransferRequest;
 import skep.client.VolumeBackups;
 import skep.client.VolumeBackups.ExportSpec;
 import skep.common.Exit;
+import skep.common.NodesApi;
 import skep.common.UserError;
 import skep.model.Feature;
 import skep.model.ModelJson;
-import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.model.VolumeBackup.BackupSource;
 import skep.model.VolumeInfo;
@@ -100,7 +99,7 @@ record OldCopyExport(CommandContext context, Arguments arguments) {
   }
 
   private BackupSource source(String nodeId, List<String> volumes, Feature needed) {
-    var node = context.get(Node.class, ApiPath.of("nodes", nodeId));
+    var node = context.get(NodesApi.get(nodeId));
     if (node.status().state() != NodeState.READY) {
       throw new UserError(
           Exit.CONFLICT,

@@ -12,14 +12,12 @@ import java.util.function.Supplier;
 import skep.client.TransferRequest;
 import skep.client.VolumeBackups;
 import skep.client.VolumeBackups.BackupRequest;
-import skep.client.VolumeBackups.BackupStarted;
+import skep.common.BackupsApi;
 import skep.common.Exit;
-import skep.common.NewerManagers;
 import skep.common.StaleReads;
 import skep.common.TakenTerminal;
 import skep.common.UserError;
 import skep.common.Wait;
-import skep.model.ModelJson;
 import skep.model.VolumeBackup.BackupRun;
 import skep.project.volume.BackupClient;
 import skep.shell.command.Arguments;
@@ -54,11 +52,8 @@ final class ResticCommand {
     var client = options.isEmpty() ? named.planOwner() : named;
     var words = arguments.positionals().stream().skip(1).dropWhile("--"::equals).toList();
     var input = input(context, words);
-    var body = ModelJson.write(new BackupRequest(options, "", Optional.empty(), words));
-    var started =
-        NewerManagers.require(
-            "this command", () -> context.api().post(client.path("restic"), body));
-    var id = ModelJson.read(BackupStarted.class, started).runId();
+    var asked = new BackupRequest(options, "", Optional.empty(), words);
+    var id = context.send(BackupsApi.restic(client.volume(), asked)).runId();
     Supplier<Optional<BackupRun>> run =
         () -> StaleReads.refused(client::stored).run().filter(it -> it.id().equals(id));
     try {

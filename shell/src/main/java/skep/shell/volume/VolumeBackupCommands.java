@@ -12,22 +12,22 @@ import java.util.Optional;
 import java.util.SortedMap;
 import skep.base.Failures;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.TransferRequest;
 import skep.client.UnreachableException;
 import skep.client.VolumeBackups;
 import skep.client.VolumeBackups.BackupManifest;
+import skep.client.VolumeBackups.BackupRequest;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.client.VolumeBackups.ExportSpec;
+import skep.common.BackupsApi;
 import skep.common.Exit;
-import skep.common.NewerManagers;
 import skep.common.ProjectContext;
+import skep.common.ServicesApi;
 import skep.common.UserError;
 import skep.model.BackupResult;
 import skep.model.ModelJson;
 import skep.model.Service;
 import skep.model.VolumeBackup;
-import skep.model.VolumeBackup.BackupSource;
 import skep.project.volume.BackupClient;
 import skep.project.volume.VolumeClient;
 import skep.shell.command.Arguments;
@@ -151,7 +151,8 @@ public final class VolumeBackupCommands {
       others.remove(arguments.isOn("--cancel") ? "" : "schedule");
       BackupFlags.refuse(arguments, others, isOff ? "with --schedule off" : "with --cancel");
       client.stored();
-      context.api().delete(client.path(isOff ? "plan" : "run"));
+      context.send(
+          isOff ? BackupsApi.removePlan(client.volume()) : BackupsApi.cancel(client.volume()));
       context.line(
           (isOff
                   ? "%s has no backup schedule now; its snapshots stay"
@@ -184,8 +185,7 @@ public final class VolumeBackupCommands {
     BackupFlags.refuse(arguments, List.of("cancel", "copy"), "with --resume-retention");
     client.stored();
     var owner = client.planOwner();
-    NewerManagers.require(
-        "--resume-retention", () -> client.context().api().delete(owner.path("hold")));
+    client.context().send(BackupsApi.resumeRetention(owner.volume()));
     client
         .context()
         .line("retention of %s resumes with its next scheduled backup".formatted(owner.volume()));
@@ -194,7 +194,7 @@ public final class VolumeBackupCommands {
 
   private static Exit schedule(BackupClient client, SortedMap<String, String> options) {
     var context = client.context();
-    context.api().post(client.path("plan"), client.request(options));
+    context.send(BackupsApi.storePlan(client.volume(), new BackupRequest(options, "")));
     var stored = client.stored();
     var plan = stored.plan().orElseThrow();
     context.line(client.volume() + " is backed up " + BackupText.plan(plan, stored.nextRun()));
@@ -217,7 +217,8 @@ public final class VolumeBackupCommands {
   static BackupResult toRepository(BackupWait wait, SortedMap<String, String> options) {
     var client = wait.client();
     var context = client.context();
-    var result = wait.run("run", options, VolumeBackup::lastResult);
+    var start = BackupsApi.run(client.volume(), new BackupRequest(options, ""));
+    var result = wait.run(start, VolumeBackup::lastResult);
     if (result.takenAt().isEmpty()) {
       throw new UserError(
           Exit.FAILED,
@@ -242,7 +243,7 @@ public final class VolumeBackupCommands {
                 .flatMap(it -> it.services().stream())
                 .toList();
     var services =
-        client.context().list(Service.class, ApiPath.of("services")).stream()
+        client.context().get(ServicesApi.list()).stream()
             .map(Service::spec)
             .filter(it -> users.contains(it.name()) && it.rules().usesProjectFiles())
             .toList();
@@ -261,12 +262,9 @@ public final class VolumeBackupCommands {
     var command = BackupFlags.read(options, BackupOptions::command);
     var maxPause = BackupFlags.read(options, BackupOptions::maxPause);
     client.stored();
-    var query =
-        client
-            .path("source")
-            .with("service", options.getOrDefault("service", ""))
-            .with("dump", command.isEmpty() ? "0" : "1");
-    var source = context.get(BackupSource.class, query);
+    var service = Optional.of(options.getOrDefault("service", ""));
+    var source =
+        context.get(BackupsApi.source(client.volume(), service, Optional.of(!command.isEmpty())));
     var request = new TransferRequest(source.nodeId(), VolumeBackups.EXPORT, Map.of());
     var manifests = new ArrayList<BackupManifest>();
     long size;
@@ -306,7 +304,7 @@ public final class VolumeBackupCommands {
 
   private static void note(BackupClient client, BackupResult result) {
     try {
-      client.context().api().post(client.path("file"), ModelJson.write(result));
+      client.context().send(BackupsApi.noteFile(client.volume(), result));
     } catch (ApiException | UnreachableException e) {
       client
           .context()

@@ -9,13 +9,12 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import skep.client.ApiPath;
 import skep.client.VolumeChanges.HomeChoice;
 import skep.client.VolumeChanges.VolumeCreation;
 import skep.client.VolumeChanges.VolumeUpdate;
 import skep.common.Exit;
-import skep.common.NewerManagers;
 import skep.common.UserError;
+import skep.common.VolumesApi;
 import skep.model.ModelJson;
 import skep.model.Volume;
 import skep.model.VolumeInfo;
@@ -149,18 +148,14 @@ public final class VolumeCommands {
   /// An older daemon answers 404, which must not read as "no such volume".
   static Command.Handler supported(Command.Handler handler) {
     return (context, arguments) -> {
-      NewerManagers.requireRoute(
-          "the swarm's version of skep does not manage volumes",
-          () -> context.api().get(ApiPath.of("skep", "volume-homes")));
+      var _ = context.get(VolumesApi.homes());
       return handler.run(context, arguments);
     };
   }
 
   private static Exit runLs(CommandContext context, Arguments arguments) {
     var client = new VolumeClient(context);
-    var volumes =
-        context.list(
-            VolumeInfo.class, OutputFlags.filtered(VolumeClient.path(), arguments, FILTERS));
+    var volumes = context.get(VolumesApi.matching(OutputFlags.filters(arguments, FILTERS)));
     boolean isQuiet = arguments.isOn("--quiet");
     boolean isForPerson = OutputFlags.isScreen(context.console(), arguments);
     var listing =
@@ -233,7 +228,7 @@ public final class VolumeCommands {
             new TreeMap<>(Environment.toMap(arguments.texts("--opt"))),
             labels(arguments, "--label"),
             arguments.text("--node"));
-    context.api().post(ApiPath.of("skep", "volumes", "create"), ModelJson.write(creation));
+    context.send(VolumesApi.create(creation));
     context.line(name);
     return Exit.OK;
   }
@@ -265,7 +260,7 @@ public final class VolumeCommands {
             "see `skep volume inspect %s`".formatted(name));
       }
     }
-    context.api().post(ApiPath.of("skep", "volumes", name, "update"), ModelJson.write(update));
+    context.send(VolumesApi.update(name, update));
     if (!volume.copies(CopyRole.HOME).isEmpty() && client.get(name).type() == VolumeType.SCRATCH) {
       client.warn(
           List.of(
@@ -294,12 +289,13 @@ public final class VolumeCommands {
           "leave out --empty to continue from that copy, or choose another node");
     }
     var choice =
-        ModelJson.write(new HomeChoice(node.id(), arguments.text("--service"), mayBeEmpty));
+        VolumesApi.chooseHome(
+            name, new HomeChoice(node.id(), arguments.text("--service"), mayBeEmpty));
     boolean isInUse =
         volume.problem().isEmpty() && copy.filter(own -> own.role() == CopyRole.HOME).isPresent();
     if (mayBeEmpty || (hasEmptyCopy && !isInUse)) {
       // A refusal comes before the question.
-      context.api().post(homePath(name).with("dryRun", "1"), choice);
+      context.send(choice.dryRun());
       var now = context.pacer().now();
       var others = new ArrayList<String>();
       volume.copies().forEach(each -> others.add(VolumeText.copy(each, now)));
@@ -318,13 +314,9 @@ public final class VolumeCommands {
       others.forEach(each -> context.warn("    " + each));
       Confirmation.severe(context, arguments, "volume", name);
     }
-    context.api().post(homePath(name), choice);
+    context.send(choice);
     context.line("%s has its home on %s".formatted(name, node.name()));
     client.reportOldCopies(List.of(name));
     return Exit.OK;
-  }
-
-  private static ApiPath homePath(String name) {
-    return ApiPath.of("skep", "volumes", name, "home");
   }
 }

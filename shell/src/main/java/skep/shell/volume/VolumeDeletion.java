@@ -5,11 +5,13 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import skep.client.ApiException;
-import skep.client.ApiPath;
+import skep.common.ApiWrite;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.common.VolumesApi;
 import skep.common.Wait;
 import skep.core.volumes.InPlaceVolumes;
 import skep.model.ClusterObject.Version;
@@ -51,15 +53,15 @@ public final class VolumeDeletion {
       }
       throw e;
     }
-    var path = VolumeClient.path(name);
+    var removal = VolumesApi.remove(name, Optional.empty());
     var copies = volume.copies();
     if (arguments.has("--node")) {
       var node = new VolumeClient(context).node(arguments.text("--node"));
-      path.with("node", node.id());
+      removal = VolumesApi.remove(name, Optional.of(node.id()));
       copies = volume.copyOn(node.id()).stream().toList();
     }
     // A refusal comes before the question.
-    context.api().delete(path.with("dryRun", "1"));
+    context.send(removal.dryRun());
     context.warn(
         "This deletes volume %s for good%s"
             .formatted(name, copies.isEmpty() ? "; no node has data of it." : " on:"));
@@ -88,20 +90,20 @@ public final class VolumeDeletion {
       context.warn("The files of its host directory stay.");
     }
     Confirmation.severe(context, arguments, "volume", name);
-    delete(context, path.with("dryRun", "0"));
+    delete(context, removal);
     context.line(name);
   }
 
   /// Deletes a volume for a caller that has asked the user. A volume that does not exist is no
   /// error.
   public static void deleteConfirmed(CommandContext context, String name) {
-    deleteIfKnown(context, VolumeClient.path(name));
+    deleteIfKnown(context, VolumesApi.remove(name, Optional.empty()));
   }
 
   /// Returns false if the data has left the swarm since it was listed.
-  private static boolean deleteIfKnown(CommandContext context, ApiPath path) {
+  private static boolean deleteIfKnown(CommandContext context, ApiWrite<Boolean> removal) {
     try {
-      delete(context, path);
+      delete(context, removal);
       return true;
     } catch (ApiException e) {
       if (e.status() != 404) {
@@ -125,29 +127,28 @@ public final class VolumeDeletion {
     var volumes =
         named.stream().filter(volume -> !volume.copies(CopyRole.SET_ASIDE).isEmpty()).toList();
     var now = context.pacer().now();
-    var deletions = new LinkedHashMap<String, ApiPath>();
+    var deletions = new LinkedHashMap<String, ApiWrite<Boolean>>();
     for (var volume : client.withSizes(volumes)) {
       for (var copy : volume.copies(CopyRole.SET_ASIDE)) {
         if (!isChosen.test(copy.node())) {
           continue;
         }
         var text = volume.name() + " on " + VolumeText.copy(copy, context.pacer().now());
-        var path =
-            VolumeClient.path(volume.name()).with("node", copy.nodeId()).with("setAside", "1");
+        var removal = VolumesApi.removeSetAside(volume.name(), copy.nodeId(), false);
         boolean isUsable =
             DivergedText.isReadable(copy) && copy.tasks().isEmpty() && volume.problem().isEmpty();
         if (copy.divergedAt().isPresent() && !takesDiverged) {
           keepDiverged(context, volume, text);
         } else if (copy.divergedAt().isPresent()
             && (isUsable || arguments.has("--copy") || !hasDivergedCopy(volume))) {
-          path.with("diverged", "1");
+          removal = VolumesApi.removeSetAside(volume.name(), copy.nodeId(), true);
           // A refusal comes before the question. Any request would end a dry run before its list.
           if (!isUsable || !arguments.isOn("--dry-run")) {
-            context.api().delete(path.with("dryRun", "1"));
+            context.send(removal.dryRun());
           }
-          deletions.put(text, path.with("dryRun", "0"));
+          deletions.put(text, removal);
         } else if (copy.isPrunable()) {
-          deletions.put(text, path);
+          deletions.put(text, removal);
         } else {
           context.warn(
               "kept until its node and the home's data are available and no task uses it: " + text);
@@ -160,11 +161,11 @@ public final class VolumeDeletion {
           continue;
         }
         var text = String.join(", ", copy.volumes()) + " on " + StandbyText.replaced(copy, now);
-        var path = ApiPath.of("skep", "replaced-data", copy.id());
+
         if (copy.divergedAt().isPresent() && !takesDiverged) {
           keepDiverged(context, volume, text);
         } else if (volume.problem().isEmpty()) {
-          deletions.put(text, takesDiverged ? path.with("diverged", "1") : path);
+          deletions.put(text, VolumesApi.removeReplaced(copy.id(), takesDiverged));
         } else {
           context.warn("kept until the home's data is available: " + text);
         }
@@ -222,27 +223,20 @@ public final class VolumeDeletion {
   }
 
   /// Repeats the request while nodes are deleting.
-  private static void delete(CommandContext context, ApiPath path) {
-    if (context.api().delete(path).isBlank()) {
+  private static void delete(CommandContext context, ApiWrite<Boolean> removal) {
+    if (context.send(removal)) {
       return;
     }
     var hint = "the nodes go on deleting; repeat the command to finish";
     var exit =
         new Wait(context.pacer(), TIMEOUT, POLL)
-            .until(context, "", () -> isDeleted(context, path), () -> Exit.TIMED_OUT);
+            .until(
+                context,
+                "",
+                () -> context.send(removal.ifFound()).orElse(true),
+                () -> Exit.TIMED_OUT);
     if (exit != Exit.OK) {
       throw new UserError(exit, "the data is not completely deleted yet", hint);
-    }
-  }
-
-  private static boolean isDeleted(CommandContext context, ApiPath path) {
-    try {
-      return context.api().delete(path).isBlank();
-    } catch (ApiException e) {
-      if (e.status() == 404) {
-        return true;
-      }
-      throw e;
     }
   }
 

@@ -17,7 +17,6 @@ import java.util.zip.GZIPInputStream;
 import org.apache.commons.io.IOUtils;
 import org.apache.commons.io.input.CloseShieldInputStream;
 import skep.backup.VolumeArchive;
-import skep.client.ApiPath;
 import skep.client.TransferRequest;
 import skep.client.TransferStream;
 import skep.client.VolumeBackups;
@@ -25,10 +24,10 @@ import skep.client.VolumeBackups.BackupSnapshot;
 import skep.client.VolumeBackups.DumpLoad;
 import skep.client.VolumeBackups.RestoreSpec;
 import skep.common.Exit;
+import skep.common.ManagersApi;
 import skep.common.TakenTerminal;
 import skep.common.UserError;
 import skep.core.volumes.InPlaceVolumes;
-import skep.model.Cluster;
 import skep.model.ModelJson;
 import skep.model.Node;
 import skep.model.StandbyInfo;
@@ -256,7 +255,7 @@ final class VolumeRestore {
   }
 
   private String describe(BackupSnapshot snapshot, Node node, SortedMap<String, String> options) {
-    boolean isOwn = context.get(Cluster.class, ApiPath.of("swarm")).id().equals(snapshot.swarm());
+    boolean isOwn = context.get(ManagersApi.swarm()).id().equals(snapshot.swarm());
     return "%s, %s, made by %s"
         .formatted(
             time(snapshot.takenAt()),

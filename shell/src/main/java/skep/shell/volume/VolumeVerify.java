@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.client.VolumeBackups.BackupRequest;
+import skep.common.BackupsApi;
 import skep.common.Exit;
-import skep.common.NewerManagers;
 import skep.common.UserError;
 import skep.model.BackupPlan;
 import skep.model.BackupVerification;
@@ -22,7 +23,6 @@ import skep.view.SafeText;
 
 /// `skep volume verify`.
 final class VolumeVerify {
-  private static final String FEATURE = "`volume verify`";
 
   private VolumeVerify() {}
 
@@ -72,14 +72,10 @@ final class VolumeVerify {
     var context = client.context();
     var owner = options.containsKey("repo") ? client : client.planOwner();
     var result =
-        NewerManagers.require(
-            FEATURE,
-            () ->
-                new BackupWait(owner, "verification")
-                    .run(
-                        "verify",
-                        options,
-                        stored -> stored.verification().flatMap(BackupVerification::lastResult)));
+        new BackupWait(owner, "verification")
+            .run(
+                BackupsApi.verify(owner.volume(), new BackupRequest(options, "")),
+                stored -> stored.verification().flatMap(BackupVerification::lastResult));
     if (!result.error().isEmpty()) {
       throw new UserError(
           Exit.FAILED,
@@ -106,8 +102,8 @@ final class VolumeVerify {
     client.stored();
     var context = client.context();
     var owner = client.planOwner();
-    var request = owner.request(isOff ? new TreeMap<>() : options);
-    NewerManagers.require(FEATURE, () -> context.api().post(owner.path("verify-plan"), request));
+    var request = new BackupRequest(isOff ? new TreeMap<>() : options, "");
+    context.send(BackupsApi.planVerification(owner.volume(), request));
     var stored = owner.stored();
     var next = stored.verification().flatMap(BackupVerification::nextRun);
     var how = stored.plan().flatMap(BackupPlan::verify).map(plan -> BackupText.plan(plan, next));

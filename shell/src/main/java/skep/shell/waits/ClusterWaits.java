@@ -2,18 +2,17 @@ package skep.shell.waits;
 
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import skep.client.ApiException;
-import skep.client.ApiPath;
 import skep.client.UnreachableException;
 import skep.common.Api;
 import skep.common.Exit;
+import skep.common.NodesApi;
+import skep.common.ServicesApi;
+import skep.common.TasksApi;
 import skep.common.UserError;
-import skep.model.ClusterInfo;
 import skep.model.ClusterInfo.MemberInfo;
-import skep.model.ModelJson;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command.Option;
 import skep.shell.command.DryRunFlag;
@@ -66,21 +65,9 @@ public record ClusterWaits(Api api, Predicate<MemberInfo> isMeant) {
     return new ClusterWaits(api, member -> member.isDue() && ids.contains(member.nodeId()));
   }
 
-  /// None from a daemon of an earlier version.
-  public static List<ClusterInfo> read(Api api) {
-    try {
-      return ModelJson.readList(ClusterInfo.class, api.get(ApiPath.of("skep", "clusters")));
-    } catch (ApiException e) {
-      if (e.status() == 404) {
-        return List.of();
-      }
-      throw e;
-    }
-  }
-
   /// One that waits for a repair comes first.
   public Optional<HeldMember> held() {
-    return read(api).stream()
+    return api.get(ServicesApi.clusters()).stream()
         .flatMap(
             cluster ->
                 cluster.members().stream()
@@ -103,7 +90,8 @@ public record ClusterWaits(Api api, Predicate<MemberInfo> isMeant) {
             .filter(it -> !it.awaited().repair().isEmpty() && !it.member().equals(it.awaited()));
     if (held.isPresent()) {
       var drain =
-          "`skep node drain --wait %s %s`".formatted(FLAG.name(), api.swarm().node(nodeId).name());
+          "`skep node drain --wait %s %s`"
+              .formatted(FLAG.name(), api.get(NodesApi.get(nodeId)).name());
       throw new UserError(
           Exit.CONFLICT, held.get().text() + "; nothing was changed", held.get().hint(drain));
     }
@@ -112,7 +100,7 @@ public record ClusterWaits(Api api, Predicate<MemberInfo> isMeant) {
   /// Refuses the reboot of a node that runs several members of one cluster, because each would wait
   /// for the other.
   public static void requireApart(Api api, String nodeId) {
-    for (var cluster : read(api)) {
+    for (var cluster : api.get(ServicesApi.clusters())) {
       var names =
           cluster.members().stream()
               .filter(member -> member.nodeId().equals(nodeId) && member.isHealthy())
@@ -123,7 +111,7 @@ public record ClusterWaits(Api api, Predicate<MemberInfo> isMeant) {
             Exit.CONFLICT,
             "a reboot of %s would stop several members of cluster %s at once: %s"
                 .formatted(
-                    api.swarm().node(nodeId).name(), cluster.name(), String.join(", ", names)),
+                    api.get(NodesApi.get(nodeId)).name(), cluster.name(), String.join(", ", names)),
             "`skep status -p %s` shows how to separate them, and %s reboots anyway"
                 .formatted(cluster.stack(), FLAG.name()));
       }
@@ -155,13 +143,9 @@ public record ClusterWaits(Api api, Predicate<MemberInfo> isMeant) {
 
   /// Lets the members stop, one at a time.
   public void ignore() {
-    read(api).stream()
+    api.get(ServicesApi.clusters()).stream()
         .flatMap(cluster -> cluster.members().stream())
         .filter(isMeant)
-        .forEach(member -> api.post(ignoring(member.taskId()), ""));
-  }
-
-  public static ApiPath ignoring(String taskId) {
-    return ApiPath.of("skep", "tasks", taskId, "ignore-cluster");
+        .forEach(member -> api.send(TasksApi.ignoreCluster(member.taskId(), false)));
   }
 }

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.cluster.data.copier.InProcessCopier;
 import skep.cluster.engine.scripted.ScriptedContainer;
 import skep.common.Exit;
+import skep.common.NodesApi;
 import skep.common.UserError;
 import skep.shell.ClientApi;
 import skep.shell.Run;
@@ -355,7 +356,7 @@ final class ClusterMembersTest {
       throws IOException {
     start(Shape.REPLICAS, 3);
     var api = new ClientApi(db.swarm.client(1));
-    var id = api.swarm().node("node3").id();
+    var id = api.get(NodesApi.get("node3")).id();
     ClusterWaits.requireRemovable(api, id);
     kill(2);
 
@@ -363,7 +364,7 @@ final class ClusterMembersTest {
     assertThatThrownBy(() -> ClusterWaits.requireRemovable(api, id))
         .hasMessageContaining(DOWN)
         .isInstanceOfSatisfying(UserError.class, error -> assertThat(error.hint()).contains(drain));
-    ClusterWaits.requireRemovable(api, api.swarm().node("node2").id());
+    ClusterWaits.requireRemovable(api, api.get(NodesApi.get("node2")).id());
 
     db.skep(drain).exits(0);
     ClusterWaits.requireRemovable(api, id);
@@ -475,7 +476,7 @@ final class ClusterMembersTest {
   private void offer(int node, boolean agrees) {
     var api = new ClientApi(db.swarm.client(1));
     new EmptyMembers(Run.context(Map.of()).with(api), _ -> agrees)
-        .offer(api.swarm().node("node" + node).id());
+        .offer(api.get(NodesApi.get("node" + node)).id());
     pass(10);
   }
 

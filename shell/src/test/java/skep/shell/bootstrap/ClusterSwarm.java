@@ -20,6 +20,7 @@ import skep.bootstrap.host.RebootNeed;
 import skep.cluster.engine.scripted.ScriptedContainer;
 import skep.cluster.sim.VirtualSwarm;
 import skep.common.Api;
+import skep.common.NodesApi;
 import skep.common.Pacer;
 import skep.shell.ClientApi;
 import skep.shell.Operator;
@@ -228,14 +229,18 @@ final class ClusterSwarm implements AutoCloseable {
   void reboot(int node, boolean ignoresClusters, Runnable meanwhile)
       throws InterruptedException, HostException {
     var machine = new Machine(node, ignoresClusters, meanwhile);
-    var reads = machine.api().swarm();
+    var api = machine.api();
     var name = "node" + node;
-    var id = reads.node(name).id();
+    var id = api.get(NodesApi.get(name)).id();
     var host =
         new RebootPlan.RebootHost(name, name, id, "before", RebootNeed.REQUIRED, Optional.empty());
     var plan =
         RebootPlan.of(
-            List.of(host), reads.nodes(), false, _ -> List.of(), Optional.of(Duration.ZERO));
+            List.of(host),
+            api.get(NodesApi.list()),
+            false,
+            _ -> List.of(),
+            Optional.of(Duration.ZERO));
     new RebootRunner(machine, machine, Duration.ofSeconds(40), line -> note("# " + line)).run(plan);
   }
 

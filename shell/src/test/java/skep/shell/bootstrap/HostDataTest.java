@@ -32,7 +32,7 @@ final class HostDataTest {
   void a_host_that_leaves_has_its_homes_bind_mounts_and_copies_named() {
     var until = " until the host joins again or you follow `skep volume inspect --pretty ";
 
-    assertThat(String.join("\n", HostData.lines(api::get, "n2", "two", NodeData::removalEffects)))
+    assertThat(String.join("\n", HostData.lines(api, "n2", "two", NodeData::removalEffects)))
         .hasLineCount(4)
         .containsSubsequence(
             "volume pgdata stays on two: db.1 cannot run" + until + "pgdata`",
@@ -43,7 +43,7 @@ final class HostDataTest {
 
   @Test
   void the_end_of_the_swarm_names_the_volumes_that_exist() {
-    assertThat(HostData.lines(api::get, "n2", "two", HostData::keptVolumes))
+    assertThat(HostData.lines(api, "n2", "two", HostData::keptVolumes))
         .containsExactly(
             "volume old stays in the Docker Engine of two",
             "volume pgdata stays in the Docker Engine of two");
@@ -51,7 +51,7 @@ final class HostDataTest {
 
   @Test
   void a_swarm_that_cannot_list_volumes_says_so() {
-    assertThat(HostData.lines(new FakeApi()::get, "n2", "two", NodeData::removalEffects))
+    assertThat(HostData.lines(new FakeApi(), "n2", "two", NodeData::removalEffects))
         .containsExactly("the swarm cannot list the volumes on two; they stay on the host");
   }
 }

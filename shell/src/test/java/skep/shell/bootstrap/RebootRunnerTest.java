@@ -34,7 +34,9 @@ import skep.bootstrap.host.RebootNeed;
 import skep.client.ApiPath;
 import skep.cluster.sim.VirtualSwarm;
 import skep.common.Api;
+import skep.common.NodesApi;
 import skep.common.Pacer;
+import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -215,7 +217,7 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
         .hasMessage("stopped at node2 after waiting 60 s: its Docker Engine has not started");
 
     assertThat(reboots).containsExactly("node2: ");
-    assertThat(api(1).swarm().node("node2").isRebooting()).isTrue();
+    assertThat(api(1).get(NodesApi.get("node2")).isRebooting()).isTrue();
   }
 
   @Test
@@ -250,7 +252,7 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
     assertThatThrownBy(() -> run(plan())).hasMessageStartingWith("stopped at node2");
 
     swarm.pass(Duration.ofMinutes(1));
-    assertThat(api(1).swarm().node("node2").isRebooting()).isTrue();
+    assertThat(api(1).get(NodesApi.get("node2")).isRebooting()).isTrue();
     assertThat(swarm.running("db")).isEmpty();
   }
 
@@ -507,7 +509,7 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
   }
 
   private Node node(int number) {
-    return api(number == 1 ? 2 : 1).swarm().node("node" + number);
+    return api(number == 1 ? 2 : 1).get(NodesApi.get("node" + number));
   }
 
   private Run compose(Path directory, String line) throws IOException {
@@ -523,7 +525,7 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
   }
 
   private List<String> nodes() {
-    return api(1).swarm().nodes().stream()
+    return api(1).get(NodesApi.list()).stream()
         .map(
             node ->
                 node.name() + " " + node.spec().availability().wire() + " " + node.spec().labels())
@@ -541,13 +543,13 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
         IntStream.of(numbers)
             .mapToObj(number -> candidate(node(number), boots[number], need))
             .toList();
-    var costs = new RebootCosts(RehearseCommand.copy(api), api.swarm().tasks(), singleNames);
+    var costs = new RebootCosts(RehearseCommand.copy(api), api.get(TasksApi.list()), singleNames);
     // A node without a boot id would get the wait of an earlier version.
     var wait =
         node(1).description().bootId().isEmpty()
             ? Optional.of(Duration.ZERO)
             : Optional.<Duration>empty();
-    return RebootPlan.of(hosts, api.swarm().nodes(), false, costs::of, wait);
+    return RebootPlan.of(hosts, api.get(NodesApi.list()), false, costs::of, wait);
   }
 
   private static RebootHost candidate(Node node, int boot, RebootNeed need) {
@@ -585,7 +587,7 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
   public void reboot(RebootHost host) {
     onStep.run();
     int number = number(host);
-    var node = manager(host).swarm().node(host.nodeId());
+    var node = manager(host).get(NodesApi.get(host.nodeId()));
     assertThat(node.managerStatus().orElseThrow().leader()).isFalse();
     assertThat(off).isEmpty();
     reboots.add(host.name() + ": " + containers(number));

@@ -57,7 +57,7 @@ final class PluginWaitTest {
   @Test
   void it_waits_for_the_daemon_the_leader_and_its_node() {
     api.on(INFO, this::absent).refuse(INFO, 503, "stopping", "NOT_IN_SWARM").on(INFO, MEMBER);
-    api.refuse(LEADER, 503, "no leader", "NO_LEADER").on(LEADER, "[]");
+    api.refuse(LEADER, 503, "no leader", "NO_LEADER").on(LEADER, "{}");
     api.on("GET /nodes/n1", NODE.formatted("down")).on("GET /nodes/n1", NODE.formatted("ready"));
 
     new PluginWait(withService()).await(true);

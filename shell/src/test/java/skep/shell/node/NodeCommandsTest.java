@@ -154,6 +154,7 @@ class NodeCommandsTest {
   void rm_of_several_nodes_of_which_one_is_refused_exits_8() {
     var api =
         new FakeApi()
+            .on("GET /nodes", "[]")
             .on("DELETE /nodes/a", "")
             .refuse(
                 "DELETE /nodes/b",

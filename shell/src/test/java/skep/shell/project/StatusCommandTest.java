@@ -114,6 +114,25 @@ final class StatusCommandTest {
     assertThat(Run.of(api(responses), "status shpo").exits(8).err()).contains("no quorum");
   }
 
+  @Test
+  void without_a_project_a_down_node_or_a_refusal_is_no_success() throws IOException {
+    var responses = responses("healthy");
+    responses.put("/services", "[]");
+    responses.put("/tasks", "[]");
+    responses.put("/skep/volumes", "[]");
+    responses.put("/skep/routes", "[]");
+
+    var refusing = api(responses).refuse("GET /skep/ingress", 500, "busy");
+    assertThat(Run.of(refusing, "status").exits(8).err())
+        .contains("the ports could not be read: busy");
+
+    responses.compute("/nodes", (_, json) -> json.replaceFirst("(.*)\"ready\"", "$1\"down\""));
+    for (var line : List.of("status", "status --all --format json")) {
+      assertThat(Run.of(api(responses), line).exits(10).err())
+          .containsPattern("no project is deployed, and docker-node0. is down");
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({"shop --all", "-p shop --all", "-p shop shop", "a/b", "-p=", "shop mail"})
   void wrong_selections_are_refused(String words) {

@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import skep.client.RouteInfo;
 import skep.cluster.sim.VirtualSwarm;
+import skep.common.StacksApi;
 import skep.shell.CommandsForTests;
 import skep.shell.Views;
 import skep.shell.line.Completer;
 import skep.shell.line.Names;
-import skep.shell.line.StoredNameList;
 import skep.watch.SwarmView;
 import skep.watch.SwarmView.DaemonConnection;
 import skep.watch.SwarmView.SwarmNews;
@@ -104,10 +104,7 @@ final class ProjectNewsTest {
     try (var swarm = new VirtualSwarm()) {
       up(swarm, "idle", 0);
       var news =
-          new ProjectNews(
-              swarm.now(),
-              stack ->
-                  StoredNameList.releases(stack, it -> swarm.client().get(it.toString()).body()));
+          new ProjectNews(swarm.now(), stack -> StacksApi.revisions(stack).from(swarm.client()));
       assertThat(heard(swarm, news)).as("before the shell started").isEmpty();
 
       up(swarm, "smtp 25", 0);

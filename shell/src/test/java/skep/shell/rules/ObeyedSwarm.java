@@ -17,23 +17,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import skep.client.ApiPath;
-import skep.client.SwarmStatus;
 import skep.cluster.sim.VirtualSwarm;
 import skep.common.Pacer;
+import skep.common.SwarmViews;
 import skep.ingress.table.IngressFacts.RouteCounters;
-import skep.model.Service;
-import skep.model.Task;
 import skep.shell.ClientApi;
 import skep.shell.Operator;
 import skep.shell.Operator.End;
 import skep.shell.Operator.Screen;
 import skep.shell.Run;
 import skep.shell.command.CommandContext;
-import skep.shell.system.ProblemReader;
 import skep.view.Problem;
 import skep.view.ProblemKind;
-import skep.view.ServiceHealth;
 
 /// A virtual swarm with the project `shop` and an operator who obeys. It records the kinds of
 /// problem that the advice has ended.
@@ -177,19 +172,9 @@ final class ObeyedSwarm implements AutoCloseable {
             plain.daemonStarter(),
             plain.nodeEntry(),
             plain.release());
-    var nodes = context.api().swarm().nodes();
-    var tasks = context.list(Task.class, ApiPath.of("tasks"));
-    var services =
-        context.list(Service.class, ApiPath.of("services")).stream()
-            .map(
-                service -> {
-                  var own = tasks.stream().filter(it -> it.serviceId().equals(service.id()));
-                  return ServiceHealth.of(service, own.toList(), nodes, swarm.now());
-                })
-            .toList();
-    var status = context.get(SwarmStatus.class, ApiPath.of("skep", "status"));
-    return new ProblemReader(context, (_, why) -> assertThat(why).isEmpty())
-        .read(services, nodes, Optional.of(status));
+    var view = new SwarmViews(context.api()).of(Optional.empty());
+    assertThat(view.unread()).isEmpty();
+    return view.problemList(view.asOf());
   }
 
   private record SwarmTime(VirtualSwarm swarm) implements Pacer {

@@ -18,7 +18,6 @@ import skep.client.ApiPath;
 import skep.cluster.data.copier.InProcessCopier;
 import skep.cluster.sim.VirtualSwarm;
 import skep.common.Api;
-import skep.project.volume.VolumeClient;
 import skep.shell.ClientApi;
 import skep.shell.Run;
 
@@ -103,7 +102,8 @@ final class RestoreTest {
       var earlier = new ConcurrentHashMap<String, String>();
       for (var path :
           List.of(
-              VolumeClient.pathWithFiles(), ApiPath.of("skep", "volume-backups", "shop_cache"))) {
+              ApiPath.of("skep", "volumes").with("files", "1"),
+              ApiPath.of("skep", "volume-backups", "shop_cache"))) {
         earlier.put(path.toString(), api.get(path));
       }
       shop.compose(file.replace("exclude: [cache]", ""));

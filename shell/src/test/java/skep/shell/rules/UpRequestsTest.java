@@ -71,6 +71,20 @@ final class UpRequestsTest {
     assertThat(requests(project.line("up --force-recreate"))).hasSizeLessThanOrEqualTo(8);
   }
 
+  @Test
+  void ps_and_status_make_a_fixed_number_of_requests() throws IOException {
+    project("fixed", 5, "v1");
+    var environment = Map.of("HOME", "/nowhere", "PWD", directory.resolve("fixed").toString());
+    swarm.skep(environment, "up").exits(0);
+
+    for (var command : Map.of("ps", 4, "status", 17).entrySet()) {
+      var spy = new RequestSpy(swarm, 1);
+      var requests = spy.requests();
+      spy.run(environment, command.getKey());
+      assertThat(requests).as(command.getKey()).hasSize(command.getValue());
+    }
+  }
+
   /// `exec` needs one more for its command, which goes over the connection that the last one opens.
   @Test
   void daily_commands_wait_for_few_round_trips() throws IOException {

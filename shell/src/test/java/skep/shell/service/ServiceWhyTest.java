@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.StringJoiner;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import skep.model.ModelJson;
 import skep.shell.FakeApi;
 import skep.shell.Run;
+import skep.shell.Views;
 
 /// `service why` for each state that a slot can be in.
 final class ServiceWhyTest {
@@ -51,6 +53,7 @@ final class ServiceWhyTest {
     var api =
         new FakeApi()
             .on("GET /services/web", service.replace('\'', '"'))
+            .on("GET /skep/status", ModelJson.write(Views.status(3)))
             .on("GET /nodes", nodes.replace('\'', '"'))
             .on("GET /tasks", list.toString().replace('\'', '"'));
     var lines =

@@ -57,6 +57,8 @@ class DoctorCommandTest {
         .on("GET /skep/networks/problems", "[]")
         .on("GET /skep/engine-sockets", "[]")
         .on("GET /skep/outgoing", "[]")
+        .on("GET /services", "[]")
+        .on("GET /tasks", "[]")
         .on("GET /nodes", ModelJson.write(List.of(Views.node("m1", "ready"))));
   }
 

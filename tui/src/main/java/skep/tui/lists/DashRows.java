@@ -82,7 +82,14 @@ public record DashRows(
             .flatMap(minute -> minute.problems().stream())
             .map(PastProblem::toProblem)
             .toList()
-        : swarm.problemList(now());
+        : Stream.concat(swarm.problemList(now()).stream(), unreadWarnings().stream()).toList();
+  }
+
+  /// Without a leader or without access, the header says why parts are missing.
+  private List<Problem> unreadWarnings() {
+    return swarm.isCurrent(now()) && !swarm.objects().isEmpty()
+        ? swarm.unreadWarnings()
+        : List.of();
   }
 
   /// What an empty list says.

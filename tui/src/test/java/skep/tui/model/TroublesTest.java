@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static skep.tui.SampleSwarm.pressed;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import skep.client.RouteInfo;
@@ -21,6 +23,7 @@ import skep.tui.lists.TroubleTable.Trouble;
 import skep.tui.screens.DashView;
 import skep.view.SwarmObjects.ObjectChange;
 import skep.watch.SwarmView.SwarmNews;
+import skep.watch.ViewPart;
 
 /// What is wrong comes first.
 final class TroublesTest {
@@ -130,6 +133,15 @@ final class TroublesTest {
     assertThat(SampleSwarm.changed(repairing, SampleSwarm.down(3)).popup())
         .isInstanceOfSatisfying(
             Popup.Repair.class, it -> assertThat(it.about()).isEqualTo(Ref.node("m3")));
+  }
+
+  @Test
+  void a_list_that_the_daemon_refuses_is_a_problem() {
+    var refusal = new SwarmNews.Refused(new TreeMap<>(Map.of(ViewPart.VOLUMES, "too busy")));
+    var model = SampleSwarm.withNews(SampleSwarm.dashboard(SMALL), refusal);
+
+    assertThat(rows(model))
+        .anyMatch(row -> row.matches(".*volumes +could not be read: too busy.*"));
   }
 
   @Test

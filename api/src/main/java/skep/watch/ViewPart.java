@@ -1,0 +1,32 @@
+package skep.watch;
+
+import java.util.Locale;
+import skep.view.ProjectStatus.StatusTopic;
+
+/// A list of a [SwarmView] that a daemon may refuse while it still gives the services, tasks and
+/// nodes. Later versions add parts.
+public enum ViewPart {
+  CERTIFICATES(StatusTopic.CERTIFICATE),
+  NETWORKS(StatusTopic.HEALTH),
+  PORTS(StatusTopic.URL),
+  ROUTES(StatusTopic.URL),
+  NETWORK_PROBLEMS(StatusTopic.HEALTH),
+  VOLUMES(StatusTopic.DATA),
+  DATA_WARNINGS(StatusTopic.DATA),
+  IMAGES(StatusTopic.HEALTH);
+
+  private final StatusTopic topic;
+
+  ViewPart(StatusTopic topic) {
+    this.topic = topic;
+  }
+
+  StatusTopic topic() {
+    return topic;
+  }
+
+  /// `data warnings`
+  public String word() {
+    return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+}

@@ -1,0 +1,75 @@
+package skep.common;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+import skep.client.SwarmReads;
+import skep.text.JsonText;
+import skep.text.Value;
+
+/// A request that changes nothing, with the type of its response and the meaning of its 404.
+/// Immutable.
+public final class ApiRead<T> {
+  private final CallPath target;
+  private final Optional<String> postedBody;
+  private final Function<String, T> parser;
+  private final Function<ApiException, T> notFound;
+
+  ApiRead(
+      CallPath target,
+      Optional<String> postedBody,
+      Function<String, T> parser,
+      Function<ApiException, T> notFound) {
+    this.target = target;
+    this.postedBody = postedBody;
+    this.parser = parser;
+    this.notFound = notFound;
+  }
+
+  /// The same request, whose response keeps the fields that this version does not know. It has no
+  /// fallback for a 404.
+  public ApiRead<Value> json() {
+    return target.text().map(JsonText::read);
+  }
+
+  /// The same list with Docker's filters. An object must match one value of each key.
+  public ApiRead<T> filtered(Map<String, List<String>> filters) {
+    return new ApiRead<>(target.filtered(filters), postedBody, parser, notFound);
+  }
+
+  /// The same request, whose result is empty for a 404.
+  public ApiRead<Optional<T>> ifFound() {
+    return map(Optional::of).orElse(Optional.empty());
+  }
+
+  /// Sends a GET without an [Api], as over an `ApiClient`.
+  public T from(SwarmReads daemon) {
+    return CallPath.call(() -> parser.apply(daemon.read(path())), notFound);
+  }
+
+  T send(Api api) {
+    if (postedBody.isPresent() && !Api.isQuestion(path())) {
+      throw new IllegalArgumentException(path() + " may change the swarm");
+    }
+    return from(path -> postedBody.isPresent() ? api.post(path, postedBody.get()) : api.get(path));
+  }
+
+  ApiPath path() {
+    return target.paths().get();
+  }
+
+  <R> ApiRead<R> map(Function<T, R> mapper) {
+    return new ApiRead<>(target, postedBody, parser.andThen(mapper), notFound.andThen(mapper));
+  }
+
+  ApiRead<T> orElse(T fallback) {
+    return orElseGet(_ -> fallback);
+  }
+
+  ApiRead<T> orElseGet(Function<ApiException, T> meaning) {
+    return new ApiRead<>(target, postedBody, parser, meaning);
+  }
+}

@@ -1,0 +1,64 @@
+package skep.common;
+
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import skep.client.ApiClient;
+import skep.client.ApiException;
+import skep.client.ApiPath;
+
+/// A POST or DELETE, with the type of its response and the meaning of its 404. Immutable.
+public final class ApiWrite<T> {
+  private final CallPath target;
+  private final Optional<String> postedBody;
+  private final Function<String, T> parser;
+  private final Function<ApiException, T> notFound;
+
+  ApiWrite(
+      CallPath target,
+      Optional<String> postedBody,
+      Function<String, T> parser,
+      Function<ApiException, T> notFound) {
+    this.target = target;
+    this.postedBody = postedBody;
+    this.parser = parser;
+    this.notFound = notFound;
+  }
+
+  /// The same request, which the leader only checks. Its result is the body of the response.
+  public ApiWrite<String> dryRun() {
+    var dry = target.flag("dryRun", true);
+    return postedBody.map(dry::post).orElseGet(dry::delete);
+  }
+
+  /// The same request, whose result is empty for a 404.
+  public ApiWrite<Optional<T>> ifFound() {
+    return map(Optional::of).orElseGet(_ -> Optional.empty());
+  }
+
+  /// Sends the request without an [Api].
+  public T to(ApiClient daemon) {
+    var id = UUID.randomUUID().toString();
+    return send(
+        (path, body) -> daemon.post(path.toString(), body, id).body(),
+        path -> daemon.delete(path.toString(), id).body());
+  }
+
+  T send(BiFunction<ApiPath, String, String> post, Function<ApiPath, String> delete) {
+    var path = target.paths().get();
+    return CallPath.call(
+        () ->
+            parser.apply(
+                postedBody.isPresent() ? post.apply(path, postedBody.get()) : delete.apply(path)),
+        notFound);
+  }
+
+  <R> ApiWrite<R> map(Function<T, R> mapper) {
+    return new ApiWrite<>(target, postedBody, parser.andThen(mapper), notFound.andThen(mapper));
+  }
+
+  ApiWrite<T> orElseGet(Function<ApiException, T> meaning) {
+    return new ApiWrite<>(target, postedBody, parser, meaning);
+  }
+}

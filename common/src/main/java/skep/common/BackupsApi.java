@@ -1,0 +1,94 @@
+package skep.common;
+
+import java.util.List;
+import java.util.Optional;
+import skep.client.VolumeBackups.BackupRequest;
+import skep.client.VolumeBackups.BackupStarted;
+import skep.client.VolumeBackups.RepositoryTicket;
+import skep.model.BackupResult;
+import skep.model.ModelJson;
+import skep.model.ServiceSpec;
+import skep.model.VolumeBackup;
+import skep.model.VolumeBackup.BackupSource;
+
+/// The routes about the backups of a volume. [VolumeBackup#OF_SWARM] names the swarm's state.
+public final class BackupsApi {
+  private BackupsApi() {}
+
+  public static ApiRead<VolumeBackup> get(String volume) {
+    return CallPath.of("skep", "volume-backups", volume)
+        .one(VolumeBackup.class)
+        .orElseGet(
+            NewerManagers.orSay(
+                volume.equals(VolumeBackup.OF_SWARM)
+                    ? "the swarm's version of skep cannot back up to a repository"
+                    : "the swarm's version of skep does not back up volumes"));
+  }
+
+  /// @param isDump empty: as in the plan
+  public static ApiRead<BackupSource> source(
+      String volume, Optional<String> service, Optional<Boolean> isDump) {
+    return CallPath.of("skep", "volume-backups", volume, "source")
+        .withIfPresent("service", service)
+        .withIfPresent("dump", isDump.map(it -> it ? 1 : 0))
+        .one(BackupSource.class);
+  }
+
+  public static ApiWrite<String> storePlan(String volume, BackupRequest plan) {
+    return CallPath.of("skep", "volume-backups", volume, "plan").post(plan);
+  }
+
+  public static ApiWrite<String> removePlan(String volume) {
+    return CallPath.of("skep", "volume-backups", volume, "plan").delete();
+  }
+
+  public static ApiWrite<BackupStarted> run(String volume, BackupRequest request) {
+    return CallPath.of("skep", "volume-backups", volume, "run").post(request, BackupStarted.class);
+  }
+
+  public static ApiWrite<String> cancel(String volume) {
+    return CallPath.of("skep", "volume-backups", volume, "run").delete();
+  }
+
+  public static ApiWrite<String> resumeRetention(String volume) {
+    return CallPath.of("skep", "volume-backups", volume, "hold")
+        .delete()
+        .orElseGet(NewerManagers.know("--resume-retention"));
+  }
+
+  public static ApiWrite<BackupStarted> verify(String volume, BackupRequest request) {
+    return CallPath.of("skep", "volume-backups", volume, "verify")
+        .post(request, BackupStarted.class)
+        .orElseGet(NewerManagers.know("`volume verify`"));
+  }
+
+  public static ApiWrite<String> planVerification(String volume, BackupRequest plan) {
+    return CallPath.of("skep", "volume-backups", volume, "verify-plan")
+        .post(plan)
+        .orElseGet(NewerManagers.know("`volume verify`"));
+  }
+
+  public static ApiWrite<BackupStarted> restic(String volume, BackupRequest request) {
+    return CallPath.of("skep", "volume-backups", volume, "restic")
+        .post(request, BackupStarted.class)
+        .orElseGet(NewerManagers.know("this command"));
+  }
+
+  public static ApiWrite<RepositoryTicket> ticket(String volume, BackupRequest request) {
+    return CallPath.of("skep", "volume-backups", volume, "ticket")
+        .post(request, RepositoryTicket.class);
+  }
+
+  public static ApiWrite<String> noteFile(String volume, BackupResult result) {
+    return CallPath.of("skep", "volume-backups", volume, "file").post(result);
+  }
+
+  /// Why these services could not run on the node. An older leader cannot tell.
+  public static ApiWrite<Optional<String>> restoreRefusal(
+      String nodeId, List<ServiceSpec> services) {
+    return CallPath.of("skep", "restore-nodes", nodeId)
+        .post("{\"Services\":%s}".formatted(ModelJson.write(services)))
+        .map(body -> ModelJson.readList(String.class, body).stream().findFirst())
+        .orElseGet(_ -> Optional.empty());
+  }
+}

@@ -1,0 +1,90 @@
+package skep.common;
+
+import java.util.List;
+import java.util.Optional;
+import skep.client.ImageRequests.ResolveImages;
+import skep.client.ImageRequests.ResolvedImage;
+import skep.client.ImageRequests.TaggedImage;
+import skep.client.PushedImages.ImageUse;
+import skep.client.RegistryRequests.CheckedLogins;
+import skep.model.ModelJson;
+import skep.model.PushedImage;
+import skep.model.RegistryLogin;
+import skep.text.JsonText;
+import skep.text.Value;
+
+/// The routes about pushed images and registries.
+public final class ImagesApi {
+  private ImagesApi() {}
+
+  /// An older daemon responds with 404.
+  public static ApiRead<List<ImageUse>> list() {
+    return CallPath.of("skep", "images").list(ImageUse.class);
+  }
+
+  /// The image of this name that others have built, if the stack may use it.
+  public static ApiRead<List<ImageUse>> lentTo(String stack, String name) {
+    return CallPath.of("skep", "images")
+        .with("stack", stack)
+        .with("name", name)
+        .list(ImageUse.class);
+  }
+
+  public static ApiWrite<String> store(PushedImage image, boolean isUnnamed) {
+    return CallPath.of("skep", "images")
+        .flag("content", true)
+        .flag("unnamed", isUnnamed)
+        .post(image);
+  }
+
+  public static ApiWrite<String> tag(PushedImage image) {
+    return CallPath.of("skep", "images").post(image);
+  }
+
+  public static ApiWrite<String> remove(String name, boolean force) {
+    return CallPath.of("skep", "images").with("name", name).flag("force", force).delete();
+  }
+
+  public static ApiWrite<String> removeBuild(String name, String stack) {
+    return CallPath.of("skep", "images").with("name", name).with("stack", stack).delete();
+  }
+
+  /// Empty from an older daemon, which uses all tags as they are.
+  public static ApiRead<List<ResolvedImage>> resolve(
+      List<TaggedImage> images, boolean ignoresPushed) {
+    return CallPath.of("skep", "images", "resolve")
+        .flag("registry", ignoresPushed)
+        .query(new ResolveImages(images))
+        .map(body -> ModelJson.readList(ResolvedImage.class, body))
+        .orElse(List.of());
+  }
+
+  /// Has the leader give the node the swarm's login for the image, if there is one.
+  public static ApiRead<String> sendLogin(String nodeId, String image) {
+    return CallPath.of("skep", "registry-pull").with("node", nodeId).with("image", image).query("");
+  }
+
+  public static ApiRead<List<RegistryLogin>> logins() {
+    return CallPath.of("skep", "registries")
+        .list(RegistryLogin.class)
+        .orElseGet(NewerManagers.know("registry logins"));
+  }
+
+  public static ApiWrite<Value> login(Value login) {
+    return CallPath.of("skep", "registries")
+        .post(login)
+        .map(JsonText::read)
+        .orElseGet(NewerManagers.know("registry logins"));
+  }
+
+  public static ApiWrite<String> logout(String registry) {
+    return CallPath.of("skep", "registries", registry)
+        .delete()
+        .orElseGet(NewerManagers.know("registry logins"));
+  }
+
+  /// Empty from an older daemon.
+  public static ApiWrite<Optional<CheckedLogins>> checkLogins() {
+    return CallPath.of("skep", "registry-check").post("{}", CheckedLogins.class).ifFound();
+  }
+}

@@ -1,0 +1,35 @@
+package skep.common;
+
+import java.time.Duration;
+import java.util.List;
+import skep.client.RevisionInfo;
+import skep.client.StackDocument.StackChanges;
+import skep.text.GoDuration;
+
+/// The routes about the stored versions of a service or a stack.
+///
+/// @param noun `service` or `stack`
+/// @param feature what the user calls these versions: `releases`
+public record RevisionsApi(String noun, String name, String feature) {
+  /// Oldest first.
+  public ApiRead<List<RevisionInfo>> list() {
+    return CallPath.of("skep", noun + "s", name, "revisions")
+        .list(RevisionInfo.class)
+        .orElseGet(NewerManagers.know(feature));
+  }
+
+  /// What a rollback would change.
+  public ApiRead<StackChanges> preview(long revision) {
+    return rollbackTo(revision).one(StackChanges.class).orElseGet(NewerManagers.know(feature));
+  }
+
+  /// @param urlTimeout how long the rollback's URLs may take to respond
+  public StackRequest rollback(long revision, Duration urlTimeout) {
+    return new StackRequest(rollbackTo(revision))
+        .with(StackRequest.StackParameter.URL_TIMEOUT, GoDuration.format(urlTimeout));
+  }
+
+  private CallPath rollbackTo(long revision) {
+    return CallPath.of("skep", noun + "s", name, "rollback").with("to", revision);
+  }
+}

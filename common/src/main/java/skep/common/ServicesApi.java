@@ -1,0 +1,111 @@
+package skep.common;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import skep.client.ApiException;
+import skep.client.DataWarning;
+import skep.client.SavedLogs;
+import skep.client.ServiceCreated;
+import skep.client.ServiceCreated.ServiceUpdated;
+import skep.model.ClusterInfo;
+import skep.model.ContainerOrder.ContainerAction;
+import skep.model.ModelJson;
+import skep.model.Service;
+import skep.model.SlotNodes.SlotNode;
+import skep.text.Value;
+
+/// The routes about services. A name may also be an id. [SpecUpdate] changes a service.
+public final class ServicesApi {
+  private ServicesApi() {}
+
+  public static ApiRead<List<Service>> list() {
+    return CallPath.of("services").list(Service.class);
+  }
+
+  /// Each service has its task counts.
+  public static ApiRead<List<Service>> withStatus() {
+    return CallPath.of("services").with("status", true).list(Service.class);
+  }
+
+  public static ApiRead<List<Service>> ofStack(String stack) {
+    return list().filtered(StacksApi.filter(stack));
+  }
+
+  /// @param label `KEY` or `KEY=VALUE`
+  public static ApiRead<List<Service>> labeled(String label) {
+    return list().filtered(Map.of("label", List.of(label)));
+  }
+
+  public static ApiRead<List<Service>> named(String prefix) {
+    return list().filtered(Map.of("name", List.of(prefix)));
+  }
+
+  public static ApiRead<Service> get(String name) {
+    return CallPath.of("services", name).one(Service.class);
+  }
+
+  public static ApiRead<Value> withDefaults(String name) {
+    return CallPath.of("services", name).with("insertDefaults", true).text().json();
+  }
+
+  public static ApiWrite<ServiceCreated> create(Value spec) {
+    return CallPath.of("services", "create").post(spec, ServiceCreated.class);
+  }
+
+  /// Fails if the service has changed in any way since `read` was its document.
+  public static ApiWrite<String> update(Value read, Value spec) {
+    return CallPath.of("services", read.get("ID").text(), "update")
+        .with("version", read.at("Version.Index").text())
+        .with("registryAuthFrom", "spec")
+        .post(spec);
+  }
+
+  public static ApiWrite<String> remove(String name) {
+    return CallPath.of("services", name).delete();
+  }
+
+  public static ApiWrite<ServiceUpdated> orderContainers(String id, ContainerAction action) {
+    return CallPath.of("skep", "services", id, "containers")
+        .with("action", action.wire())
+        .post("", ServiceUpdated.class);
+  }
+
+  /// Where the service's slots left data that has no home, in slot order. Empty from an older
+  /// daemon.
+  public static ApiRead<List<SlotNode>> lastNodes(String id) {
+    return CallPath.of("skep", "services", id, "last-nodes").list(SlotNode.class).orElse(List.of());
+  }
+
+  public static ApiRead<List<DataWarning>> dataWarnings(String id) {
+    return CallPath.of("skep", "services", id, "data-warnings").list(DataWarning.class);
+  }
+
+  /// Empty from an older daemon.
+  public static ApiRead<List<ClusterInfo>> clusters() {
+    return CallPath.of("skep", "clusters").list(ClusterInfo.class).orElse(List.of());
+  }
+
+  public static ApiStream progress(List<String> ids) {
+    return new ApiStream(CallPath.of("skep", "progress").with("services", String.join(",", ids)));
+  }
+
+  public static ApiRead<List<SavedLogs>> savedLogs(List<String> names) {
+    return saved(names).list(SavedLogs.class).orElseGet(noSavedLogs());
+  }
+
+  public static ApiWrite<List<SavedLogs>> purgeLogs(List<String> names) {
+    return saved(names)
+        .delete()
+        .map(body -> ModelJson.readList(SavedLogs.class, body))
+        .orElseGet(noSavedLogs());
+  }
+
+  private static CallPath saved(List<String> names) {
+    return CallPath.of("skep", "saved-logs").with(SavedLogs.PARAMETER, String.join(",", names));
+  }
+
+  private static <T> Function<ApiException, T> noSavedLogs() {
+    return NewerManagers.orSay("the swarm's leader runs an earlier skep, which saves no logs");
+  }
+}

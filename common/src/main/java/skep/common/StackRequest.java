@@ -1,0 +1,65 @@
+package skep.common;
+
+import skep.client.ApiException;
+import skep.client.StackDocument.StackChanges;
+import skep.model.ModelJson;
+
+/// The request that changes all services of a stack at once. Only `StackWrite` in the module
+/// `project` sends it. Immutable.
+public final class StackRequest {
+  private final CallPath target;
+
+  /// `StackWrite` says what each parameter means.
+  public enum StackParameter {
+    BASIS("basis"),
+    CANARY("canary"),
+    CHANGE_SITE("changeSite"),
+    DRY_RUN("dryRun"),
+    EDIT("edit"),
+    INTERRUPT("interrupt"),
+    PRUNE("prune"),
+    SPARE("spare"),
+    TAKE_BACK("takeBack"),
+    URL_TIMEOUT("urlTimeout");
+
+    private final String wire;
+
+    StackParameter(String wire) {
+      this.wire = wire;
+    }
+  }
+
+  StackRequest(CallPath target) {
+    this.target = target;
+  }
+
+  public static StackRequest of(String stack) {
+    return new StackRequest(CallPath.of("skep", "stacks", stack));
+  }
+
+  public StackRequest with(StackParameter parameter, String value) {
+    return new StackRequest(target.with(parameter.wire, value));
+  }
+
+  public ApiWrite<StackChanges> write(String document) {
+    return target.post(document, StackChanges.class).orElseGet(StackRequest::explained);
+  }
+
+  /// What the leader would change.
+  public ApiRead<StackChanges> preview(String document) {
+    return target
+        .flag("dryRun", true)
+        .query(document)
+        .map(body -> ModelJson.read(StackChanges.class, body))
+        .orElseGet(StackRequest::explained);
+  }
+
+  private static StackChanges explained(ApiException refusal) {
+    throw NewerManagers.isUnknownRoute(refusal)
+        ? new UserError(
+            Exit.FAILED,
+            "the leader's version of skep does not know stacks",
+            "upgrade the managers first; nothing was changed")
+        : refusal;
+  }
+}

@@ -1,0 +1,122 @@
+package skep.common;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import skep.client.DataWarning;
+import skep.client.ProjectChange.ServicesSource;
+import skep.client.RevisionInfo;
+import skep.core.deployments.StackState;
+import skep.model.ClusterObject;
+import skep.model.KeptImages.KeptImage;
+import skep.model.ProjectSource;
+import skep.model.ProjectVariables;
+import skep.model.StackOrigin;
+import skep.text.Value;
+
+/// The routes about stacks. `StackWrite` in the module `project` changes a stack.
+public final class StacksApi {
+  private StacksApi() {}
+
+  /// The filter for the objects of a stack.
+  public static Map<String, List<String>> filter(String stack) {
+    return Map.of("label", List.of(ClusterObject.STACK_LABEL + "=" + stack));
+  }
+
+  /// Empty if the managers keep no deployments.
+  public static ApiRead<Optional<StackState>> state(String stack) {
+    return CallPath.of("skep", "stacks", stack).one(StackState.class).ifFound();
+  }
+
+  public static ApiRead<StackState> requiredState(String stack) {
+    return CallPath.of("skep", "stacks", stack)
+        .one(StackState.class)
+        .orElseGet(NewerManagers.know("deployments"));
+  }
+
+  /// Oldest first. An older daemon responds with 404, like one that lacks the stack.
+  public static ApiRead<List<RevisionInfo>> revisions(String stack) {
+    return CallPath.of("skep", "stacks", stack, "revisions").list(RevisionInfo.class);
+  }
+
+  /// An older daemon responds with 404.
+  public static ApiRead<List<StackOrigin>> origins() {
+    return CallPath.of("skep", "stack-origins").list(StackOrigin.class);
+  }
+
+  /// An older swarm has none.
+  public static ApiRead<ProjectVariables> variables(String stack) {
+    return CallPath.of("skep", "stacks", stack, "variables")
+        .one(ProjectVariables.class)
+        .orElse(ProjectVariables.none(stack));
+  }
+
+  public static ApiRead<ProjectVariables> editableVariables(String stack) {
+    return variables(stack)
+        .orElseGet(
+            NewerManagers.orSay("this swarm's version of skep cannot store a project's variables"));
+  }
+
+  public static ApiRead<List<ProjectSource>> sources(String stack) {
+    return CallPath.of("skep", "stacks", stack, "sources").list(ProjectSource.class);
+  }
+
+  /// Empty from an older daemon.
+  ///
+  /// @param release empty: the services as they are now
+  public static ApiRead<List<ServicesSource>> sourcesOfRelease(
+      String stack, Optional<Long> release) {
+    return CallPath.of("skep", "stacks", stack, "sources")
+        .with("of", release.map(Object::toString).orElse("now"))
+        .list(ServicesSource.class)
+        .orElse(List.of());
+  }
+
+  /// Empty from an older daemon.
+  public static ApiRead<List<KeptImage>> keptImages(String stack) {
+    return CallPath.of("skep", "stacks", stack, "kept-images")
+        .list(KeptImage.class)
+        .orElse(List.of());
+  }
+
+  public static ApiWrite<String> forgetImages(String stack, List<String> services) {
+    return CallPath.of("skep", "stacks", stack, "kept-images")
+        .with("services", String.join(",", services))
+        .delete();
+  }
+
+  public static ApiRead<List<DataWarning>> dataWarnings(String stack) {
+    return CallPath.of("skep", "stacks", stack, "data-warnings").list(DataWarning.class);
+  }
+
+  public static ApiStream progress(String deployment) {
+    return new ApiStream(CallPath.of("skep", "progress").with("deployment", deployment));
+  }
+
+  /// A question to the leader whether these services may be deployed. It refuses with 403.
+  ///
+  /// @param built the names of the images that the project builds
+  public record AccessCheck(String stack, List<String> built, Value services) {
+    public ApiRead<String> ofCaller(boolean pushes) {
+      return ask(target().with("pushes", pushes ? 1 : 0));
+    }
+
+    public ApiRead<String> afterRemoving(Collection<String> removed) {
+      return ask(target().with("without", String.join(",", removed)));
+    }
+
+    /// @param isWhole whether the user's variable is the whole value of its field
+    public ApiRead<String> ofUser(String name, boolean isWhole) {
+      return ask(target().with("as", name).with("whole", isWhole ? 1 : 0));
+    }
+
+    private CallPath target() {
+      return CallPath.of("skep", "stacks", stack, "access").with("built", String.join(",", built));
+    }
+
+    private ApiRead<String> ask(CallPath access) {
+      return access.query(Value.noFields().with("services", services));
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package skep.common;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import skep.client.SwarmStatus;
+import skep.model.ClusterObject;
+import skep.model.Service;
+import skep.model.Task;
+import skep.watch.SwarmView;
+import skep.watch.ViewReader;
+
+/// Reads the view from which `status`, `why` and `doctor` take their problems, in one round trip.
+/// [ViewReader] has the rules, which the dashboard follows too.
+public record SwarmViews(Api api) {
+  /// @param project empty: the services of the whole swarm
+  public SwarmView of(Optional<String> project) {
+    return of(
+        begin(project.map(ServicesApi::ofStack).orElse(ServicesApi.list())),
+        project.map(TasksApi::ofStack).orElse(TasksApi.list()));
+  }
+
+  /// The service with the rest of its project, on which its problems may depend.
+  public SwarmView around(Service service) {
+    return service.stack().isEmpty()
+        ? of(() -> List.of(service), TasksApi.ofService(service.id()))
+        : of(Optional.of(service.stack()));
+  }
+
+  /// The whole swarm, with a status that the caller has read.
+  public SwarmView with(SwarmStatus status) {
+    return read(begin(ServicesApi.list()), TasksApi.list(), () -> status);
+  }
+
+  private SwarmView of(Supplier<List<Service>> services, ApiRead<List<Task>> tasks) {
+    return read(services, tasks, begin(ManagersApi.status()));
+  }
+
+  private <T> Supplier<T> begin(ApiRead<T> read) {
+    api.prefetch(read);
+    return () -> api.get(read);
+  }
+
+  private SwarmView read(
+      Supplier<List<Service>> services, ApiRead<List<Task>> tasks, Supplier<SwarmStatus> status) {
+    api.prefetch(tasks, NodesApi.list());
+    var reader =
+        new ViewReader(
+            path -> {
+              api.prefetch(path);
+              return () -> api.get(path);
+            });
+    return reader.read(
+        () -> {
+          var objects = new ArrayList<ClusterObject>(services.get());
+          objects.addAll(api.get(tasks));
+          objects.addAll(api.get(NodesApi.list()));
+          return objects;
+        },
+        status);
+  }
+}
