@@ -30,6 +30,7 @@ final class InteractiveDemo implements Dashboard.DemoNodes {
   private final SampleStack stack;
   private volatile String night = "";
   private volatile DemoTour.Step step = DemoTour.Step.FOUNDING;
+  private volatile Optional<DemoTour.Step> tour = Optional.of(DemoTour.Step.FOUNDING);
   private volatile Optional<IOException> failure = Optional.empty();
   private volatile Runnable onProgress = () -> {};
   private volatile DemoMode.Kind kind = DemoMode.Kind.FIRST_SCREEN;
@@ -170,6 +171,16 @@ final class InteractiveDemo implements Dashboard.DemoNodes {
       throw failure.get();
     }
     return step;
+  }
+
+  @Override
+  public Optional<DemoTour.Step> tour() {
+    return tour;
+  }
+
+  @Override
+  public void pauseTour(Optional<DemoTour.Step> at) {
+    tour = at;
   }
 
   @Override

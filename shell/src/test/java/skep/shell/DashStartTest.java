@@ -16,6 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import skep.base.LoginProgress;
 import skep.client.ApiClient;
 import skep.shell.Program.TrainingDaemon;
@@ -34,7 +36,7 @@ import skep.tui.terminal.DashScreen;
 final class DashStartTest {
   @TempDir Path directory;
   private final FakeTerminal terminal = new FakeTerminal(new Size(100, 30));
-  private final DashScreen screen = new DashScreen(terminal, Map.of("TERM", "xterm"));
+  private DashScreen screen = new DashScreen(terminal, Map.of("TERM", "xterm"));
   private final FormingDemo demo = new FormingDemo();
 
   @AfterEach
@@ -57,6 +59,28 @@ final class DashStartTest {
       demo.step = Optional.of(Step.STARTING);
       terminal.awaitRedrawn("ends tour");
       terminal.awaitRedrawn(demo.greeting());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"JOINING, nginx", "STARTING, ends tour"})
+  void the_tour_waits_while_the_user_is_at_the_prompt(Step formed, String before) throws Exception {
+    try (var _ = new TrainingDaemon(directory.resolve("s"))) {
+      demo.step = Optional.of(formed);
+      var first = open();
+      terminal.awaitRedrawn(before);
+      terminal.type("P");
+      assertThat(first.get()).isEqualTo(Dashboard.Departure.TO_PROMPT);
+      assertThat(demo.tour).contains(formed == Step.STARTING ? Step.KILL : formed);
+      screen.close();
+      terminal.forget();
+
+      demo.step = Optional.of(Step.STARTING);
+      screen = new DashScreen(terminal, Map.of("TERM", "xterm"));
+      var _ = open();
+
+      terminal.awaitRedrawn("nginx");
+      terminal.awaitRedrawn("ends tour");
     }
   }
 
@@ -122,6 +146,18 @@ final class DashStartTest {
   private static final class FormingDemo implements Dashboard.DemoNodes {
     /// Empty after a failure.
     volatile Optional<Step> step = Optional.of(Step.FOUNDING);
+
+    volatile Optional<Step> tour = Optional.of(Step.FOUNDING);
+
+    @Override
+    public Optional<Step> tour() {
+      return tour;
+    }
+
+    @Override
+    public void pauseTour(Optional<Step> at) {
+      tour = at;
+    }
 
     @Override
     public DemoMode mode() {

@@ -103,6 +103,12 @@ public final class Dashboard {
     /// @throws IOException if it could not be formed
     DemoTour.Step step() throws IOException;
 
+    /// The step at which a dashboard begins or resumes the tour; empty once the tour has ended.
+    Optional<DemoTour.Step> tour();
+
+    /// Keeps the step of a dashboard that closes for the next one. Does not block.
+    void pauseTour(Optional<DemoTour.Step> at);
+
     /// The message for a swarm that has formed.
     String greeting();
 
@@ -160,7 +166,7 @@ public final class Dashboard {
             .remembering(setup.desk().history())
             .withSetup(feeds.connection.setup())
             .withLines(setup.desk())
-            .withTour(DemoTour.first(settings.demo()));
+            .withTour(feeds.connection.demo().flatMap(DemoNodes::tour));
     setup.at().ifPresent(time -> model = TimeKeys.to(model, time));
   }
 
@@ -267,7 +273,7 @@ public final class Dashboard {
 
   private void loop() throws IOException {
     setup.notices().forEach(text -> post(new DashEvent.Noticed(text)));
-    if (DemoTour.isForming(model)) {
+    if (model.tour().equals(Optional.of(DemoTour.Step.FOUNDING))) {
       feeds.connection.demo().orElseThrow().watch(new Listener()::changed);
     } else {
       feeds.start(TimeKeys.query(model));
@@ -302,6 +308,7 @@ public final class Dashboard {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
+      feeds.connection.demo().ifPresent(demo -> demo.pauseTour(model.tour()));
       feeds.close();
       streams.close();
       worker.close();

@@ -55,12 +55,6 @@ public final class DemoTour {
 
   private DemoTour() {}
 
-  public static Optional<Step> first(DemoMode demo) {
-    return demo.kind() == DemoMode.Kind.FIRST_SCREEN
-        ? Optional.of(Step.FOUNDING)
-        : Optional.empty();
-  }
-
   /// Whether the demo's swarm is still being set up, during which its changes raise no alerts.
   public static boolean isForming(DashModel model) {
     return model.tour().filter(step -> step.compareTo(Step.KILL) < 0).isPresent();
