@@ -7,11 +7,12 @@ import skep.model.Fields;
 import skep.model.ModelJson;
 
 /// An element of `GET /skep/stats/incidents?since=&until=`: one problem over consecutive minutes.
-/// Minutes without a leader are a problem of the kind `manager`.
+/// Minutes without a leader are a problem of the kind `manager`. All phases of a node's outage are
+/// one incident.
 ///
 /// @param since start of its first minute in the range
 /// @param until end of its last minute in the range
-/// @param problem as it was when it first had its worst severity
+/// @param problem as it was at the start of its worst phase; see [PastProblem#isWorseThan]
 @Json
 public record Incident(
     @Json.Property("Since") Instant since,

@@ -4,6 +4,8 @@ import io.avaje.jsonb.Json;
 import java.util.Arrays;
 import java.util.List;
 import skep.model.Fields;
+import skep.model.Node.NodeState;
+import skep.view.NodeHealth;
 import skep.view.Problem;
 import skep.view.Problem.Subject;
 import skep.view.Tone;
@@ -34,6 +36,22 @@ public record PastProblem(
         problem.isError(),
         problem.cause(),
         problem.services());
+  }
+
+  /// Whether the problem can be a phase of a node's outage. The managers may miss one of their
+  /// members before its node is disconnected.
+  public boolean isOutage() {
+    return kind.equals(Subject.NODE.word()) || (isError && kind.equals(Subject.MANAGER.word()));
+  }
+
+  /// Whether this phase of an incident is worse than `other`. The worst phase of an outage is that
+  /// the node is down.
+  public boolean isWorseThan(PastProblem other) {
+    return (isError && !other.isError) || (isDown() && !other.isDown());
+  }
+
+  private boolean isDown() {
+    return isOutage() && cause.startsWith(NodeHealth.stateWord(NodeState.DOWN.wire()));
   }
 
   /// For what shows current problems. The id is the name; an unknown kind counts as a service.

@@ -218,10 +218,11 @@ public record EventLine(
 
   private static Summary state(Node node) {
     var state = node.status().state();
+    var word = NodeHealth.stateWord(state.wire());
     return state == NodeState.READY
-        ? new Summary("ready", Tone.GOOD)
+        ? new Summary(word, Tone.GOOD)
         : new Summary(
-            because(state.name(), NodeHealth.cause(node.status().message())),
+            because(word, NodeHealth.cause(node.status().message())),
             state == NodeState.DOWN ? Tone.BAD : Tone.WARNING);
   }
 

@@ -3,6 +3,7 @@ package skep.view;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import skep.model.Node;
@@ -146,15 +147,25 @@ public record NodeHealth(Node node, String role, int running, int others) {
     } else if (node.status().state() == NodeState.UNKNOWN && node.hostname().isEmpty()) {
       return "joining";
     }
-    boolean isStalled = node.status().state() == NodeState.READY && engineFix(node).isPresent();
-    var state = isStalled ? "STALLED" : node.status().state().name();
     var availability = node.spec().availability();
     if (availability == Availability.ACTIVE) {
-      return state;
+      return stateWord(node);
     }
-    return NodeAbility.of(node).takesWork()
-        ? availability.name()
-        : state + " " + availability.name();
+    var restriction = stateWord(availability.wire());
+    return NodeAbility.of(node).takesWork() ? restriction : stateWord(node) + " " + restriction;
+  }
+
+  /// The node's state as skep's own views spell it. A connected node whose Engine does not answer
+  /// is `STALLED`.
+  public static String stateWord(Node node) {
+    boolean isStalled = node.status().state() == NodeState.READY && engineFix(node).isPresent();
+    return stateWord(isStalled ? "stalled" : node.status().state().wire());
+  }
+
+  /// Spells a state or an availability of Docker's JSON for skep's own views: `ready`, and in
+  /// capitals whatever needs attention.
+  public static String stateWord(String wire) {
+    return wire.equals(NodeState.READY.wire()) ? wire : wire.toUpperCase(Locale.ROOT);
   }
 
   public Tone tone() {

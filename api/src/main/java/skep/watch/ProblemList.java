@@ -221,7 +221,7 @@ public final class ProblemList {
     var idle = waiting.stream().filter(name -> !unseen.containsKey(name)).toList();
     var state = node.status().state();
     boolean isConnected = state == NodeState.READY;
-    var word = isConnected ? "stalled" : state.wire();
+    var word = NodeHealth.stateWord(node);
     var detail =
         isConnected ? NodeAbility.of(node).reason() : NodeHealth.cause(node.status().message());
     boolean isOverdue = node.isRebooting() && !new RebootTurn(node).isOnTime(now);
@@ -248,8 +248,8 @@ public final class ProblemList {
         node.id(),
         node.name(),
         kind == ProblemKind.NODE_SILENT ? Tone.WARNING : Tone.BAD,
-        word.toUpperCase(Locale.ROOT) + rest,
-        node.name() + " is " + word + rest,
+        word + rest,
+        node.name() + " is " + word.toLowerCase(Locale.ROOT) + rest,
         waiting,
         new HostRemedies(node, nodes, services, reports.data(), now)
             .advice(waiters, caused, linkFix(node)),

@@ -81,14 +81,14 @@ final class DashboardStoryTest extends WholeStory {
     screen.shows(LONG, "3 +gone for good").press("3").shows("Type skep and Enter");
     screen.type("skep").answer("Enter");
     end();
-    screen.shows(LONG, "NODES 3: 1 down 1 down drain 1 ready");
+    screen.shows(LONG, "NODES 3: 1 DOWN 1 DOWN DRAIN 1 ready");
   }
 
   @Override
   void returnToThreeManagers() {
     screen
         .shows(LONG, "was a manager before the swarm was recovered")
-        .shows(LONG, "NODES 3: (?!.*down).*2 ready");
+        .shows(LONG, "NODES 3: (?!.*DOWN).*2 ready");
     screen.press("i").shows("Repair ").shows("skep bootstrap apply").answer("1");
     agree("Go on\\?");
     end();

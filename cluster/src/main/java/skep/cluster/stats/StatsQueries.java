@@ -21,6 +21,7 @@ import skep.client.StatsSeries;
 import skep.cluster.stats.SwarmRecord.RecordedHealth;
 import skep.cluster.stats.SwarmRecord.RecordedObjects;
 import skep.cluster.stats.SwarmRecord.RecordedProblem;
+import skep.view.Problem.Subject;
 
 /// Answers questions about the past from a manager's files, one hour at a time. Blocks.
 ///
@@ -129,7 +130,7 @@ public record StatsQueries(
             MinuteFrames.read(store, hour, minuteOf(since), minuteOf(until.plusSeconds(59)))) {
           var health = frames.swarm().flatMap(reader::health);
           if (health.isPresent()) {
-            open = advanced(open, frames.minute(), health.get().problems(), ended);
+            open = advanced(open, frames.minute(), health.get(), ended);
           }
         }
         ended.subList(0, Math.max(0, ended.size() - INCIDENTS_MAX)).clear();
@@ -149,8 +150,16 @@ public record StatsQueries(
   private static LinkedHashMap<String, Episode> advanced(
       LinkedHashMap<String, Episode> open,
       long minute,
-      List<RecordedProblem> problems,
+      RecordedHealth health,
       List<Episode> ended) {
+    var problems = new ArrayList<>(health.problems());
+    if (health.leader().isEmpty()) {
+      // No node can come back without a leader, so its outage goes on.
+      open.values().stream()
+          .filter(one -> one.problem.problem().kind().equals(Subject.NODE.word()))
+          .filter(one -> minute - one.last <= 2)
+          .forEach(one -> problems.add(one.problem));
+    }
     var next = new LinkedHashMap<String, Episode>();
     for (var problem : problems) {
       var before = open.get(problem.key());

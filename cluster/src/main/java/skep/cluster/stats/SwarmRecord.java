@@ -33,12 +33,12 @@ public record SwarmRecord(RecordedHealth health, RecordedObjects objects) {
 
     /// The same in all minutes of one incident.
     public String key() {
-      return problem.kind() + "/" + problem.name();
+      return (problem.isOutage() ? "outage" : problem.kind()) + "/" + problem.name();
     }
 
     /// Of two sightings of one problem, the earlier unless the later is worse.
     public RecordedProblem orWorse(RecordedProblem later) {
-      return later.problem.isError() && !problem.isError() ? later : this;
+      return later.problem.isWorseThan(problem) ? later : this;
     }
   }
 

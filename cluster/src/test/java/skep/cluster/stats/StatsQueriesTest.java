@@ -184,4 +184,26 @@ class StatsQueriesTest {
             new Incident(startOf(M + 5), startOf(M + 6), warning),
             new Incident(startOf(M + 50), startOf(M + 51), warning));
   }
+
+  @Test
+  void one_outage_of_a_node_is_one_incident_with_its_latest_state() throws IOException {
+    var missed = new PastProblem("manager", "b", true, "unreachable", List.of());
+    var silent = new PastProblem("node", "b", false, "DISCONNECTED", List.of());
+    var down = new PastProblem("node", "b", true, "DOWN: heartbeat failure", List.of());
+    var starting = new PastProblem("node", "b", true, "STALLED", List.of());
+    var alone = new PastProblem("manager", "quorum", true, "no leader", List.of());
+    record(
+        swarm(M, "a", BOTH, missed),
+        swarm(M + 1, "a", BOTH, silent),
+        swarm(M + 2, "a", BOTH, down),
+        swarm(M + 3, "", BOTH, alone),
+        swarm(M + 4, "", BOTH, alone),
+        swarm(M + 5, "a", BOTH, starting),
+        swarm(M + 6, "a", BOTH));
+
+    assertThat(queries.incidents(Instant.EPOCH, NOW))
+        .containsExactly(
+            new Incident(startOf(M), startOf(M + 6), down),
+            new Incident(startOf(M + 3), startOf(M + 5), alone));
+  }
 }

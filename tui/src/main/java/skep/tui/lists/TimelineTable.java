@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -12,13 +13,18 @@ import java.util.Map;
 import java.util.stream.Stream;
 import skep.client.Incident;
 import skep.client.PastMinute;
+import skep.client.PastProblem;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.EntryType;
+import skep.model.Node;
+import skep.model.Node.NodeState;
 import skep.model.Service;
 import skep.tui.cells.Style;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.view.HistoryText;
+import skep.view.NodeHealth;
+import skep.view.Problem.Subject;
 import skep.view.QuorumText;
 import skep.view.Tone;
 
@@ -98,7 +104,9 @@ public final class TimelineTable {
     var data = rows.time().data();
     var stacks = new HashMap<String, String>();
     rows.services().forEach(row -> stacks.put(row.name(), row.service().stack()));
-    var incidents = data.incidents().stream().map(each -> moment(each, stacks)).toList();
+    var downs = data.changes().stream().filter(TimelineTable::isNodeDown).toList();
+    var incidents =
+        data.incidents().stream().map(each -> moment(withDowns(each, downs), stacks)).toList();
     var moments = new ArrayList<>(incidents);
     var changes = new LinkedHashMap<List<Object>, List<HistoryEntry>>();
     for (var entry : data.changes()) {
@@ -132,6 +140,36 @@ public final class TimelineTable {
     return entry.type() == EntryType.CHANGE
         && entry.objectKind().equals(Service.KIND.word())
         && DEPLOYS.contains(entry.action());
+  }
+
+  private static boolean isNodeDown(HistoryEntry entry) {
+    return entry.objectKind().equals(Node.KIND.word())
+        && entry.action().equals(NodeState.DOWN.wire());
+  }
+
+  /// Extends the outage of a node to the entry that says that it is down. The history has that
+  /// entry at once, but its minute is recorded only later, and not at all if the leader changes.
+  private static Incident withDowns(Incident incident, List<HistoryEntry> downs) {
+    var whole = incident;
+    for (var entry : downs) {
+      var problem = whole.problem();
+      var since = minute(entry.time());
+      var until = since.plusSeconds(60);
+      if (problem.isOutage()
+          && problem.name().equals(entry.name())
+          && !since.isAfter(incident.until())
+          && !until.isBefore(incident.since())) {
+        var down =
+            new PastProblem(
+                Subject.NODE.word(), entry.name(), true, text(entry), problem.services());
+        whole =
+            new Incident(
+                Collections.min(List.of(since, whole.since())),
+                Collections.max(List.of(until, whole.until())),
+                down.isWorseThan(problem) ? down : problem);
+      }
+    }
+    return whole;
   }
 
   private static boolean explains(Moment incident, HistoryEntry failure) {
@@ -185,9 +223,14 @@ public final class TimelineTable {
 
   /// What an entry of the history reports, in a few words.
   public static String text(HistoryEntry entry) {
-    var action = entry.type() == EntryType.CHANGE ? HistoryText.action(entry) : entry.action();
+    var action = entry.type() == EntryType.CHANGE ? HistoryText.action(entry) : action(entry);
     var details = HistoryText.shortDetails(entry);
     return action + (details.isEmpty() ? "" : ": " + details.getFirst());
+  }
+
+  /// The stored action of an entry, with a node's state spelled as in the other views.
+  public static String action(HistoryEntry entry) {
+    return isNodeDown(entry) ? NodeHealth.stateWord(entry.action()) : entry.action();
   }
 
   private static List<String> subjects(List<HistoryEntry> entries) {

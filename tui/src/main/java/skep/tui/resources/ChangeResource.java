@@ -16,6 +16,7 @@ import skep.tui.lists.Ref;
 import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
+import skep.tui.lists.TimelineTable;
 import skep.view.HistoryText;
 
 /// The changes and failures, newest first, as `skep changes` has them.
@@ -93,7 +94,8 @@ public final class ChangeResource implements Resource {
 
   private static Cell action(HistoryEntry entry) {
     return new Cell(
-        entry.action(), entry.type() == HistoryEntry.EntryType.FAILURE ? Style.BAD : Style.PLAIN);
+        TimelineTable.action(entry),
+        entry.type() == HistoryEntry.EntryType.FAILURE ? Style.BAD : Style.PLAIN);
   }
 
   private static String beginning(DashRows rows, ChangeHistory history) {
@@ -127,7 +129,7 @@ public final class ChangeResource implements Resource {
   private static void describe(DashRows sight, HistoryEntry entry, Describe text) {
     text.add("Time", time(sight, entry.time()));
     text.add("Who", entry.who());
-    text.add("Action", entry.action());
+    text.add("Action", TimelineTable.action(entry));
     text.add("Object", object(entry));
     text.add("Project", entry.stack());
     text.line("");

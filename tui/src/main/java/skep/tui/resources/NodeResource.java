@@ -221,7 +221,7 @@ public final class NodeResource implements Resource {
   @Override
   public void why(DashRows sight, Ref ref, Describe text) {
     var node = sight.swarm().objects().node(ref.id());
-    node.ifPresent(it -> text.add("State", it.status().state().wire()));
+    node.ifPresent(it -> text.add("State", NodeHealth.stateWord(it)));
     node.ifPresent(it -> text.add("Reason", it.status().message()));
     node.flatMap(Node::managerStatus).ifPresent(it -> text.add("No vote because", it.message()));
     var name = sight.swarm().objects().nodeName(ref.id());

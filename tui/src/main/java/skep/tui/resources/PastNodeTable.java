@@ -2,7 +2,6 @@ package skep.tui.resources;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import skep.client.PastMinute.PastNode;
 import skep.client.StatsPoint;
 import skep.model.SeriesKind;
@@ -14,6 +13,7 @@ import skep.tui.lists.Table;
 import skep.tui.lists.Table.Cell;
 import skep.tui.lists.Table.Column;
 import skep.view.NaturalOrder;
+import skep.view.NodeHealth;
 
 /// The nodes of a past minute.
 public final class PastNodeTable {
@@ -38,14 +38,10 @@ public final class PastNodeTable {
   }
 
   private static Cell state(PastNode node) {
-    if (!node.state().equals("ready")) {
-      return new Cell(
-          node.state().toUpperCase(Locale.ROOT),
-          node.state().equals("down") ? Style.BAD : Style.WARN);
-    }
-    return node.availability().equals("active")
-        ? new Cell(node.state(), Style.GOOD)
-        : new Cell(node.availability().toUpperCase(Locale.ROOT), Style.WARN);
+    boolean isRestricted = node.state().equals("ready") && !node.availability().equals("active");
+    var wire = isRestricted ? node.availability() : node.state();
+    var style = wire.equals("ready") ? Style.GOOD : wire.equals("down") ? Style.BAD : Style.WARN;
+    return new Cell(NodeHealth.stateWord(wire), style);
   }
 
   /// Negative if it was not recorded.

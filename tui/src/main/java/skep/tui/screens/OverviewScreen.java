@@ -1,6 +1,5 @@
 package skep.tui.screens;
 
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -141,15 +140,11 @@ final class OverviewScreen {
         .plus(silent.isEmpty() ? "" : " No numbers from " + silent + ".", Style.WARN);
   }
 
-  /// `6 ready 1 drain`
+  /// `6 ready 1 DRAIN`
   private static String nodes(DashRows sight) {
     var words =
         sight.nodes().stream()
-            .collect(
-                Collectors.groupingBy(
-                    row -> row.word().toLowerCase(Locale.ROOT),
-                    TreeMap::new,
-                    Collectors.counting()));
+            .collect(Collectors.groupingBy(NodeHealth::word, TreeMap::new, Collectors.counting()));
     return words.entrySet().stream()
         .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
         .map(entry -> entry.getValue() + " " + entry.getKey())

@@ -36,6 +36,13 @@ final class PlainWordsTest {
   }
 
   @Test
+  void the_state_of_a_node_has_one_spelling() {
+    var lost = SampleSwarm.changed(SampleSwarm.dashboard(SIZE), SampleSwarm.down(5));
+
+    assertThat(screen(lost)).contains("1 DOWN", "DOWN: heartbeat").doesNotContain("down");
+  }
+
+  @Test
   void only_the_managers_view_has_the_words_of_raft() {
     var lost = SampleSwarm.withoutQuorum(SIZE);
     assertThat(screen(lost) + screen(pressed(lost, "3")))
