@@ -221,6 +221,14 @@ public record SwarmStatus(
     return health.map(ReportedHealth::problems).orElse(List.of());
   }
 
+  /// Whether the answering node reaches a leader that has a majority. A follower still names a dead
+  /// leader for some seconds.
+  public boolean hasLeader() {
+    return leader.isPresent()
+        && reachable >= quorum
+        && managers.stream().noneMatch(it -> it.leader() && !it.reachable());
+  }
+
   /// The name of a leader that only other managers reach.
   public Optional<String> distantLeader() {
     return managers.stream()

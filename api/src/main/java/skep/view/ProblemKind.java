@@ -42,6 +42,8 @@ public enum ProblemKind {
   /// It takes part in the group, but cannot run commands. Only a checked status finds this.
   MANAGER_UNUSABLE(Subject.MANAGER),
   LEADER_STALLED(Subject.MANAGER),
+  /// The quorum is lost, or the managers have not elected a leader yet.
+  NO_LEADER(Subject.MANAGER),
   PROXY_FAILING(Subject.PROXY),
   PORT_FAILING(Subject.PORT),
   /// Requests get server errors.

@@ -77,7 +77,7 @@ public final class ProblemList {
     this.now = now;
   }
 
-  /// Errors first, then warnings.
+  /// A missing leader comes first, then the other errors, then warnings.
   public static List<Problem> of(
       List<ServiceHealth> services,
       Collection<Node> nodes,
@@ -102,9 +102,14 @@ public final class ProblemList {
     LostImages.find(reports.data().images(), list.nodes, list::add);
     list.problems.addAll(
         0,
-        list.absent.stream().filter(node -> !list.isJoining(node)).map(list::absentNode).toList());
+        list.absent.stream()
+            .filter(node -> !list.isJoining(node) && !list.waitsForLeader(node))
+            .map(list::absentNode)
+            .toList());
     // The sort is stable.
-    list.problems.sort(Comparator.comparing(problem -> !problem.isError()));
+    list.problems.sort(
+        Comparator.comparing((Problem problem) -> problem.kind() != ProblemKind.NO_LEADER)
+            .thenComparing(problem -> !problem.isError()));
     return new ReleaseBlame(services, nodes, reports, list.problems, now).advised();
   }
 
@@ -143,6 +148,13 @@ public final class ProblemList {
         && node.hostname().isEmpty()
         && now.isBefore(node.createdAt().plus(JOIN_TIME))
         && !effects.containsKey(node.id());
+  }
+
+  /// Only a leader has sessions, so without one a broken session says nothing about the node.
+  private boolean waitsForLeader(Node node) {
+    return node.status().state() == NodeState.DISCONNECTED
+        && reports.reported().stream()
+            .anyMatch(it -> it.kind().equals(ProblemKind.NO_LEADER.word()));
   }
 
   /// Lists the problem, unless the absence of one of `causes` explains it.
@@ -462,7 +474,9 @@ public final class ProblemList {
 
   private void managers() {
     var explained = new TreeSet<String>();
-    absent.forEach(node -> explained.add(node.name()));
+    absent.stream()
+        .filter(node -> !waitsForLeader(node))
+        .forEach(node -> explained.add(node.name()));
     for (var node : nodes) {
       var message = node.managerStatus().map(status -> status.message()).orElse("");
       if (!message.isEmpty() && explained.add(node.name())) {

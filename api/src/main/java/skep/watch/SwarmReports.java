@@ -1,5 +1,6 @@
 package skep.watch;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import skep.client.IngressPort;
@@ -9,6 +10,7 @@ import skep.client.RouteInfo;
 import skep.client.SwarmStatus;
 import skep.client.SwarmStatus.Manager;
 import skep.model.SuspectRelease;
+import skep.view.ProblemKind;
 
 /// What [ProblemList] needs besides the stored objects. A part that could not be read is empty.
 ///
@@ -59,6 +61,33 @@ public record SwarmReports(
   public SwarmReports with(SwarmStatus status) {
     var unjudged = status.health().isPresent() ? List.<Manager>of() : status.managers();
     var suspects = status.health().filter(it -> it.listsReleases()).map(it -> it.releases());
-    return new SwarmReports(unjudged, ports, routes, networks, data, status.problems(), suspects);
+    var problems = new ArrayList<>(status.problems());
+    noLeader(status).ifPresent(problems::add);
+    return new SwarmReports(unjudged, ports, routes, networks, data, problems, suspects);
+  }
+
+  /// A manager that is stopped, or cut off from the leader, cannot say that the swarm has none.
+  private static Optional<ReportedProblem> noLeader(SwarmStatus status) {
+    boolean isLost =
+        switch (status.quorumState()) {
+          case NO_QUORUM, UNREACHABLE -> true;
+          case DEGRADED -> !status.hasLeader();
+          case HEALTHY, STALLED, NOT_RUNNING -> false;
+        };
+    if (!isLost || status.distantLeader().isPresent()) {
+      return Optional.empty();
+    }
+    var cause =
+        "no leader: %d of %d managers answer, %d needed"
+            .formatted(status.reachable(), status.voters(), status.quorum());
+    return Optional.of(
+        new ReportedProblem(
+            ProblemKind.NO_LEADER.word(),
+            "quorum",
+            "quorum",
+            true,
+            cause,
+            cause,
+            "skep swarm status"));
   }
 }

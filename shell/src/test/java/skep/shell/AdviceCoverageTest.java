@@ -35,6 +35,7 @@ final class AdviceCoverageTest {
           ProblemKind.MANAGER_CERTIFICATE,
           ProblemKind.MANAGER_UNREACHABLE,
           ProblemKind.NODE_SILENT,
+          ProblemKind.NO_LEADER,
           ProblemKind.PORT_FAILING,
           ProblemKind.PROXY_FAILING,
           ProblemKind.ROLE_CHANGE_STUCK,
@@ -111,6 +112,7 @@ final class AdviceCoverageTest {
     var blocked = new FaultySwarm().route("blocked", "").proxy("ufw blocks 443/tcp");
     SAMPLES.addAll(blocked.view().problemList(NOW));
     SAMPLES.addAll(ManagerFaults.problems());
+    SAMPLES.addAll(Views.managers(1).problemList(NOW));
 
     var stuck = ModelJson.read(Node.ManagerStatus.class, "{\"Message\":\"it does not catch up\"}");
     var nodes =

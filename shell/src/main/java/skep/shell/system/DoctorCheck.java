@@ -39,6 +39,7 @@ public enum DoctorCheck {
   QUORUM(
       "quorum",
       CheckScope.LISTED,
+      ProblemKind.NO_LEADER,
       ProblemKind.LEADER_STALLED,
       ProblemKind.MANAGER_BEHIND,
       ProblemKind.MANAGER_UNREACHABLE),
