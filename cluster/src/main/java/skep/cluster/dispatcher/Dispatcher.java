@@ -89,6 +89,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   private boolean hasSeenLeader;
 
   private boolean isLeading;
+  private boolean isStopping;
   private boolean isFlushPlanned;
   private boolean areJobsChanged;
   private EventLoop.@Nullable Timer check;
@@ -239,8 +240,16 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       sessions.remove(nodeId);
       tables.closed(nodeId);
       liveness.closed(nodeId);
-      leader.nodeSeen(nodeId, NodeState.DISCONNECTED, "the node's session broke", "");
+      if (!isStopping) {
+        leader.nodeSeen(nodeId, NodeState.DISCONNECTED, "the node's session broke", "");
+      }
     }
+  }
+
+  /// Announces that this manager closes its port. The sessions that end with it say nothing about
+  /// their nodes, so the next leader judges them, as it does after a crash.
+  public void stopping() {
+    isStopping = true;
   }
 
   @Override

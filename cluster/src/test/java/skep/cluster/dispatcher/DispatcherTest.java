@@ -427,6 +427,18 @@ class DispatcherTest {
     assertThat(status("n1").state()).isEqualTo(NodeState.DOWN);
   }
 
+  @Test
+  void a_leader_that_stops_does_not_blame_the_nodes_for_their_sessions() {
+    lead();
+    var link = welcomed("n1");
+
+    dispatcher.stopping();
+    link.breakOff();
+    settle();
+
+    assertThat(status("n1").state()).isEqualTo(NodeState.READY);
+  }
+
   private void await(String nodeId, int seconds) {
     var _ = leader.submit("r1", new ControlRequest.AwaitNode(nodeId, Duration.ofSeconds(seconds)));
     settle();

@@ -543,6 +543,7 @@ public final class ManagerRuntime implements ManagerAccess, AutoCloseable {
   public void close() {
     statsJobs.close();
     reports.close();
+    managerLoop.execute(dispatcher::stopping);
     server.close();
     if (!raftLoop.hasFailed()) {
       stop(group);
