@@ -7,7 +7,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import skep.client.ReportedProblem;
 import skep.client.SwarmStatus;
+import skep.client.SwarmStatus.Manager;
 import skep.tui.cells.Frame;
 import skep.tui.cells.Line;
 import skep.tui.cells.Style;
@@ -17,6 +19,7 @@ import skep.tui.model.DashModel;
 import skep.tui.model.DemoTour;
 import skep.view.DisplayWidth;
 import skep.view.Problem;
+import skep.view.ProblemKind;
 import skep.view.ProjectStatus.StatusState;
 import skep.view.QuorumState;
 import skep.view.Tone;
@@ -107,7 +110,7 @@ final class Header {
     } else {
       swarm
           .status()
-          .filter(Header::isWeak)
+          .filter(status -> isWeak(status) && status.hasLeader())
           .ifPresent(status -> parts.add(new Part(leader(status), Style.PLAIN, 3)));
     }
     if (isSearching) {
@@ -205,7 +208,7 @@ final class Header {
     var problems = sight.swarm().problemList(sight.now());
     var quorum = status.quorumState();
     var tone = quorum.tone();
-    var text = status.state();
+    var text = status.state() + (quorum == QuorumState.DEGRADED ? ": " + reason(status) : "");
     if (tone == Tone.GOOD && sight.swarm().objects().isEmpty()) {
       // Nothing is known of the services yet, or this node may not show them.
       return new Part("… managers answer", Style.DIM, 0);
@@ -216,6 +219,43 @@ final class Header {
       tone = Problem.worst(problems);
     }
     return new Part(tone.mark() + " " + text, tone == Tone.BAD ? Style.ALARM : Style.of(tone), 0);
+  }
+
+  /// Says in a few words why the managers are degraded. The status names every cause except one: a
+  /// leader that has not reported in time whether it can write.
+  private static String reason(SwarmStatus status) {
+    var missing =
+        status.managers().stream()
+            .filter(it -> it.voter() && !it.reachable())
+            .map(Manager::name)
+            .toList();
+    boolean isWeakened = status.tolerance() < status.reachable() - status.quorum();
+    var link =
+        names(status, ProblemKind.LINK_BROKEN).stream()
+            .filter(
+                ends -> isWeakened || missing.stream().anyMatch(List.of(ends.split("/"))::contains))
+            .findFirst();
+    if (link.isPresent()) {
+      return "link " + link.get() + " is broken";
+    } else if (!status.hasLeader()) {
+      return "no leader";
+    } else if (missing.size() > 1) {
+      return missing.size() + " managers are missing";
+    } else if (missing.size() == 1) {
+      boolean isBehind = names(status, ProblemKind.MANAGER_BEHIND).containsAll(missing);
+      return missing.getFirst() + (isBehind ? " is behind" : " is missing");
+    }
+    var unusable = names(status, ProblemKind.MANAGER_UNUSABLE);
+    return unusable.isEmpty()
+        ? leader(status) + " is slow"
+        : unusable.getFirst() + " runs no commands";
+  }
+
+  private static List<String> names(SwarmStatus status, ProblemKind kind) {
+    return status.problems().stream()
+        .filter(it -> it.kind().equals(kind.word()))
+        .map(ReportedProblem::name)
+        .toList();
   }
 
   /// A single manager does not count as weak, because such a swarm was never meant to survive its
@@ -247,7 +287,7 @@ final class Header {
   }
 
   private static String leader(SwarmStatus status) {
-    return status.leader().map(id -> "leader " + status.nameOf(id)).orElse("no leader");
+    return "leader " + status.nameOf(status.leader().orElseThrow());
   }
 
   /// When the newest word of the swarm is from: what the manager that answers had confirmed, or its
