@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import skep.client.NodeUsage;
 import skep.client.NodeUsage.UsageReport;
+import skep.client.RouteInfo;
 import skep.model.Cluster;
 import skep.model.ClusterObject;
 import skep.model.ModelJson;
@@ -85,13 +86,20 @@ public final class BadUpdate {
       }
     }
     objects.add(ModelJson.read(Cluster.class, "{\"ID\":\"c\",\"Spec\":{\"Name\":\"prod\"}}"));
+    var routes =
+        ModelJson.readList(
+            RouteInfo.class,
+            """
+            [{"Route":"shop.example.com","ServiceID":"s-web","Service":"web","TargetPort":80,
+              "Tls":"auto","State":"serving","RequestsPerSecond":1240.5,"P95Millis":50}]
+            """);
     var settings =
         new DashModel.Settings(false, false, true, false, ZoneOffset.UTC, "", "", DemoMode.NONE);
     var model = DashModel.start(size, KeyMap.DEFAULT, settings, SampleSwarm.NOW);
     model =
         SampleSwarm.withNews(
             model,
-            SampleSwarm.observed(List.of()),
+            SampleSwarm.observed(routes),
             new SwarmNews.Loaded(SwarmObjects.of(100, objects)));
     for (int sample = 0; sample < 8; sample++) {
       var nodes = new ArrayList<NodeUsage>();

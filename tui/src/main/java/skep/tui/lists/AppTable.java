@@ -13,7 +13,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import skep.client.PastMinute.PastService;
 import skep.client.RevisionInfo;
-import skep.client.RouteInfo;
 import skep.client.StatsPoint;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentVerdict;
@@ -177,8 +176,12 @@ public final class AppTable {
               "TRAFFIC",
               7,
               1,
-              row -> traffic(row).map(rate -> Cell.of(Amounts.rate(rate) + "/s")).orElse(NONE),
-              row -> traffic(row).orElse(-1.0)));
+              row ->
+                  figures(row)
+                      .traffic()
+                      .map(rate -> Cell.of(Amounts.rate(rate) + "/s"))
+                      .orElse(NONE),
+              row -> figures(row).traffic().orElse(-1.0)));
     }
     if (hasRequests) {
       columns.add(
@@ -186,15 +189,19 @@ public final class AppTable {
               "ERRORS",
               6,
               0,
-              row -> errors(row).map(Amounts::errorShare).orElse(NONE),
-              row -> errors(row).orElse(-1.0)));
+              row -> figures(row).errorPercent().map(Amounts::errorShare).orElse(NONE),
+              row -> figures(row).errorPercent().orElse(-1.0)));
       columns.add(
           Column.number(
               "P95",
               5,
               4,
-              row -> latency(row).map(ms -> Cell.of(PlotUnit.MILLISECONDS.format(ms))).orElse(NONE),
-              row -> latency(row).orElse(-1.0)));
+              row ->
+                  figures(row)
+                      .p95Millis()
+                      .map(ms -> Cell.of(PlotUnit.MILLISECONDS.format(ms)))
+                      .orElse(NONE),
+              row -> figures(row).p95Millis().orElse(-1.0)));
     }
     columns.add(
         sight.time().isPast()
@@ -289,51 +296,12 @@ public final class AppTable {
     };
   }
 
-  private Optional<StatsPoint> recorded(AppRow row) {
-    return sight.time().numbers(row.kind(), row.name());
-  }
-
-  private List<RouteInfo> routes(AppRow row) {
-    return row.live().stream()
-        .flatMap(service -> ServiceFacts.routes(sight, service).stream())
-        .toList();
-  }
-
-  private Optional<Double> traffic(AppRow row) {
-    return sight.time().isPast()
-        ? recorded(row).flatMap(StatsPoint::requestsPerSecond)
-        : row.live().stream()
-            .flatMap(service -> ServiceFacts.traffic(sight, service).stream())
-            .reduce(Double::sum);
-  }
-
-  /// The higher of the shares of the last seconds and of the last recorded minute: the first shows
-  /// a burst at once, and the second does not fall to zero between two failures.
-  private Optional<Double> errors(AppRow row) {
-    var minute = recorded(row).flatMap(StatsPoint::errorPercent);
-    var routes = routes(row);
-    double requests = routes.stream().mapToDouble(RouteInfo::requestsPerSecond).sum();
-    double errors = routes.stream().mapToDouble(RouteInfo::errorsPerSecond).sum();
-    if (requests == 0 && errors == 0) {
-      return minute;
-    }
-    return Optional.of(Math.max(minute.orElse(0.0), 100 * errors / Math.max(errors, requests)));
-  }
-
-  private Optional<Double> latency(AppRow row) {
-    return recorded(row)
-        .flatMap(StatsPoint::p95Millis)
-        .map(Long::doubleValue)
-        .or(
-            () ->
-                routes(row).stream()
-                    .map(route -> (double) route.p95Millis())
-                    .filter(millis -> millis > 0)
-                    .max(Double::compare));
+  private Figures figures(AppRow row) {
+    return new Figures(sight, row.kind(), row.name(), row.live());
   }
 
   private Cell usage(AppRow row) {
-    var point = recorded(row);
+    var point = figures(row).recorded();
     long kills = point.flatMap(StatsPoint::memoryKills).orElse(0L);
     long restarts = point.flatMap(StatsPoint::restarts).orElse(0L);
     var parts = new ArrayList<String>();

@@ -2,8 +2,6 @@ package skep.tui.lists;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 import skep.client.IngressPort;
 import skep.client.RouteInfo;
 import skep.model.ContainerSpec.Mount;
@@ -77,14 +75,6 @@ public final class ServiceFacts {
         .anyMatch(RouteInfo::isInMaintenance);
   }
 
-  /// Requests to its routes and new connections to its ports, per second; empty without either.
-  public static Optional<Double> traffic(DashRows rows, ServiceHealth service) {
-    return Stream.concat(
-            routes(rows, service).stream().map(RouteInfo::requestsPerSecond),
-            published(rows, service).stream().map(IngressPort::connectionsPerSecond))
-        .reduce(Double::sum);
-  }
-
   public static List<RouteInfo> routes(DashRows rows, ServiceHealth service) {
     return rows.swarm().routes().stream()
         .filter(
@@ -92,7 +82,7 @@ public final class ServiceFacts {
         .toList();
   }
 
-  private static List<IngressPort> published(DashRows rows, ServiceHealth service) {
+  static List<IngressPort> published(DashRows rows, ServiceHealth service) {
     return rows.swarm().ports().stream()
         .filter(port -> port.serviceId().equals(service.service().id()))
         .toList();

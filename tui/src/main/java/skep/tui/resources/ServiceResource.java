@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import skep.base.SecretText;
 import skep.model.ClusterObject;
+import skep.model.SeriesKind;
 import skep.model.ServiceSpec;
 import skep.text.ImageName;
 import skep.text.ShellWords;
@@ -20,6 +21,7 @@ import skep.tui.cells.Style;
 import skep.tui.keys.Action.Inspect;
 import skep.tui.lists.Amounts;
 import skep.tui.lists.DashRows;
+import skep.tui.lists.Figures;
 import skep.tui.lists.Ref;
 import skep.tui.lists.ServiceFacts;
 import skep.tui.lists.SharedCells;
@@ -135,7 +137,9 @@ public final class ServiceResource implements Resource {
   }
 
   private static List<Column<ServiceHealth>> columns(DashRows sight) {
-    ToDoubleFunction<ServiceHealth> traffic = row -> ServiceFacts.traffic(sight, row).orElse(-1.0);
+    ToDoubleFunction<ServiceHealth> traffic =
+        row ->
+            new Figures(sight, SeriesKind.SERVICE, row.name(), List.of(row)).traffic().orElse(-1.0);
     return List.of(
         Column.text("NAME", 8, 0, row -> Cell.of(row.name())),
         Column.number("READY", 5, 0, ServiceResource::replicas, row -> row.running()),

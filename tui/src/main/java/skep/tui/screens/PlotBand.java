@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Function;
 import skep.client.StatsHistory;
 import skep.client.StatsPoint;
 import skep.client.StatsSeries;
@@ -18,6 +17,7 @@ import skep.tui.cells.Style;
 import skep.tui.keys.Action;
 import skep.tui.lists.Amounts;
 import skep.tui.lists.DashRows;
+import skep.tui.lists.Figures;
 import skep.tui.lists.PlotRange;
 import skep.tui.lists.Ref;
 import skep.tui.lists.ShownTime.SeriesInRange;
@@ -30,6 +30,7 @@ import skep.watch.SwarmUsage;
 
 /// The plots of the swarm or of one object, in a grid, the most important first. They are of the
 /// recorded numbers; without those, of the samples that the dashboard has taken since it opened.
+/// The figure in a plot's heading is that of the tables; see [Figures].
 final class PlotBand {
   /// Rows of the lowest plot, with its heading.
   private static final int LEAST_HEIGHT = 6;
@@ -47,6 +48,8 @@ final class PlotBand {
   /// How long the title names a step whose sums lack a node.
   private static final Duration GAP_NAMED = Duration.ofMinutes(5);
 
+  private static final Line NO_FIGURE = Line.of("-");
+
   private record TitledPlot(String title, Line value, Plot plot) {}
 
   private final DashModel model;
@@ -57,7 +60,6 @@ final class PlotBand {
   private final List<String> flat = new ArrayList<>();
 
   private final Optional<SeriesInRange> recorded;
-  private final Optional<StatsPoint> minute;
   private final List<Instant> deploys;
   private final boolean isTooNew;
 
@@ -71,8 +73,7 @@ final class PlotBand {
     var series = kind.flatMap(known -> sight.time().series(known, name));
     this.recorded = series.flatMap(this::sinceItsStart);
     this.isTooNew = series.isPresent() && recorded.isEmpty();
-    this.minute = kind.flatMap(known -> sight.time().numbers(known, name));
-    recorded.ifPresent(this::addRecorded);
+    recorded.ifPresent(found -> addRecorded(found, Figures.of(sight, found.series().kind(), name)));
     if (!sight.time().isPast()) {
       addSampled(about);
     }
@@ -221,83 +222,91 @@ final class PlotBand {
     return Optional.of(new SeriesInRange(shorter, found.series()));
   }
 
-  private void addRecorded(SeriesInRange found) {
+  private void addRecorded(SeriesInRange found, Figures figures) {
     var total = found.series().total();
-    boolean isNode = found.series().kind() == SeriesKind.NODE;
+    boolean isNode = figures.kind() == SeriesKind.NODE;
     if (!isNode) {
-      addRequests(found);
+      addRequests(found, figures);
     }
-    if (found.series().kind() == SeriesKind.ROUTE) {
+    if (figures.kind() == SeriesKind.ROUTE) {
       return;
     }
-    boolean isOfCore = !isNode && found.series().kind() != SeriesKind.SWARM;
-    add("CPU", found, PlotUnit.PERCENT, StatsPoint::cpuPercent, isOfCore ? " of a core" : "");
-    var limit = minute.orElse(total).memoryLimitBytes();
-    var of = limit.map(bytes -> " of " + Amounts.bytes(bytes)).orElse("");
+    add(
+        "CPU",
+        figures.cpuPercent(),
+        figures.isHost() ? "" : " of a core",
+        found.plot(PlotUnit.PERCENT, StatsPoint::cpuPercent));
+    var limit = figures.memoryLimitBytes();
     add(
         "MEMORY",
-        value(PlotUnit.BYTES, StatsPoint::memoryBytes, of),
-        found.plot(PlotUnit.BYTES, StatsPoint::memoryBytes).withLimit((double) limit.orElse(0L)));
+        figures.memoryBytes(),
+        limit.map(bytes -> " of " + Amounts.bytes(bytes.longValue())).orElse(""),
+        found.plot(PlotUnit.BYTES, StatsPoint::memoryBytes).withLimit(limit.orElse(0.0)));
     long kills = total.memoryKills().orElse(0L);
     add(
         "RESTARTS",
+        total.restarts(),
         Line.of(total.restarts().map(count -> count + " in all").orElse("-"))
             .plus(kills > 0 ? ", %d out of memory".formatted(kills) : "", Style.WARN),
         found.plot(PlotUnit.COUNT, StatsPoint::restarts));
     if (isNode) {
-      add("DISK", found, PlotUnit.BYTES, StatsPoint::diskFreeBytes, " free");
-      addRequests(found);
+      // Free space is only recorded, and no table shows it.
+      add(
+          "DISK",
+          figures.recorded().flatMap(StatsPoint::diskFreeBytes),
+          " free",
+          found.plot(PlotUnit.BYTES, StatsPoint::diskFreeBytes));
+      addRequests(found, figures);
     }
   }
 
-  private void addRequests(SeriesInRange found) {
+  private void addRequests(SeriesInRange found, Figures figures) {
     if (found.series().total().requests().isEmpty()) {
       return;
     }
-    add("REQUESTS", found, PlotUnit.RATE, StatsPoint::requestsPerSecond, "/s");
+    // The table's traffic includes the connections, which the plot does not show.
+    double connections = figures.connections().orElse(0.0);
+    add(
+        "REQUESTS",
+        figures.requests(),
+        "/s" + (connections > 0 ? " + %s conn/s".formatted(Amounts.rate(connections)) : ""),
+        found.plot(PlotUnit.RATE, StatsPoint::requestsPerSecond));
+    var errors = figures.errorPercent();
     // A minute without requests has no errors; it is no gap.
-    Function<StatsPoint, Optional<? extends Number>> errors =
-        point -> point.requests().map(_ -> point.errorPercent().orElse(0.0));
-    var share = minute.flatMap(errors).map(value -> Amounts.errorShare(value.doubleValue()));
     add(
         "ERRORS",
-        share.map(cell -> Line.of(cell.text(), cell.style())).orElse(Line.of("-")),
-        found.plot(PlotUnit.PERCENT, errors));
-    add("LATENCY", found, PlotUnit.MILLISECONDS, StatsPoint::p95Millis, " p95");
+        errors,
+        errors.map(Amounts::errorShare).map(it -> Line.of(it.text(), it.style())).orElse(NO_FIGURE),
+        found.plot(
+            PlotUnit.PERCENT,
+            point -> point.requests().map(_ -> point.errorPercent().orElse(0.0))));
+    add(
+        "LATENCY",
+        figures.p95Millis(),
+        " p95",
+        found.plot(PlotUnit.MILLISECONDS, StatsPoint::p95Millis));
   }
 
-  private void add(
-      String title,
-      SeriesInRange found,
-      PlotUnit unit,
-      Function<StatsPoint, Optional<? extends Number>> of,
-      String suffix) {
-    add(title, value(unit, of, suffix), found.plot(unit, of));
+  private void add(String title, Optional<? extends Number> figure, String suffix, Plot plot) {
+    var text = figure.map(value -> Line.of(plot.unit().format(value.doubleValue())));
+    add(title, figure, text.map(line -> line.plus(suffix, Style.DIM)).orElse(NO_FIGURE), plot);
   }
 
-  private void add(String title, Line value, Plot plot) {
-    if (!sight.time().isPast() && plot.values().stream().noneMatch(Double::isFinite)) {
+  private void add(String title, Optional<? extends Number> figure, Line text, Plot plot) {
+    var known = plot.values().stream().filter(Double::isFinite).toList();
+    if (!sight.time().isPast() && known.isEmpty()) {
       return;
     }
-    var known = plot.values().stream().filter(Double::isFinite).toList();
     if (!known.isEmpty()
         && known.stream().allMatch(it -> it == 0)
+        && figure.stream().allMatch(it -> it.doubleValue() == 0)
         && model.here().view() != View.PLOTS) {
       flat.add(title.toLowerCase(Locale.ROOT));
       return;
     }
     var marked = plot.withMarks(deploys);
     plots.add(
-        new TitledPlot(title, value, sight.time().shown().map(marked::withCursor).orElse(marked)));
-  }
-
-  /// In the minute that is shown.
-  private Line value(
-      PlotUnit unit, Function<StatsPoint, Optional<? extends Number>> of, String suffix) {
-    return minute
-        .flatMap(of)
-        .map(value -> Line.of(unit.format(value.doubleValue())).plus(suffix, Style.DIM))
-        .orElse(Line.of("-"));
+        new TitledPlot(title, text, sight.time().shown().map(marked::withCursor).orElse(marked)));
   }
 
   /// Connections to published ports are only sampled, never recorded.
@@ -324,7 +333,8 @@ final class PlotBand {
     var step = Duration.ofSeconds(SwarmUsage.SECONDS);
     add(
         title,
-        Line.of(unit.format(samples.getLast())).plus(suffix, Style.DIM),
+        Optional.of(samples.getLast()),
+        suffix,
         Plot.of(
             sight.swarm().asOf().minus(step.multipliedBy(samples.size())), step, samples, unit));
   }
