@@ -321,8 +321,8 @@ final class DoctorCommand {
     } catch (ApiException e) {
       // Every node may read the status, which has a part of the list.
       var reports = checkedStatus.map(SwarmReports.NONE::with).orElse(SwarmReports.NONE);
-      ProblemList.of(List.of(), List.of(), List.of(), reports, context.pacer().now())
-          .forEach(problem -> findings.add(SwarmFindings.of(problem)));
+      var known = ProblemList.of(List.of(), List.of(), List.of(), reports, context.pacer().now());
+      SwarmFindings.of(known).forEach(findings::add);
       throw e;
     }
     swarm.unread().forEach((part, why) -> notChecked(DoctorCheck.of(part), why));
@@ -330,7 +330,7 @@ final class DoctorCommand {
     var stored = swarm.health().services().stream().map(ServiceHealth::service).toList();
     var tasks = List.copyOf(swarm.objects().tasks().values());
     return Stream.of(
-            swarm.problemList(swarm.asOf()).stream().map(SwarmFindings::of),
+            SwarmFindings.of(swarm.problemList(swarm.asOf())),
             DatabaseWarnings.read(context, stored.stream().map(Service::spec).toList()).stream()
                 .map(port -> Finding.note(DoctorCheck.INGRESS, port.text(), port.advice())),
             ClientAddressWarnings.ofGateways(stored, tasks, nodes).stream()

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import skep.client.DaemonInfo;
 import skep.client.DaemonInfo.SwarmInfo;
 import skep.client.EngineSocketTask;
@@ -20,6 +21,7 @@ import skep.model.Node.NodeState;
 import skep.model.NodeAbility;
 import skep.view.NodeHealth;
 import skep.view.Problem;
+import skep.view.ProblemKind;
 import skep.view.Quorum;
 import skep.view.QuorumText;
 import skep.watch.ProblemList;
@@ -154,6 +156,13 @@ public final class SwarmFindings {
   public static Finding of(Problem problem) {
     var grade = problem.isError() ? Finding.Grade.FAIL : Finding.Grade.NOTE;
     return new Finding(DoctorCheck.of(problem), grade, problem.text(), problem.advice());
+  }
+
+  /// Returns no row for a missing leader, because [#quorum] has one.
+  static Stream<Finding> of(List<Problem> problems) {
+    return problems.stream()
+        .filter(it -> it.kind() != ProblemKind.NO_LEADER)
+        .map(SwarmFindings::of);
   }
 
   /// Returns no row if a manager's certificate expires soon, because the list of problems has that.

@@ -314,7 +314,9 @@ class DoctorCommandTest {
   void a_lost_quorum_has_its_own_code() {
     var run = Run.of(swarm(1), "doctor").exits(6);
 
-    assertThat(run.out()).contains("quorum", "NO QUORUM  1/3 managers, 2 needed", "swarm recover");
+    assertThat(run.out())
+        .contains("quorum", "NO QUORUM  1/3 managers, 2 needed", "swarm recover")
+        .doesNotContain("no leader: ");
   }
 
   @Test
