@@ -10,6 +10,7 @@ import java.util.Set;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.common.Wait;
+import skep.compose.StackSpecs;
 import skep.core.deployments.Rollouts;
 import skep.model.Service;
 import skep.model.SharedNetwork;
@@ -75,11 +76,12 @@ final class ComposeCreate {
             Optional.empty(),
             Optional.empty(),
             true);
-    var result = deploy.deploy(deploy.options(ComposeUp.recreated(deploy.stack()), overrides));
-    if (result.isEmpty()) {
-      return Exit.OK;
-    }
-    var specs = result.get().specs();
+    return deploy.deploy(
+        deploy.options(ComposeUp.recreated(deploy.stack()), overrides),
+        result -> awaitContainers(deploy, result.specs()));
+  }
+
+  private static Exit awaitContainers(ComposeDeploy deploy, StackSpecs specs) {
     var stack = deploy.stack().refreshed(specs.stack());
     for (var service : stack.deployed()) {
       if (specs.services().containsKey(service.name())) {

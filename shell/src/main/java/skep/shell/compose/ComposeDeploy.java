@@ -1,16 +1,14 @@
 package skep.shell.compose;
 
 import java.util.List;
-import java.util.Optional;
+import java.util.function.Function;
+import skep.common.Exit;
 import skep.common.UserError;
-import skep.compose.ComposeFaults.ComposeException;
 import skep.core.deployments.VisitorTerms;
-import skep.project.stack.FileFaults;
 import skep.project.up.UpOptions;
 import skep.project.up.UpOptions.ServiceOverrides;
 import skep.project.up.UpOptions.SiteWish;
 import skep.project.up.UpResult;
-import skep.project.up.UpTarget;
 import skep.shell.command.Arguments;
 import skep.shell.command.CommandContext;
 import skep.shell.project.CommandProject;
@@ -21,7 +19,7 @@ import skep.shell.project.UpRun;
 /// not ask the application.
 ///
 /// @param stack as it is before the deployment
-record ComposeDeploy(ComposeStack stack, UpTarget target, UpRun run) {
+record ComposeDeploy(ComposeStack stack, UpRun run) {
 
   /// @param keys of the services that the command names
   static ComposeDeploy open(CommandContext context, Arguments arguments, List<String> keys) {
@@ -30,34 +28,25 @@ record ComposeDeploy(ComposeStack stack, UpTarget target, UpRun run) {
           "--all-resources works only for config: a swarm gets what its services use",
           "create the others with `skep network create` or `skep volume create`");
     }
-    var progress = ComposeArguments.progress(context, arguments);
-    UpTarget target;
-    try {
-      target =
-          CommandProject.target(
-              progress, arguments, CommandProject.options(context, arguments, keys));
-    } catch (ComposeException e) {
-      throw FileFaults.refused(context, e);
-    }
     var flags =
         new UpFlags(
             arguments,
             context.pacer(),
             ComposeArguments.waitTimeout(arguments),
             ComposeArguments.isQuiet(arguments) || arguments.isOn("--quiet-build"));
+    var run = UpRun.open(ComposeArguments.progress(context, arguments), flags, keys);
+    var target = run.target();
     return new ComposeDeploy(
-        ComposeStack.of(context, arguments, CommandProject.of(target), target.context()),
-        target,
-        new UpRun(progress, flags));
+        ComposeStack.of(context, arguments, CommandProject.of(target), target.context()), run);
   }
 
-  /// @return empty for a dry run
-  Optional<UpResult> deploy(UpOptions options) {
+  /// @param goal see [UpRun#deploy]
+  Exit deploy(UpOptions options, Function<UpResult, Exit> goal) {
     return run.deploy(
-        target,
         options,
         plan -> ComposeProgress.announce(() -> ComposeEvent.of(stack, plan, options)),
-        services -> ComposeCreate.removeContainers(stack, services));
+        services -> ComposeCreate.removeContainers(stack, services),
+        goal);
   }
 
   /// @param named keys of the services to deploy with their dependencies; none: all

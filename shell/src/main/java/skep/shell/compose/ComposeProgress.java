@@ -49,7 +49,7 @@ final class ComposeProgress {
     var progress = new ComposeProgress(context.console(), ComposeArguments.isDry(arguments));
     try {
       var exit = ScopedValue.where(CURRENT, progress).call(command::get);
-      if (exit == Exit.OK) {
+      if (exit == Exit.OK || exit == Exit.CHANGES_PENDING) {
         progress.finish();
       }
       return exit;

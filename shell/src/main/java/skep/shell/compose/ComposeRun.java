@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import skep.common.Exit;
 import skep.common.NodesApi;
 import skep.common.UserError;
@@ -21,6 +22,7 @@ import skep.model.ServiceSpec.DependencyCondition;
 import skep.project.stack.SpecJson;
 import skep.project.up.UpOptions.OneOffRun;
 import skep.project.up.UpOptions.ServiceOverrides;
+import skep.project.up.UpResult;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Positionals;
@@ -85,7 +87,6 @@ final class ComposeRun {
 
   private static Exit run(CommandContext context, Arguments arguments) {
     var key = arguments.positional(0);
-    boolean isDetached = arguments.isOn("--detach");
     boolean hasInput = ComposeExec.hasInput(arguments);
     boolean isTty = ComposeExec.isTty(context, arguments);
     var deploy = ComposeDeploy.open(context, arguments, List.of(key));
@@ -99,35 +100,41 @@ final class ComposeRun {
             Optional.of(new OneOffRun(key, oneOff.mounts())),
             Optional.empty(),
             false);
-    var result = deploy.deploy(deploy.options(List.of(key), overrides));
-    if (result.isEmpty()) {
+    Function<UpResult, Exit> goal =
+        result -> {
+          var specs = result.plan().prepared();
+          var stack = deploy.stack().renamed(specs.stack());
+          var spec = specs.services().getOrDefault(stack.serviceName(key), Value.nothing());
+          var exit =
+              deploy.run().await(result, WaitGoal.tasks(service -> isStartEnough(spec, service)));
+          if (exit != Exit.OK) {
+            return exit;
+          }
+          var job =
+              (stack.name().equals(deploy.stack().name()) ? oneOff : new OneOffSpec(stack, key))
+                  .job(specs);
+          earlier.ifPresent(id -> OneOffs.delete(context, id));
+          return start(context, arguments, job, hasInput && !isSimulated, isTty && !isSimulated);
+        };
+    var exit = deploy.deploy(deploy.options(List.of(key), overrides), goal);
+    if (ComposeArguments.isDry(arguments)) {
       context.warn(
           "would run the command in a new container of " + deploy.stack().serviceName(key));
-      return Exit.OK;
     }
-    var specs = result.get().plan().prepared();
-    var stack = deploy.stack().renamed(specs.stack());
-    var spec = specs.services().getOrDefault(stack.serviceName(key), Value.nothing());
-    var exit =
-        deploy.run().await(result.get(), WaitGoal.tasks(service -> isStartEnough(spec, service)));
-    if (exit != Exit.OK) {
-      return exit;
+    return exit;
+  }
+
+  private static Exit start(
+      CommandContext context, Arguments arguments, Value job, boolean hasInput, boolean isTty) {
+    boolean removes = arguments.isOn("--rm");
+    if (arguments.isOn("--detach")) {
+      return ServiceRun.detached(context, removes ? removedAtEnd(context, job) : job, START_LIMIT);
     }
-    var job =
-        (stack.name().equals(deploy.stack().name()) ? oneOff : new OneOffSpec(stack, key))
-            .job(specs);
-    if (isDetached && arguments.isOn("--rm")) {
-      job = removedAtEnd(context, job);
-    }
-    earlier.ifPresent(id -> OneOffs.delete(context, id));
     boolean keeps =
         arguments.has("--name")
-            && !arguments.isOn("--rm")
+            && !removes
             && ServiceRules.directory(job.get("Labels").fields()).isPresent();
-    return isDetached
-        ? ServiceRun.detached(context, job, START_LIMIT)
-        : ServiceRun.attached(
-            context, job, START_LIMIT, hasInput && !isSimulated, isTty && !isSimulated, keeps);
+    return ServiceRun.attached(context, job, START_LIMIT, hasInput, isTty, keeps);
   }
 
   private static Value removedAtEnd(CommandContext context, Value job) {

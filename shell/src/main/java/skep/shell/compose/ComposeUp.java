@@ -12,8 +12,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.common.Exit;
 import skep.common.UserError;
+import skep.model.Service;
 import skep.model.VolumeInfo;
 import skep.project.up.UpOptions.ServiceOverrides;
+import skep.project.up.UpResult;
 import skep.project.volume.VolumeClient;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
@@ -200,23 +202,30 @@ final class ComposeUp {
       if (started != Exit.OK) {
         return started;
       }
-      deploy.target().readAgain();
+      deploy.run().target().readAgain();
     }
-    var result = deploy.deploy(options);
-    if (result.isEmpty()) {
-      return Exit.OK;
-    }
+    return deploy.deploy(options, result -> await(deploy, result, existing, attachment));
+  }
+
+  /// @param existing the named services that were deployed before
+  private static Exit await(
+      ComposeDeploy deploy,
+      UpResult result,
+      List<Service> existing,
+      Optional<AttachedUp> attachment) {
+    var stack = deploy.stack();
+    boolean awaitsHealth = stack.arguments().isOn("--wait");
     var engineHealth = new EngineHealthWait(stack, stack.context().pacer().now());
-    var exit = deploy.run().await(result.get(), WaitGoal.tasks(_ -> !arguments.isOn("--wait")));
-    if (exit == Exit.OK && arguments.isOn("--wait")) {
+    var exit = deploy.run().await(result, WaitGoal.tasks(_ -> !awaitsHealth));
+    if (exit == Exit.OK && awaitsHealth) {
       exit = engineHealth.await(existing);
-      return exit == Exit.OK ? deploy.run().awaitCertificates(result.get()) : exit;
+      return exit == Exit.OK ? deploy.run().awaitCertificates(result) : exit;
     }
     if (exit != Exit.OK || attachment.isEmpty()) {
       return exit;
     }
     ComposeProgress.done();
-    return attachment.get().follow(result.get().plan().prepared());
+    return attachment.get().follow(result.plan().prepared());
   }
 
   static SortedMap<String, Long> scale(ComposeStack stack) {

@@ -2,34 +2,23 @@ package skep.shell.project;
 
 import static skep.shell.command.Command.Option.flag;
 
-import java.util.ArrayList;
-import java.util.List;
-import skep.client.ApiException;
-import skep.client.UnreachableException;
 import skep.common.Exit;
 import skep.common.ServicesApi;
-import skep.common.UserError;
-import skep.compose.ComposeApp;
-import skep.compose.ComposeFaults.ComposeException;
-import skep.project.stack.FileFaults;
+import skep.project.up.UpOptions;
 import skep.project.up.UpOptions.ServiceOverrides;
-import skep.project.up.UpPlan;
-import skep.project.up.UpStep;
-import skep.project.up.UpTarget;
+import skep.project.up.UpResult;
 import skep.shell.command.Arguments;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Option;
 import skep.shell.command.Command.Positionals;
 import skep.shell.command.CommandContext;
 import skep.shell.command.CommandResult;
-import skep.shell.command.ReleaseReport;
 import skep.shell.service.ConvergenceWait;
 import skep.shell.service.KeptContainers;
 import skep.shell.stack.ComposeFlags;
 import skep.shell.stack.StackDeploy;
 import skep.shell.stack.WaitGoal;
 import skep.shell.waits.ClusterWaits;
-import skep.text.Value;
 
 /// `skep up`: builds a Compose project, sends its images and files, deploys it and prints its URLs.
 public final class UpCommand {
@@ -129,17 +118,7 @@ public final class UpCommand {
   }
 
   private static Exit run(CommandContext context, Arguments arguments) {
-    if (arguments.isOn("--exit-code") && !arguments.isOn("--dry-run")) {
-      throw UserError.usage("--exit-code needs --dry-run", "add --dry-run; nothing was changed");
-    }
-    var style = arguments.text("--progress");
-    return switch (style) {
-      case "", "auto" -> context.withLiveTable(arguments, live -> deploy(live, arguments));
-      case "plain" -> deploy(context.with(context.console().plain()), arguments);
-      default ->
-          throw UserError.usage(
-              "invalid value \"%s\" for --progress".formatted(style), "use auto or plain");
-    };
+    return UpRun.withProgress(context, arguments, shown -> deploy(shown, arguments));
   }
 
   private static Exit deploy(CommandContext context, Arguments arguments) {
@@ -154,72 +133,27 @@ public final class UpCommand {
             false,
             ServiceOverrides.none(),
             UpFlags.strictly(arguments));
-    var run = new UpRun(context, flags);
-    var target = open(context, arguments);
-    context.result().put("Project", Value.of(target.name().stack()));
+    var run = UpRun.open(context, flags, arguments.positionals());
+    var target = run.target();
     new KeptContainers(context)
         .requireReports(
             target.context().get(ServicesApi.ofStack(CommandProject.of(target).stack())));
-    var plans = new ArrayList<UpPlan>();
-    var result = run.deploy(target, options, plans::add);
-    // The rows of the builds end here. The rollout has rows only for services that change.
-    context.console().table().ifPresent(table -> table.show(List.of()));
-    result.ifPresent(
-        it ->
-            ClusterWaits.ofServices(context.api(), it.specs().services().keySet())
-                .ignoreIfAsked(arguments));
-    if (result.isEmpty()) {
-      return endDryRun(context, arguments, plans.getLast());
-    } else if (arguments.isOn("--no-wait")) {
-      return Exit.OK;
-    }
-    var exit = run.await(result.get(), WaitGoal.verdict());
+    boolean isDetached = arguments.isOn("--no-wait");
+    return run.deploy(options, result -> isDetached ? Exit.OK : await(run, options, result));
+  }
+
+  /// Waits for the release's verdict, and prints the project's URLs.
+  private static Exit await(UpRun run, UpOptions options, UpResult result) {
+    var exit = run.await(result, WaitGoal.verdict());
     if (exit != Exit.OK) {
       return exit;
     }
-    target.afterRollout(result.get().changes());
+    run.target().afterRollout(result.changes());
     return ProjectUrls.print(
-        context.through(target.context()),
-        UpRun.withTimeout(arguments, flags.timeout()),
-        result.get().specs(),
-        result.get().changes().deployment(),
+        run.context().through(run.target().context()),
+        run.waitArguments(),
+        result.specs(),
+        result.changes().deployment(),
         options.visitors().urlTimeout());
-  }
-
-  /// A dry run builds, pulls and restores nothing, so such a step counts as a change.
-  private static Exit endDryRun(CommandContext context, Arguments arguments, UpPlan plan) {
-    var changes = plan.stack().map(stack -> stack.changes().changes());
-    var services = new ArrayList<>(changes.stream().flatMap(ReleaseReport::services).toList());
-    boolean mayChange = changes.map(ReleaseReport::hasChanges).orElse(true);
-    for (var step : plan.steps()) {
-      switch (step) {
-        case UpStep.Restart(var restarts, _) -> services.addAll(restarts.services().keySet());
-        case UpStep.TakeDown down -> down.services().forEach(it -> services.add(it.name()));
-        case UpStep.BuildImages _,
-            UpStep.FetchImages _,
-            UpStep.ChangeSite _,
-            UpStep.RemoveNetwork _ ->
-            mayChange = true;
-        default -> {}
-      }
-    }
-    new ReleaseReport(context).dryRun(services.stream());
-    boolean isPending = mayChange || !services.isEmpty();
-    return isPending && arguments.isOn("--exit-code") ? Exit.CHANGES_PENDING : Exit.OK;
-  }
-
-  private static UpTarget open(CommandContext context, Arguments arguments) {
-    var given = CommandProject.options(context, arguments, arguments.positionals());
-    try {
-      try {
-        return CommandProject.target(context, arguments, given);
-      } catch (ApiException | UnreachableException e) {
-        // Faults of the files are reported also without a swarm.
-        var _ = ComposeApp.read(given, !arguments.isOn("--no-deps"));
-        throw e;
-      }
-    } catch (ComposeException e) {
-      throw FileFaults.refused(context, e);
-    }
   }
 }

@@ -117,6 +117,32 @@ final class JsonResultsTest {
     assertRelease(swarm.skep("stack rollback shop --format=json"), 0, "unchanged", 4);
   }
 
+  @ParameterizedTest
+  @CsvSource({"own, up", "composed, compose up -d", "created, compose create"})
+  void every_deployment_has_the_same_dry_run(String name, String command) throws IOException {
+    var check = command + " --dry-run --exit-code";
+    var first = project(name, "command: idle");
+    assertRelease(json(first, check), 10, "dry-run", 0, name + "_web");
+    swarm.skep(first.line(command)).exits(0);
+    assertRelease(json(first, check), 0, "dry-run", 0);
+
+    var changed = project(name, "command: idle, environment: {A: b}");
+    assertRelease(json(changed, check), 10, "dry-run", 0, name + "_web");
+    assertRelease(json(changed, command + " --dry-run"), 0, "dry-run", 0, name + "_web");
+    assertThat(result(json(changed, check), 10).get("Project").text()).isEqualTo(name);
+  }
+
+  @Test
+  void compose_ends_its_events_for_pending_changes_and_warns_of_a_lone_exit_code()
+      throws IOException {
+    var lone = project("lone", "command: idle");
+    var dry = swarm.skep(lone.line("compose up --progress json --dry-run --exit-code")).exits(10);
+    assertThat(dry.err()).contains("\"Created\"");
+
+    assertThat(swarm.skep(lone.line("compose up -d --exit-code")).exits(0).err())
+        .contains("warning: --exit-code has no effect without --dry-run");
+  }
+
   @Test
   void a_release_without_a_verdict_is_running() throws IOException {
     var slow = project("slow", "command: idle, healthcheck: {test: [CMD, 'true']}");
