@@ -74,13 +74,16 @@ public record StackDocument(
   /// @param deployment id of the [skep.model.Deployment] whose verdict is the outcome
   /// @param isSettled whether the leader has found nothing to wait for. A leader that keeps no
   ///   deployments gives neither this nor `deployment`
+  /// @param ignoresClusters whether the leader has obeyed the query parameter `ignoreClusters`,
+  ///   which an older leader does not know
   @Json
   public record StackChanges(
       @Json.Property("Changes") List<StackChange> changes,
       @Json.Property("Unchanged") int unchanged,
       @Json.Property("Warnings") List<String> warnings,
       @Json.Property("Deployment") Optional<String> deployment,
-      @Json.Property("Settled") boolean isSettled) {
+      @Json.Property("Settled") boolean isSettled,
+      @Json.Property("IgnoresClusters") boolean ignoresClusters) {
 
     @Json.Creator
     public StackChanges {
@@ -89,21 +92,37 @@ public record StackDocument(
       deployment = Fields.option(deployment);
     }
 
+    /// For a request without `ignoreClusters`.
+    public StackChanges(
+        List<StackChange> changes,
+        int unchanged,
+        List<String> warnings,
+        Optional<String> deployment,
+        boolean isSettled) {
+      this(changes, unchanged, warnings, deployment, isSettled, false);
+    }
+
     /// Without a deployment.
     public StackChanges(List<StackChange> changes, int unchanged, List<String> warnings) {
       this(changes, unchanged, warnings, Optional.empty(), false);
     }
 
     public StackChanges withChanges(List<StackChange> others) {
-      return new StackChanges(others, unchanged, warnings, deployment, isSettled);
+      return new StackChanges(others, unchanged, warnings, deployment, isSettled, ignoresClusters);
     }
 
     public StackChanges withDeployment(String id) {
-      return new StackChanges(changes, unchanged, warnings, Optional.of(id), false);
+      return new StackChanges(
+          changes, unchanged, warnings, Optional.of(id), false, ignoresClusters);
     }
 
     public StackChanges settled() {
-      return new StackChanges(changes, unchanged, warnings, Optional.empty(), true);
+      return new StackChanges(
+          changes, unchanged, warnings, Optional.empty(), true, ignoresClusters);
+    }
+
+    public StackChanges ignoringClusters() {
+      return new StackChanges(changes, unchanged, warnings, deployment, isSettled, true);
     }
   }
 

@@ -16,6 +16,7 @@ public final class StackRequest {
     CHANGE_SITE("changeSite"),
     DRY_RUN("dryRun"),
     EDIT("edit"),
+    IGNORE_CLUSTERS("ignoreClusters"),
     INTERRUPT("interrupt"),
     PRUNE("prune"),
     SPARE("spare"),

@@ -26,8 +26,9 @@ import skep.model.Trial;
 ///
 /// @param service one of the cluster's services; all results are empty for any other service
 public record ClusterRelease(ClusterState state, Service service) {
-  /// A command sends `--ignore-clusters` only after it has changed the service. An earlier failure
-  /// does not end the new update for this long, so that the override can arrive.
+  /// A deployment or rollback brings `--ignore-clusters` in its own write. This delay is only for
+  /// older clients and for `skep restart`, which send the override after they have changed the
+  /// service: an earlier failure does not end the new update until the override can have arrived.
   private static final Duration OVERRIDE_TIME = Duration.ofSeconds(10);
 
   /// The trial of a release that begins now. It records which members may be healthy.

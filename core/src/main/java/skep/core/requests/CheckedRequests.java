@@ -179,7 +179,7 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
               .toList();
       case ControlRequest.UpdateFile update ->
           List.of(Lookup.find(before, update.kind(), update.name()));
-      case ControlRequest.RollBack(var name, var isStack, _, _, _) ->
+      case ControlRequest.RollBack(var name, var isStack, _, _, _, _) ->
           List.of(isStack ? ProjectVariables.none(name) : Lookup.service(before, name));
       // Its data is deleted before its record, and it may have none.
       case ControlRequest.RemoveVolume(var name) when before.object(Volume.KIND, name).isEmpty() ->

@@ -295,6 +295,9 @@ public final class ControlHandler {
           .deployed(draft.state(), stack.stack(), request.visitors(), stack.editsVersions());
     }
     var result = begin(own, request, names, withCanaries);
+    if (stack.terms().ignoresClusters()) {
+      result = ignoreClusters(own, names, result);
+    }
     own.batch().actions().forEach(draft::add);
     return ModelJson.write(result);
   }
@@ -313,8 +316,18 @@ public final class ControlHandler {
               new VisitorTerms(request.urlTimeout(), false));
       changes = begin(own, rollback, List.of(), changes);
     }
+    if (request.ignoresClusters()) {
+      changes =
+          ignoreClusters(own, changes.changes().stream().map(StackChange::name).toList(), changes);
+    }
     own.batch().actions().forEach(draft::add);
     return ModelJson.write(changes);
+  }
+
+  /// This is the last change of `own`, because resuming a paused update makes its members due.
+  private StackChanges ignoreClusters(Draft own, List<String> services, StackChanges changes) {
+    new ControlHandler(own, now, ids, group, true).services().ignoreClusters(services);
+    return changes.ignoringClusters();
   }
 
   /// Stores the request's deployment in `own`, and tells the client what to wait for.

@@ -98,7 +98,14 @@ public sealed interface ControlRequest {
   ///
   /// @param blamedAt the revision of the state in which the current release is blamed; 0 if it is
   ///   not
-  record RollBack(String name, boolean isStack, long number, Duration urlTimeout, long blamedAt)
+  /// @param ignoresClusters as in [DeployTerms]
+  record RollBack(
+      String name,
+      boolean isStack,
+      long number,
+      Duration urlTimeout,
+      long blamedAt,
+      boolean ignoresClusters)
       implements ControlRequest {}
 
   /// Stores a login in place of the registry's earlier one.
@@ -217,6 +224,7 @@ public sealed interface ControlRequest {
   /// @param edits whether it only edits the deployed versions, which stay held or on trial
   /// @param images references `name@digest` of the pushed images that get these names
   /// @param blamedAt as in [RollBack]
+  /// @param ignoresClusters whether it includes an [IgnoreCluster] for each task of its services
   record DeployTerms(
       Optional<String> basis,
       boolean interrupts,
@@ -225,7 +233,8 @@ public sealed interface ControlRequest {
       VisitorTerms visitors,
       boolean edits,
       List<String> images,
-      long blamedAt) {}
+      long blamedAt,
+      boolean ignoresClusters) {}
 
   /// Stores a volume's settings. An Engine creates the volume with its first task.
   ///

@@ -39,7 +39,7 @@ public final class Rollbacks {
   public static boolean concerns(ControlRequest request, Service service) {
     var names = List.of(service.id(), service.name());
     return switch (request) {
-      case ControlRequest.RollBack(var name, var isStack, _, _, _) ->
+      case ControlRequest.RollBack(var name, var isStack, _, _, _, _) ->
           isStack ? name.equals(service.stack()) : names.contains(name);
       case ControlRequest.UpdateService update ->
           update.isRollback() && names.contains(update.service());

@@ -282,14 +282,27 @@ final class ServiceRequests {
   String ignoreCluster(ControlRequest.IgnoreCluster request) {
     handler.allManagersKnow(Feature.CLUSTERS);
     var task = Lookup.find(draft.state(), Task.KIND, request.task());
-    var given = task.withIgnoresCluster(Optional.of(true));
     if (request.restarts()) {
-      return restart(given);
+      return restart(task.withIgnoresCluster(Optional.of(true)));
     }
-    if (MemberStops.isDue(draft.state(), task)) {
-      draft.put(given);
-    }
+    ignoreClusterIfDue(task);
     return task.id();
+  }
+
+  /// Lets the update of these services stop their members although other members are unwell.
+  void ignoreClusters(List<String> names) {
+    var state = draft.state();
+    state.services().values().stream()
+        .filter(service -> names.contains(service.name()) && ServiceCluster.isMember(service))
+        .flatMap(service -> state.tasksOfService(service.id()).values().stream())
+        .forEach(this::ignoreClusterIfDue);
+  }
+
+  private void ignoreClusterIfDue(Task task) {
+    if (MemberStops.isDue(draft.state(), task)) {
+      handler.allManagersKnow(Feature.CLUSTERS);
+      draft.put(task.withIgnoresCluster(Optional.of(true)));
+    }
   }
 
   private String restart(Task task) {

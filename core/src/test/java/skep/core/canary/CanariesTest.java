@@ -120,7 +120,8 @@ final class CanariesTest {
                 new VisitorTerms(urlTimeout, true),
                 false,
                 List.of(),
-                0));
+                0,
+                false));
     return ModelJson.read(StackChanges.class, world.ask(request));
   }
 

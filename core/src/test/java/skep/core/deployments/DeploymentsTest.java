@@ -232,11 +232,13 @@ final class DeploymentsTest {
         change("up", it -> it.up(spec("web", 3)), "replaced by revision 3"),
         change(
             "stack rollback",
-            it -> it.world.ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, 0)),
+            it ->
+                it.world.ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, 0, false)),
             "replaced by revision 3"),
         change(
             "service rollback",
-            it -> it.world.ask(new ControlRequest.RollBack("web", false, 1, Duration.ZERO, 0)),
+            it ->
+                it.world.ask(new ControlRequest.RollBack("web", false, 1, Duration.ZERO, 0, false)),
             "replaced by revision 3"),
         change("service update", it -> it.setImage("web", "web:9"), "replaced by revision 3"),
         change("env set", it -> it.setVariable("web"), "replaced by revision 3"),
@@ -438,7 +440,7 @@ final class DeploymentsTest {
     up(migrate(2), migrated(2), spec("worker", 2));
     later();
 
-    world.ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, 0));
+    world.ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, 0, false));
     later();
 
     assertThat(images("worker")).containsExactly("worker:1");

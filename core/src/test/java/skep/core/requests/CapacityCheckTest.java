@@ -286,10 +286,10 @@ class CapacityCheckTest {
     assertThat(service("fresh").spec().mode().replicas()).isEqualTo(3);
     ask(stack(withEnv(StoredObjects.spec("shop_web", 3), "A=3", "B=2")));
     update("shop_web", spec -> withEnv(spec, "A=3"));
-    ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, 0));
+    ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, 0, false));
     assertThat(service("shop_web").spec().taskTemplate().containerSpec().env())
         .contains("A=" + LONG);
-    ask(new ControlRequest.RollBack("shop_web", false, 2, Duration.ZERO, 0));
+    ask(new ControlRequest.RollBack("shop_web", false, 2, Duration.ZERO, 0, false));
     ask(new ControlRequest.RestartTask(world.state().tasks().firstKey()));
     for (var availability : List.of(Availability.DRAIN, Availability.ACTIVE)) {
       var node = world.state().node("n1").orElseThrow();
@@ -366,9 +366,10 @@ class CapacityCheckTest {
       ask(new CreateService(StoredObjects.spec(name, 8_000)));
       update(name, spec -> spec.withMode(ServiceMode.replicated(0)));
     }
-    ask(new ControlRequest.RollBack("a", false, 1, Duration.ZERO, 0));
+    ask(new ControlRequest.RollBack("a", false, 1, Duration.ZERO, 0, false));
 
-    assertThatThrownBy(() -> ask(new ControlRequest.RollBack("b", false, 1, Duration.ZERO, 0)))
+    assertThatThrownBy(
+            () -> ask(new ControlRequest.RollBack("b", false, 1, Duration.ZERO, 0, false)))
         .hasMessageContaining("8000 replicas do " + REFUSED);
   }
 

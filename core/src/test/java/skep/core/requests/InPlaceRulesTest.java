@@ -71,7 +71,8 @@ class InPlaceRulesTest extends DeployerFixture {
             VisitorTerms.NONE,
             false,
             List.of(),
-            0);
+            0,
+            false);
     return new DeployStack(
         "shop",
         List.of(),
@@ -135,7 +136,7 @@ class InPlaceRulesTest extends DeployerFixture {
 
     ask(ADMIN, up(Optional.empty(), true, spec("shop_web"), spec("shop_db")));
     conflicts(
-        new RollBack("shop", true, 1, Duration.ZERO, 0),
+        new RollBack("shop", true, 1, Duration.ZERO, 0, false),
         "would run in place, and stack shop does not");
   }
 
@@ -144,7 +145,7 @@ class InPlaceRulesTest extends DeployerFixture {
     deployInPlace();
     var web = at(SITE, "shop_web");
     ask(ADMIN, update(web.withMode(ServiceMode.replicated(2))));
-    ask(ADMIN, new RollBack("shop_web", false, 1, Duration.ZERO, 0));
+    ask(ADMIN, new RollBack("shop_web", false, 1, Duration.ZERO, 0, false));
     ask(ADMIN, new CreateService(job(web)));
     var read = new TreeMap<String, Version>();
     List.of("shop_web", "shop_db").forEach(name -> read.put(name, service(name).version()));

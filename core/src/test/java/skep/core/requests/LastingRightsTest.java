@@ -112,7 +112,7 @@ class LastingRightsTest extends DeployerFixture {
     ask(DEPLOYER, deploy(spec("shop_web", GUARDED.formatted("http://bank_auth:9900"))));
     ask(DEPLOYER, update(spec("shop_web")));
     ask(ADMIN, deploy(spec("bank_auth")));
-    ask(ADMIN, new RollBack("shop_web", false, 1, Duration.ZERO, 0));
+    ask(ADMIN, new RollBack("shop_web", false, 1, Duration.ZERO, 0, false));
 
     assertThat(authServer("a.shop.test")).contains("is not a service of stack shop");
   }
@@ -378,10 +378,11 @@ class LastingRightsTest extends DeployerFixture {
     ask(DEPLOYER, deploy(spec("shop_web", "C.Image='app:2'")));
     world.service("large", 10_000);
 
-    assertThatThrownBy(() -> ask(DEPLOYER, new RollBack("shop_web", false, 1, Duration.ZERO, 0)))
+    assertThatThrownBy(
+            () -> ask(DEPLOYER, new RollBack("shop_web", false, 1, Duration.ZERO, 0, false)))
         .hasMessageContaining("does not fit");
-    ask(DEPLOYER, new RollBack("shop_web", false, 2, Duration.ZERO, 0));
-    ask(ADMIN, new RollBack("shop_web", false, 1, Duration.ZERO, 0));
+    ask(DEPLOYER, new RollBack("shop_web", false, 2, Duration.ZERO, 0, false));
+    ask(ADMIN, new RollBack("shop_web", false, 1, Duration.ZERO, 0, false));
     ask(DEPLOYER, down("shop"));
   }
 

@@ -114,7 +114,7 @@ class ProjectRequestsTest {
     up(Version.NONE, "three", "web:2", "db:1");
     up(Version.NONE, "four", "web:3", "db:2");
 
-    ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, 0));
+    ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, 0, false));
 
     assertThat(source("web")).contains("two");
     assertThat(source("db")).contains("three");

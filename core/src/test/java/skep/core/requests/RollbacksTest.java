@@ -132,11 +132,12 @@ class RollbacksTest {
         .isEqualTo(StoredObjects.T.plusSeconds(5));
     assertThat(NamedImages.of(state).keys()).contains("app:3").doesNotContain("app:2");
     assertThat(state.all(FileVersion.KIND)).hasSize(9);
-    assertThatThrownBy(() -> ask(new ControlRequest.RollBack("web", false, 2, Duration.ZERO, 0)))
+    assertThatThrownBy(
+            () -> ask(new ControlRequest.RollBack("web", false, 2, Duration.ZERO, 0, false)))
         .hasMessage(
             "service web has no revision 2 any more; choose one from `skep service revisions web` (oldest 3, current 12)");
 
-    ask(new ControlRequest.RollBack("web", false, 3, Duration.ZERO, 0));
+    ask(new ControlRequest.RollBack("web", false, 3, Duration.ZERO, 0, false));
 
     assertThat(container("web").image()).isEqualTo("app:3");
     assertThat(config()).isEqualTo("v3");
@@ -152,7 +153,7 @@ class RollbacksTest {
 
     assertThat(Rollbacks.history(state, "shop", true).changes(2))
         .containsExactly("db: Image: pg:1 -> pg:2");
-    assertThat(ask(new ControlRequest.RollBack("shop", true, 2, Duration.ZERO, 0)))
+    assertThat(ask(new ControlRequest.RollBack("shop", true, 2, Duration.ZERO, 0, false)))
         .contains("cache was created after revision 2");
 
     assertThat(
@@ -223,7 +224,7 @@ class RollbacksTest {
     assertThat(target()).contains(2L);
     assertThat(numbers("shop")).hasSize(11).startsWith(2L, 16L);
 
-    ask(new ControlRequest.RollBack("shop", true, 2, Duration.ZERO, 0));
+    ask(new ControlRequest.RollBack("shop", true, 2, Duration.ZERO, 0, false));
 
     assertThat(List.of(container("web").image(), container("db").image(), config()))
         .containsExactly("app:2", "pg:1", "v2");
@@ -281,7 +282,7 @@ class RollbacksTest {
     up("c", "web=app:1", "db=pg:2");
     up("d", "web=app:2", "db=pg:2");
     deploy("one", "web=app:3", "db=pg:2");
-    ask(new ControlRequest.RollBack("shop", true, 2, Duration.ZERO, 0));
+    ask(new ControlRequest.RollBack("shop", true, 2, Duration.ZERO, 0, false));
 
     assertThat(sources("shop")).containsExactly("a", "c", "d", "", "c<2");
     assertThat(sources("web")).containsExactly("a", "d", "", "a<1");

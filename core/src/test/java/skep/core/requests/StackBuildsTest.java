@@ -69,7 +69,8 @@ class StackBuildsTest extends DeployerFixture {
             VisitorTerms.NONE,
             false,
             List.of(named),
-            0);
+            0,
+            false);
     return new DeployStack(
         plain.stack(),
         List.of(),

@@ -70,6 +70,12 @@ public final class StackWrite {
     return flag(StackParameter.INTERRUPT, interrupts);
   }
 
+  /// Lets the members of clusters stop although other members are unwell. An older leader ignores
+  /// this, which [StackChanges#ignoresClusters] shows.
+  public StackWrite ignoringClusters(boolean ignores) {
+    return flag(StackParameter.IGNORE_CLUSTERS, ignores);
+  }
+
   /// Asks for a canary of each changed service, in place of what its file says.
   public StackWrite withCanary(Optional<CanaryRule> rule) {
     rule.ifPresent(given -> set(StackParameter.CANARY, given.toString()));

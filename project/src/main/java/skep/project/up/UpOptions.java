@@ -25,6 +25,7 @@ import skep.text.Value;
 /// @param recreates whether the tasks of the named services are replaced although unchanged
 /// @param resets whether what was set by command is dropped
 /// @param interrupts whether a running one-shot of an earlier deployment is stopped
+/// @param ignoresClusters whether members of a cluster stop although another member is unwell
 /// @param sharesData whether this copy of a project may write the data of another
 /// @param namesOverride whether an override file that no option names is pointed out
 /// @param restore present if missing volumes, secrets and variables come from backups
@@ -39,6 +40,7 @@ public record UpOptions(
     boolean recreates,
     boolean resets,
     boolean interrupts,
+    boolean ignoresClusters,
     boolean omitsBackups,
     boolean sharesData,
     boolean namesOverride,

@@ -355,6 +355,7 @@ final class UpPlanner {
             .with(variables.deployment(data.app(), stack.specs().services().keySet()))
             .pruning(options.prunes(), spared)
             .interrupting(options.interrupts())
+            .ignoringClusters(options.ignoresClusters())
             .withCanary(options.canary())
             .judgedBy(options.visitors());
     var steps = new ArrayList<UpStep>();

@@ -20,6 +20,7 @@ import skep.shell.command.Arguments;
 import skep.shell.command.Command.Option;
 import skep.shell.flags.TimeFlag;
 import skep.shell.stack.StackDeploy;
+import skep.shell.waits.ClusterWaits;
 
 /// Reads the flags that `up`, `compose up` and `compose run` share.
 ///
@@ -92,6 +93,7 @@ public record UpFlags(
         arguments.isOn("--force-recreate"),
         arguments.isOn("--reset"),
         arguments.isOn(StackDeploy.INTERRUPT.name()),
+        ClusterWaits.isOverridden(arguments),
         arguments.isOn(NO_BACKUPS.name()),
         arguments.isOn("--share-data"),
         !arguments.command().path().contains("compose"),

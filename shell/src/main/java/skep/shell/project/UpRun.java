@@ -122,7 +122,7 @@ public record UpRun(CommandContext context, UpFlags flags, UpTarget target) {
   private void afterWrite(CommandContext shared, UpResult result) {
     var specs = result.specs();
     ClusterWaits.ofServices(context.api(), specs.services().keySet())
-        .ignoreIfAsked(flags.arguments());
+        .ignoreIfAsked(flags.arguments(), result.changes());
     FirewallWarnings.print(shared, specs.services().keySet());
     var earlier = result.plan().changes().deployed().stream().map(Service::spec).toList();
     DatabaseWarnings.after(shared, SpecJson.read(specs).values(), earlier);

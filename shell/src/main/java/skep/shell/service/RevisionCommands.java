@@ -34,6 +34,7 @@ import skep.shell.command.ReleaseReport;
 import skep.shell.format.HumanTime;
 import skep.shell.format.Listing;
 import skep.shell.output.OutputFlags;
+import skep.shell.waits.ClusterWaits;
 import skep.text.Value;
 import skep.view.DifferenceText;
 import skep.watch.ReleaseText;
@@ -208,7 +209,8 @@ public record RevisionCommands(String noun) {
         .forEach(it -> FailedRelease.confirm(context, name, it, asks && !arguments.isOn("--yes")));
     var timeout = arguments.duration("--timeout").orElse(VisitorTerms.DEFAULT_URL_TIMEOUT);
     var write = new StackWrite(api.rollback(number, timeout), Value.nothing());
-    var changes = StepExecutor.deploy(context, write);
+    var changes =
+        StepExecutor.deploy(context, write.ignoringClusters(ClusterWaits.isOverridden(arguments)));
     changes.warnings().stream().filter(it -> !preview.warnings().contains(it)).forEach(warn);
     return changes;
   }

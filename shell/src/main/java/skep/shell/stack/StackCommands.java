@@ -212,7 +212,7 @@ public final class StackCommands {
     context.result().put("Project", Value.of(stack));
     var changes = new RevisionCommands("stack").rollBack(context, arguments);
     var names = changes.changes().stream().map(each -> each.name()).toList();
-    ClusterWaits.ofServices(context.api(), names).ignoreIfAsked(arguments);
+    ClusterWaits.ofServices(context.api(), names).ignoreIfAsked(arguments, changes);
     if (arguments.isOn("--detach")) {
       return Exit.OK;
     }

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Predicate;
 import skep.client.ApiException;
+import skep.client.StackDocument.StackChanges;
 import skep.client.UnreachableException;
 import skep.common.Api;
 import skep.common.Exit;
@@ -135,9 +136,20 @@ public record ClusterWaits(Api api, Predicate<MemberInfo> isMeant) {
     }
   }
 
+  public static boolean isOverridden(Arguments arguments) {
+    return arguments.isOn(FLAG.name()) && !arguments.isOn(DryRunFlag.NAME);
+  }
+
   public void ignoreIfAsked(Arguments arguments) {
-    if (arguments.isOn(FLAG.name()) && !arguments.isOn(DryRunFlag.NAME)) {
+    if (isOverridden(arguments)) {
       ignore();
+    }
+  }
+
+  /// The fallback for an older leader, which has not applied the flag with the stack's write.
+  public void ignoreIfAsked(Arguments arguments, StackChanges response) {
+    if (!response.ignoresClusters()) {
+      ignoreIfAsked(arguments);
     }
   }
 

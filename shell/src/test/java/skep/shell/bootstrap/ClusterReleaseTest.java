@@ -1,11 +1,15 @@
 package skep.shell.bootstrap;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -13,7 +17,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import skep.base.testing.Await;
+import skep.client.ApiClient;
+import skep.client.DaemonDialer;
+import skep.client.StreamConnection;
 import skep.cluster.engine.scripted.ScriptedContainer;
+import skep.common.Exit;
+import skep.common.UserError;
+import skep.model.Task;
+import skep.shell.ClientApi;
 import skep.shell.bootstrap.ClusterSwarm.Shape;
 import skep.shell.bootstrap.Replication.Build;
 
@@ -319,6 +331,99 @@ final class ClusterReleaseTest {
     pass(50);
 
     assertThat(withVersion(2)).hasSize(3);
+    db.violations.clear();
+  }
+
+  /// Leaves version 2 on all members, one of them unhealthy, and version 3 in the file.
+  private void startWithUnwellMember() throws IOException {
+    db = new ClusterSwarm(directory, Shape.NAMED, 3);
+    for (int version : List.of(1, 2)) {
+      db.write(version, "idle");
+      db.skep("up").exits(0);
+    }
+    db.cutPower(4);
+    pass(60);
+    db.write(3, "idle");
+  }
+
+  /// A client of a leader that does not know this query parameter.
+  private ApiClient withoutParameter(String name) {
+    var daemon = DaemonDialer.unix(db.swarm.socket(1));
+    DaemonDialer dialer =
+        () -> {
+          var connection = daemon.dial();
+          var renaming =
+              new FilterOutputStream(connection.out()) {
+                @Override
+                public void write(byte[] bytes, int offset, int length) throws IOException {
+                  var text = new String(bytes, offset, length, ISO_8859_1);
+                  out.write(text.replace(name + "=", "unknown=").getBytes(ISO_8859_1));
+                }
+              };
+          return new StreamConnection(connection.in(), renaming, connection);
+        };
+    return ApiClient.over("daemon", "", dialer).withTimeout(Await.LIMIT);
+  }
+
+  private long ignoringTasks() {
+    return db.swarm.state().all(Task.KIND).values().stream()
+        .filter(task -> task.ignoresCluster().isPresent())
+        .count();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"up --no-wait, 3", "compose up -d, 3", "rollback -d --to 1, 1"})
+  void the_flag_needs_no_request_after_the_write(String command, int version) throws IOException {
+    startWithUnwellMember();
+    Consumer<String> cutOff =
+        request -> {
+          if (request.contains("/tasks/")) {
+            throw new UserError(Exit.INTERRUPTED, "cut off by the test", "");
+          }
+        };
+
+    db.skep(new ClientApi(db.swarm.client(1), cutOff), command + " --ignore-clusters");
+    pass(120);
+
+    assertThat(withVersion(version)).hasSize(2);
+    db.violations.clear();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"up --no-wait, 3", "rollback -d --to 1, 1"})
+  void only_an_older_leader_gets_a_request_for_each_member(String command, int version)
+      throws IOException {
+    startWithUnwellMember();
+    var writes = new ArrayList<String>();
+    var older = new ClientApi(withoutParameter("ignoreClusters"), writes::add);
+
+    db.skep(older, command + " --ignore-clusters").exits(0);
+    assertThat(writes).anyMatch(it -> it.endsWith("/ignore-cluster"));
+    pass(120);
+    assertThat(withVersion(version)).hasSize(2);
+
+    writes.clear();
+    db.write(4, "idle");
+    db.skep(new ClientApi(db.swarm.client(1), writes::add), "up --no-wait --ignore-clusters")
+        .exits(0);
+    assertThat(writes).noneMatch(it -> it.endsWith("/ignore-cluster"));
+    db.violations.clear();
+  }
+
+  @Test
+  void the_flag_does_nothing_in_a_dry_run_and_works_for_an_unchanged_stack() throws IOException {
+    startWithUnwellMember();
+    db.skep("up --no-wait").exits(0);
+
+    db.skep("up --dry-run --ignore-clusters").exits(0);
+    db.skep("rollback --to 1 --dry-run --ignore-clusters").exits(0);
+    pass(60);
+    assertThat(ignoringTasks()).isZero();
+    assertThat(withVersion(3)).isEmpty();
+
+    db.skep("up --no-wait --ignore-clusters").exits(0);
+    pass(120);
+    assertThat(withVersion(3)).hasSize(2);
     db.violations.clear();
   }
 

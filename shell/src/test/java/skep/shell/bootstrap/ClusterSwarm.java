@@ -136,10 +136,18 @@ final class ClusterSwarm implements AutoCloseable {
     return script(line, Operator.AGREES);
   }
 
+  Run skep(Api api, String line) {
+    return script(api, line, Operator.AGREES);
+  }
+
   /// @param typed the answers to questions; without any, the command cannot ask
   Run script(String line, String... typed) {
+    return script(new ClientApi(swarm.client(1)), line, typed);
+  }
+
+  private Run script(Api api, String line, String... typed) {
     var environment = Map.of("HOME", "/nowhere", "PWD", project.toString(), "RESTIC", "secret");
-    var run = swarm.skep(environment, swarm.client(1), line, typed);
+    var run = swarm.skep(environment, api, line, typed);
     note("skep %s\n%s%s# exit %d".formatted(line, run.out(), run.err(), run.exit()));
     return run;
   }

@@ -101,7 +101,12 @@ public final class RevisionEndpoints {
 
   private static ControlRequest request(Call call, boolean isStack, long blamedAt) {
     return new ControlRequest.RollBack(
-        call.id(), isStack, number(call, "to"), StackEndpoints.urlTimeout(call), blamedAt);
+        call.id(),
+        isStack,
+        number(call, "to"),
+        StackEndpoints.urlTimeout(call),
+        blamedAt,
+        StackEndpoints.ignoresClusters(call));
   }
 
   static long number(Call call, String name) {

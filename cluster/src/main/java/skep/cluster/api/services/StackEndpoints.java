@@ -158,6 +158,10 @@ public final class StackEndpoints {
     }
   }
 
+  static boolean ignoresClusters(Call call) {
+    return call.flag("ignoreClusters") && !call.flag("dryRun");
+  }
+
   /// Makes a stack have the objects of a document, and answers with the changes.
   private static CompletableFuture<ApiResponse> deployStack(ClusterWrites writes, Call call) {
     var given = call.body(StackDocument.class);
@@ -188,7 +192,8 @@ public final class StackEndpoints {
                 new VisitorTerms(urlTimeout(call), call.flag("takeBack")),
                 call.flag("edit"),
                 given.images(),
-                blamedAt));
+                blamedAt,
+                ignoresClusters(call)));
     var before = writes.manager().state();
     var changes =
         call.flag("dryRun")

@@ -129,7 +129,7 @@ final class RouteBlameTest {
   }
 
   private void rollBack(long blamedAt) {
-    world.ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, blamedAt));
+    world.ask(new ControlRequest.RollBack("shop", true, 1, Duration.ZERO, blamedAt, false));
     settle();
   }
 
