@@ -151,20 +151,28 @@ public final class DockerEngine implements Engine, AutoCloseable {
   ///
   /// @param clusterId label of this swarm's containers
   public static DockerEngine ofEnvironment(String clusterId) {
-    return new DockerEngine(
-        clusterId, DefaultDockerClientConfig.createDefaultConfigBuilder().build(), false);
+    return new DockerEngine(clusterId, configOfEnvironment(), false);
   }
 
   /// The same engine for one of several nodes that use it. Its volumes count as shared storage.
   public static DockerEngine sharedByNodes(String clusterId) {
-    return new DockerEngine(
-        clusterId, DefaultDockerClientConfig.createDefaultConfigBuilder().build(), true);
+    return new DockerEngine(clusterId, configOfEnvironment(), true);
   }
 
   /// Connections to the engine of {@link #ofEnvironment}.
   public static EngineDialer dialerOfEnvironment() {
-    var config = DefaultDockerClientConfig.createDefaultConfigBuilder().build();
+    var config = configOfEnvironment();
     return () -> DockerWire.dial(config);
+  }
+
+  private static DockerClientConfig configOfEnvironment() {
+    return withoutContext(DefaultDockerClientConfig.createDefaultConfigBuilder());
+  }
+
+  /// Ignores `docker context use` and `DOCKER_CONTEXT`, because the selected context may lead to
+  /// another host, or to skep's own socket.
+  static DockerClientConfig withoutContext(DefaultDockerClientConfig.Builder environment) {
+    return environment.withDockerContext("default").build();
   }
 
   /// Closes connections; containers keep running.
