@@ -142,6 +142,17 @@ final class MixedHostsTest {
 
   @Test
   @Order(5)
+  void a_reset_without_the_password_of_one_host_changes_no_host() {
+    var refused = operator.type("bootstrap reset --confirm skep");
+
+    assertThat(refused.exit()).isEqualTo(1);
+    assertThat(refused.stderr()).contains("cannot become root on", "sudo refused ops");
+    assertThat(current(2)).isNotEmpty();
+    assertThat(current(3)).isNotEmpty();
+  }
+
+  @Test
+  @Order(6)
   void busybox_is_enough_for_a_reset() {
     bootstrap("reset --confirm skep --host docker-node02").ok();
 

@@ -7,8 +7,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import skep.base.Failures;
 import skep.bootstrap.host.HostException;
+import skep.bootstrap.host.HostException.Reason;
 import skep.bootstrap.host.HostFacts.SwarmMembership;
 import skep.bootstrap.host.RemoteHost;
+import skep.bootstrap.host.Script;
 import skep.bootstrap.inventory.HostEntry;
 import skep.bootstrap.inventory.Inventory.Role;
 import skep.bootstrap.run.UndoRunner;
@@ -41,6 +43,9 @@ final class ResetCommand {
     bootstrap.see();
     var chosen = chosen();
     confirm(chosen);
+    for (var host : chosen) {
+      requireRoot(bootstrap.shown(host.name()), () -> connection(host));
+    }
     if (chosen.size() < bootstrap.inventory().hosts().size()) {
       bootstrap.recordPending(chosen.stream().map(HostEntry::name).collect(Collectors.toSet()));
     }
@@ -50,12 +55,7 @@ final class ResetCommand {
     for (var host : chosen) {
       var shown = bootstrap.shown(host.name());
       try (var _ = lines.open()) {
-        var trouble = bootstrap.sight(host).trouble();
-        if (trouble.isPresent() && !bootstrap.probe().hosts().containsKey(host.name())) {
-          throw new HostException(
-              trouble.get().reason(), trouble.get().text(), trouble.get().fix());
-        }
-        if (undoing.undo(host.name(), bootstrap.probe().host(host.name()), staying(host, chosen))) {
+        if (undoing.undo(host.name(), connection(host), staying(host, chosen))) {
           lines.finish(host.name(), "reset");
         } else {
           context.line(shown + "  nothing of skep's is there");
@@ -82,6 +82,36 @@ final class ResetCommand {
         failures.size() < chosen.size() ? Exit.PARTLY_FAILED : Exit.FAILED,
         failures.size() + " of " + chosen.size() + " hosts were not reset",
         "fix it, then reset again");
+  }
+
+  /// @throws HostException if the login has failed
+  private RemoteHost connection(HostEntry host) throws HostException {
+    var trouble = bootstrap.sight(host).trouble();
+    if (trouble.isPresent() && !bootstrap.probe().hosts().containsKey(host.name())) {
+      throw new HostException(trouble.get().reason(), trouble.get().text(), trouble.get().fix());
+    }
+    return bootstrap.probe().host(host.name());
+  }
+
+  interface HostLogin {
+    RemoteHost connection() throws HostException;
+  }
+
+  /// Refuses the whole reset if a host denies the login or root's rights. A host that is away fails
+  /// only at its own turn, so that a swarm with a dead host can still be reset.
+  static void requireRoot(String name, HostLogin login) {
+    try {
+      var _ = login.connection().run(Script.asRoot("true"));
+    } catch (HostException e) {
+      if (e.reason() == Reason.AUTHENTICATION || e.reason() == Reason.FAILED) {
+        var fix = e.hint().isEmpty() ? "log in as root" : e.hint();
+        throw new UserError(
+            Exit.FAILED,
+            "cannot become root on %s, so nothing was changed: %s; %s"
+                .formatted(name, e.text(), fix),
+            "");
+      }
+    }
   }
 
   /// Workers first, and the first manager last: the others hand over to it.
