@@ -554,6 +554,10 @@
             -Dskep.fork=${surefire.forkNumber} -Djunit.jupiter.execution.timeout.default=${skep.test.timeout}
             -Djunit.jupiter.extensions.autodetection.enabled=true
             "-Djava.util.logging.config.file=${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties"</argLine>
+          <systemPropertyVariables>
+            <!-- A command that succeeds in a test's JVM must have read each flag that it was given. -->
+            <skep.requireFlagReads>true</skep.requireFlagReads>
+          </systemPropertyVariables>
           <environmentVariables>
             <!-- no test falls back to the real download of a Java runtime -->
             <SKEP_RUNTIME_MIRROR>off</SKEP_RUNTIME_MIRROR>

@@ -608,7 +608,7 @@ complete -c skep -n '__skep_typed compose create' -l share-data -d 'Let this cop
 complete -c skep -n '__skep_typed compose create' -l start-empty -d 'After a rename, start with new volumes; the old ones stay'
 complete -c skep -n '__skep_typed compose create' -l use-directory -d 'Run in place here, although the project\'s data was elsewhere'
 complete -c skep -n '__skep_typed compose create' -l verbose -d 'No effect'
-complete -c skep -n '__skep_typed compose create' -l wait -d 'Wait until the services run (the default)'
+complete -c skep -n '__skep_typed compose create' -l wait -d 'No effect, because nothing starts'
 complete -c skep -n '__skep_typed compose create' -l with-registry-auth -d 'Send registry authentication details to swarm agents'
 complete -c skep -n '__skep_typed compose create' -s y -l yes -d 'Do not ask about the files to deploy, or about a failed release\'s images'
 complete -c skep -n '__skep_typed compose down' -l all-resources -d 'For config: also what no service uses'

@@ -29,6 +29,7 @@ import skep.base.testing.Seeds;
 import skep.common.Exit;
 import skep.shell.command.Command;
 import skep.shell.command.Command.Option;
+import skep.shell.dispatch.Shell;
 import skep.shell.terminal.Console;
 import skep.view.SafeText;
 
@@ -109,8 +110,15 @@ class CommandLineFuzzTest {
     System.setIn(InputStream.nullInputStream());
   }
 
+  /// Flags that are combined by chance may rightly stay unread.
+  @BeforeEach
+  void allowUnreadFlags() {
+    System.setProperty(Shell.REQUIRES_READS, "false");
+  }
+
   @AfterEach
   void stop() {
+    System.setProperty(Shell.REQUIRES_READS, "true");
     System.setIn(input);
     threads.shutdownNow();
   }

@@ -5,18 +5,42 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import skep.common.UserError;
+import skep.shell.command.Command.Option;
 import skep.text.GoDuration;
 
 /// The words of one call, sorted by flag.
 ///
 /// @param values what each given flag was given, in order; a switch has `true` or `false`
+/// @param read the names of the flags that were asked for. Copies share this set, and [#values]
+///   does not add to it
 public record Arguments(
-    Command command, Map<String, List<String>> values, List<String> positionals) {
+    Command command, Map<String, List<String>> values, List<String> positionals, Set<String> read) {
+
+  public Arguments(Command command, Map<String, List<String>> values, List<String> positionals) {
+    this(command, values, positionals, ConcurrentHashMap.newKeySet());
+  }
+
+  /// A copy for code that only validates flags, whose reads must not hide an ignored flag.
+  public Arguments untracked() {
+    return new Arguments(command, values, positionals);
+  }
+
+  /// The given flags that nothing has read, except those whose options allow that.
+  public List<String> unread() {
+    return command.options().stream()
+        .filter(option -> option.needsReader() && values.containsKey(option.name()))
+        .map(Option::name)
+        .filter(name -> !read.contains(name))
+        .toList();
+  }
 
   /// Whether the flag was given at all.
   public boolean has(String name) {
+    read.add(name);
     return values.containsKey(name);
   }
 
@@ -32,6 +56,7 @@ public record Arguments(
   }
 
   public List<String> texts(String name) {
+    read.add(name);
     return values.getOrDefault(name, List.of());
   }
 
@@ -43,7 +68,11 @@ public record Arguments(
     } else {
       all.put(name, given);
     }
-    return new Arguments(command, all, positionals);
+    return new Arguments(command, all, positionals, read);
+  }
+
+  public Arguments withPositionals(List<String> words) {
+    return new Arguments(command, values, words, read);
   }
 
   public String positional(int index) {

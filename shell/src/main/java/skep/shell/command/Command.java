@@ -148,7 +148,16 @@ public record Command(
     public Builder group(String heading, Option... flags) {
       var grouped =
           Stream.of(flags)
-              .map(it -> new Option(it.name, it.letter, it.type, it.help, it.isMany, heading));
+              .map(
+                  it ->
+                      new Option(
+                          it.name,
+                          it.letter,
+                          it.type,
+                          it.help,
+                          it.isMany,
+                          heading,
+                          it.needsReader));
       return flags(Stream.concat(options.stream(), grouped).toList());
     }
 
@@ -454,10 +463,18 @@ public record Command(
   /// @param type what its value is, as help shows it; empty: a switch without a value
   /// @param isMany whether it may be given several times
   /// @param group the heading under which help lists it
+  /// @param needsReader whether the tests fail a successful command that was given the flag and has
+  ///   not read it
   public record Option(
-      String name, String letter, String type, String help, boolean isMany, String group) {
+      String name,
+      String letter,
+      String type,
+      String help,
+      boolean isMany,
+      String group,
+      boolean needsReader) {
     public Option(String name, String letter, String type, String help, boolean isMany) {
-      this(name, letter, type, help, isMany, "Options");
+      this(name, letter, type, help, isMany, "Options", true);
     }
 
     /// Parses a line: `--user -u string`, then two spaces and the help text.
@@ -488,6 +505,20 @@ public record Command(
 
     public static Option many(String name, String letter, String help) {
       return new Option(name, letter, "list", help, true);
+    }
+
+    /// Declares a flag that is only accepted, because it names the default or Docker has it.
+    public Option withoutEffect() {
+      return new Option(name, letter, type, help, isMany, group, false);
+    }
+
+    /// Declares a flag that matters only in some runs, as `--yes` does if there is a question.
+    public Option situational() {
+      return withoutEffect();
+    }
+
+    public Option withLetter(String other) {
+      return new Option(name, other, type, help, isMany, group, needsReader);
     }
 
     public boolean isSwitch() {

@@ -141,7 +141,8 @@ public final class CommandLineReader {
           command.positionals().complaint(command.fullName()), "usage: " + command.usage());
     }
     var arguments = new Arguments(command, values, List.copyOf(positionals));
-    if (!command.followsCompose() && arguments.texts(ProjectScope.NAME.name()).contains("")) {
+    if (!command.followsCompose()
+        && arguments.untracked().texts(ProjectScope.NAME.name()).contains("")) {
       throw UserError.usage(
           "the project's name after -p is empty",
           "give a name, or leave -p out for the project of this directory");
@@ -149,7 +150,7 @@ public final class CommandLineReader {
     for (var option : command.options()) {
       if (option.type().equals("duration")) {
         // a wait is often read only when the change it is for has been made
-        var _ = arguments.duration(option.name());
+        var _ = arguments.untracked().duration(option.name());
       }
     }
     return arguments;

@@ -17,22 +17,25 @@ public final class Confirmation {
   /// The way past the origin check.
   public static final Option ORIGIN =
       value(
-          "--confirm",
-          "NAME",
-          "Go on with the stack of this name although its origin or swarm is another");
+              "--confirm",
+              "NAME",
+              "Go on with the stack of this name although its origin or swarm is another")
+          .situational();
 
   /// For a command whose only question is that of the origin check.
   static final Option ORIGIN_YES =
-      flag("--yes", "-y", "Do not ask, unless the project came from another repository");
+      flag("--yes", "-y", "Do not ask, unless the project came from another repository")
+          .situational();
 
-  public static final Option YES = flag("--yes", "-y", "Do not ask for confirmation");
+  public static final Option YES = flag("--yes", "-y", "Do not ask for confirmation").situational();
 
   private Confirmation() {}
 
   /// @param what is named: a swarm, a node
   public static Option confirm(String what) {
     return value(
-        "--confirm", "NAME", "Do not ask for confirmation if this is the name of the " + what);
+            "--confirm", "NAME", "Do not ask for confirmation if this is the name of the " + what)
+        .situational();
   }
 
   /// Comes back when it was confirmed, or need not be since nothing is going to happen.

@@ -58,7 +58,7 @@ public final class DryRunFlag {
     }
     var worst = Exit.OK;
     for (var word : arguments.positionals()) {
-      var single = new Arguments(arguments.command(), arguments.values(), List.of(word));
+      var single = arguments.withPositionals(List.of(word));
       var exit = one(command, context, single);
       worst = exit == Exit.OK ? worst : exit;
     }

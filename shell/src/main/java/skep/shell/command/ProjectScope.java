@@ -12,7 +12,8 @@ import skep.view.SafeText;
 /// directory, so the [NameResolver] puts the scope into the arguments.
 public final class ProjectScope {
   public static final Option ALL =
-      Option.flag("--all", "-a", "Leave nothing out, also on a terminal in a project's directory");
+      Option.flag("--all", "-a", "Leave nothing out, also on a terminal in a project's directory")
+          .situational();
 
   /// `-p` for a command that takes services. The [NameResolver] applies it.
   public static final Option NAME =

@@ -73,7 +73,7 @@ final class ComposeArguments {
     values.remove(STOP_TIMEOUT.name());
     waitTimeout(arguments)
         .ifPresent(limit -> values.put("--timeout", List.of(GoDuration.format(limit))));
-    return new Arguments(arguments.command(), values, positionals);
+    return new Arguments(arguments.command(), values, positionals, arguments.read());
   }
 
   /// Whether the builder and Docker's client are to show no progress, which is never JSON.

@@ -20,6 +20,7 @@ import skep.shell.command.Command.Option;
 import skep.shell.command.CommandContext;
 import skep.shell.command.Failure;
 import skep.shell.command.NounGrammar;
+import skep.shell.command.ProjectUse;
 import skep.shell.project.ProjectFlags;
 import skep.shell.stack.ComposeFlags;
 import skep.text.JsonText;
@@ -37,19 +38,20 @@ public final class ComposeCommands {
 
   private static final List<Option> GLOBALS =
       List.of(
-          flag("--all-resources", "", "For config: also what no service uses"),
-          value("--ansi", "string", "Redraw progress on a terminal (auto, never, always)"),
+          flag("--all-resources", "", "For config: also what no service uses").situational(),
+          value("--ansi", "string", "Redraw progress on a terminal (auto, never, always)")
+              .situational(),
           flag("--compatibility", "", "In place, name new containers with underscores"),
           flag("--dry-run", "", "Show what would be done, and change nothing"),
           ComposeFlags.ENV_FILE,
           ProjectFlags.FILE,
-          flag("--no-ansi", "", "The same as --ansi never"),
+          flag("--no-ansi", "", "The same as --ansi never").situational(),
           value("--parallel", "int", "Most pulls at a time, in place (default 4)"),
           ComposeFlags.PROFILE,
           value("--progress", "string", "Kind of progress (auto, tty, plain, quiet, json)"),
           ProjectFlags.DIRECTORY,
           ProjectFlags.NAME,
-          flag("--verbose", "", "No effect"));
+          flag("--verbose", "", "No effect").withoutEffect());
 
   private ComposeCommands() {}
 
@@ -111,8 +113,9 @@ public final class ComposeCommands {
     options.removeIf(own -> GLOBALS.stream().anyMatch(all -> all.name().equals(own.name())));
     var letters = options.stream().map(Option::letter).toList();
     for (var global : GLOBALS) {
-      var letter = letters.contains(global.letter()) ? "" : global.letter();
-      options.add(new Option(global.name(), letter, global.type(), global.help(), global.isMany()));
+      var added = letters.contains(global.letter()) ? global.withLetter("") : global;
+      // As in Compose, `ls` and `version` accept the flags that select a project.
+      options.add(command.projectUse() == ProjectUse.NONE ? added.withoutEffect() : added);
     }
     options.sort(Comparator.comparing(Option::name));
     return new Command(
@@ -129,7 +132,7 @@ public final class ComposeCommands {
   }
 
   private static Exit run(Command command, CommandContext context, Arguments arguments) {
-    ComposeArguments.checkGlobals(arguments);
+    ComposeArguments.checkGlobals(arguments.untracked());
     var timed = ComposeArguments.stopTimeout(arguments).map(timeout -> timeout.appliedTo(context));
     try {
       var exit =
@@ -162,8 +165,9 @@ public final class ComposeCommands {
   /// Runs another command in place of the called one, with the same flags.
   static Exit call(
       Command other, CommandContext context, Arguments arguments, List<String> positionals) {
-    var values = arguments.values();
-    return other.handler().run(context, new Arguments(complete(other), values, positionals));
+    var forwarded =
+        new Arguments(complete(other), arguments.values(), positionals, arguments.read());
+    return other.handler().run(context, forwarded);
   }
 
   private static Exit version(CommandContext context, Arguments arguments) {

@@ -41,7 +41,8 @@ final class ComposeCreate {
                     flag("--build", "", "Build all images, and not only the missing ones"),
                     flag("--no-recreate", "", "Leave deployed services as they are"),
                     flag("--quiet-pull", "", "Show no progress of pulls"),
-                    many("--scale", "Replicas of a service, until the next up: SERVICE=NUMBER")),
+                    many("--scale", "Replicas of a service, until the next up: SERVICE=NUMBER"),
+                    flag("--wait", "", "No effect, because nothing starts")),
                 List.of(
                     "--canary",
                     "--canary-share",
@@ -52,8 +53,12 @@ final class ComposeCreate {
         .examples("skep compose create")
         .deploysProject()
         .runs(
-            (context, arguments) ->
-                run(ComposeDeploy.open(context, arguments, arguments.positionals())));
+            (context, arguments) -> {
+              if (arguments.isOn("--wait")) {
+                context.warn("warning: --wait has no effect, because create starts nothing");
+              }
+              return run(ComposeDeploy.open(context, arguments, arguments.positionals()));
+            });
   }
 
   static Exit run(ComposeDeploy deploy) {
@@ -85,7 +90,7 @@ final class ComposeCreate {
     var stack = deploy.stack().refreshed(specs.stack());
     for (var service : stack.deployed()) {
       if (specs.services().containsKey(service.name())) {
-        var exit = await(stack, service);
+        var exit = await(stack, service, deploy.run().flags().timeout().orElse(TIMEOUT));
         if (exit != Exit.OK) {
           return exit;
         }
@@ -106,7 +111,7 @@ final class ComposeCreate {
     }
   }
 
-  private static Exit await(ComposeStack stack, Service service) {
+  private static Exit await(ComposeStack stack, Service service, Duration timeout) {
     var context = stack.context();
     var owner = SharedNetwork.owner(service.spec().taskTemplate().containerSpec());
     if (owner.isPresent()) {
@@ -114,7 +119,7 @@ final class ComposeCreate {
           "note: %s gets its container when %s runs".formatted(service.name(), owner.get()));
       return Exit.OK;
     }
-    return new Wait(context.pacer(), TIMEOUT, POLL)
+    return new Wait(context.pacer(), timeout, POLL)
         .extendedWhile(() -> current(stack, service).stream().anyMatch(ComposeCreate::isPreparing))
         .until(
             context,

@@ -35,9 +35,10 @@ final class ComposeExec {
           flag("--detach", "-d", "Leave the command running in the background"),
           many("--env", "-e", "Set environment variables"),
           flag("--interactive", "-i", "Send standard input to the command (default true)"),
-          flag("--no-TTY", "", "The same as --no-tty"),
-          flag("--no-tty", "-T", "No terminal, although input and output are one"),
-          flag("--tty", "-t", "Give the command a terminal (default: if there is one)"),
+          flag("--no-TTY", "", "The same as --no-tty").situational(),
+          flag("--no-tty", "-T", "No terminal, although input and output are one").situational(),
+          flag("--tty", "-t", "Give the command a terminal (default: if there is one)")
+              .situational(),
           ServiceRun.USER,
           ServiceRun.WORKDIR);
 

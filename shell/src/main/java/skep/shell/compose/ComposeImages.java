@@ -52,7 +52,7 @@ final class ComposeImages {
             flag("--ignore-buildable", "", "Leave out images that can be built"),
             flag("--ignore-pull-failures", "", "Exit with 0 although an image is not found"),
             flag("--include-deps", "", "Also the dependencies of the named services"),
-            flag("--no-parallel", "", "No effect, as in Compose"),
+            flag("--no-parallel", "", "No effect, as in Compose").withoutEffect(),
             value("--policy", "string", "Which images: always, or missing for those not deployed"),
             flag("--quiet", "-q", "Print only errors"))
         .examples("skep compose pull")
@@ -67,10 +67,10 @@ final class ComposeImages {
             many("--build-arg", "Set build-time variables"),
             UpFlags.BUILD_ON,
             value("--builder", "string", "Builder to use"),
-            flag("--compress", "", "No effect, as in Compose"),
-            flag("--force-rm", "", "No effect, as in Compose"),
+            flag("--compress", "", "No effect, as in Compose").withoutEffect(),
+            flag("--force-rm", "", "No effect, as in Compose").withoutEffect(),
             flag("--no-cache", "", "Do not use the cache"),
-            flag("--no-rm", "", "No effect, as in Compose"),
+            flag("--no-rm", "", "No effect, as in Compose").withoutEffect(),
             flag("--pull", "", "Ask registries for newer base images"),
             flag("--quiet", "-q", "Show the builder's output only if it fails"),
             many("--ssh", "SSH agent or keys for the build (default, or ID=PATH)"),

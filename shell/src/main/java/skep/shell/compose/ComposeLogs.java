@@ -31,7 +31,7 @@ import skep.shell.service.TaskStart;
 
 /// Logs in Compose's layout, all on stdout: `skep compose logs`, and an attached `up`.
 final class ComposeLogs implements MergedLog.Lines {
-  static final Option NO_COLOR = flag("--no-color", "", "No colours (the default)");
+  static final Option NO_COLOR = flag("--no-color", "", "No colours (the default)").withoutEffect();
   static final Option NO_PREFIX = flag("--no-log-prefix", "", "Leave out the names of services");
 
   private static final Duration CHECK = Duration.ofMillis(500);

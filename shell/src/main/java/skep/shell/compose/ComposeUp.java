@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.model.Service;
@@ -50,6 +51,18 @@ final class ComposeUp {
               "--exit-code-from",
               "--attach",
               "--attach-dependencies"));
+
+  /// The flags about the logs and exits that an attached `up` follows.
+  private static final List<String> ATTACHED =
+      List.of(
+          "--abort-on-container-exit",
+          "--abort-on-container-failure",
+          "--attach",
+          "--attach-dependencies",
+          "--exit-code-from",
+          "--no-attach",
+          ComposeLogs.NO_PREFIX.name(),
+          "--timestamps");
 
   private ComposeUp() {}
 
@@ -125,7 +138,8 @@ final class ComposeUp {
   private static Exit run(CommandContext context, Arguments arguments) {
     for (var flags : CONFLICTS) {
       for (var other : flags.subList(1, flags.size())) {
-        if (isGiven(arguments, flags.getFirst()) && isGiven(arguments, other)) {
+        if (isGiven(arguments.untracked(), flags.getFirst())
+            && isGiven(arguments.untracked(), other)) {
           throw UserError.usage(
               "%s and %s exclude each other".formatted(flags.getFirst(), other), "use one of them");
         }
@@ -140,13 +154,22 @@ final class ComposeUp {
       throw UserError.usage(
           "--always-recreate-deps needs --force-recreate", "add it, or name only the dependencies");
     }
+    var detaching =
+        Stream.of("--no-start", "--wait", "--detach", "--dry-run").filter(arguments::isOn).toList();
+    for (var flag : ATTACHED) {
+      if (!detaching.isEmpty() && isGiven(arguments, flag)) {
+        context.warn("warning: %s has no effect with %s".formatted(flag, detaching.getFirst()));
+      }
+    }
     boolean renews = arguments.isOn(RENEW);
     var flags = renews ? ComposeArguments.with(arguments, "--force-recreate", "true") : arguments;
     var deploy = ComposeDeploy.open(context, flags, arguments.positionals());
     if (renews) {
       requireNoAnonymousVolumes(deploy.stack());
     }
-    return arguments.isOn("--no-start") ? ComposeCreate.run(deploy) : run(deploy);
+    return arguments.isOn("--no-start")
+        ? ComposeCreate.run(deploy)
+        : run(deploy, !detaching.isEmpty());
   }
 
   /// The keys that `--force-recreate` is about; none: all.
@@ -176,11 +199,9 @@ final class ComposeUp {
     }
   }
 
-  private static Exit run(ComposeDeploy deploy) {
+  private static Exit run(ComposeDeploy deploy, boolean isDetached) {
     var stack = deploy.stack();
     var arguments = stack.arguments();
-    boolean isDetached =
-        arguments.isOn("--detach") || arguments.isOn("--wait") || ComposeArguments.isDry(arguments);
     var attachment = isDetached ? Optional.<AttachedUp>empty() : Optional.of(new AttachedUp(stack));
     var chosen = List.copyOf(stack.files().chosen().get("services").fields().keySet());
     var named =

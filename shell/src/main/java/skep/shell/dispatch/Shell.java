@@ -28,6 +28,9 @@ import skep.template.Template.TemplateException;
 
 /// Runs command lines: finds the command, parses its words, runs it, shows what went wrong.
 public final class Shell {
+  /// The system property with which the tests notice a flag that is accepted and ignored.
+  public static final String REQUIRES_READS = "skep.requireFlagReads";
+
   private final CommandTable table;
   private final CommandContext context;
   private final NameResolver names;
@@ -160,7 +163,8 @@ public final class Shell {
             ? new Arguments(command, Map.of(), rest)
             : CommandLineReader.read(command, rest);
     var resolved = names.resolve(context, arguments);
-    boolean isDry = command.option(DryRunFlag.NAME).isPresent() && arguments.isOn(DryRunFlag.NAME);
+    boolean isDry =
+        command.option(DryRunFlag.NAME).isPresent() && arguments.untracked().isOn(DryRunFlag.NAME);
     try {
       int exit = execute(resolved.arguments());
       boolean mayMiss = exit == Exit.NOT_FOUND.code() || exit == Exit.PARTLY_FAILED.code();
@@ -193,6 +197,13 @@ public final class Shell {
       throw e;
     }
     QuorumFlag.check(context, arguments);
+    if (exit == Exit.OK.code()
+        && Boolean.getBoolean(REQUIRES_READS)
+        && !arguments.unread().isEmpty()) {
+      throw new AssertionError(
+          "%s has not read %s; read it, or declare its Option withoutEffect() or situational()"
+              .formatted(arguments.command().fullName(), arguments.unread()));
+    }
     return exit;
   }
 

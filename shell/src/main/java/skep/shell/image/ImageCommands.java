@@ -63,7 +63,8 @@ public final class ImageCommands {
         Command.of("image prune", "Remove unused images that skep pushed or pulled from all nodes")
             .flags(
                 flag(DRY_RUN, "", "Show what would be removed, and remove nothing"),
-                flag("--force", "-f", "Has no effect: only unused, untagged or pulled images go"))
+                flag("--force", "-f", "Has no effect: only unused, untagged or pulled images go")
+                    .withoutEffect())
             .lacks("--all! --filter")
             .examples("skep image prune --dry-run")
             .runs(ImageCommands::runPrune),

@@ -64,7 +64,7 @@ public final class NameSlots {
           option.name(),
           (_, given) -> given.stream().map(each -> inFlag(option, each, replacement)).toList());
     }
-    return new Arguments(command, values, positionals);
+    return new Arguments(command, values, positionals, arguments.read());
   }
 
   private static List<NameKind> kindsIn(String place) {

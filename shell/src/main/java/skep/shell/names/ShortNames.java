@@ -82,7 +82,7 @@ public final class ShortNames {
     }
     var command = arguments.command();
     if (!command.options().contains(ProjectScope.ALL)) {
-      return new Arguments(command, arguments.values(), List.of(stack));
+      return arguments.withPositionals(List.of(stack));
     }
     if (arguments.isOn(ProjectScope.ALL.name())) {
       throw UserError.usage("give only one of -p and --all", "");
@@ -134,7 +134,7 @@ public final class ShortNames {
       finder.refuseHidingFile(context);
       return resolved;
     }
-    return new Arguments(command, resolved.values(), finder.stack(context).stream().toList());
+    return resolved.withPositionals(finder.stack(context).stream().toList());
   }
 
   private Arguments scoped(Arguments resolved) {

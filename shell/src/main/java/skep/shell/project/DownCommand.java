@@ -51,7 +51,8 @@ public final class DownCommand {
             ComposeFlags.PROFILE,
             ProjectFlags.DIRECTORY,
             ProjectFlags.NAME,
-            flag("--remove-orphans", "", "Remove services that are in no file too (the default)"),
+            flag("--remove-orphans", "", "Remove services that are in no file too (the default)")
+                .withoutEffect(),
             STOP_TIMEOUT,
             ConvergenceWait.TIMEOUT,
             flag("--volumes", "-v", "Refused: delete data with `skep volume rm`"))

@@ -58,9 +58,7 @@ public final class ReleaseCommands {
                 throw UserError.usage("\"" + command.fullName() + "\" accepts no arguments", hint);
               }
               var stack = List.of(stack(context, arguments));
-              return ofStack
-                  .handler()
-                  .run(context, new Arguments(command, arguments.values(), stack));
+              return ofStack.handler().run(context, arguments.withPositionals(stack));
             });
   }
 

@@ -28,7 +28,7 @@ import skep.view.SafeText;
 /// `skep status`: whether a project is all right, and the next command where it is not.
 public final class StatusCommand {
   private static final Option ALL =
-      Option.flag("--all", "-a", "Show all projects, also in a project's directory");
+      Option.flag("--all", "-a", "Show all projects, also in a project's directory").situational();
 
   private StatusCommand() {}
 

@@ -92,9 +92,9 @@ public final class UpCommand {
             Option.many("--restore-skip", "With --restore: leave this volume or value as it is"))
         .group(
             "Other options",
-            flag("--build", "", "Build images (the default)"),
+            flag("--build", "", "Build images (the default)").withoutEffect(),
             UpFlags.CANARY_SHARE,
-            flag("--detach", "-d", "Do not follow the logs (the default)"),
+            flag("--detach", "-d", "Do not follow the logs (the default)").withoutEffect(),
             ClusterWaits.FLAG,
             StackDeploy.INTERRUPT,
             Option.value(
@@ -104,7 +104,7 @@ public final class UpCommand {
             ProjectFlags.DIRECTORY,
             flag("--reset", "", "Drop what was set by command and is not in the files"),
             Option.many("--send", "Also send the files at this path that git does not track"),
-            flag("--wait", "", "Wait until the services run (the default)"),
+            flag("--wait", "", "Wait until the services run (the default)").withoutEffect(),
             StackDeploy.REGISTRY_AUTH)
         .lacks("--abort-on-container-exit! --renew-anon-volumes! --scale --watch!")
         .examples(

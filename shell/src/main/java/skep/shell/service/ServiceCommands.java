@@ -112,7 +112,7 @@ public final class ServiceCommands {
         Command.of("service rollback", "Revert changes to a service's configuration")
             .takes(Positionals.one("SERVICE"))
             .flags(
-                ConvergenceWait.DETACH,
+                ConvergenceWait.DETACH.situational(),
                 ConvergenceWait.QUIET,
                 ConvergenceWait.TIMEOUT,
                 RevisionCommands.TO)

@@ -103,7 +103,7 @@ public final class ServiceRun {
             many("--env", "-e", "Set environment variables"),
             ExecStreams.INTERACTIVE,
             ExecStreams.NO_TTY,
-            flag("--rm", "", "Remove the container afterwards (the default)"),
+            flag("--rm", "", "Remove the container afterwards (the default)").withoutEffect(),
             ExecStreams.TTY,
             value(
                 "--timeout",

@@ -55,7 +55,7 @@ public final class StackDeploy {
   static Exit diff(CommandContext context, Arguments arguments) {
     var changes = compared(context, arguments, specs(context, arguments), true);
     show(context, changes, "WOULD");
-    boolean isPending = !changes.changes().isEmpty() && arguments.isOn("--exit-code");
+    boolean isPending = arguments.isOn("--exit-code") && !changes.changes().isEmpty();
     return isPending ? Exit.CHANGES_PENDING : Exit.OK;
   }
 

@@ -98,7 +98,7 @@ public final class VolumeCommands {
                     "NODE|ID",
                     "Only this old copy of one volume; see `volume old-copies`"),
                 flag("--diverged", "", "Also the diverged data of the named volumes"),
-                flag("--force", "-f", "The same as --yes"),
+                flag("--force", "-f", "The same as --yes").situational(),
                 Confirmation.YES)
             .lacks("--all! --filter")
             .examples("skep volume prune --dry-run", "skep volume prune pgdata")
@@ -109,7 +109,7 @@ public final class VolumeCommands {
             .takes(Positionals.some("VOLUME [VOLUME...]"))
             .flags(
                 Confirmation.confirm("volume"),
-                flag("--force", "-f", "Do not error if the volume does not exist"),
+                flag("--force", "-f", "Do not error if the volume does not exist").situational(),
                 value(
                     "--node", "string", "Delete only this node's copy, which must not be the home"),
                 Confirmation.YES)

@@ -44,6 +44,7 @@ public final class VolumeDeletion {
   }
 
   private static void remove(CommandContext context, Arguments arguments, String name) {
+    boolean isOneCopy = arguments.has("--node");
     VolumeInfo volume;
     try {
       volume = new VolumeClient(context).getWithSizes(name);
@@ -55,7 +56,7 @@ public final class VolumeDeletion {
     }
     var removal = VolumesApi.remove(name, Optional.empty());
     var copies = volume.copies();
-    if (arguments.has("--node")) {
+    if (isOneCopy) {
       var node = new VolumeClient(context).node(arguments.text("--node"));
       removal = VolumesApi.remove(name, Optional.of(node.id()));
       copies = volume.copyOn(node.id()).stream().toList();
@@ -66,7 +67,7 @@ public final class VolumeDeletion {
         "This deletes volume %s for good%s"
             .formatted(name, copies.isEmpty() ? "; no node has data of it." : " on:"));
     copies.forEach(copy -> context.warn("    " + VolumeText.copy(copy, context.pacer().now())));
-    if (!arguments.has("--node")) {
+    if (!isOneCopy) {
       volume
           .standby()
           .filter(standby -> standby.asOf().isPresent())

@@ -76,6 +76,7 @@ final class ShortNamesTest {
     Command.Handler noting =
         (CommandContext _, Arguments arguments) -> {
           received.add(arguments);
+          arguments.read().addAll(arguments.values().keySet());
           return exit;
         };
     var commands =

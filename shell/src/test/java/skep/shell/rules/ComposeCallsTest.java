@@ -97,6 +97,20 @@ final class ComposeCallsTest {
     assertThat(failure.get("message").text()).startsWith("no such service");
   }
 
+  @Test
+  void a_flag_without_effect_in_its_call_gets_a_warning() throws IOException {
+    var idle = project("idle", SERVICES.formatted(8099, "one"));
+
+    assertThat(docker(idle, "create --wait").exits(0).err())
+        .contains("warning: --wait has no effect");
+    assertThat(docker(idle, "up --no-start --abort-on-container-exit").exits(0).err())
+        .contains("warning: --abort-on-container-exit has no effect with --no-start");
+    assertThat(docker(idle, "up -d --no-color --timestamps --no-attach web").exits(0).err())
+        .contains("--timestamps has no effect with --detach", "--no-attach has no effect")
+        .doesNotContain("--no-color");
+    docker(idle, "down --volumes").exits(0);
+  }
+
   /// The calls of one task of `docker_compose_v2`, as community.docker makes them for Compose 2.40.
   ///
   /// @return the changes
