@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import skep.model.Task;
 import skep.shell.ClientApi;
 import skep.shell.bootstrap.ClusterSwarm.Shape;
 import skep.shell.bootstrap.Replication.Build;
+import skep.shell.user.SampleKeys;
 
 /// Releases of a cluster whose members' health follows a primary, see [Replication].
 @SuppressWarnings("NullAway.Init") // set at the start of each test
@@ -407,6 +409,21 @@ final class ClusterReleaseTest {
     db.skep(new ClientApi(db.swarm.client(1), writes::add), "up --no-wait --ignore-clusters")
         .exits(0);
     assertThat(writes).noneMatch(it -> it.endsWith("/ignore-cluster"));
+    db.violations.clear();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"deploy --stack db, 2", "deploy --stack other, 0", "view --stack db, 0"})
+  void the_flag_needs_the_right_to_deploy_the_stack(String grant, int replaced) throws IOException {
+    startWithUnwellMember();
+    db.skep("up --no-wait").exits(0);
+    var key = Files.writeString(directory.resolve("key.pub"), SampleKeys.line(1));
+    db.skep("user add ci --role %s --key %s".formatted(grant, key)).exits(0);
+
+    var run = db.skep(new ClientApi(db.swarm.userClient(1, 1)), "up --no-wait --ignore-clusters");
+    pass(120);
+
+    assertThat(withVersion(3)).as(run.err()).hasSize(replaced);
     db.violations.clear();
   }
 
