@@ -42,8 +42,7 @@ public enum ProblemKind {
   /// It takes part in the group, but cannot run commands. Only a checked status finds this.
   MANAGER_UNUSABLE(Subject.MANAGER),
   LEADER_STALLED(Subject.MANAGER),
-  /// The quorum is lost, or the managers have not elected a leader yet.
-  NO_LEADER(Subject.MANAGER),
+
   PROXY_FAILING(Subject.PROXY),
   PORT_FAILING(Subject.PORT),
   /// Requests get server errors.
@@ -92,7 +91,9 @@ public enum ProblemKind {
   /// A host from the old side of a recovery holds writes that the swarm lacks.
   WRITES_LEFT_BEHIND(Subject.SWARM),
   /// Reported by a later version, or recorded without a kind.
-  UNKNOWN(Subject.SWARM);
+  UNKNOWN(Subject.SWARM),
+  /// The quorum is lost, or the managers have not elected a leader yet.
+  NO_LEADER(Subject.MANAGER);
 
   private final Subject subject;
 

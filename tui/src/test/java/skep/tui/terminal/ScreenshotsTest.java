@@ -60,7 +60,10 @@ final class ScreenshotsTest {
 
   @Test
   void a_project_page() throws IOException {
-    compare("project", SampleSwarm.pressed(ProjectPageTest.page("gaps", new Size(120, 36)), "_"));
+    // The route gets the request rate of the recorded numbers that the page plots.
+    var page =
+        ProjectPageTest.page("gaps", new Size(120, 36), json -> json.replace(":42.0,", ":1200.0,"));
+    compare("project", SampleSwarm.pressed(page, "_"));
   }
 
   @Test
