@@ -68,6 +68,14 @@ final class FlagReadersTest {
   }
 
   @Test
+  void turning_off_a_flag_that_only_names_the_default_gets_a_warning() {
+    run("try --default", _ -> {}).exits(0).complains("");
+    run("try --default=false", _ -> {})
+        .exits(0)
+        .complains("warning: --default=false has no effect\n");
+  }
+
+  @Test
   void a_read_of_a_copy_counts() {
     run(
             "try --fast",
@@ -102,7 +110,7 @@ final class FlagReadersTest {
     assertThat(declared).hasSizeGreaterThan(200);
     assertThat(CommandsForTests.table().commands())
         .flatMap(Command::options)
-        .filteredOn(Option::needsReader)
+        .filteredOn(option -> option.use() == Option.FlagUse.ALWAYS)
         .map(Option::name)
         .filteredOn(unread::contains)
         .isEmpty();

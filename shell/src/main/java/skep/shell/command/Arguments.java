@@ -32,9 +32,19 @@ public record Arguments(
   /// The given flags that nothing has read, except those whose options allow that.
   public List<String> unread() {
     return command.options().stream()
-        .filter(option -> option.needsReader() && values.containsKey(option.name()))
+        .filter(
+            option -> option.use() == Option.FlagUse.ALWAYS && values.containsKey(option.name()))
         .map(Option::name)
         .filter(name -> !read.contains(name))
+        .toList();
+  }
+
+  /// The switches that only name the default, and were turned off as in `--wait=false`.
+  public List<String> futileNegations() {
+    return command.options().stream()
+        .filter(option -> option.use() == Option.FlagUse.NEVER && option.isSwitch())
+        .map(Option::name)
+        .filter(name -> text(name).equals("false"))
         .toList();
   }
 

@@ -150,14 +150,7 @@ public record Command(
           Stream.of(flags)
               .map(
                   it ->
-                      new Option(
-                          it.name,
-                          it.letter,
-                          it.type,
-                          it.help,
-                          it.isMany,
-                          heading,
-                          it.needsReader));
+                      new Option(it.name, it.letter, it.type, it.help, it.isMany, heading, it.use));
       return flags(Stream.concat(options.stream(), grouped).toList());
     }
 
@@ -463,8 +456,7 @@ public record Command(
   /// @param type what its value is, as help shows it; empty: a switch without a value
   /// @param isMany whether it may be given several times
   /// @param group the heading under which help lists it
-  /// @param needsReader whether the tests fail a successful command that was given the flag and has
-  ///   not read it
+  /// @param use whether the command reads it
   public record Option(
       String name,
       String letter,
@@ -472,9 +464,17 @@ public record Command(
       String help,
       boolean isMany,
       String group,
-      boolean needsReader) {
+      FlagUse use) {
+
+    public enum FlagUse {
+      /// The tests fail a successful command that was given the flag and has not read it.
+      ALWAYS,
+      SITUATIONAL,
+      NEVER
+    }
+
     public Option(String name, String letter, String type, String help, boolean isMany) {
-      this(name, letter, type, help, isMany, "Options", true);
+      this(name, letter, type, help, isMany, "Options", FlagUse.ALWAYS);
     }
 
     /// Parses a line: `--user -u string`, then two spaces and the help text.
@@ -509,16 +509,16 @@ public record Command(
 
     /// Declares a flag that is only accepted, because it names the default or Docker has it.
     public Option withoutEffect() {
-      return new Option(name, letter, type, help, isMany, group, false);
+      return new Option(name, letter, type, help, isMany, group, FlagUse.NEVER);
     }
 
     /// Declares a flag that matters only in some runs, as `--yes` does if there is a question.
     public Option situational() {
-      return withoutEffect();
+      return new Option(name, letter, type, help, isMany, group, FlagUse.SITUATIONAL);
     }
 
     public Option withLetter(String other) {
-      return new Option(name, other, type, help, isMany, group, needsReader);
+      return new Option(name, other, type, help, isMany, group, use);
     }
 
     public boolean isSwitch() {

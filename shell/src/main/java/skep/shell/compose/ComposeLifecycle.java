@@ -183,9 +183,7 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
   Optional<AwaitedService> take(
       EventAction action, RunStep step, Service service, Set<String> sent) {
     boolean starts = step == RunStep.SCALE || step == RunStep.RELEASE;
-    if (step == RunStep.NOTHING
-        || step == RunStep.WARN
-        || !announce(starts ? EventAction.START : action, service)) {
+    if (!changes(step) || !announce(starts ? EventAction.START : action, service)) {
       return Optional.empty();
     }
     return sent.contains(service.name()) && (step == RunStep.REPLACE || step == RunStep.RENEW)
@@ -256,13 +254,8 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
     for (var group : stack.inOrder(services)) {
       var changed = new ArrayList<AwaitedService>();
       for (var service : group) {
-        // A service that had ended has live tasks again once its edited files are sent.
-        Predicate<RunCase> holds =
-            state ->
-                state == RunCase.ENDED
-                    ? sent.contains(service.name()) || hasEnded(service)
-                    : kept().is(state, service);
-        take(action, RunTable.step(verb, holds), service, sent).ifPresent(changed::add);
+
+        take(action, step(verb, service, sent), service, sent).ifPresent(changed::add);
       }
       awaitOrders(group);
       var exit = await(group, changed, service -> awaitsAll || isAwaited(service, dependents));
@@ -272,6 +265,28 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
     }
     new InPlacePorts(progress).awaitOpen(changedSpecs(services));
     return Exit.OK;
+  }
+
+  private RunStep step(RunVerb verb, Service service, Set<String> sent) {
+    // A service that had ended has live tasks again once its edited files are sent.
+    return RunTable.step(
+        verb,
+        state ->
+            state == RunCase.ENDED
+                ? sent.contains(service.name()) || hasEnded(service)
+                : kept().is(state, service));
+  }
+
+  /// The names of the services that [#start] would change.
+  List<String> toStart(List<Service> services) {
+    return services.stream()
+        .filter(service -> changes(step(RunVerb.COMPOSE_UP, service, Set.of())))
+        .map(Service::name)
+        .toList();
+  }
+
+  private static boolean changes(RunStep step) {
+    return step != RunStep.NOTHING && step != RunStep.WARN;
   }
 
   private List<ServiceSpec> changedSpecs(List<Service> services) {

@@ -218,14 +218,20 @@ final class ComposeUp {
             attachment.flatMap(AttachedUp::watch),
             false);
     var options = deploy.options(recreated(stack), overrides);
+    var run = deploy.run();
     if (overrides.keepsDeployed()) {
-      var started = new ComposeLifecycle(stack).start(existing);
+      var lifecycle = new ComposeLifecycle(stack);
+      if (ComposeArguments.isDry(arguments)) {
+        run = run.afterStarting(lifecycle.toStart(existing));
+      }
+      var started = lifecycle.start(existing);
       if (started != Exit.OK) {
         return started;
       }
-      deploy.run().target().readAgain();
+      run.target().readAgain();
     }
-    return deploy.deploy(options, result -> await(deploy, result, existing, attachment));
+    return new ComposeDeploy(stack, run)
+        .deploy(options, result -> await(deploy, result, existing, attachment));
   }
 
   /// @param existing the named services that were deployed before

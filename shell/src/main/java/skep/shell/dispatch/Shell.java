@@ -189,6 +189,9 @@ public final class Shell {
 
   private int execute(Arguments arguments) {
     CommandResult.refuseOtherFormats(arguments);
+    arguments
+        .futileNegations()
+        .forEach(flag -> context.warn("warning: %s=false has no effect".formatted(flag)));
     int exit;
     try {
       exit = paged(arguments);

@@ -40,7 +40,9 @@ import skep.text.Value;
 
 /// The one run of `up`, `compose up`, `compose create` and `compose run`: it prints the plan, has
 /// it applied, and ends a dry run. A command supplies only its options and its goal.
-public record UpRun(CommandContext context, UpFlags flags, UpTarget target) {
+///
+/// @param started the services that a dry run would have started before its deployment
+public record UpRun(CommandContext context, UpFlags flags, UpTarget target, List<String> started) {
 
   /// Runs `command` with the output that `--progress` of `up` asks for. Compose has its own values
   /// of that flag, which all of its commands take.
@@ -68,7 +70,11 @@ public record UpRun(CommandContext context, UpFlags flags, UpTarget target) {
     }
     var target = target(context, arguments, CommandProject.options(context, arguments, keys));
     context.result().put("Project", Value.of(target.name().stack()));
-    return new UpRun(context, flags, target);
+    return new UpRun(context, flags, target, List.of());
+  }
+
+  public UpRun afterStarting(List<String> services) {
+    return new UpRun(context, flags, target, services);
   }
 
   private static UpTarget target(
@@ -134,6 +140,7 @@ public record UpRun(CommandContext context, UpFlags flags, UpTarget target) {
   private Exit endDryRun(UpPlan plan) {
     var changes = plan.stack().map(stack -> stack.changes().changes());
     var services = new ArrayList<>(changes.stream().flatMap(ReleaseReport::services).toList());
+    services.addAll(started);
     boolean mayChange = changes.map(ReleaseReport::hasChanges).orElse(true);
     for (var step : plan.steps()) {
       switch (step) {

@@ -133,6 +133,17 @@ final class JsonResultsTest {
   }
 
   @Test
+  void the_start_of_a_kept_service_is_a_pending_change() throws IOException {
+    var kept = project("kept", "command: idle");
+    var check = "compose up --no-recreate --dry-run --exit-code";
+    swarm.skep(kept.line("compose up -d")).exits(0);
+    assertRelease(json(kept, check), 0, "dry-run", 0);
+
+    swarm.skep(kept.line("compose stop")).exits(0);
+    assertRelease(json(kept, check), 10, "dry-run", 0, "kept_web");
+  }
+
+  @Test
   void compose_ends_its_events_for_pending_changes_and_warns_of_a_lone_exit_code()
       throws IOException {
     var lone = project("lone", "command: idle");
