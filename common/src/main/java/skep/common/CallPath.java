@@ -96,7 +96,7 @@ record CallPath(Supplier<ApiPath> paths) {
     }
   }
 
-  private static <T> T rethrow(ApiException refusal) {
+  private static String rethrow(ApiException refusal) {
     throw refusal;
   }
 }

@@ -3,7 +3,7 @@ package skep.cluster.engine.docker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.github.dockerjava.core.DefaultDockerClientConfig.Builder;
+import com.github.dockerjava.core.DefaultDockerClientConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,11 +30,11 @@ final class EngineChoiceTest {
             .formatted(directory));
   }
 
-  private Builder environment() {
-    return new Builder().withDockerConfig(directory.toString());
+  private DefaultDockerClientConfig.Builder environment() {
+    return new DefaultDockerClientConfig.Builder().withDockerConfig(directory.toString());
   }
 
-  private static String host(Builder environment) {
+  private static String host(DefaultDockerClientConfig.Builder environment) {
     return DockerEngine.withoutContext(environment).getDockerHost().toString();
   }
 
