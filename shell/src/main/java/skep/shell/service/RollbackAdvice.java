@@ -3,6 +3,7 @@ package skep.shell.service;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 import skep.client.ApiException;
+import skep.common.ServicesApi;
 import skep.common.SwarmViews;
 import skep.common.UserError;
 import skep.model.Service;
@@ -27,8 +28,9 @@ public final class RollbackAdvice {
   }
 
   /// A failure to read the problems must not hide the command's own error.
-  private static Optional<String> command(CommandContext context, Service service) {
+  private static Optional<String> command(CommandContext context, Service known) {
     try {
+      var service = context.get(ServicesApi.get(known.id()));
       var swarm = new SwarmViews(context.api()).around(service);
       return swarm.problemList(swarm.asOf()).stream()
           .filter(Problem::isFixedByRollback)

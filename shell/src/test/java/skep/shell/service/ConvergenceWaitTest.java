@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import org.junit.jupiter.api.Test;
+import skep.model.ModelJson;
 import skep.shell.FakeApi;
 import skep.shell.Run;
+import skep.shell.Views;
 import skep.shell.terminal.Console;
 import skep.text.JsonText;
 
@@ -181,6 +183,7 @@ class ConvergenceWaitTest {
             .on("POST /services/create", "{\"ID\":\"s1\"}")
             .on("GET /services/s1", service(status))
             .on("GET /nodes", "[{\"ID\":\"n1\",\"Spec\":{},\"Status\":{\"State\":\"ready\"}}]")
+            .on("GET /skep/status", ModelJson.write(Views.status(3)))
             .on("GET /tasks", tasks("failed:task: non-zero exit (1)"))
             .on("GET /tasks/t0/logs", "{\"Stream\":\"stderr\",\"Text\":\"no such database\"}");
 

@@ -6,8 +6,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import skep.model.ModelJson;
 import skep.shell.FakeApi;
 import skep.shell.Run;
+import skep.shell.Views;
 import skep.text.JsonText;
 
 class ServiceToolsTest {
@@ -36,6 +38,7 @@ class ServiceToolsTest {
   private static FakeApi web(String... tasks) {
     return new FakeApi()
         .on("GET /services/web", SERVICE)
+        .on("GET /skep/status", ModelJson.write(Views.status(3)))
         .on("GET /nodes", NODES)
         .on("GET /tasks", "[" + String.join(",", tasks) + "]");
   }
@@ -121,6 +124,7 @@ class ServiceToolsTest {
                 "\"Endpoint\":{\"VirtualIPs\":[{\"NetworkID\":\"net1\",\"Addr\":\"10.0.1.2/24\"}]},\"Version\"");
     var api =
         new FakeApi()
+            .on("GET /skep/status", ModelJson.write(Views.status(3)))
             .on("GET /services/web", service)
             .on(
                 "GET /services",

@@ -215,6 +215,8 @@ class DoctorCommandTest {
             .on("GET /info", "{\"Name\":\"m1\",\"Swarm\":{\"LocalNodeState\":\"active\"}}")
             .on("GET /skep/status", ModelJson.write(Views.status(2)))
             .on("GET /nodes", ModelJson.write(down))
+            .on("GET /services", "[]")
+            .on("GET /tasks", "[]")
             .on(
                 "GET /skep/networks/problems",
                 """
