@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import skep.client.Incident;
 import skep.client.PastMinute;
 import skep.client.PastProblem;
+import skep.model.Cluster;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.EntryType;
 import skep.model.Node;
@@ -173,7 +174,13 @@ public final class TimelineTable {
   }
 
   private static boolean explains(Moment incident, HistoryEntry failure) {
-    return incident.name().equals(failure.name()) && incident.covers(minute(failure.time()));
+    var minute = minute(failure.time());
+    if (failure.objectKind().equals(Cluster.KIND.word())) {
+      // The swarm's only failure is a lost quorum, which is recorded once an election has failed.
+      return incident.name().equals("quorum")
+          && (incident.covers(minute) || incident.covers(minute.plusSeconds(60)));
+    }
+    return incident.name().equals(failure.name()) && incident.covers(minute);
   }
 
   /// @param stacks by the names of services

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import skep.client.Incident;
 import skep.client.PastProblem;
+import skep.model.Cluster;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.Author;
 import skep.model.HistoryEntry.EntryType;
@@ -89,6 +90,21 @@ final class TimelineTest {
                         row.mark(),
                         row.text()))
         .containsExactly(expected.split("\\|"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"605, 1", "599, 1", "300, 2"})
+  void a_lost_quorum_is_one_row(int secondOfLoss, int rows) {
+    var problem = new PastProblem("manager", "quorum", true, "no leader", List.of());
+    var incident = new Incident(Instant.ofEpochSecond(600), Instant.ofEpochSecond(720), problem);
+    var at = Instant.ofEpochSecond(secondOfLoss);
+    var lost =
+        change("", Cluster.KIND.word(), "default", "quorum lost", "the managers had no leader")
+            .withType(EntryType.FAILURE)
+            .withTime(at)
+            .withLastTime(at);
+
+    assertThat(TimelineTable.moments(recorded(List.of(incident), List.of(lost)), "")).hasSize(rows);
   }
 
   private static DashRows recorded(List<Incident> incidents, List<HistoryEntry> changes) {
