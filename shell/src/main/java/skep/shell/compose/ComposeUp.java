@@ -148,11 +148,13 @@ final class ComposeUp {
     if (arguments.isOn("--menu")) {
       throw UserError.usage("skep compose up has no menu", "use `skep dash`");
     }
-    if (arguments.isOn("--always-recreate-deps")
-        && !arguments.isOn("--force-recreate")
-        && !arguments.positionals().isEmpty()) {
-      throw UserError.usage(
-          "--always-recreate-deps needs --force-recreate", "add it, or name only the dependencies");
+    if (arguments.isOn("--always-recreate-deps") && !arguments.isOn("--force-recreate")) {
+      if (!arguments.positionals().isEmpty()) {
+        throw UserError.usage(
+            "--always-recreate-deps needs --force-recreate",
+            "add it, or name only the dependencies");
+      }
+      context.warn("warning: --always-recreate-deps has no effect without --force-recreate");
     }
     var detaching =
         Stream.of("--no-start", "--wait", "--detach", "--dry-run").filter(arguments::isOn).toList();

@@ -127,13 +127,13 @@ final class StatusReader {
 
   /// Without a project there are no lines to show the swarm's errors, so they become the command's.
   /// Its exit code is the one that a project would get.
-  private static void requireHealthy(SwarmView swarm) {
+  private void requireHealthy(SwarmView swarm) {
     var split = ProjectCheck.splitData(swarm, swarm.asOf());
     if (split.isPresent()) {
       throw new UserError(Exit.FAILED, split.get().text(), "see `skep doctor`");
     }
-    var errors =
-        swarm.problemList(swarm.asOf()).stream().filter(ProjectCheck::isErrorOfSwarm).toList();
+    var problems = swarm.problemList(swarm.asOf());
+    var errors = problems.stream().filter(ProjectCheck::isErrorOfSwarm).toList();
     var unread = swarm.unreadWarnings();
     if (!errors.isEmpty() || !unread.isEmpty()) {
       var texts = Stream.concat(unread.stream(), errors.stream()).map(Problem::text).toList();
@@ -141,6 +141,9 @@ final class StatusReader {
           unread.isEmpty() ? Exit.CHANGES_PENDING : Exit.PARTLY_FAILED,
           "no project is deployed, and " + String.join("; ", texts),
           "see `skep doctor`");
+    }
+    if (!problems.isEmpty()) {
+      context.warn("note: the swarm has problems outside of projects; see `skep doctor`");
     }
   }
 

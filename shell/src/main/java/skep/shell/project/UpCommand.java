@@ -139,6 +139,9 @@ public final class UpCommand {
         .requireReports(
             target.context().get(ServicesApi.ofStack(CommandProject.of(target).stack())));
     boolean isDetached = arguments.isOn("--no-wait");
+    if (isDetached && arguments.isOn("--wait")) {
+      context.warn("warning: --wait has no effect with --no-wait");
+    }
     return run.deploy(options, result -> isDetached ? Exit.OK : await(run, options, result));
   }
 

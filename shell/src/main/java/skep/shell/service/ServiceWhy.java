@@ -63,8 +63,10 @@ import skep.view.Tone;
 import skep.view.VolumeText;
 import skep.watch.Diagnosis;
 import skep.watch.ProblemList;
+import skep.watch.ProjectCheck;
 import skep.watch.SwarmData;
 import skep.watch.SwarmView;
+import skep.watch.ViewPart;
 
 /// `skep service why`: why a service is not what it should be, from what the swarm knows: where its
 /// tasks cannot go, what they logged when they failed, which nodes are missing.
@@ -117,7 +119,7 @@ public final class ServiceWhy {
       why.explain(findings, shown);
       reasons.addAll(why.reasons(findings));
     }
-    swarm.unreadWarnings().forEach(it -> context.line(SafeText.line("not checked: " + it.text())));
+    notChecked(swarm).forEach(text -> context.line(SafeText.line("not checked: " + text)));
     if (result.isWanted() && !swarm.status().orElseThrow().writable()) {
       throw new UserError(
           Exit.NO_LEADER,
@@ -127,6 +129,15 @@ public final class ServiceWhy {
     result.put("Healthy", Value.of(reasons.stream().allMatch(it -> it.get("Warning").isTrue())));
     result.put("Reasons", new Value.Items(reasons));
     return Exit.OK;
+  }
+
+  /// Without a leader, all parts have the same reason.
+  private static List<String> notChecked(SwarmView swarm) {
+    var parts = swarm.unread().keySet().stream().map(ViewPart::word).toList();
+    var stale = ProjectCheck.staleness(swarm);
+    return stale.isPresent() && !parts.isEmpty()
+        ? List.of("%s (%s)".formatted(String.join(", ", parts), stale.get()))
+        : swarm.unreadWarnings().stream().map(Problem::text).toList();
   }
 
   /// What is wrong with one service.
@@ -196,7 +207,10 @@ public final class ServiceWhy {
     if (health.state() == ServiceState.SCHEDULED) {
       return;
     }
-    var run = CauseText.behindLink(health, nodes).isPresent() ? "are known to run" : "run";
+    var run =
+        ProjectCheck.staleness(swarm).isPresent()
+            ? "were last known to run"
+            : CauseText.behindLink(health, nodes).isPresent() ? "are known to run" : "run";
     line(
         isJob
             ? "%s: %d of %d tasks have completed"

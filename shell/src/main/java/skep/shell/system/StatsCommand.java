@@ -130,7 +130,7 @@ public record StatsCommand(CommandContext context, Arguments arguments) {
     throw new UserError(
         Exit.NOT_FOUND,
         "no stack, service, node or route called %s has numbers %s".formatted(name, range),
-        ClosestWord.of(name, known)
+        ClosestWord.of(name, known.stream().filter(it -> !it.isEmpty()).toList())
             .map(close -> "did you mean " + close + "?")
             .orElse("`skep stats` lists those that have; a new one is there after a minute"));
   }

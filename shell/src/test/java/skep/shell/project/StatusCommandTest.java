@@ -126,6 +126,10 @@ final class StatusCommandTest {
     assertThat(Run.of(refusing, "status").exits(8).err())
         .contains("the ports could not be read: busy");
 
+    var silent = new LinkedHashMap<>(responses);
+    silent.compute("/nodes", (_, json) -> json.replaceFirst("\"ready\"", "\"disconnected\""));
+    assertThat(Run.of(api(silent), "status").exits(0).err()).contains("has problems outside");
+
     responses.compute("/nodes", (_, json) -> json.replaceFirst("(.*)\"ready\"", "$1\"down\""));
     for (var line : List.of("status", "status --all --format json")) {
       assertThat(Run.of(api(responses), line).exits(10).err())

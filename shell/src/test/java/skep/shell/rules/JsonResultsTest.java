@@ -132,6 +132,15 @@ final class JsonResultsTest {
     assertThat(result(json(changed, check), 10).get("Project").text()).isEqualTo(name);
   }
 
+  @ParameterizedTest
+  @CsvSource({"up --no-wait, --wait", "compose up -d, --always-recreate-deps"})
+  void a_flag_without_effect_in_this_call_gets_a_warning(String command, String flag)
+      throws IOException {
+    var line = project("futile", "command: idle").line(command + " --dry-run " + flag);
+
+    assertThat(swarm.skep(line).exits(0).err()).contains("warning: " + flag + " has no effect");
+  }
+
   @Test
   void the_start_of_a_kept_service_is_a_pending_change() throws IOException {
     var kept = project("kept", "command: idle");

@@ -36,7 +36,12 @@ class ServiceToolsTest {
   }
 
   private static FakeApi web(String... tasks) {
-    return new FakeApi()
+    return web(new FakeApi(), tasks);
+  }
+
+  /// @param first its responses are given first
+  private static FakeApi web(FakeApi first, String... tasks) {
+    return first
         .on("GET /services/web", SERVICE)
         .on("GET /skep/status", ModelJson.write(Views.status(3)))
         .on("GET /nodes", NODES)
@@ -94,6 +99,19 @@ class ServiceToolsTest {
                 Read its log, fix the error, and deploy again.
                 $ skep service logs web
             """);
+  }
+
+  @Test
+  void why_does_not_say_that_tasks_run_without_a_quorum() {
+    var lost =
+        new FakeApi()
+            .on("GET /skep/status", ModelJson.write(Views.status(1)))
+            .refuse("GET /skep/ingress", 503, "no leader")
+            .refuse("GET /skep/routes", 503, "no leader");
+
+    assertThat(Run.of(web(lost, task("t1", 1, "running", "running", "")), "why web").out())
+        .startsWith("web: 1 of 3 tasks were last known to run\n")
+        .endsWith("not checked: ports, routes (no quorum)\n");
   }
 
   @Test
