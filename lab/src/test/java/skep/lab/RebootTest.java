@@ -214,7 +214,8 @@ final class RebootTest {
 
     var refused = ann.type("bootstrap apply --yes");
     assertThat(refused.exit()).isEqualTo(4);
-    assertThat(refused.stderr()).contains("home of shop_data", "promote", "bootstrap replace");
+    assertThat(refused.stderr())
+        .contains("home of shop_data", "volume inspect --pretty shop_data", "bootstrap replace");
 
     // What `apply` of earlier versions did.
     var token = hosts.sh(other, "skep swarm join-token -q manager");
