@@ -208,7 +208,7 @@ final class Header {
     var problems = sight.swarm().problemList(sight.now());
     var quorum = status.quorumState();
     var tone = quorum.tone();
-    var text = status.state() + (quorum == QuorumState.DEGRADED ? ": " + reason(status) : "");
+    var text = status.state() + reason(status).map(why -> ": " + why).orElse("");
     if (tone == Tone.GOOD && sight.swarm().objects().isEmpty()) {
       // Nothing is known of the services yet, or this node may not show them.
       return new Part("… managers answer", Style.DIM, 0);
@@ -222,8 +222,12 @@ final class Header {
   }
 
   /// Says in a few words why the managers are degraded. The status names every cause except one: a
-  /// leader that has not reported in time whether it can write.
-  private static String reason(SwarmStatus status) {
+  /// leader that has not reported in time whether it can write. Managers that are only missing need
+  /// no words, because their count follows in the header.
+  private static Optional<String> reason(SwarmStatus status) {
+    if (status.quorumState() != QuorumState.DEGRADED) {
+      return Optional.empty();
+    }
     var missing =
         status.managers().stream()
             .filter(it -> it.voter() && !it.reachable())
@@ -236,19 +240,20 @@ final class Header {
                 ends -> isWeakened || missing.stream().anyMatch(List.of(ends.split("/"))::contains))
             .findFirst();
     if (link.isPresent()) {
-      return "link " + link.get() + " is broken";
+      return Optional.of("link " + link.get() + " is broken");
     } else if (!status.hasLeader()) {
-      return "no leader";
-    } else if (missing.size() > 1) {
-      return missing.size() + " managers are missing";
-    } else if (missing.size() == 1) {
-      boolean isBehind = names(status, ProblemKind.MANAGER_BEHIND).containsAll(missing);
-      return missing.getFirst() + (isBehind ? " is behind" : " is missing");
+      return Optional.of("no leader");
+    } else if (!missing.isEmpty()) {
+      return names(status, ProblemKind.MANAGER_BEHIND).stream()
+          .filter(missing::contains)
+          .findFirst()
+          .map(name -> name + " is behind");
     }
     var unusable = names(status, ProblemKind.MANAGER_UNUSABLE);
-    return unusable.isEmpty()
-        ? leader(status) + " is slow"
-        : unusable.getFirst() + " runs no commands";
+    return Optional.of(
+        unusable.isEmpty()
+            ? leader(status) + " is slow"
+            : unusable.getFirst() + " runs no commands");
   }
 
   private static List<String> names(SwarmStatus status, ProblemKind kind) {
