@@ -32,7 +32,13 @@ public final class ApiRead<T> {
   /// The same request, whose response keeps the fields that this version does not know. It has no
   /// fallback for a 404.
   public ApiRead<Value> json() {
-    return target.text().map(JsonText::read);
+    return new ApiRead<>(
+        target,
+        postedBody,
+        JsonText::read,
+        refusal -> {
+          throw refusal;
+        });
   }
 
   /// The same list with Docker's filters. An object must match one value of each key.
