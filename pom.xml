@@ -683,8 +683,7 @@
             <configuration>
               <showWarnings>true</showWarnings>
               <compilerArgs combine.children="append">
-                <!-- skep uses the deprecated classes of `api`; ConventionsTest checks foreign ones. -->
-                <arg>-Xlint:all,-processing,-deprecation</arg>
+                <arg>-Xlint:all,-processing</arg>
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>

@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import skep.base.Internal;
 import skep.model.ModelJson;
 
 /// Other programs use this module, so a public signature that a release had stays.
@@ -86,7 +87,8 @@ class PublicApiTest {
   /// Offered are the model, the client, Compose and the live view, with all that their signatures
   /// reach. The other public types are internal, and stay only because they were released.
   @Test
-  void exactly_the_types_that_are_not_offered_are_deprecated() throws ClassNotFoundException {
+  void exactly_the_types_that_are_not_offered_are_marked_as_internal()
+      throws ClassNotFoundException {
     var offered = new TreeSet<String>();
     PRESENT.keySet().stream()
         .filter(name -> name.matches("skep\\.(model|client|compose|watch)\\..*"))
@@ -95,7 +97,7 @@ class PublicApiTest {
     for (var name : PRESENT.keySet()) {
       var type = load(name);
       boolean isInternal = name.equals(topLevel(name)) && !offered.contains(name);
-      assertThat(type.isAnnotationPresent(Deprecated.class)).as(name).isEqualTo(isInternal);
+      assertThat(type.isAnnotationPresent(Internal.class)).as(name).isEqualTo(isInternal);
     }
   }
 

@@ -1,9 +1,9 @@
 package skep.backup;
 
+import skep.base.Internal;
+
 /// A backup file cannot be opened. The message says why in one line.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class BackupException extends Exception {
   private static final long serialVersionUID = 1;
 

@@ -13,6 +13,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarUtils;
+import skep.base.Internal;
 import skep.client.VolumeBackups.BackupManifest;
 import skep.model.ModelJson;
 import skep.text.Sha256;
@@ -20,9 +21,7 @@ import skep.text.Sha256;
 /// The tar archive of a volume backup. Its first entry is a manifest. Since tar has no checksum of
 /// its data, one block with the SHA-256 of everything before follows the end of the archive, where
 /// other programs ignore it.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class VolumeArchive {
   /// No volume has this name, which starts with a dot.
   public static final String MANIFEST = ".skep-backup.json";

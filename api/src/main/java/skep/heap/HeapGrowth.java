@@ -1,11 +1,14 @@
 package skep.heap;
 
+import skep.base.Internal;
+
 /// Limit of the heap's growth. The JVM looks for long-lived garbage only when the heap has reached
 /// its maximum, so a process that runs all day would always take that. Not thread-safe.
 ///
 /// @deprecated a full collection pauses the whole process; run it with G1 and
 ///   `-XX:G1PeriodicGCInterval` instead, as skep does
 @Deprecated
+@Internal
 public final class HeapGrowth {
   private final long allowed;
   private long least = Runtime.getRuntime().totalMemory();

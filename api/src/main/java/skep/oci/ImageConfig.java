@@ -2,6 +2,7 @@ package skep.oci;
 
 import java.io.IOException;
 import java.util.List;
+import skep.base.Internal;
 import skep.model.ModelJson;
 import skep.model.NodeDescription.Platform;
 import skep.oci.OciJson.OciConfig;
@@ -11,8 +12,7 @@ import skep.text.Sha256;
 ///
 /// @param bytes exactly as built, since their digest identifies the image
 /// @param layers diff ids: digests of the uncompressed layers, base first
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 @SuppressWarnings("ArrayRecordComponent") // compared by digest
 public record ImageConfig(byte[] bytes, String digest, Platform platform, List<String> layers) {
 

@@ -25,6 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import skep.base.Failures;
+import skep.base.Internal;
 
 /// Blocking HTTP/1.1 client for servers outside the swarm. It trusts the host's CA bundle and the
 /// runtime's roots, and honours the proxy variables. Open one for each job, so that a changed
@@ -32,9 +33,7 @@ import skep.base.Failures;
 ///
 /// Exception messages are written for users: they give the innermost cause, and never contain a
 /// URL's path or any credentials.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class OutgoingHttp implements AutoCloseable {
   private static final int PROXY_AUTHENTICATION_REQUIRED = 407;
 

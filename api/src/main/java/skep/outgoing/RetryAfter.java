@@ -6,11 +6,10 @@ import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
+import skep.base.Internal;
 
 /// The `Retry-After` header: seconds or an HTTP date.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class RetryAfter {
   private RetryAfter() {}
 

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import skep.base.Internal;
 import skep.model.BackupPlan;
 import skep.model.BackupPlan.BackupRepository;
 import skep.model.BackupVerification.VerifyPlan;
@@ -21,8 +22,7 @@ import skep.text.GoDuration;
 ///
 /// @param prefix of the options' names in messages
 /// @param values by name, without the prefix
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public record BackupOptions(String prefix, SortedMap<String, String> values) {
   public static final String LABEL_PREFIX = "skep.backup.";
   public static final Duration DEFAULT_MAX_PAUSE = Duration.ofSeconds(5);

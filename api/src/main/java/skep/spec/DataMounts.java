@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.base.Internal;
 import skep.model.ClusterObject.Version;
 import skep.model.ContainerSpec;
 import skep.model.ContainerSpec.Mount;
@@ -28,9 +29,7 @@ import skep.template.Template.TemplateException;
 import skep.text.Value;
 
 /// Classifies the mounts that hold a service's data, as far as its spec tells.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class DataMounts {
   /// Parts of the host that every node has for itself, and that hold no data of a service.
   private static final List<String> SYSTEM_PATHS =

@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import skep.base.Internal;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ServiceSpec;
@@ -28,9 +29,7 @@ import skep.text.Value;
 /// Completes a new spec with the backup schedules and standby copies that it omits, so that only
 /// `off` or a new exclusion ends them. A complete spec stays as it is, so both `up` and the leader
 /// can apply this rule. Pure.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class KeptBackups {
   private static final String OF_PROJECT = ProjectBackup.LABEL_PREFIX;
   private static final String OF_VOLUME = BackupOptions.LABEL_PREFIX;

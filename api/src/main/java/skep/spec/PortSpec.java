@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import skep.base.Internal;
 import skep.model.IpRange;
 import skep.model.PortConfig;
 import skep.text.KeyValue;
@@ -21,8 +22,7 @@ import skep.text.Value;
 /// @param mode ingress or host; empty: ingress
 /// @param options skep's own, by the name they have in JSON
 /// @param hostIps the only addresses of a node on which it is open, as in {@link PortConfig}
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public record PortSpec(
     int target, int published, String protocol, String mode, Value options, List<String> hostIps) {
   /// The JSON field with the addresses.

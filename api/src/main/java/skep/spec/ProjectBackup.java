@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import skep.base.Internal;
 import skep.model.BackupPlan.BackupMethod;
 import skep.model.BackupPlan.BackupRepository;
 import skep.model.ComposeLabels;
@@ -20,8 +21,7 @@ import skep.text.Value;
 /// @param excluded sources of mounts, and paths of writable directories as in `./cache`
 /// @param live the names of those that are read in place, in the form of `excluded`
 /// @param dumped the name of the one that the commands in `options` dump and load; empty: none
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public record ProjectBackup(
     BackupOptions options, List<String> excluded, List<String> live, String dumped) {
   /// The top-level key of a Compose file.

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import skep.base.Internal;
 import skep.model.ComposeLabels;
 import skep.model.ContainerSpec.Mount;
 import skep.model.ServiceSpec;
@@ -15,8 +16,7 @@ import skep.model.VolumeInfo;
 ///
 /// @param items each volume and each writable host path once, by name
 /// @param uses of the volumes that a restore can fill, one for each mount and slot
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public record ProjectData(
     Optional<ProjectBackup> settings, List<DataItem> items, List<DataUse> uses) {
 

@@ -1,10 +1,10 @@
 package skep.spec;
 
+import skep.base.Internal;
+
 /// The options `z` and `Z` of a bind mount. Docker's services have no field for them, so they are
 /// container labels, which every client keeps: `skep.selinux./data=Z`.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class SelinuxRelabel {
   private SelinuxRelabel() {}
 

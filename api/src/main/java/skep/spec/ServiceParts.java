@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import skep.base.Internal;
 import skep.model.TmpfsOptions;
 import skep.model.Volume;
 import skep.text.ByteSize;
@@ -16,9 +17,7 @@ import skep.text.Value;
 
 /// Parts of service specs in Docker's JSON. Methods that take one text read the syntax of Docker's
 /// flags; what is empty is left out, as Go does.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class ServiceParts {
   private static final long CPU_MIN_NANOS = 1_000_000;
   private static final long MEMORY_MIN_BYTES = 4 << 20;

@@ -3,6 +3,7 @@ package skep.spec;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import skep.base.Internal;
 import skep.model.Service;
 import skep.model.ServiceRules;
 import skep.model.Task;
@@ -13,9 +14,7 @@ import skep.text.GoDuration;
 
 /// How long a task of `skep up` may take to become healthy. Until then, failed health checks do not
 /// stop it. Afterwards it is stopped only if it has no data.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class StartTimeout {
   /// A label of the service, so changing it replaces no task.
   public static final String LABEL = "skep.compose.start-timeout";

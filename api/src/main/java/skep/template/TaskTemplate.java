@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import skep.base.Internal;
 import skep.model.ContainerSpec;
 import skep.model.ModelJson;
 import skep.model.NodeDescription;
@@ -30,9 +31,7 @@ import skep.text.Value;
 ///
 /// Templates work on bytes, like Go's strings: each character in them is one byte. So a file that
 /// is not text comes out as it was.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class TaskTemplate implements UnaryOperator<String> {
   /// Steps and bytes for all texts of a task, or for one file: some tens of milliseconds.
   private static final long WORK = 16_000_000;

@@ -2,11 +2,10 @@ package skep.text;
 
 import java.util.Collection;
 import java.util.Optional;
+import skep.base.Internal;
 
 /// Finds what the user probably meant.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class ClosestWord {
   private ClosestWord() {}
 

@@ -1,11 +1,10 @@
 package skep.text;
 
 import java.math.BigDecimal;
+import skep.base.Internal;
 
 /// Amounts of CPU: `0.5` is 500,000,000 billionths.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class Cpus {
   private Cpus() {}
 

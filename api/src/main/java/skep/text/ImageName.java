@@ -2,11 +2,10 @@ package skep.text;
 
 import java.util.Optional;
 import java.util.regex.Pattern;
+import skep.base.Internal;
 
 /// Names of images as Docker's client writes them.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class ImageName {
   private static final String DOMAIN =
       "(?:[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?(?:\\.[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?)*"

@@ -2,11 +2,10 @@ package skep.text;
 
 import java.util.ArrayList;
 import java.util.List;
+import skep.base.Internal;
 
 /// Words of a command line as a POSIX shell reads them: quotes and backslashes, no expansion.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class ShellWords {
   private ShellWords() {}
 

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import skep.base.Internal;
 
 /// What a tree would change in one copy of a volume.
 ///
@@ -19,8 +20,7 @@ import java.util.TreeSet;
 /// @param dropped tracked paths that the tree no longer has
 /// @param conflicts paths at which the tree would replace or delete what a service wrote
 /// @param seeded {@link #fingerprints} of the untracked files that the copy has received
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public record SyncReport(
     boolean isFilled,
     long version,

@@ -12,12 +12,11 @@ import java.util.function.Consumer;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
+import skep.base.Internal;
 
 /// Writes a file, link or directory as a tar archive. Entries belong to root, and keep their
 /// permissions and modification times.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class TarPacker {
   private TarPacker() {}
 

@@ -18,14 +18,13 @@ import java.util.function.Consumer;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import skep.base.AtomicFile;
+import skep.base.Internal;
 
 /// Unpacks an untrusted tar archive of one file, link or directory.
 ///
 /// Entries go to a new temporary directory, and only into directories that earlier entries created,
 /// so no name or link leads outside. They move to the target when the archive is complete.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class TarUnpacker implements AutoCloseable {
   private static final int OWNER_ALL = 0b111_000_000;
 

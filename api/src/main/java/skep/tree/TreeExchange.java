@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import skep.base.Internal;
 
 /// One end of a connection that carries trees. A tree takes these steps, and only content that the
 /// receiver lacks is sent:
@@ -17,9 +18,7 @@ import java.util.TreeMap;
 /// 1. the sender names the id, and the receiver says whether it has the whole tree
 /// 2. the sender writes the manifest, and the receiver says for each blob whether it is missing
 /// 3. the sender writes the missing blobs, and the receiver confirms that all is on its disk
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class TreeExchange {
   /// Transfer kind: the node receives trees.
   public static final String PUT = "files.put";

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import skep.base.Internal;
 import skep.model.BackupInfo;
 import skep.model.BackupPlan;
 import skep.model.BackupResult;
@@ -20,9 +21,7 @@ import skep.view.ProblemStep.StepKind;
 import skep.view.Remedy.Consent;
 
 /// The backups of a volume in words, the same in every interface.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class BackupText {
   /// How long a due backup may wait, as behind another one to the same repository.
   public static final Duration LATE_AFTER = Duration.ofMinutes(30);

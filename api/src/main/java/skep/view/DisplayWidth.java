@@ -1,10 +1,10 @@
 package skep.view;
 
+import skep.base.Internal;
+
 /// Number of terminal columns of a text: 2 for East Asian wide characters and emoji, 0 for
 /// combining marks and control characters (after wcwidth).
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class DisplayWidth {
   /// Ascending.
   private static final int[][] WIDE = {

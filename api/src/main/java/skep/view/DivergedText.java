@@ -3,14 +3,13 @@ package skep.view;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import skep.base.Internal;
 import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.NewerCopy;
 
 /// Describes the data on a home that was given up while it was away, or that went back in time.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class DivergedText {
   private DivergedText() {}
 

@@ -1,15 +1,14 @@
 package skep.view;
 
 import java.util.List;
+import skep.base.Internal;
 import skep.model.Cluster;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.EntryType;
 import skep.model.StatusTexts;
 
 /// An entry of the history in words, the same in every interface.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class HistoryText {
   private HistoryText() {}
 

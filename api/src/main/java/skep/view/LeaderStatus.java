@@ -2,13 +2,12 @@ package skep.view;
 
 import java.time.Duration;
 import java.util.List;
+import skep.base.Internal;
 import skep.view.GroupView.RaftRole;
 
 /// Ability of the manager group to make a change now, as one manager sees it. Only this type
 /// distinguishes an election from a lost quorum.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public sealed interface LeaderStatus {
 
   /// There is a leader.

@@ -2,11 +2,10 @@ package skep.view;
 
 import java.util.List;
 import java.util.Optional;
+import skep.base.Internal;
 
 /// Advice for the operator about the number of managers, after it changes.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class ManagerAdvice {
   /// More than half of the managers write every change, so more managers make changes slower.
   private static final int SENSIBLE_MAX = 7;

@@ -2,6 +2,7 @@ package skep.view;
 
 import java.util.Collection;
 import java.util.List;
+import skep.base.Internal;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
 import skep.model.Node.NodeState;
@@ -9,9 +10,7 @@ import skep.model.Node.Reachability;
 
 /// The managers of a swarm, computed from its nodes with leadership and reachability filled in.
 /// Pending role changes count as done.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class ManagerCount {
   private ManagerCount() {}
 

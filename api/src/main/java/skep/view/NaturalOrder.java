@@ -1,11 +1,10 @@
 package skep.view;
 
 import java.util.Comparator;
+import skep.base.Internal;
 
 /// Text order that compares runs of digits as numbers: web.2 before web.10.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class NaturalOrder implements Comparator<String> {
   public static final NaturalOrder ORDER = new NaturalOrder();
 

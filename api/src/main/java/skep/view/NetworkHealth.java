@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import skep.base.Internal;
 import skep.model.IpRange;
 import skep.model.Network;
 import skep.model.Network.IpamConfig;
@@ -14,8 +15,7 @@ import skep.model.TaskSpec.NetworkTarget;
 ///
 /// @param services in the network, by name
 /// @param tasks that have an address in the network, by name
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public record NetworkHealth(
     Network network, List<ServiceInNetwork> services, List<TaskInNetwork> tasks) {
 

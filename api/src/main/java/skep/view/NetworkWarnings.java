@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import skep.base.Internal;
 import skep.model.Feature;
 import skep.model.HostRouting;
 import skep.model.IpRange;
@@ -13,9 +14,7 @@ import skep.model.Node;
 import skep.model.Node.NodeState;
 
 /// Finds where the swarm's networks and addresses do not match the links of its hosts.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class NetworkWarnings {
   private NetworkWarnings() {}
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
+import skep.base.Internal;
 import skep.model.OomKills;
 import skep.model.StatusTexts;
 import skep.model.Task;
@@ -11,9 +12,7 @@ import skep.model.TaskCause.CauseKind;
 import skep.text.ByteSize;
 
 /// Words for kills for lack of memory, the same in every interface.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class OomText {
   /// How long a kill is a problem although the service runs.
   private static final Duration RECENT = Duration.ofMinutes(10);

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import skep.base.Internal;
 
 /// A series over time as lines of text, with a scale from zero and a time axis.
 ///
@@ -21,8 +22,7 @@ import java.util.stream.Collectors;
 /// @param limit drawn as a dotted line if the values come near it; 0: none
 /// @param marks times that get a `▲` on the axis, such as deploys
 /// @param cursor a time that gets a vertical line
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public record Plot(
     Instant from,
     Duration step,

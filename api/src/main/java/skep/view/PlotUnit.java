@@ -1,11 +1,10 @@
 package skep.view;
 
 import java.util.Locale;
+import skep.base.Internal;
 
 /// What the values of a [Plot] measure: how they are written, and where their scale ends.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public enum PlotUnit {
   /// Whole things, such as restarts.
   COUNT(1),

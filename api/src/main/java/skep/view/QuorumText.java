@@ -5,11 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import skep.base.Internal;
 
 /// Sentences about a manager group.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class QuorumText {
   private QuorumText() {}
 

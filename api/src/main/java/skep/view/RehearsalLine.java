@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import skep.base.Internal;
 import skep.model.ClusterInfo;
 import skep.model.RehearsalReport;
 import skep.model.RehearsalReport.FailureVerdict;
@@ -19,8 +20,7 @@ import skep.model.RehearsalReport.SurvivingCopy;
 ///
 /// @param subject what it is about, such as `db` or `volume pgdata`
 /// @param reason may be empty
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public record RehearsalLine(Effect effect, String subject, String reason) {
 
   /// Kinds of consequences, the most urgent first.

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import skep.base.Internal;
 import skep.model.Task.TaskState;
 import skep.model.TaskImage;
 
@@ -12,8 +13,7 @@ import skep.model.TaskImage;
 ///
 /// @param lines one for each image and reason; none if the service has a digest
 /// @param isDoubtful whether a node could not pull the tag, or the tasks run different images
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public record RunningImages(List<String> lines, boolean isDoubtful) {
 
   public RunningImages {

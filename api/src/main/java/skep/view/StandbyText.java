@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import skep.base.Internal;
 import skep.model.BackupInfo;
 import skep.model.BackupResult;
 import skep.model.Constraint;
@@ -24,9 +25,7 @@ import skep.model.VolumeMove;
 import skep.text.GoDuration;
 
 /// Descriptions of standby copies and moves, the same in every interface.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class StandbyText {
   private StandbyText() {}
 

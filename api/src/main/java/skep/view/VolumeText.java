@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import skep.base.Internal;
 import skep.model.BackupInfo;
 import skep.model.BackupResult;
 import skep.model.VolumeBackup;
@@ -18,9 +19,7 @@ import skep.model.VolumeInfo.VolumeType;
 import skep.text.ByteSize;
 
 /// Descriptions of a volume, the same in every interface.
-///
-/// @deprecated This type is internal to skep.
-@Deprecated(since = "0.6.0")
+@Internal
 public final class VolumeText {
   private static final int NODES_SHOWN = 3;
 

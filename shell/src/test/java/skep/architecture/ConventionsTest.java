@@ -3,16 +3,7 @@ package skep.architecture;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.lang.classfile.AttributedElement;
-import java.lang.classfile.Attributes;
-import java.lang.classfile.ClassFile;
-import java.lang.classfile.ClassModel;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -21,13 +12,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import skep.architecture.MainClass.MemberUse;
 
 /// Rules for names and declarations in the main code.
 final class ConventionsTest {
   private static final Pattern IMPORT = Pattern.compile("\nimport (skep\\.[\\w.]*\\.([A-Z]\\w*));");
-
-  private final Map<String, Optional<ClassModel>> foreign = new HashMap<>();
 
   @Test
   void names_say_what_a_class_is() {
@@ -95,59 +83,5 @@ final class ConventionsTest {
             .collect(toSet());
 
     assertThat(MainSource.ALL.stream().map(MainSource::packageName).distinct()).isSubsetOf(marked);
-  }
-
-  /// This stands in for javac's `deprecation` lint, which would also report each use of the
-  /// internal classes of `api`. `HeadWriter` copies ASCII, far faster than an encoder would.
-  @Test
-  void nothing_uses_what_the_jdk_or_a_library_has_deprecated() {
-    var written = MainClass.ALL.stream().filter(each -> !each.isJsonAdapter()).toList();
-    var deprecated =
-        written.stream()
-            .flatMap(each -> each.members().stream())
-            .filter(use -> !use.owner().startsWith("skep."))
-            .distinct()
-            .filter(use -> isDeprecated(use.owner(), use).orElse(false))
-            .collect(toSet());
-
-    assertThat(MainClass.membersUsed(written, deprecated::contains))
-        .containsExactly("skep.ingress.http.HeadWriter: java.lang.String.getBytes");
-  }
-
-  /// Empty if neither the type nor one of its supertypes declares the member.
-  private Optional<Boolean> isDeprecated(String type, MemberUse use) {
-    return foreign
-        .computeIfAbsent(type.replace('.', '/'), ConventionsTest::model)
-        .flatMap(
-            model ->
-                declaration(model, use)
-                    .map(member -> isDeprecated(member) || isDeprecated(model))
-                    .or(
-                        () ->
-                            Stream.concat(model.superclass().stream(), model.interfaces().stream())
-                                .flatMap(
-                                    above -> isDeprecated(above.asInternalName(), use).stream())
-                                .findFirst()));
-  }
-
-  private static boolean isDeprecated(AttributedElement element) {
-    return element.findAttribute(Attributes.deprecated()).isPresent();
-  }
-
-  private static Optional<AttributedElement> declaration(ClassModel model, MemberUse use) {
-    return Stream.<AttributedElement>concat(
-            model.fields().stream().filter(field -> field.fieldName().equalsString(use.name())),
-            model.methods().stream()
-                .filter(method -> method.methodName().equalsString(use.name()))
-                .filter(method -> method.methodType().equalsString(use.descriptor())))
-        .findFirst();
-  }
-
-  private static Optional<ClassModel> model(String name) {
-    try (var in = ConventionsTest.class.getClassLoader().getResourceAsStream(name + ".class")) {
-      return in == null ? Optional.empty() : Optional.of(ClassFile.of().parse(in.readAllBytes()));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }
