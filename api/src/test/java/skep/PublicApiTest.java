@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 import skep.base.Internal;
 import skep.model.ModelJson;
 
-/// Other programs use this module, so a public signature that a release had stays.
+/// Other programs use this module, so a public signature that a release had stays, and so does the
+/// position of an enum constant.
 ///
 /// `released.txt` has a line for each type, and below it an indented line for each of its members.
 /// `-Dskep.release=true` adds the present signatures to it, and never removes one.
@@ -72,7 +73,9 @@ class PublicApiTest {
                 .forEach(member -> gone.add(type + ": " + member));
           }
         });
-    assertThat(gone).as("released signatures that are gone").isEmpty();
+    assertThat(gone)
+        .as("released signatures that are gone; a new enum constant goes last")
+        .isEmpty();
   }
 
   @Test
@@ -139,15 +142,28 @@ class PublicApiTest {
         .forEach(field -> lines.add(prefix(field, field.getGenericType())));
     offered(type.getDeclaredConstructors())
         .forEach(constructor -> lines.add("new" + list(constructor.getGenericParameterTypes())));
-    offered(type.getDeclaredMethods())
+    // A record inherits its withers from the interface of its builder.
+    var inherited =
+        Arrays.stream(type.getMethods()).filter(it -> hasWithers(it.getDeclaringClass()));
+    Stream.concat(offered(type.getDeclaredMethods()), inherited)
         .forEach(
             method ->
                 lines.add(
                     prefix(method, method.getGenericReturnType())
                         + list(method.getGenericParameterTypes())));
+    if (type.isEnum()) {
+      for (var each : type.getEnumConstants()) {
+        var constant = (Enum<?>) each;
+        lines.add("ordinal " + constant.ordinal() + " " + constant.name());
+      }
+    }
     // Every object has these, whether its class declares them or not.
     lines.removeAll(List.of("String toString()", "int hashCode()", "boolean equals(Object)"));
     return lines;
+  }
+
+  private static boolean hasWithers(Class<?> type) {
+    return type.getName().endsWith("Builder$With");
   }
 
   private static <M extends Member> Stream<M> offered(M[] members) {

@@ -45,15 +45,16 @@ public final class BackupCalls {
       model = Fields.option(model);
     }
 
-    /// Without a model.
-    public RepositoryAccess(BackupRepository repository, SortedMap<String, String> secrets) {
-      this(repository, secrets, Optional.empty());
-    }
-
     /// Without the secrets.
     @Override
     public String toString() {
       return repository.location();
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+    public RepositoryAccess(BackupRepository repository, SortedMap<String, String> secrets) {
+      this(repository, secrets, Optional.empty());
     }
   }
 
@@ -108,7 +109,8 @@ public final class BackupCalls {
       parts = Fields.list(parts);
     }
 
-    /// Without mounted parts.
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
     public BackupOrder(
         String volume,
         BackupRun run,
@@ -120,7 +122,6 @@ public final class BackupCalls {
       this(volume, run, access, swarm, mayCreate, previous, secrets, List.of());
     }
 
-    /// Without a project's secrets.
     public BackupOrder(
         String volume,
         BackupRun run,
@@ -151,12 +152,14 @@ public final class BackupCalls {
       retention = Fields.option(retention);
     }
 
-    public BackupProgress(String step, Optional<BackupResult> result) {
-      this(step, result, Optional.empty());
+    public static BackupProgress of(BackupResult result) {
+      return new BackupProgress("", Optional.of(result), Optional.empty());
     }
 
-    public static BackupProgress of(BackupResult result) {
-      return new BackupProgress("", Optional.of(result));
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+    public BackupProgress(String step, Optional<BackupResult> result) {
+      this(step, result, Optional.empty());
     }
   }
 }

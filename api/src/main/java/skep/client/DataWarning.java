@@ -20,7 +20,8 @@ public record DataWarning(
     fix = Fields.option(fix);
   }
 
-  /// With the usual advice.
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
   public DataWarning(String serviceId, String service, String text) {
     this(serviceId, service, text, Optional.empty());
   }

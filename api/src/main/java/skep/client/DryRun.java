@@ -13,10 +13,6 @@ public record DryRun(
     @Json.Property("Changes") List<Change> changes,
     @Json.Property("Causes") List<String> causes,
     @Json.Property("Warnings") List<String> warnings) {
-  /// Without warnings.
-  public DryRun(List<Change> changes, List<String> causes) {
-    this(changes, causes, List.of());
-  }
 
   @Json.Creator
   public DryRun {
@@ -37,4 +33,15 @@ public record DryRun(
       @Json.Property("ID") String id,
       @Json.Property("Name") String name,
       @Json.Property("Detail") String detail) {}
+
+  /// Returns a result without effects on tasks and without warnings.
+  public static DryRun of(List<Change> changes) {
+    return new DryRun(changes, List.of(), List.of());
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public DryRun(List<Change> changes, List<String> causes) {
+    this(changes, causes, List.of());
+  }
 }

@@ -94,7 +94,8 @@ public record IngressPort(
       firewall = Fields.option(firewall);
     }
 
-    /// The state of a port that is not a database's.
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
     public OnNode(
         String nodeId,
         String node,

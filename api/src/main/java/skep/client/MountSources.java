@@ -91,7 +91,8 @@ public record MountSources(
       ports = Fields.list(ports);
     }
 
-    /// Without ports.
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
     public DeclaredVolumes(String image, List<String> paths) {
       this(image, paths, List.of());
     }

@@ -32,11 +32,6 @@ public record NetworkProblem(
     services = Fields.list(services);
   }
 
-  /// A problem that is not a blocked path.
-  public NetworkProblem(String nodeId, String node, String network, String text) {
-    this(nodeId, node, network, text, "", List.of());
-  }
-
   public boolean isBlockedPath() {
     return !fix.isEmpty();
   }
@@ -44,5 +39,11 @@ public record NetworkProblem(
   /// The problem in words, without its node and network.
   public String explained() {
     return network.isEmpty() ? "names lead to tasks, not to virtual addresses: " + text : text;
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public NetworkProblem(String nodeId, String node, String network, String text) {
+    this(nodeId, node, network, text, "", List.of());
   }
 }

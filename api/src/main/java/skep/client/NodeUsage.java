@@ -1,6 +1,7 @@
 package skep.client;
 
 import io.avaje.jsonb.Json;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import skep.model.Fields;
@@ -16,6 +17,7 @@ import skep.model.Fields;
 /// @param memoryTotalBytes 0 when unknown
 /// @param receivedPerSecond bytes over the node's network interfaces
 @Json
+@RecordBuilder
 public record NodeUsage(
     @Json.Property("NodeID") String nodeId,
     @Json.Property("Node") String node,
@@ -26,7 +28,8 @@ public record NodeUsage(
     @Json.Property("MemoryTotalBytes") long memoryTotalBytes,
     @Json.Property("ReceivedPerSecond") long receivedPerSecond,
     @Json.Property("SentPerSecond") long sentPerSecond,
-    @Json.Property("Tasks") List<TaskUsage> tasks) {
+    @Json.Property("Tasks") List<TaskUsage> tasks)
+    implements NodeUsageBuilder.With {
 
   public NodeUsage {
     nodeId = Fields.text(nodeId);
@@ -63,17 +66,7 @@ public record NodeUsage(
 
   /// Adds the names that only the leader knows.
   public NodeUsage of(String nodeId, String node, List<TaskUsage> tasks) {
-    return new NodeUsage(
-        nodeId,
-        node,
-        time,
-        error,
-        cpuPercent,
-        memoryBytes,
-        memoryTotalBytes,
-        receivedPerSecond,
-        sentPerSecond,
-        tasks);
+    return with().nodeId(nodeId).node(node).tasks(tasks).build();
   }
 
   /// Resource usage of a running task, by its engine's counters.
@@ -85,6 +78,7 @@ public record NodeUsage(
   /// @param receivedPerSecond bytes over the task's networks
   /// @param receivedBytes since the task started
   @Json
+  @RecordBuilder
   public record TaskUsage(
       @Json.Property("TaskID") String taskId,
       @Json.Property("Task") String task,
@@ -96,7 +90,8 @@ public record NodeUsage(
       @Json.Property("SentPerSecond") long sentPerSecond,
       @Json.Property("ReceivedBytes") long receivedBytes,
       @Json.Property("SentBytes") long sentBytes,
-      @Json.Property("Processes") long processes) {
+      @Json.Property("Processes") long processes)
+      implements TaskUsageBuilder.With {
 
     public TaskUsage {
       taskId = Fields.text(taskId);
@@ -106,18 +101,7 @@ public record NodeUsage(
 
     /// Adds the names that only the leader knows.
     public TaskUsage of(String task, String serviceId) {
-      return new TaskUsage(
-          taskId,
-          task,
-          serviceId,
-          cpuPercent,
-          memoryBytes,
-          memoryLimitBytes,
-          receivedPerSecond,
-          sentPerSecond,
-          receivedBytes,
-          sentBytes,
-          processes);
+      return with().task(task).serviceId(serviceId).build();
     }
   }
 

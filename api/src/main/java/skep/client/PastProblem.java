@@ -5,9 +5,12 @@ import java.util.Arrays;
 import java.util.List;
 import skep.model.Fields;
 import skep.model.Node.NodeState;
+import skep.view.Advice;
 import skep.view.NodeHealth;
 import skep.view.Problem;
 import skep.view.Problem.Subject;
+import skep.view.ProblemKind;
+import skep.view.Remedy;
 import skep.view.Tone;
 
 /// A recorded [Problem]. It has no fix, which would be out of date.
@@ -65,6 +68,10 @@ public record PastProblem(
         cause,
         name + ": " + cause,
         "",
-        services);
+        services,
+        ProblemKind.UNKNOWN,
+        List.of(),
+        List.of(),
+        Advice.of(Remedy.byHand("", "")));
   }
 }

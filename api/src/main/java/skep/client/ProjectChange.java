@@ -37,16 +37,6 @@ public record ProjectChange(
     authors = Fields.map(authors);
   }
 
-  /// The caller is the author of all that it sets.
-  public ProjectChange(
-      Optional<Version> variablesRead,
-      SortedMap<String, Version> servicesRead,
-      SortedMap<String, String> set,
-      List<String> removed,
-      List<ServicesSource> sources) {
-    this(variablesRead, servicesRead, set, removed, sources, new TreeMap<>());
-  }
-
   public boolean changesVariables() {
     return !set.isEmpty() || !removed.isEmpty();
   }
@@ -66,5 +56,16 @@ public record ProjectChange(
       services = Fields.list(services);
       data = Fields.text(data);
     }
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public ProjectChange(
+      Optional<Version> variablesRead,
+      SortedMap<String, Version> servicesRead,
+      SortedMap<String, String> set,
+      List<String> removed,
+      List<ServicesSource> sources) {
+    this(variablesRead, servicesRead, set, removed, sources, new TreeMap<>());
   }
 }

@@ -33,16 +33,23 @@ public record ReportedProblem(
     services = Fields.list(services);
   }
 
-  /// Without services.
-  public ReportedProblem(
-      String kind, String id, String name, boolean isError, String cause, String text, String fix) {
-    this(kind, id, name, isError, cause, text, fix, List.of());
-  }
-
   public Problem toProblem() {
     var tone = isError ? Tone.BAD : Tone.WARNING;
     var known = ProblemKind.of(kind);
     var affected = known.subject() == Problem.Subject.SERVICE ? List.of(name) : services;
     return new Problem(known, id, name, tone, cause, text, fix, affected, List.of());
+  }
+
+  /// Returns a problem that names no affected services.
+  public static ReportedProblem of(
+      String kind, String id, String name, boolean isError, String cause, String text, String fix) {
+    return new ReportedProblem(kind, id, name, isError, cause, text, fix, List.of());
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public ReportedProblem(
+      String kind, String id, String name, boolean isError, String cause, String text, String fix) {
+    this(kind, id, name, isError, cause, text, fix, List.of());
   }
 }

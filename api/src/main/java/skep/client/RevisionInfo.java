@@ -36,17 +36,6 @@ public record RevisionInfo(
     release = Fields.option(release);
   }
 
-  /// Without the state of the release.
-  public RevisionInfo(
-      long number,
-      Instant createdAt,
-      List<String> changes,
-      RevisionSource source,
-      long rollbackTo,
-      Optional<Deployment> deployment) {
-    this(number, createdAt, changes, source, rollbackTo, deployment, Optional.empty());
-  }
-
   /// A revision without a verdict counts as succeeded.
   public boolean hasSucceeded() {
     return release
@@ -65,16 +54,6 @@ public record RevisionInfo(
     return number + (source.commit().isEmpty() ? "" : " (" + source.shortCommit() + ")");
   }
 
-  /// Without a deployment.
-  public RevisionInfo(
-      long number,
-      Instant createdAt,
-      List<String> changes,
-      RevisionSource source,
-      long rollbackTo) {
-    this(number, createdAt, changes, source, rollbackTo, Optional.empty());
-  }
-
   /// See [Deployment#outcome], and whether it has turned out bad since; may be empty.
   public String outcome() {
     var verdict = deployment.map(Deployment::outcome).orElse("");
@@ -85,11 +64,6 @@ public record RevisionInfo(
   public boolean turnedOutBad() {
     return release.filter(ReleaseState::isBad).isPresent()
         && deployment.filter(it -> it.verdict() == DeploymentVerdict.FAILED).isEmpty();
-  }
-
-  /// Without a source.
-  public RevisionInfo(long number, Instant createdAt, List<String> changes) {
-    this(number, createdAt, changes, RevisionSource.NONE, 0);
   }
 
   /// One line for people: whether it is a rollback, which services still run it, and its changes.
@@ -121,5 +95,30 @@ public record RevisionInfo(
   /// `rollback to 3`; empty if it is no rollback.
   public String rollbackText() {
     return source.isRollback() ? "rollback" + (rollbackTo == 0 ? "" : " to " + rollbackTo) : "";
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public RevisionInfo(
+      long number,
+      Instant createdAt,
+      List<String> changes,
+      RevisionSource source,
+      long rollbackTo,
+      Optional<Deployment> deployment) {
+    this(number, createdAt, changes, source, rollbackTo, deployment, Optional.empty());
+  }
+
+  public RevisionInfo(
+      long number,
+      Instant createdAt,
+      List<String> changes,
+      RevisionSource source,
+      long rollbackTo) {
+    this(number, createdAt, changes, source, rollbackTo, Optional.empty());
+  }
+
+  public RevisionInfo(long number, Instant createdAt, List<String> changes) {
+    this(number, createdAt, changes, RevisionSource.NONE, 0);
   }
 }

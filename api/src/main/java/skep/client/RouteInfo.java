@@ -96,114 +96,6 @@ public record RouteInfo(
     nodes = Fields.list(nodes);
   }
 
-  /// Without a comparison with the last good release.
-  public RouteInfo(
-      String route,
-      String serviceId,
-      String service,
-      int targetPort,
-      String tls,
-      List<String> options,
-      String state,
-      List<String> notes,
-      double requestsPerSecond,
-      double errorsPerSecond,
-      int p95Millis,
-      long active,
-      List<RouteTask> tasks,
-      List<RequestsOfNode> nodes,
-      String maintenance,
-      Optional<Instant> failingSince) {
-    this(
-        route,
-        serviceId,
-        service,
-        targetPort,
-        tls,
-        options,
-        state,
-        notes,
-        requestsPerSecond,
-        errorsPerSecond,
-        p95Millis,
-        active,
-        tasks,
-        nodes,
-        maintenance,
-        failingSince,
-        false);
-  }
-
-  /// Without the start of its errors.
-  public RouteInfo(
-      String route,
-      String serviceId,
-      String service,
-      int targetPort,
-      String tls,
-      List<String> options,
-      String state,
-      List<String> notes,
-      double requestsPerSecond,
-      double errorsPerSecond,
-      int p95Millis,
-      long active,
-      List<RouteTask> tasks,
-      List<RequestsOfNode> nodes,
-      String maintenance) {
-    this(
-        route,
-        serviceId,
-        service,
-        targetPort,
-        tls,
-        options,
-        state,
-        notes,
-        requestsPerSecond,
-        errorsPerSecond,
-        p95Millis,
-        active,
-        tasks,
-        nodes,
-        maintenance,
-        Optional.empty());
-  }
-
-  /// A route that is not in maintenance.
-  public RouteInfo(
-      String route,
-      String serviceId,
-      String service,
-      int targetPort,
-      String tls,
-      List<String> options,
-      String state,
-      List<String> notes,
-      double requestsPerSecond,
-      double errorsPerSecond,
-      int p95Millis,
-      long active,
-      List<RouteTask> tasks,
-      List<RequestsOfNode> nodes) {
-    this(
-        route,
-        serviceId,
-        service,
-        targetPort,
-        tls,
-        options,
-        state,
-        notes,
-        requestsPerSecond,
-        errorsPerSecond,
-        p95Millis,
-        active,
-        tasks,
-        nodes,
-        "");
-  }
-
   /// The route without its path.
   public String host() {
     return route.split("/", 2)[0];
@@ -273,5 +165,112 @@ public record RouteInfo(
     public RequestsOfNode {
       answers = Fields.list(answers);
     }
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public RouteInfo(
+      String route,
+      String serviceId,
+      String service,
+      int targetPort,
+      String tls,
+      List<String> options,
+      String state,
+      List<String> notes,
+      double requestsPerSecond,
+      double errorsPerSecond,
+      int p95Millis,
+      long active,
+      List<RouteTask> tasks,
+      List<RequestsOfNode> nodes,
+      String maintenance,
+      Optional<Instant> failingSince) {
+    this(
+        route,
+        serviceId,
+        service,
+        targetPort,
+        tls,
+        options,
+        state,
+        notes,
+        requestsPerSecond,
+        errorsPerSecond,
+        p95Millis,
+        active,
+        tasks,
+        nodes,
+        maintenance,
+        failingSince,
+        false);
+  }
+
+  public RouteInfo(
+      String route,
+      String serviceId,
+      String service,
+      int targetPort,
+      String tls,
+      List<String> options,
+      String state,
+      List<String> notes,
+      double requestsPerSecond,
+      double errorsPerSecond,
+      int p95Millis,
+      long active,
+      List<RouteTask> tasks,
+      List<RequestsOfNode> nodes,
+      String maintenance) {
+    this(
+        route,
+        serviceId,
+        service,
+        targetPort,
+        tls,
+        options,
+        state,
+        notes,
+        requestsPerSecond,
+        errorsPerSecond,
+        p95Millis,
+        active,
+        tasks,
+        nodes,
+        maintenance,
+        Optional.empty());
+  }
+
+  public RouteInfo(
+      String route,
+      String serviceId,
+      String service,
+      int targetPort,
+      String tls,
+      List<String> options,
+      String state,
+      List<String> notes,
+      double requestsPerSecond,
+      double errorsPerSecond,
+      int p95Millis,
+      long active,
+      List<RouteTask> tasks,
+      List<RequestsOfNode> nodes) {
+    this(
+        route,
+        serviceId,
+        service,
+        targetPort,
+        tls,
+        options,
+        state,
+        notes,
+        requestsPerSecond,
+        errorsPerSecond,
+        p95Millis,
+        active,
+        tasks,
+        nodes,
+        "");
   }
 }

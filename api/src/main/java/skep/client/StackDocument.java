@@ -42,26 +42,6 @@ public record StackDocument(
     images = Fields.list(images);
   }
 
-  /// Without names of images.
-  public StackDocument(
-      SortedMap<String, CreateNetwork> networks,
-      SortedMap<String, FileSpec> secrets,
-      SortedMap<String, FileSpec> configs,
-      SortedMap<String, ServiceSpec> services,
-      Optional<ProjectChange> project,
-      Optional<StackOrigin> origin) {
-    this(networks, secrets, configs, services, project, origin, List.of());
-  }
-
-  /// A stack that is no project of `skep up`.
-  public StackDocument(
-      SortedMap<String, CreateNetwork> networks,
-      SortedMap<String, FileSpec> secrets,
-      SortedMap<String, FileSpec> configs,
-      SortedMap<String, ServiceSpec> services) {
-    this(networks, secrets, configs, services, Optional.empty(), Optional.empty());
-  }
-
   private static <T> SortedMap<String, T> map(@Nullable SortedMap<String, T> given) {
     return given == null ? new TreeMap<>() : given;
   }
@@ -92,21 +72,6 @@ public record StackDocument(
       deployment = Fields.option(deployment);
     }
 
-    /// For a request without `ignoreClusters`.
-    public StackChanges(
-        List<StackChange> changes,
-        int unchanged,
-        List<String> warnings,
-        Optional<String> deployment,
-        boolean isSettled) {
-      this(changes, unchanged, warnings, deployment, isSettled, false);
-    }
-
-    /// Without a deployment.
-    public StackChanges(List<StackChange> changes, int unchanged, List<String> warnings) {
-      this(changes, unchanged, warnings, Optional.empty(), false);
-    }
-
     public StackChanges withChanges(List<StackChange> others) {
       return new StackChanges(others, unchanged, warnings, deployment, isSettled, ignoresClusters);
     }
@@ -123,6 +88,26 @@ public record StackDocument(
 
     public StackChanges ignoringClusters() {
       return new StackChanges(changes, unchanged, warnings, deployment, isSettled, true);
+    }
+
+    /// Returns changes that belong to no deployment yet.
+    public static StackChanges of(List<StackChange> changes, int unchanged, List<String> warnings) {
+      return new StackChanges(changes, unchanged, warnings, Optional.empty(), false, false);
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+    public StackChanges(
+        List<StackChange> changes,
+        int unchanged,
+        List<String> warnings,
+        Optional<String> deployment,
+        boolean isSettled) {
+      this(changes, unchanged, warnings, deployment, isSettled, false);
+    }
+
+    public StackChanges(List<StackChange> changes, int unchanged, List<String> warnings) {
+      this(changes, unchanged, warnings, Optional.empty(), false);
     }
   }
 
@@ -149,5 +134,25 @@ public record StackDocument(
     public StackChange {
       details = Fields.list(details);
     }
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public StackDocument(
+      SortedMap<String, CreateNetwork> networks,
+      SortedMap<String, FileSpec> secrets,
+      SortedMap<String, FileSpec> configs,
+      SortedMap<String, ServiceSpec> services,
+      Optional<ProjectChange> project,
+      Optional<StackOrigin> origin) {
+    this(networks, secrets, configs, services, project, origin, List.of());
+  }
+
+  public StackDocument(
+      SortedMap<String, CreateNetwork> networks,
+      SortedMap<String, FileSpec> secrets,
+      SortedMap<String, FileSpec> configs,
+      SortedMap<String, ServiceSpec> services) {
+    this(networks, secrets, configs, services, Optional.empty(), Optional.empty());
   }
 }

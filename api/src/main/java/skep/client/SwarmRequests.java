@@ -36,7 +36,18 @@ public final class SwarmRequests {
       @Json.Property("DataPathAddr") String dataPathAddr,
       @Json.Property("DataPathPort") int dataPathPort) {
 
-    /// With the default address pool.
+    @Json.Creator
+    public InitRequest {
+      listenAddr = Fields.text(listenAddr);
+      advertiseAddr = Fields.text(advertiseAddr);
+      availability = Fields.option(availability);
+      spec = Fields.option(spec);
+      defaultAddrPool = Fields.list(defaultAddrPool);
+      dataPathAddr = Fields.text(dataPathAddr);
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
     public InitRequest(
         String listenAddr,
         String advertiseAddr,
@@ -56,16 +67,6 @@ public final class SwarmRequests {
           "",
           0);
     }
-
-    @Json.Creator
-    public InitRequest {
-      listenAddr = Fields.text(listenAddr);
-      advertiseAddr = Fields.text(advertiseAddr);
-      availability = Fields.option(availability);
-      spec = Fields.option(spec);
-      defaultAddrPool = Fields.list(defaultAddrPool);
-      dataPathAddr = Fields.text(dataPathAddr);
-    }
   }
 
   /// Body of `POST /swarm/join`. An empty text means the daemon's default.
@@ -82,16 +83,6 @@ public final class SwarmRequests {
       @Json.Property("Availability") Optional<Availability> availability,
       @Json.Property("DataPathAddr") String dataPathAddr) {
 
-    /// With overlay networks at the advertised address.
-    public JoinRequest(
-        String listenAddr,
-        String advertiseAddr,
-        List<String> remoteAddrs,
-        String joinToken,
-        Optional<Availability> availability) {
-      this(listenAddr, advertiseAddr, remoteAddrs, joinToken, availability, "");
-    }
-
     @Json.Creator
     public JoinRequest {
       dataPathAddr = Fields.text(dataPathAddr);
@@ -105,6 +96,17 @@ public final class SwarmRequests {
     @Override
     public String toString() {
       return "JoinRequest[remoteAddrs=" + remoteAddrs + ", joinToken=***]";
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+    public JoinRequest(
+        String listenAddr,
+        String advertiseAddr,
+        List<String> remoteAddrs,
+        String joinToken,
+        Optional<Availability> availability) {
+      this(listenAddr, advertiseAddr, remoteAddrs, joinToken, availability, "");
     }
   }
 

@@ -79,104 +79,6 @@ public record SwarmStatus(
     health = Fields.option(health);
   }
 
-  /// Without health.
-  public SwarmStatus(
-      String clusterId,
-      String source,
-      Instant now,
-      Instant asOf,
-      boolean linearizable,
-      long revision,
-      String state,
-      String self,
-      String role,
-      long term,
-      Optional<String> leader,
-      long leaderlessMs,
-      long commitIndex,
-      long lastIndex,
-      int voters,
-      int reachable,
-      int quorum,
-      int tolerance,
-      boolean writable,
-      List<String> warnings,
-      List<Manager> managers,
-      Optional<TaskCapacity> capacity) {
-    this(
-        clusterId,
-        source,
-        now,
-        asOf,
-        linearizable,
-        revision,
-        state,
-        self,
-        role,
-        term,
-        leader,
-        leaderlessMs,
-        commitIndex,
-        lastIndex,
-        voters,
-        reachable,
-        quorum,
-        tolerance,
-        writable,
-        warnings,
-        managers,
-        capacity,
-        Optional.empty());
-  }
-
-  /// Without a capacity.
-  public SwarmStatus(
-      String clusterId,
-      String source,
-      Instant now,
-      Instant asOf,
-      boolean linearizable,
-      long revision,
-      String state,
-      String self,
-      String role,
-      long term,
-      Optional<String> leader,
-      long leaderlessMs,
-      long commitIndex,
-      long lastIndex,
-      int voters,
-      int reachable,
-      int quorum,
-      int tolerance,
-      boolean writable,
-      List<String> warnings,
-      List<Manager> managers) {
-    this(
-        clusterId,
-        source,
-        now,
-        asOf,
-        linearizable,
-        revision,
-        state,
-        self,
-        role,
-        term,
-        leader,
-        leaderlessMs,
-        commitIndex,
-        lastIndex,
-        voters,
-        reachable,
-        quorum,
-        tolerance,
-        writable,
-        warnings,
-        managers,
-        Optional.empty());
-  }
-
   /// @param problems the part of the list of problems that only managers can see
   /// @param waitingNotices that the webhook has not received yet; absent without a webhook
   /// @param releases that can be blamed for trouble
@@ -200,7 +102,8 @@ public record SwarmStatus(
       clusters = Fields.list(clusters);
     }
 
-    /// Without clusters.
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
     public ReportedHealth(
         List<ReportedProblem> problems,
         Optional<Long> waitingNotices,
@@ -210,7 +113,6 @@ public record SwarmStatus(
       this(problems, waitingNotices, releases, listsReleases, sharedHosts, List.of());
     }
 
-    /// Without releases.
     public ReportedHealth(List<ReportedProblem> problems, Optional<Long> waitingNotices) {
       this(problems, waitingNotices, List.of(), false, List.of());
     }
@@ -304,7 +206,16 @@ public record SwarmStatus(
       problem = Fields.option(problem);
     }
 
-    /// Without a problem.
+    /// Name for people.
+    public String name() {
+      if (!hostname.isEmpty()) {
+        return hostname;
+      }
+      return id.isEmpty() ? addr : id;
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
     public Manager(
         String id,
         String hostname,
@@ -332,14 +243,6 @@ public record SwarmStatus(
           certificateExpires,
           clockSkewMs,
           Optional.empty());
-    }
-
-    /// Name for people.
-    public String name() {
-      if (!hostname.isEmpty()) {
-        return hostname;
-      }
-      return id.isEmpty() ? addr : id;
     }
   }
 
@@ -398,5 +301,103 @@ public record SwarmStatus(
         return Optional.empty();
       }
     }
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public SwarmStatus(
+      String clusterId,
+      String source,
+      Instant now,
+      Instant asOf,
+      boolean linearizable,
+      long revision,
+      String state,
+      String self,
+      String role,
+      long term,
+      Optional<String> leader,
+      long leaderlessMs,
+      long commitIndex,
+      long lastIndex,
+      int voters,
+      int reachable,
+      int quorum,
+      int tolerance,
+      boolean writable,
+      List<String> warnings,
+      List<Manager> managers,
+      Optional<TaskCapacity> capacity) {
+    this(
+        clusterId,
+        source,
+        now,
+        asOf,
+        linearizable,
+        revision,
+        state,
+        self,
+        role,
+        term,
+        leader,
+        leaderlessMs,
+        commitIndex,
+        lastIndex,
+        voters,
+        reachable,
+        quorum,
+        tolerance,
+        writable,
+        warnings,
+        managers,
+        capacity,
+        Optional.empty());
+  }
+
+  public SwarmStatus(
+      String clusterId,
+      String source,
+      Instant now,
+      Instant asOf,
+      boolean linearizable,
+      long revision,
+      String state,
+      String self,
+      String role,
+      long term,
+      Optional<String> leader,
+      long leaderlessMs,
+      long commitIndex,
+      long lastIndex,
+      int voters,
+      int reachable,
+      int quorum,
+      int tolerance,
+      boolean writable,
+      List<String> warnings,
+      List<Manager> managers) {
+    this(
+        clusterId,
+        source,
+        now,
+        asOf,
+        linearizable,
+        revision,
+        state,
+        self,
+        role,
+        term,
+        leader,
+        leaderlessMs,
+        commitIndex,
+        lastIndex,
+        voters,
+        reachable,
+        quorum,
+        tolerance,
+        writable,
+        warnings,
+        managers,
+        Optional.empty());
   }
 }

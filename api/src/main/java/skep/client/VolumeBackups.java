@@ -1,6 +1,8 @@
 package skep.client;
 
+
 import io.avaje.jsonb.Json;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -76,7 +78,12 @@ public final class VolumeBackups {
       arguments = Fields.list(arguments);
     }
 
-    /// Without a load, and without arguments.
+    public static BackupRequest of(SortedMap<String, String> options, String node) {
+      return new BackupRequest(options, node, Optional.empty(), List.of());
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
     public BackupRequest(SortedMap<String, String> options, String node) {
       this(options, node, Optional.empty(), List.of());
     }
@@ -121,6 +128,8 @@ public final class VolumeBackups {
       command = Fields.text(command);
     }
 
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
     public ExportSpec(BackupSource source, long maxPauseMillis, String command) {
       this(source, maxPauseMillis, command, "");
     }
@@ -156,6 +165,12 @@ public final class VolumeBackups {
       emptied = Fields.list(emptied);
     }
 
+    public static RestoreSpec of(String snapshot, SortedMap<String, String> sources) {
+      return new RestoreSpec(snapshot, sources, List.of(), List.of());
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
     public RestoreSpec(
         String snapshot, SortedMap<String, String> sources, List<VolumeCreation> bound) {
       this(snapshot, sources, bound, List.of());
@@ -176,6 +191,7 @@ public final class VolumeBackups {
   /// @param isIncomplete whether it lacks data of a file that is mounted by itself
   /// @param node the name of the one that made it; empty for an earlier version of skep
   @Json
+  @RecordBuilder
   public record BackupSnapshot(
       @Json.Property("ID") String id,
       @Json.Property("TakenAt") Instant takenAt,
@@ -186,7 +202,8 @@ public final class VolumeBackups {
       @Json.Property("SizeBytes") Optional<Long> sizeBytes,
       @Json.Property("LastGood") Optional<String> lastGood,
       @Json.Property("Incomplete") boolean isIncomplete,
-      @Json.Property("Node") String node) {
+      @Json.Property("Node") String node)
+      implements BackupSnapshotBuilder.With {
     /// The beginning of the restic tag that holds [#lastGood].
     public static final String LAST_GOOD_TAG = "last-good=";
 
@@ -200,6 +217,29 @@ public final class VolumeBackups {
       node = Fields.text(node);
     }
 
+    /// `1a2b3c4d with node db1`. A swarm has no name of its own.
+    public String shownSwarm() {
+      return shortId(swarm) + (node.isEmpty() ? "" : " with node " + node);
+    }
+
+    public BackupSnapshot withSizeBytes(long bytes) {
+      return withSizeBytes(Optional.of(bytes));
+    }
+
+    /// Reads [#lastGood] from restic's tags.
+    public static Optional<String> lastGoodOf(List<String> tags) {
+      return tags.stream()
+          .filter(tag -> tag.startsWith(LAST_GOOD_TAG))
+          .map(tag -> tag.substring(LAST_GOOD_TAG.length()))
+          .findFirst();
+    }
+
+    public static String shortId(String id) {
+      return id.substring(0, Math.min(SHORT_ID_CHARS, id.length()));
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
     public BackupSnapshot(
         String id,
         Instant takenAt,
@@ -211,11 +251,6 @@ public final class VolumeBackups {
         Optional<String> lastGood,
         boolean isIncomplete) {
       this(id, takenAt, volumes, isDump, isPlanned, swarm, sizeBytes, lastGood, isIncomplete, "");
-    }
-
-    /// `1a2b3c4d with node db1`. A swarm has no name of its own.
-    public String shownSwarm() {
-      return shortId(swarm) + (node.isEmpty() ? "" : " with node " + node);
     }
 
     public BackupSnapshot(
@@ -249,32 +284,6 @@ public final class VolumeBackups {
         boolean isPlanned,
         String swarm) {
       this(id, takenAt, volumes, isDump, isPlanned, swarm, Optional.empty());
-    }
-
-    public BackupSnapshot withSizeBytes(long bytes) {
-      return new BackupSnapshot(
-          id,
-          takenAt,
-          volumes,
-          isDump,
-          isPlanned,
-          swarm,
-          Optional.of(bytes),
-          lastGood,
-          isIncomplete,
-          node);
-    }
-
-    /// Reads [#lastGood] from restic's tags.
-    public static Optional<String> lastGoodOf(List<String> tags) {
-      return tags.stream()
-          .filter(tag -> tag.startsWith(LAST_GOOD_TAG))
-          .map(tag -> tag.substring(LAST_GOOD_TAG.length()))
-          .findFirst();
-    }
-
-    public static String shortId(String id) {
-      return id.substring(0, Math.min(SHORT_ID_CHARS, id.length()));
     }
   }
 }

@@ -38,37 +38,6 @@ public record ComposeApp(
     FixedAddresses addresses) {
   private static final int NAME_LENGTH_MAX = 63;
 
-  /// A project without fixed addresses.
-  public ComposeApp(
-      String directory,
-      List<String> files,
-      StackSpecs specs,
-      SortedMap<String, ComposeBuild> builds,
-      SortedSet<String> omitted,
-      ComposeMounts mounts,
-      VariableUses variables,
-      ProjectInputs inputs) {
-    this(directory, files, specs, builds, omitted, mounts, variables, inputs, FixedAddresses.NONE);
-  }
-
-  /// A project whose specs name everything that it mounts.
-  public ComposeApp(
-      String directory,
-      List<String> files,
-      StackSpecs specs,
-      SortedMap<String, ComposeBuild> builds,
-      SortedSet<String> omitted) {
-    this(
-        directory,
-        files,
-        specs,
-        builds,
-        omitted,
-        ComposeMounts.NONE,
-        VariableUses.NONE,
-        new ProjectInputs(Value.noFields()));
-  }
-
   public String name() {
     return specs.stack();
   }
@@ -316,5 +285,36 @@ public record ComposeApp(
           "invalid project name \"%s\": choose one of lower-case letters, digits, - and _ with -p"
               .formatted(name));
     }
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public ComposeApp(
+      String directory,
+      List<String> files,
+      StackSpecs specs,
+      SortedMap<String, ComposeBuild> builds,
+      SortedSet<String> omitted,
+      ComposeMounts mounts,
+      VariableUses variables,
+      ProjectInputs inputs) {
+    this(directory, files, specs, builds, omitted, mounts, variables, inputs, FixedAddresses.NONE);
+  }
+
+  public ComposeApp(
+      String directory,
+      List<String> files,
+      StackSpecs specs,
+      SortedMap<String, ComposeBuild> builds,
+      SortedSet<String> omitted) {
+    this(
+        directory,
+        files,
+        specs,
+        builds,
+        omitted,
+        ComposeMounts.NONE,
+        VariableUses.NONE,
+        new ProjectInputs(Value.noFields()));
   }
 }

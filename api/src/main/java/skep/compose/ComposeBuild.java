@@ -1,5 +1,6 @@
 package skep.compose;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param platforms that the service can be built for; none: all
 /// @param storedArgs the arguments that a variable of the swarm has shaped
 /// @param storedSecrets the ids of such secrets
+@RecordBuilder
 public record ComposeBuild(
     String image,
     String context,
@@ -41,52 +43,8 @@ public record ComposeBuild(
     List<String> tags,
     List<String> platforms,
     List<String> storedArgs,
-    List<String> storedSecrets) {
-
-  /// A build without variables of the swarm.
-  public ComposeBuild(
-      String image,
-      String context,
-      String dockerfile,
-      String dockerfileInline,
-      String target,
-      SortedMap<String, String> args,
-      SortedMap<String, String> labels,
-      List<BuildSecret> secrets,
-      List<String> ssh,
-      SortedMap<String, String> additionalContexts,
-      List<String> cacheFrom,
-      List<String> cacheTo,
-      boolean noCache,
-      boolean pull,
-      String network,
-      List<String> extraHosts,
-      String shmSize,
-      List<String> tags,
-      List<String> platforms) {
-    this(
-        image,
-        context,
-        dockerfile,
-        dockerfileInline,
-        target,
-        args,
-        labels,
-        secrets,
-        ssh,
-        additionalContexts,
-        cacheFrom,
-        cacheTo,
-        noCache,
-        pull,
-        network,
-        extraHosts,
-        shmSize,
-        tags,
-        platforms,
-        List.of(),
-        List.of());
-  }
+    List<String> storedSecrets)
+    implements ComposeBuildBuilder.With {
 
   /// A secret that the Dockerfile mounts.
   ///
@@ -187,5 +145,51 @@ public record ComposeBuild(
               "the secret %s needs a file: or a variable that is set".formatted(source));
     }
     return new BuildSecret(id(use), secret.text("file"), value.orElse(""));
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public ComposeBuild(
+      String image,
+      String context,
+      String dockerfile,
+      String dockerfileInline,
+      String target,
+      SortedMap<String, String> args,
+      SortedMap<String, String> labels,
+      List<BuildSecret> secrets,
+      List<String> ssh,
+      SortedMap<String, String> additionalContexts,
+      List<String> cacheFrom,
+      List<String> cacheTo,
+      boolean noCache,
+      boolean pull,
+      String network,
+      List<String> extraHosts,
+      String shmSize,
+      List<String> tags,
+      List<String> platforms) {
+    this(
+        image,
+        context,
+        dockerfile,
+        dockerfileInline,
+        target,
+        args,
+        labels,
+        secrets,
+        ssh,
+        additionalContexts,
+        cacheFrom,
+        cacheTo,
+        noCache,
+        pull,
+        network,
+        extraHosts,
+        shmSize,
+        tags,
+        platforms,
+        List.of(),
+        List.of());
   }
 }

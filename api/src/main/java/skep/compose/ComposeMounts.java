@@ -18,18 +18,12 @@ public record ComposeMounts(
     SortedMap<String, String> openPorts,
     List<String> guardedPaths) {
   public static final ComposeMounts NONE =
-      new ComposeMounts(List.of(), List.of(), Collections.emptySortedMap());
+      new ComposeMounts(List.of(), List.of(), Collections.emptySortedMap(), List.of());
 
   public ComposeMounts {
     files = List.copyOf(files);
     volumesFrom = List.copyOf(volumesFrom);
     guardedPaths = List.copyOf(guardedPaths);
-  }
-
-  /// For a project without guarded paths.
-  public ComposeMounts(
-      List<FileUse> files, List<VolumesFrom> volumesFrom, SortedMap<String, String> openPorts) {
-    this(files, volumesFrom, openPorts, List.of());
   }
 
   /// A service's use of a secret or config that has `file:`.
@@ -56,4 +50,11 @@ public record ComposeMounts(
   ///
   /// @param service its name in the swarm; likewise `source`
   public record VolumesFrom(String service, String source, boolean isReadOnly) {}
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public ComposeMounts(
+      List<FileUse> files, List<VolumesFrom> volumesFrom, SortedMap<String, String> openPorts) {
+    this(files, volumesFrom, openPorts, List.of());
+  }
 }

@@ -23,16 +23,11 @@ public record FixedAddresses(
     List<Fault> faults,
     List<Fault> warnings,
     List<Fault> portFaults) {
-  static final FixedAddresses NONE = new FixedAddresses(List.of(), List.of(), List.of(), List.of());
+  static final FixedAddresses NONE =
+      new FixedAddresses(List.of(), List.of(), List.of(), List.of(), List.of());
 
   private static final List<String> KEYS =
       List.of("extra_hosts", "environment", "command", "entrypoint", "healthcheck");
-
-  /// Without ports on one address.
-  public FixedAddresses(
-      List<FixedAddress> all, List<String> ipv6Networks, List<Fault> faults, List<Fault> warnings) {
-    this(all, ipv6Networks, faults, warnings, List.of());
-  }
 
   /// @param service its name in the swarm; likewise `network`
   /// @param isIpv6 whether its key is `ipv6_address`
@@ -150,5 +145,12 @@ public record FixedAddresses(
       case ComposeNode.Mapping map ->
           map.fields().values().stream().anyMatch(n -> contains(n, pattern));
     };
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public FixedAddresses(
+      List<FixedAddress> all, List<String> ipv6Networks, List<Fault> faults, List<Fault> warnings) {
+    this(all, ipv6Networks, faults, warnings, List.of());
   }
 }

@@ -1,5 +1,6 @@
 package skep.compose;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -13,13 +14,15 @@ import java.util.TreeMap;
 /// @param envFiles read instead of `.env`
 /// @param services the only ones wanted, with those that they depend on
 /// @param stored asked only if the files use variables, and never for `stack deploy`
+@RecordBuilder
 public record ProjectOptions(
     ComposeProject.Source source,
     String name,
     String directory,
     List<String> envFiles,
     List<String> services,
-    StoredVariables stored) {
+    StoredVariables stored)
+    implements ProjectOptionsBuilder.With {
 
   /// The variables that a swarm keeps for projects.
   @FunctionalInterface
@@ -42,7 +45,12 @@ public record ProjectOptions(
     services = List.copyOf(services);
   }
 
-  /// Without stored variables.
+  public static ProjectOptions of(ComposeProject.Source source) {
+    return new ProjectOptions(source, "", "", List.of(), List.of(), StoredVariables.NONE);
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
   public ProjectOptions(
       ComposeProject.Source source,
       String name,
@@ -50,17 +58,5 @@ public record ProjectOptions(
       List<String> envFiles,
       List<String> services) {
     this(source, name, directory, envFiles, services, StoredVariables.NONE);
-  }
-
-  public ProjectOptions withName(String other) {
-    return new ProjectOptions(source, other, directory, envFiles, services, stored);
-  }
-
-  public ProjectOptions withStored(StoredVariables other) {
-    return new ProjectOptions(source, name, directory, envFiles, services, other);
-  }
-
-  public static ProjectOptions of(ComposeProject.Source source) {
-    return new ProjectOptions(source, "", "", List.of(), List.of());
   }
 }

@@ -33,6 +33,16 @@ public record BackupInfo(
     verification = Fields.option(verification);
   }
 
+  /// Why the last backup may lack data; empty if retention trusts it.
+  public Optional<String> doubt() {
+    return retention
+        .filter(
+            it -> it.isHeldUnder(plan) && !it.lastGood().equals(last.map(BackupResult::snapshot)))
+        .map(BackupRetention::hold);
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
   public BackupInfo(
       Optional<BackupResult> last,
       String volume,
@@ -41,13 +51,5 @@ public record BackupInfo(
       Optional<Instant> runningSince,
       String failure) {
     this(last, volume, plan, nextRun, runningSince, failure, Optional.empty(), Optional.empty());
-  }
-
-  /// Why the last backup may lack data; empty if retention trusts it.
-  public Optional<String> doubt() {
-    return retention
-        .filter(
-            it -> it.isHeldUnder(plan) && !it.lastGood().equals(last.map(BackupResult::snapshot)))
-        .map(BackupRetention::hold);
   }
 }

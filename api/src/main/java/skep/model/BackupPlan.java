@@ -45,48 +45,6 @@ public record BackupPlan(
     live = Fields.option(live).filter(isLive -> isLive);
   }
 
-  /// Without a load command, and not live.
-  public BackupPlan(
-      BackupRepository repository,
-      Optional<JobSchedule> schedule,
-      SortedMap<String, String> keep,
-      long maxPauseMillis,
-      long timeoutMillis,
-      String command,
-      String service,
-      Optional<VerifyPlan> verify) {
-    this(
-        repository,
-        schedule,
-        keep,
-        maxPauseMillis,
-        timeoutMillis,
-        command,
-        service,
-        verify,
-        Optional.empty(),
-        Optional.empty());
-  }
-
-  public BackupPlan(
-      BackupRepository repository,
-      Optional<JobSchedule> schedule,
-      SortedMap<String, String> keep,
-      long maxPauseMillis,
-      long timeoutMillis,
-      String command,
-      String service) {
-    this(
-        repository,
-        schedule,
-        keep,
-        maxPauseMillis,
-        timeoutMillis,
-        command,
-        service,
-        Optional.empty());
-  }
-
   /// How the data gets into a snapshot.
   public enum BackupMethod {
     /// The output of a command. The snapshot holds one volume.
@@ -160,5 +118,48 @@ public record BackupPlan(
           .filter(name -> !name.isEmpty())
           .toList();
     }
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public BackupPlan(
+      BackupRepository repository,
+      Optional<JobSchedule> schedule,
+      SortedMap<String, String> keep,
+      long maxPauseMillis,
+      long timeoutMillis,
+      String command,
+      String service,
+      Optional<VerifyPlan> verify) {
+    this(
+        repository,
+        schedule,
+        keep,
+        maxPauseMillis,
+        timeoutMillis,
+        command,
+        service,
+        verify,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  public BackupPlan(
+      BackupRepository repository,
+      Optional<JobSchedule> schedule,
+      SortedMap<String, String> keep,
+      long maxPauseMillis,
+      long timeoutMillis,
+      String command,
+      String service) {
+    this(
+        repository,
+        schedule,
+        keep,
+        maxPauseMillis,
+        timeoutMillis,
+        command,
+        service,
+        Optional.empty());
   }
 }

@@ -49,7 +49,23 @@ public record BackupResult(
     unsaved = Fields.option(unsaved);
   }
 
-  /// Without a misfit, and without a project's values.
+  /// Whether the backup is in a directory of {@link #node}, and may be lost with it.
+  public boolean isOnNode() {
+    return !snapshot.isEmpty() && destination.startsWith("/");
+  }
+
+  /// Whether a restore can install it, which for a dump takes the plan's load command.
+  public boolean isRestorableWith(Optional<BackupPlan> plan) {
+    return withIsDump(isDump && plan.flatMap(BackupPlan::loadCommand).isEmpty()).isRestorable();
+  }
+
+  /// Whether it is a snapshot of files in a repository, which `skep volume restore` can install.
+  public boolean isRestorable() {
+    return takenAt.isPresent() && !snapshot.isEmpty() && !isDump;
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
   public BackupResult(
       String runId,
       String destination,
@@ -72,20 +88,5 @@ public record BackupResult(
         error,
         Optional.empty(),
         Optional.empty());
-  }
-
-  /// Whether the backup is in a directory of {@link #node}, and may be lost with it.
-  public boolean isOnNode() {
-    return !snapshot.isEmpty() && destination.startsWith("/");
-  }
-
-  /// Whether a restore can install it, which for a dump takes the plan's load command.
-  public boolean isRestorableWith(Optional<BackupPlan> plan) {
-    return withIsDump(isDump && plan.flatMap(BackupPlan::loadCommand).isEmpty()).isRestorable();
-  }
-
-  /// Whether it is a snapshot of files in a repository, which `skep volume restore` can install.
-  public boolean isRestorable() {
-    return takenAt.isPresent() && !snapshot.isEmpty() && !isDump;
   }
 }

@@ -14,16 +14,11 @@ public record CanaryCounts(
     @Json.Property("OldRequests") long oldRequests,
     @Json.Property("OldFailed") long oldFailed,
     @Json.Property("Visitors") Optional<VisitorCounts> visitors) {
-  public static final CanaryCounts NONE = new CanaryCounts(0, 0, 0, 0);
+  public static final CanaryCounts NONE = new CanaryCounts(0, 0, 0, 0, Optional.empty());
 
   @Json.Creator
   public CanaryCounts {
     visitors = Fields.option(visitors);
-  }
-
-  /// Without visitors.
-  public CanaryCounts(long requests, long failed, long oldRequests, long oldFailed) {
-    this(requests, failed, oldRequests, oldFailed, Optional.empty());
   }
 
   public CanaryCounts withVisitors(Optional<VisitorCounts> other) {
@@ -75,5 +70,11 @@ public record CanaryCounts(
   public String text(String subject) {
     return "%s failed %d of %d requests, the old tasks %d of %d"
         .formatted(subject, failed, requests, oldFailed, oldRequests);
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public CanaryCounts(long requests, long failed, long oldRequests, long oldFailed) {
+    this(requests, failed, oldRequests, oldFailed, Optional.empty());
   }
 }

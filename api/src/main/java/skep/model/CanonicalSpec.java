@@ -75,15 +75,12 @@ final class CanonicalSpec {
   }
 
   private static Mount of(Mount mount) {
-    return new Mount(
-        mount.type(),
-        mount.source(),
-        mount.target(),
-        mount.readOnly(),
-        mount.volumeOptions(),
-        withoutDefault(mount.bindOptions(), "Propagation", "rprivate"),
-        withoutDefault(withoutDefault(mount.tmpfsOptions(), "SizeBytes", "0"), "Mode", "0"),
-        mount.imageOptions());
+    return mount
+        .with()
+        .bindOptions(withoutDefault(mount.bindOptions(), "Propagation", "rprivate"))
+        .tmpfsOptions(
+            withoutDefault(withoutDefault(mount.tmpfsOptions(), "SizeBytes", "0"), "Mode", "0"))
+        .build();
   }
 
   /// The last value of each variable, by name.

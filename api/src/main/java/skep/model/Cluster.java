@@ -48,30 +48,6 @@ public record Cluster(
     dataPathPort = dataPathPort == 0 ? DEFAULT_PORT : dataPathPort;
   }
 
-  /// A swarm with the default address pool.
-  public Cluster(
-      String id,
-      Version version,
-      Instant createdAt,
-      Instant updatedAt,
-      ClusterSpec spec,
-      Optional<TlsInfo> tlsInfo,
-      boolean rootRotationInProgress,
-      Optional<JoinTokens> joinTokens) {
-    this(
-        id,
-        version,
-        createdAt,
-        updatedAt,
-        spec,
-        tlsInfo,
-        rootRotationInProgress,
-        joinTokens,
-        List.of(),
-        0,
-        0);
-  }
-
   @Override
   public Feature feature() {
     boolean hasUsualNetworks =
@@ -128,5 +104,30 @@ public record Cluster(
     public String toString() {
       return "JoinTokens[***]";
     }
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public Cluster(
+      String id,
+      Version version,
+      Instant createdAt,
+      Instant updatedAt,
+      ClusterSpec spec,
+      Optional<TlsInfo> tlsInfo,
+      boolean rootRotationInProgress,
+      Optional<JoinTokens> joinTokens) {
+    this(
+        id,
+        version,
+        createdAt,
+        updatedAt,
+        spec,
+        tlsInfo,
+        rootRotationInProgress,
+        joinTokens,
+        List.of(),
+        0,
+        0);
   }
 }

@@ -291,7 +291,7 @@ public record ClusterSpec(
     public static final Duration MAX = Duration.ofSeconds(30);
 
     public static final IngressConfig DEFAULTS =
-        new IngressConfig(Optional.empty(), Optional.empty());
+        new IngressConfig(Optional.empty(), Optional.empty(), List.of(), List.of());
 
     @Json.Creator
     public IngressConfig {
@@ -299,10 +299,6 @@ public record ClusterSpec(
       drainGrace = Fields.option(drainGrace);
       trustedProxies = Fields.list(trustedProxies);
       proxyProtocolFrom = Fields.list(proxyProtocolFrom);
-    }
-
-    public IngressConfig(Optional<Duration> removalDeadline, Optional<Duration> drainGrace) {
-      this(removalDeadline, drainGrace, List.of(), List.of());
     }
 
     public TrustedProxies proxies() {
@@ -319,6 +315,12 @@ public record ClusterSpec(
 
     private static Duration atMost(Duration given) {
       return given.compareTo(MAX) > 0 ? MAX : given;
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+    public IngressConfig(Optional<Duration> removalDeadline, Optional<Duration> drainGrace) {
+      this(removalDeadline, drainGrace, List.of(), List.of());
     }
   }
 
@@ -339,7 +341,7 @@ public record ClusterSpec(
       @Json.Property("SkipHostCheck") boolean skipsHostCheck) {
     public static final String LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory";
 
-    public static final AcmeConfig DEFAULTS = new AcmeConfig("", "", "");
+    public static final AcmeConfig DEFAULTS = new AcmeConfig("", "", "", Optional.empty(), false);
 
     @Json.Creator
     public AcmeConfig {
@@ -351,20 +353,22 @@ public record ClusterSpec(
               .filter(given -> !given.keyId().isEmpty() || !given.hmacKey().isEmpty());
     }
 
-    public AcmeConfig(String email, String url, String caPem) {
-      this(email, url, caPem, Optional.empty());
-    }
-
-    public AcmeConfig(String email, String url, String caPem, Optional<ExternalAccount> account) {
-      this(email, url, caPem, account, false);
-    }
-
     public AcmeConfig withExternalAccount(Optional<ExternalAccount> account) {
       return new AcmeConfig(email, url, caPem, account, skipsHostCheck);
     }
 
     public String directory() {
       return url.isEmpty() ? LETS_ENCRYPT : url;
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+    public AcmeConfig(String email, String url, String caPem, Optional<ExternalAccount> account) {
+      this(email, url, caPem, account, false);
+    }
+
+    public AcmeConfig(String email, String url, String caPem) {
+      this(email, url, caPem, Optional.empty());
     }
   }
 

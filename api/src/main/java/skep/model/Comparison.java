@@ -43,39 +43,15 @@ public record Comparison(
     admitted = Fields.option(admitted);
   }
 
-  /// With all new tasks admitted.
-  public Comparison(
-      boolean takesBack,
-      boolean followsVisitors,
-      Duration urlTimeout,
-      CanaryOutcome outcome,
-      String reason,
-      boolean awaitsUrl,
-      Optional<Instant> urlDeadline,
-      Optional<Instant> doubtedUntil) {
-    this(
-        takesBack,
-        followsVisitors,
-        urlTimeout,
-        outcome,
-        reason,
-        awaitsUrl,
-        urlDeadline,
-        doubtedUntil,
-        Optional.empty());
-  }
-
   public static Comparison begun(
       boolean takesBack, boolean followsVisitors, Duration urlTimeout, boolean hasRoute) {
-    return new Comparison(
-        takesBack,
-        followsVisitors,
-        urlTimeout,
-        hasRoute ? CanaryOutcome.TOO_FEW_REQUESTS : CanaryOutcome.OPEN,
-        "",
-        takesBack && urlTimeout.isPositive(),
-        Optional.empty(),
-        Optional.empty());
+    return ComparisonBuilder.builder()
+        .takesBack(takesBack)
+        .followsVisitors(followsVisitors)
+        .urlTimeout(urlTimeout)
+        .outcome(hasRoute ? CanaryOutcome.TOO_FEW_REQUESTS : CanaryOutcome.OPEN)
+        .awaitsUrl(takesBack && urlTimeout.isPositive())
+        .build();
   }
 
   public boolean hasFailed() {
@@ -97,5 +73,28 @@ public record Comparison(
 
   public Comparison withoutUrlWait() {
     return withAwaitsUrl(false).withUrlDeadline(Optional.empty()).withReason("");
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public Comparison(
+      boolean takesBack,
+      boolean followsVisitors,
+      Duration urlTimeout,
+      CanaryOutcome outcome,
+      String reason,
+      boolean awaitsUrl,
+      Optional<Instant> urlDeadline,
+      Optional<Instant> doubtedUntil) {
+    this(
+        takesBack,
+        followsVisitors,
+        urlTimeout,
+        outcome,
+        reason,
+        awaitsUrl,
+        urlDeadline,
+        doubtedUntil,
+        Optional.empty());
   }
 }

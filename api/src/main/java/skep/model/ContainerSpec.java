@@ -90,70 +90,6 @@ public record ContainerSpec(
     hooks = Fields.option(hooks).filter(given -> given.all().findAny().isPresent());
   }
 
-  /// A spec without hooks.
-  public ContainerSpec(
-      String image,
-      SortedMap<String, String> labels,
-      List<String> command,
-      List<String> args,
-      String hostname,
-      List<String> env,
-      String dir,
-      String user,
-      List<String> groups,
-      Value privileges,
-      boolean tty,
-      boolean openStdin,
-      boolean readOnly,
-      List<Mount> mounts,
-      String stopSignal,
-      Optional<Duration> stopGracePeriod,
-      Optional<HealthConfig> healthcheck,
-      List<String> hosts,
-      Optional<DnsConfig> dnsConfig,
-      Optional<Boolean> init,
-      SortedMap<String, String> sysctls,
-      List<String> capabilityAdd,
-      List<String> capabilityDrop,
-      List<Ulimit> ulimits,
-      long oomScoreAdj,
-      List<SecretReference> secrets,
-      List<ConfigReference> configs,
-      Optional<PullOptions> pullOptions,
-      Value options) {
-    this(
-        image,
-        labels,
-        command,
-        args,
-        hostname,
-        env,
-        dir,
-        user,
-        groups,
-        privileges,
-        tty,
-        openStdin,
-        readOnly,
-        mounts,
-        stopSignal,
-        stopGracePeriod,
-        healthcheck,
-        hosts,
-        dnsConfig,
-        init,
-        sysctls,
-        capabilityAdd,
-        capabilityDrop,
-        ulimits,
-        oomScoreAdj,
-        secrets,
-        configs,
-        pullOptions,
-        options,
-        Optional.empty());
-  }
-
   /// Settings that the first versions of skep would drop, or could not read.
   static final Feature FEATURE = Feature.CONTAINER_OPTIONS;
 
@@ -238,6 +174,7 @@ public record ContainerSpec(
   /// @param volumeOptions with the volume's driver, labels and options; like the next three, as the
   ///   Engine reads them
   @Json
+  @RecordBuilder
   public record Mount(
       @Json.Property("Type") String type,
       @Json.Property("Source") String source,
@@ -246,7 +183,8 @@ public record ContainerSpec(
       @Json.Property("VolumeOptions") Value volumeOptions,
       @Json.Property("BindOptions") Value bindOptions,
       @Json.Property("TmpfsOptions") Value tmpfsOptions,
-      @Json.Property("ImageOptions") Value imageOptions) {
+      @Json.Property("ImageOptions") Value imageOptions)
+      implements MountBuilder.With {
 
     public Mount {
       type = Fields.or(type, "volume");
@@ -266,8 +204,7 @@ public record ContainerSpec(
 
     public Mount withVolumeLabels(Map<String, Value> labels) {
       var volume = volumeOptions.with("Labels", new Value.Fields(labels));
-      return new Mount(
-          type, source, target, readOnly, volume, bindOptions, tmpfsOptions, imageOptions);
+      return withVolumeOptions(volume);
     }
 
     /// The options for each type of mount, absent ones too.
@@ -342,5 +279,70 @@ public record ContainerSpec(
     public Ulimit {
       name = Fields.text(name);
     }
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public ContainerSpec(
+      String image,
+      SortedMap<String, String> labels,
+      List<String> command,
+      List<String> args,
+      String hostname,
+      List<String> env,
+      String dir,
+      String user,
+      List<String> groups,
+      Value privileges,
+      boolean tty,
+      boolean openStdin,
+      boolean readOnly,
+      List<Mount> mounts,
+      String stopSignal,
+      Optional<Duration> stopGracePeriod,
+      Optional<HealthConfig> healthcheck,
+      List<String> hosts,
+      Optional<DnsConfig> dnsConfig,
+      Optional<Boolean> init,
+      SortedMap<String, String> sysctls,
+      List<String> capabilityAdd,
+      List<String> capabilityDrop,
+      List<Ulimit> ulimits,
+      long oomScoreAdj,
+      List<SecretReference> secrets,
+      List<ConfigReference> configs,
+      Optional<PullOptions> pullOptions,
+      Value options) {
+    this(
+        image,
+        labels,
+        command,
+        args,
+        hostname,
+        env,
+        dir,
+        user,
+        groups,
+        privileges,
+        tty,
+        openStdin,
+        readOnly,
+        mounts,
+        stopSignal,
+        stopGracePeriod,
+        healthcheck,
+        hosts,
+        dnsConfig,
+        init,
+        sysctls,
+        capabilityAdd,
+        capabilityDrop,
+        ulimits,
+        oomScoreAdj,
+        secrets,
+        configs,
+        pullOptions,
+        options,
+        Optional.empty());
   }
 }

@@ -42,29 +42,6 @@ public record CopyJob(
     knownRounds = Fields.list(knownRounds);
   }
 
-  /// A job without known rounds.
-  public CopyJob(
-      String id,
-      CopyAction action,
-      CopyLocation copy,
-      SortedMap<String, Marker> volumes,
-      String sourceId,
-      Duration maxPause,
-      List<JobImage> images) {
-    this(id, action, copy, volumes, sourceId, maxPause, images, List.of(), false);
-  }
-
-  /// A job without images.
-  public CopyJob(
-      String id,
-      CopyAction action,
-      CopyLocation copy,
-      SortedMap<String, Marker> volumes,
-      String sourceId,
-      Duration maxPause) {
-    this(id, action, copy, volumes, sourceId, maxPause, List.of());
-  }
-
   /// The kinds of jobs.
   public enum CopyAction {
     /// Copies while containers write. The result is only a base for later rounds.
@@ -142,5 +119,28 @@ public record CopyJob(
       copyId = Fields.need(copyId, "CopyID");
       volumes = Fields.list(volumes);
     }
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public CopyJob(
+      String id,
+      CopyAction action,
+      CopyLocation copy,
+      SortedMap<String, Marker> volumes,
+      String sourceId,
+      Duration maxPause,
+      List<JobImage> images) {
+    this(id, action, copy, volumes, sourceId, maxPause, images, List.of(), false);
+  }
+
+  public CopyJob(
+      String id,
+      CopyAction action,
+      CopyLocation copy,
+      SortedMap<String, Marker> volumes,
+      String sourceId,
+      Duration maxPause) {
+    this(id, action, copy, volumes, sourceId, maxPause, List.of());
   }
 }

@@ -70,43 +70,6 @@ public record Deployment(
     urlCheck = Fields.option(urlCheck);
   }
 
-  /// Without a request and a URL check.
-  public Deployment(
-      String id,
-      Version version,
-      String stack,
-      long revision,
-      long plannedOn,
-      Instant startedAt,
-      Optional<Instant> endedAt,
-      DeploymentCause cause,
-      boolean changesServices,
-      RevisionSource source,
-      Optional<Author> author,
-      List<ServiceRollout> services,
-      DeploymentVerdict verdict,
-      String reason,
-      long replacedBy) {
-    this(
-        id,
-        version,
-        stack,
-        revision,
-        plannedOn,
-        startedAt,
-        endedAt,
-        cause,
-        changesServices,
-        source,
-        author,
-        services,
-        verdict,
-        reason,
-        replacedBy,
-        Optional.empty(),
-        Optional.empty());
-  }
-
   /// What was deployed.
   public enum DeploymentCause {
     FILES,
@@ -233,7 +196,28 @@ public record Deployment(
       prior = Fields.option(prior);
     }
 
-    /// Without a prior state.
+    /// Whether too few visitors came to tell if the version is worse than the one before it.
+    public boolean isUnjudged() {
+      return canary
+          .map(CanaryProgress::outcome)
+          .or(() -> comparison.map(Comparison::outcome))
+          .filter(CanaryOutcome.TOO_FEW_REQUESTS::equals)
+          .isPresent();
+    }
+
+    /// When it fails or goes on, if it waits for a task, a URL or its canary.
+    public Optional<Instant> waitsUntil() {
+      if (phase.isOver()) {
+        return Optional.empty();
+      }
+      return deadline
+          .or(() -> comparison.flatMap(Comparison::urlDeadline))
+          .or(() -> comparison.flatMap(Comparison::doubtedUntil))
+          .or(() -> canary.filter(CanaryProgress::isOpen).flatMap(CanaryProgress::endsAt));
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
     public ServiceRollout(
         String id,
         String name,
@@ -267,7 +251,6 @@ public record Deployment(
           Optional.empty());
     }
 
-    /// Without a comparison and a deadline.
     public ServiceRollout(
         String id,
         String name,
@@ -296,26 +279,6 @@ public record Deployment(
           canary,
           Optional.empty(),
           Optional.empty());
-    }
-
-    /// Whether too few visitors came to tell if the version is worse than the one before it.
-    public boolean isUnjudged() {
-      return canary
-          .map(CanaryProgress::outcome)
-          .or(() -> comparison.map(Comparison::outcome))
-          .filter(CanaryOutcome.TOO_FEW_REQUESTS::equals)
-          .isPresent();
-    }
-
-    /// When it fails or goes on, if it waits for a task, a URL or its canary.
-    public Optional<Instant> waitsUntil() {
-      if (phase.isOver()) {
-        return Optional.empty();
-      }
-      return deadline
-          .or(() -> comparison.flatMap(Comparison::urlDeadline))
-          .or(() -> comparison.flatMap(Comparison::doubtedUntil))
-          .or(() -> canary.filter(CanaryProgress::isOpen).flatMap(CanaryProgress::endsAt));
     }
   }
 
@@ -425,5 +388,43 @@ public record Deployment(
   @Override
   public Deployment withVersion(Version version) {
     return DeploymentBuilder.With.super.withVersion(version);
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public Deployment(
+      String id,
+      Version version,
+      String stack,
+      long revision,
+      long plannedOn,
+      Instant startedAt,
+      Optional<Instant> endedAt,
+      DeploymentCause cause,
+      boolean changesServices,
+      RevisionSource source,
+      Optional<Author> author,
+      List<ServiceRollout> services,
+      DeploymentVerdict verdict,
+      String reason,
+      long replacedBy) {
+    this(
+        id,
+        version,
+        stack,
+        revision,
+        plannedOn,
+        startedAt,
+        endedAt,
+        cause,
+        changesServices,
+        source,
+        author,
+        services,
+        verdict,
+        reason,
+        replacedBy,
+        Optional.empty(),
+        Optional.empty());
   }
 }

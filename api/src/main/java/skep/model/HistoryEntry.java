@@ -61,55 +61,19 @@ public record HistoryEntry(
     startedAt = Fields.option(startedAt);
   }
 
-  /// Without the start of a deployment.
-  public HistoryEntry(
-      String id,
-      Version version,
-      Instant time,
-      Instant lastTime,
-      long count,
-      EntryType type,
-      String objectKind,
-      String name,
-      String stack,
-      List<String> nodes,
-      String action,
-      List<String> details,
-      Optional<Author> author) {
-    this(
-        id,
-        version,
-        time,
-        lastTime,
-        count,
-        type,
-        objectKind,
-        name,
-        stack,
-        nodes,
-        action,
-        details,
-        author,
-        Optional.empty());
-  }
-
   /// An entry about `object` that is not stored yet.
   public static HistoryEntry of(
       Instant time, EntryType type, ClusterObject object, String action, List<String> details) {
-    return new HistoryEntry(
-        "",
-        Version.NONE,
-        time,
-        time,
-        1,
-        type,
-        object.kind().word(),
-        object.name(),
-        object.stack(),
-        List.of(),
-        action,
-        details,
-        Optional.empty());
+    return HistoryEntryBuilder.builder()
+        .time(time)
+        .count(1)
+        .type(type)
+        .objectKind(object.kind().word())
+        .name(object.name())
+        .stack(object.stack())
+        .action(action)
+        .details(details)
+        .build();
   }
 
   /// What an entry reports.
@@ -152,16 +116,6 @@ public record HistoryEntry(
       node = Fields.text(node);
     }
 
-    /// Without a person.
-    public Author(String user, String login, String node, String key) {
-      this(user, login, node, key, Optional.empty());
-    }
-
-    /// An operator on a node's own socket.
-    public Author(String user, String login, String node) {
-      this(user, login, node, "");
-    }
-
     /// With the name that the client has sent, unless it adds nothing. It loses `@`, brackets and
     /// anything else by which it could pass for a verified identity.
     public Author claiming(String name) {
@@ -187,6 +141,21 @@ public record HistoryEntry(
       return login.isEmpty()
           ? (user.isEmpty() ? "unknown" : user) + "@" + node
           : login + "@" + node + " as " + user;
+    }
+
+    /// Returns an author who has an account on the node, and no user's key.
+    public static Author of(String user, String login, String node) {
+      return new Author(user, login, node, "", Optional.empty());
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+    public Author(String user, String login, String node, String key) {
+      this(user, login, node, key, Optional.empty());
+    }
+
+    public Author(String user, String login, String node) {
+      this(user, login, node, "");
     }
   }
 
@@ -218,5 +187,38 @@ public record HistoryEntry(
   @Override
   public HistoryEntry withVersion(Version version) {
     return HistoryEntryBuilder.With.super.withVersion(version);
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public HistoryEntry(
+      String id,
+      Version version,
+      Instant time,
+      Instant lastTime,
+      long count,
+      EntryType type,
+      String objectKind,
+      String name,
+      String stack,
+      List<String> nodes,
+      String action,
+      List<String> details,
+      Optional<Author> author) {
+    this(
+        id,
+        version,
+        time,
+        lastTime,
+        count,
+        type,
+        objectKind,
+        name,
+        stack,
+        nodes,
+        action,
+        details,
+        author,
+        Optional.empty());
   }
 }

@@ -19,7 +19,8 @@ public record HostRouting(
     @Json.Property("Sources") List<String> sources,
     @Json.Property("BridgeMTUs") SortedMap<String, Integer> bridgeMtus,
     @Json.Property("Subnets") List<String> subnets) {
-  public static final HostRouting UNKNOWN = new HostRouting(List.of(), List.of(), new TreeMap<>());
+  public static final HostRouting UNKNOWN =
+      new HostRouting(List.of(), List.of(), new TreeMap<>(), List.of());
 
   @Json.Creator
   public HostRouting {
@@ -29,13 +30,14 @@ public record HostRouting(
     bridgeMtus = Fields.map(bridgeMtus);
   }
 
-  /// Without subnets.
+  public static HostRouting of(Node node) {
+    return node.description().dataPath().flatMap(NodeDescription.DataPath::routing).orElse(UNKNOWN);
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
   public HostRouting(
       List<String> routes, List<String> sources, SortedMap<String, Integer> bridgeMtus) {
     this(routes, sources, bridgeMtus, List.of());
-  }
-
-  public static HostRouting of(Node node) {
-    return node.description().dataPath().flatMap(NodeDescription.DataPath::routing).orElse(UNKNOWN);
   }
 }

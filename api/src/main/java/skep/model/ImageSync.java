@@ -40,7 +40,8 @@ public final class ImageSync {
       retained = Fields.list(retained);
     }
 
-    /// Without retained images.
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
     public ImageOrders(
         List<String> fetch, List<String> remove, List<String> unknown, List<String> unnamed) {
       this(fetch, remove, unknown, unnamed, List.of());

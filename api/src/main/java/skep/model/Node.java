@@ -67,43 +67,6 @@ public record Node(
     hostId = Fields.option(hostId);
   }
 
-  /// A node without the id of its host.
-  public Node(
-      String id,
-      Version version,
-      Instant createdAt,
-      Instant updatedAt,
-      NodeSpec spec,
-      NodeDescription description,
-      NodeStatus status,
-      Optional<ManagerStatus> managerStatus,
-      int number) {
-    this(
-        id,
-        version,
-        createdAt,
-        updatedAt,
-        spec,
-        description,
-        status,
-        managerStatus,
-        number,
-        Optional.empty());
-  }
-
-  /// A node without an address in the tunnel of encrypted networks.
-  public Node(
-      String id,
-      Version version,
-      Instant createdAt,
-      Instant updatedAt,
-      NodeSpec spec,
-      NodeDescription description,
-      NodeStatus status,
-      Optional<ManagerStatus> managerStatus) {
-    this(id, version, createdAt, updatedAt, spec, description, status, managerStatus, 0);
-  }
-
   @Override
   public Feature feature() {
     return (number == 0 ? Feature.NONE : Network.FEATURE)
@@ -304,22 +267,6 @@ public record Node(
       reachedBy = Fields.option(reachedBy);
     }
 
-    /// The status of a node without a broken link.
-    public NodeStatus(
-        NodeState state,
-        String message,
-        String addr,
-        Optional<Instant> awaitedUntil,
-        List<String> copies) {
-      this(state, message, addr, awaitedUntil, copies, Optional.empty());
-    }
-
-    /// The status of a node without copies.
-    public NodeStatus(
-        NodeState state, String message, String addr, Optional<Instant> awaitedUntil) {
-      this(state, message, addr, awaitedUntil, List.of());
-    }
-
     /// A status without an announced restart.
     public NodeStatus(NodeState state, String message, String addr) {
       this(state, message, addr, Optional.empty());
@@ -332,12 +279,13 @@ public record Node(
     public NodeStatus seen(NodeState now, String why, String seenAt) {
       boolean isOver =
           now == NodeState.DOWN || (now == NodeState.READY && state != NodeState.READY);
-      return new NodeStatus(
-          now,
-          why,
-          seenAt.isEmpty() ? addr : seenAt,
-          isOver ? Optional.empty() : awaitedUntil,
-          copies);
+      return NodeStatusBuilder.builder()
+          .state(now)
+          .message(why)
+          .addr(seenAt.isEmpty() ? addr : seenAt)
+          .awaitedUntil(isOver ? Optional.empty() : awaitedUntil)
+          .copies(copies)
+          .build();
     }
 
     /// Whether the node is in an announced restart. A wrong clock at the announcement cannot extend
@@ -346,6 +294,22 @@ public record Node(
       return awaitedUntil
           .filter(until -> now.isBefore(until) && !until.isAfter(now.plus(LONGEST_AWAITED)))
           .isPresent();
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+    public NodeStatus(
+        NodeState state,
+        String message,
+        String addr,
+        Optional<Instant> awaitedUntil,
+        List<String> copies) {
+      this(state, message, addr, awaitedUntil, copies, Optional.empty());
+    }
+
+    public NodeStatus(
+        NodeState state, String message, String addr, Optional<Instant> awaitedUntil) {
+      this(state, message, addr, awaitedUntil, List.of());
     }
   }
 
@@ -438,8 +402,7 @@ public record Node(
 
     /// The same status with the fields that change all the time filled in.
     public ManagerStatus seen(boolean leads, Reachability reachability, boolean votes) {
-      return new ManagerStatus(
-          leads, reachability, addr, raftId, raftAddr, votes, leaving, message);
+      return with().leader(leads).reachability(reachability).voter(votes).build();
     }
   }
 
@@ -454,5 +417,42 @@ public record Node(
     public String wire() {
       return name().toLowerCase(Locale.ROOT);
     }
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public Node(
+      String id,
+      Version version,
+      Instant createdAt,
+      Instant updatedAt,
+      NodeSpec spec,
+      NodeDescription description,
+      NodeStatus status,
+      Optional<ManagerStatus> managerStatus,
+      int number) {
+    this(
+        id,
+        version,
+        createdAt,
+        updatedAt,
+        spec,
+        description,
+        status,
+        managerStatus,
+        number,
+        Optional.empty());
+  }
+
+  public Node(
+      String id,
+      Version version,
+      Instant createdAt,
+      Instant updatedAt,
+      NodeSpec spec,
+      NodeDescription description,
+      NodeStatus status,
+      Optional<ManagerStatus> managerStatus) {
+    this(id, version, createdAt, updatedAt, spec, description, status, managerStatus, 0);
   }
 }

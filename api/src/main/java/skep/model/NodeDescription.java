@@ -73,213 +73,8 @@ public record NodeDescription(
     healthCheckSeconds = Fields.option(healthCheckSeconds);
   }
 
-  /// The components of version 0.7.0.
-  public NodeDescription(
-      String hostname,
-      Platform platform,
-      Resources resources,
-      EngineDescription engine,
-      Optional<TlsInfo> tlsInfo,
-      int level,
-      List<String> addresses,
-      Optional<DataPath> dataPath,
-      Optional<Long> heapBytes,
-      Optional<String> fullDisk,
-      List<String> devices,
-      Optional<String> skepVersion,
-      List<ResourceUse> shortages,
-      Optional<EngineOutage> engineOutage) {
-    this(
-        hostname,
-        platform,
-        resources,
-        engine,
-        tlsInfo,
-        level,
-        addresses,
-        dataPath,
-        heapBytes,
-        fullDisk,
-        devices,
-        skepVersion,
-        shortages,
-        engineOutage,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
-  }
-
-  /// With an Engine that answers.
-  public NodeDescription(
-      String hostname,
-      Platform platform,
-      Resources resources,
-      EngineDescription engine,
-      Optional<TlsInfo> tlsInfo,
-      int level,
-      List<String> addresses,
-      Optional<DataPath> dataPath,
-      Optional<Long> heapBytes,
-      Optional<String> fullDisk,
-      List<String> devices,
-      Optional<String> skepVersion,
-      List<ResourceUse> shortages) {
-    this(
-        hostname,
-        platform,
-        resources,
-        engine,
-        tlsInfo,
-        level,
-        addresses,
-        dataPath,
-        heapBytes,
-        fullDisk,
-        devices,
-        skepVersion,
-        shortages,
-        Optional.empty());
-  }
-
-  /// Without shortages.
-  public NodeDescription(
-      String hostname,
-      Platform platform,
-      Resources resources,
-      EngineDescription engine,
-      Optional<TlsInfo> tlsInfo,
-      int level,
-      List<String> addresses,
-      Optional<DataPath> dataPath,
-      Optional<Long> heapBytes,
-      Optional<String> fullDisk,
-      List<String> devices,
-      Optional<String> skepVersion) {
-    this(
-        hostname,
-        platform,
-        resources,
-        engine,
-        tlsInfo,
-        level,
-        addresses,
-        dataPath,
-        heapBytes,
-        fullDisk,
-        devices,
-        skepVersion,
-        List.of());
-  }
-
-  /// Without its version of skep.
-  public NodeDescription(
-      String hostname,
-      Platform platform,
-      Resources resources,
-      EngineDescription engine,
-      Optional<TlsInfo> tlsInfo,
-      int level,
-      List<String> addresses,
-      Optional<DataPath> dataPath,
-      Optional<Long> heapBytes,
-      Optional<String> fullDisk,
-      List<String> devices) {
-    this(
-        hostname,
-        platform,
-        resources,
-        engine,
-        tlsInfo,
-        level,
-        addresses,
-        dataPath,
-        heapBytes,
-        fullDisk,
-        devices,
-        Optional.empty());
-  }
-
-  /// Without its devices.
-  public NodeDescription(
-      String hostname,
-      Platform platform,
-      Resources resources,
-      EngineDescription engine,
-      Optional<TlsInfo> tlsInfo,
-      int level,
-      List<String> addresses,
-      Optional<DataPath> dataPath,
-      Optional<Long> heapBytes,
-      Optional<String> fullDisk) {
-    this(
-        hostname, platform, resources, engine, tlsInfo, level, addresses, dataPath, heapBytes,
-        fullDisk, List.of());
-  }
-
-  /// With room on its disks.
-  public NodeDescription(
-      String hostname,
-      Platform platform,
-      Resources resources,
-      EngineDescription engine,
-      Optional<TlsInfo> tlsInfo,
-      int level,
-      List<String> addresses,
-      Optional<DataPath> dataPath,
-      Optional<Long> heapBytes) {
-    this(
-        hostname,
-        platform,
-        resources,
-        engine,
-        tlsInfo,
-        level,
-        addresses,
-        dataPath,
-        heapBytes,
-        Optional.empty());
-  }
-
-  /// Without a heap limit.
-  public NodeDescription(
-      String hostname,
-      Platform platform,
-      Resources resources,
-      EngineDescription engine,
-      Optional<TlsInfo> tlsInfo,
-      int level,
-      List<String> addresses,
-      Optional<DataPath> dataPath) {
-    this(
-        hostname,
-        platform,
-        resources,
-        engine,
-        tlsInfo,
-        level,
-        addresses,
-        dataPath,
-        Optional.empty());
-  }
-
   /// Used until the node has reported.
-  public static final NodeDescription UNKNOWN =
-      new NodeDescription(
-          "",
-          new Platform("", ""),
-          new Resources(0, 0),
-          new EngineDescription("", new TreeMap<>(), List.of()),
-          Optional.empty());
-
-  /// A description without a feature level, as a container engine gives it.
-  public NodeDescription(
-      String hostname,
-      Platform platform,
-      Resources resources,
-      EngineDescription engine,
-      Optional<TlsInfo> tlsInfo) {
-    this(hostname, platform, resources, engine, tlsInfo, 0, List.of(), Optional.empty());
-  }
+  public static final NodeDescription UNKNOWN = NodeDescriptionBuilder.builder().build();
 
   /// Used when only the node's feature level is known.
   public static NodeDescription ofLevel(int level) {
@@ -333,7 +128,22 @@ public record NodeDescription(
       routing = Fields.option(routing);
     }
 
-    /// Without the host's routes.
+    /// As versions below [Feature#NODE_SUBNETS] know it.
+    public DataPath withoutSubnets() {
+      var known =
+          routing.map(it -> new HostRouting(it.routes(), it.sources(), it.bridgeMtus(), List.of()));
+      return new DataPath(
+          address, mtu, tunnelKey, containers, isTunnelInKernel, hasPortTunnel, known);
+    }
+
+    /// The same at an address that the operator chose; empty: the node's own.
+    public DataPath at(String chosen) {
+      return new DataPath(
+          chosen, mtu, tunnelKey, containers, isTunnelInKernel, hasPortTunnel, routing);
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
     public DataPath(
         String address,
         int mtu,
@@ -344,22 +154,8 @@ public record NodeDescription(
       this(address, mtu, tunnelKey, containers, isTunnelInKernel, hasPortTunnel, Optional.empty());
     }
 
-    /// Without attached containers.
     public DataPath(String address, int mtu, String tunnelKey) {
       this(address, mtu, tunnelKey, List.of(), false, false);
-    }
-
-    /// As versions below [Feature#NODE_SUBNETS] know it.
-    public DataPath withoutSubnets() {
-      var known = routing.map(it -> new HostRouting(it.routes(), it.sources(), it.bridgeMtus()));
-      return new DataPath(
-          address, mtu, tunnelKey, containers, isTunnelInKernel, hasPortTunnel, known);
-    }
-
-    /// The same at an address that the operator chose; empty: the node's own.
-    public DataPath at(String chosen) {
-      return new DataPath(
-          chosen, mtu, tunnelKey, containers, isTunnelInKernel, hasPortTunnel, routing);
     }
   }
 
@@ -487,5 +283,198 @@ public record NodeDescription(
     public Resources(long nanoCpus, long memoryBytes) {
       this(nanoCpus, memoryBytes, List.of());
     }
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public NodeDescription(
+      String hostname,
+      Platform platform,
+      Resources resources,
+      EngineDescription engine,
+      Optional<TlsInfo> tlsInfo,
+      int level,
+      List<String> addresses,
+      Optional<DataPath> dataPath,
+      Optional<Long> heapBytes,
+      Optional<String> fullDisk,
+      List<String> devices,
+      Optional<String> skepVersion,
+      List<ResourceUse> shortages,
+      Optional<EngineOutage> engineOutage) {
+    this(
+        hostname,
+        platform,
+        resources,
+        engine,
+        tlsInfo,
+        level,
+        addresses,
+        dataPath,
+        heapBytes,
+        fullDisk,
+        devices,
+        skepVersion,
+        shortages,
+        engineOutage,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  public NodeDescription(
+      String hostname,
+      Platform platform,
+      Resources resources,
+      EngineDescription engine,
+      Optional<TlsInfo> tlsInfo,
+      int level,
+      List<String> addresses,
+      Optional<DataPath> dataPath,
+      Optional<Long> heapBytes,
+      Optional<String> fullDisk,
+      List<String> devices,
+      Optional<String> skepVersion,
+      List<ResourceUse> shortages) {
+    this(
+        hostname,
+        platform,
+        resources,
+        engine,
+        tlsInfo,
+        level,
+        addresses,
+        dataPath,
+        heapBytes,
+        fullDisk,
+        devices,
+        skepVersion,
+        shortages,
+        Optional.empty());
+  }
+
+  public NodeDescription(
+      String hostname,
+      Platform platform,
+      Resources resources,
+      EngineDescription engine,
+      Optional<TlsInfo> tlsInfo,
+      int level,
+      List<String> addresses,
+      Optional<DataPath> dataPath,
+      Optional<Long> heapBytes,
+      Optional<String> fullDisk,
+      List<String> devices,
+      Optional<String> skepVersion) {
+    this(
+        hostname,
+        platform,
+        resources,
+        engine,
+        tlsInfo,
+        level,
+        addresses,
+        dataPath,
+        heapBytes,
+        fullDisk,
+        devices,
+        skepVersion,
+        List.of());
+  }
+
+  public NodeDescription(
+      String hostname,
+      Platform platform,
+      Resources resources,
+      EngineDescription engine,
+      Optional<TlsInfo> tlsInfo,
+      int level,
+      List<String> addresses,
+      Optional<DataPath> dataPath,
+      Optional<Long> heapBytes,
+      Optional<String> fullDisk,
+      List<String> devices) {
+    this(
+        hostname,
+        platform,
+        resources,
+        engine,
+        tlsInfo,
+        level,
+        addresses,
+        dataPath,
+        heapBytes,
+        fullDisk,
+        devices,
+        Optional.empty());
+  }
+
+  public NodeDescription(
+      String hostname,
+      Platform platform,
+      Resources resources,
+      EngineDescription engine,
+      Optional<TlsInfo> tlsInfo,
+      int level,
+      List<String> addresses,
+      Optional<DataPath> dataPath,
+      Optional<Long> heapBytes,
+      Optional<String> fullDisk) {
+    this(
+        hostname, platform, resources, engine, tlsInfo, level, addresses, dataPath, heapBytes,
+        fullDisk, List.of());
+  }
+
+  public NodeDescription(
+      String hostname,
+      Platform platform,
+      Resources resources,
+      EngineDescription engine,
+      Optional<TlsInfo> tlsInfo,
+      int level,
+      List<String> addresses,
+      Optional<DataPath> dataPath,
+      Optional<Long> heapBytes) {
+    this(
+        hostname,
+        platform,
+        resources,
+        engine,
+        tlsInfo,
+        level,
+        addresses,
+        dataPath,
+        heapBytes,
+        Optional.empty());
+  }
+
+  public NodeDescription(
+      String hostname,
+      Platform platform,
+      Resources resources,
+      EngineDescription engine,
+      Optional<TlsInfo> tlsInfo,
+      int level,
+      List<String> addresses,
+      Optional<DataPath> dataPath) {
+    this(
+        hostname,
+        platform,
+        resources,
+        engine,
+        tlsInfo,
+        level,
+        addresses,
+        dataPath,
+        Optional.empty());
+  }
+
+  public NodeDescription(
+      String hostname,
+      Platform platform,
+      Resources resources,
+      EngineDescription engine,
+      Optional<TlsInfo> tlsInfo) {
+    this(hostname, platform, resources, engine, tlsInfo, 0, List.of(), Optional.empty());
   }
 }

@@ -46,28 +46,6 @@ public record NodeVolumes(
     rounds = Fields.list(rounds);
   }
 
-  /// Of a node with an empty copy store.
-  public NodeVolumes(
-      String id,
-      Version version,
-      Instant updatedAt,
-      SortedMap<String, VolumeCopy> copies,
-      boolean isOutdated,
-      Optional<String> engineId,
-      SortedMap<String, Instant> deleted) {
-    this(id, version, updatedAt, copies, isOutdated, engineId, deleted, List.of());
-  }
-
-  /// Of an Engine without an id.
-  public NodeVolumes(
-      String id,
-      Version version,
-      Instant updatedAt,
-      SortedMap<String, VolumeCopy> copies,
-      boolean isOutdated) {
-    this(id, version, updatedAt, copies, isOutdated, Optional.empty(), Fields.map(null));
-  }
-
   @Override
   public ObjectKind<NodeVolumes> kind() {
     return KIND;
@@ -108,18 +86,40 @@ public record NodeVolumes(
       rounds = Fields.list(rounds);
     }
 
-    /// A volume without a record of rounds.
+    public VolumeCopy asBehind() {
+      return new VolumeCopy(storage, marker, reachesHost, rounds, true);
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
     public VolumeCopy(Storage storage, Optional<Marker> marker, boolean reachesHost) {
       this(storage, marker, reachesHost, List.of(), false);
     }
 
-    /// A volume without such options.
     public VolumeCopy(Storage storage, Optional<Marker> marker) {
       this(storage, marker, false);
     }
+  }
 
-    public VolumeCopy asBehind() {
-      return new VolumeCopy(storage, marker, reachesHost, rounds, true);
-    }
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public NodeVolumes(
+      String id,
+      Version version,
+      Instant updatedAt,
+      SortedMap<String, VolumeCopy> copies,
+      boolean isOutdated,
+      Optional<String> engineId,
+      SortedMap<String, Instant> deleted) {
+    this(id, version, updatedAt, copies, isOutdated, engineId, deleted, List.of());
+  }
+
+  public NodeVolumes(
+      String id,
+      Version version,
+      Instant updatedAt,
+      SortedMap<String, VolumeCopy> copies,
+      boolean isOutdated) {
+    this(id, version, updatedAt, copies, isOutdated, Optional.empty(), Fields.map(null));
   }
 }

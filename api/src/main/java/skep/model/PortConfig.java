@@ -39,17 +39,6 @@ public record PortConfig(
     ingress = Fields.option(ingress).filter(options -> !options.equals(IngressOptions.NONE));
   }
 
-  /// A port on all addresses.
-  public PortConfig(
-      String name,
-      String protocol,
-      int targetPort,
-      int publishedPort,
-      String publishMode,
-      Optional<IngressOptions> ingress) {
-    this(name, protocol, targetPort, publishedPort, publishMode, ingress, List.of());
-  }
-
   /// What managers and nodes must know for these ports.
   public static Feature feature(List<PortConfig> ports) {
     return ports.stream().map(port -> featureOf(port.hostIps)).reduce(Feature.NONE, Feature::and);
@@ -108,7 +97,13 @@ public record PortConfig(
 
   /// A port without skep's options.
   public static PortConfig of(String protocol, int targetPort, int publishedPort, String mode) {
-    return new PortConfig("", protocol, targetPort, publishedPort, mode, Optional.empty());
+    return PortConfigBuilder.builder()
+        .protocol(protocol)
+        .targetPort(targetPort)
+        .publishedPort(publishedPort)
+        .publishMode(mode)
+        .hostIps(List.of())
+        .build();
   }
 
   /// The published port as text, `80/tcp`.
@@ -188,5 +183,17 @@ public record PortConfig(
       clientAddress = Fields.option(clientAddress);
       accelerate = Fields.option(accelerate);
     }
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public PortConfig(
+      String name,
+      String protocol,
+      int targetPort,
+      int publishedPort,
+      String publishMode,
+      Optional<IngressOptions> ingress) {
+    this(name, protocol, targetPort, publishedPort, publishMode, ingress, List.of());
   }
 }

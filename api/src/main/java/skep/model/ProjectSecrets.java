@@ -32,6 +32,21 @@ public record ProjectSecrets(
     sources = Fields.list(sources);
   }
 
+  public boolean isEmpty() {
+    return secrets.isEmpty()
+        && configs.isEmpty()
+        && variables.isEmpty()
+        && keptAs.isEmpty()
+        && sources.isEmpty();
+  }
+
+  @Override
+  public String toString() {
+    return "ProjectSecrets[" + project + "]";
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
   public ProjectSecrets(
       String project,
       List<FileSpec> secrets,
@@ -47,18 +62,5 @@ public record ProjectSecrets(
       List<FileSpec> configs,
       SortedMap<String, String> variables) {
     this(project, secrets, configs, variables, new TreeMap<>());
-  }
-
-  public boolean isEmpty() {
-    return secrets.isEmpty()
-        && configs.isEmpty()
-        && variables.isEmpty()
-        && keptAs.isEmpty()
-        && sources.isEmpty();
-  }
-
-  @Override
-  public String toString() {
-    return "ProjectSecrets[" + project + "]";
   }
 }

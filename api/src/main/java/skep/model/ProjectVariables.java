@@ -40,19 +40,14 @@ public record ProjectVariables(
     authors = Fields.map(authors);
   }
 
-  /// Variables that administrators have set.
-  public ProjectVariables(
-      String id, Version version, Instant updatedAt, SortedMap<String, String> values) {
-    this(id, version, updatedAt, values, new TreeMap<>());
-  }
-
   public ProjectVariables withAuthors(SortedMap<String, String> others) {
     return new ProjectVariables(id, version, updatedAt, values, others);
   }
 
   /// Those of a project that has none.
   public static ProjectVariables none(String stack) {
-    return new ProjectVariables(stack, Version.NONE, Instant.EPOCH, new TreeMap<>());
+    return new ProjectVariables(
+        stack, Version.NONE, Instant.EPOCH, new TreeMap<>(), new TreeMap<>());
   }
 
   public static boolean isName(String name) {
@@ -105,5 +100,12 @@ public record ProjectVariables(
   @Override
   public String toString() {
     return "ProjectVariables[" + id + "]";
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public ProjectVariables(
+      String id, Version version, Instant updatedAt, SortedMap<String, String> values) {
+    this(id, version, updatedAt, values, new TreeMap<>());
   }
 }

@@ -71,42 +71,6 @@ public record PushedImage(
     arguments = Fields.map(arguments);
   }
 
-  /// An image that has only names of the whole swarm.
-  public PushedImage(
-      String id,
-      Version version,
-      Instant updatedAt,
-      String name,
-      List<String> tags,
-      List<ImageVariant> variants,
-      List<String> builtTags,
-      Optional<Instant> heldUntil,
-      List<String> owners) {
-    this(
-        id,
-        version,
-        updatedAt,
-        name,
-        tags,
-        variants,
-        builtTags,
-        heldUntil,
-        owners,
-        List.of(),
-        new TreeMap<>());
-  }
-
-  /// An image whose tags stay until somebody removes them.
-  public PushedImage(
-      String id,
-      Version version,
-      Instant updatedAt,
-      String name,
-      List<String> tags,
-      List<ImageVariant> variants) {
-    this(id, version, updatedAt, name, tags, variants, List.of(), Optional.empty(), List.of());
-  }
-
   /// Whether an administrator has pushed it.
   public boolean isTrusted() {
     return owners.isEmpty() || owners.contains(ADMINISTRATORS);
@@ -116,13 +80,14 @@ public record PushedImage(
   public static PushedImage of(String name, List<ImageVariant> variants) {
     var sorted =
         variants.stream().sorted(Comparator.comparing(ImageVariant::platformName)).toList();
-    return new PushedImage(
-        hash(sorted).substring(0, ID_DIGITS),
-        Version.NONE,
-        Instant.EPOCH,
-        name,
-        List.of(name),
-        sorted);
+    return PushedImageBuilder.builder()
+        .id(hash(sorted).substring(0, ID_DIGITS))
+        .name(name)
+        .tags(List.of(name))
+        .variants(sorted)
+        .builtTags(List.of())
+        .owners(List.of())
+        .build();
   }
 
   private static String hash(List<ImageVariant> variants) {
@@ -196,9 +161,7 @@ public record PushedImage(
 
   @Override
   public PushedImage withVersion(Version version) {
-    return new PushedImage(
-        id, version, updatedAt, name, tags, variants, builtTags, heldUntil, owners, builds,
-        arguments);
+    return PushedImageBuilder.With.super.withVersion(version);
   }
 
   /// A name that means an image only in the stack that has built it.
@@ -252,5 +215,41 @@ public record PushedImage(
     public ImageVariant withNodes(List<String> others) {
       return new ImageVariant(platform, config, layers, size, others);
     }
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public PushedImage(
+      String id,
+      Version version,
+      Instant updatedAt,
+      String name,
+      List<String> tags,
+      List<ImageVariant> variants,
+      List<String> builtTags,
+      Optional<Instant> heldUntil,
+      List<String> owners) {
+    this(
+        id,
+        version,
+        updatedAt,
+        name,
+        tags,
+        variants,
+        builtTags,
+        heldUntil,
+        owners,
+        List.of(),
+        new TreeMap<>());
+  }
+
+  public PushedImage(
+      String id,
+      Version version,
+      Instant updatedAt,
+      String name,
+      List<String> tags,
+      List<ImageVariant> variants) {
+    this(id, version, updatedAt, name, tags, variants, List.of(), Optional.empty(), List.of());
   }
 }

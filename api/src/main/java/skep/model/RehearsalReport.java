@@ -38,29 +38,6 @@ public record RehearsalReport(
     sharedHosts = Fields.list(sharedHosts);
   }
 
-  public RehearsalReport(
-      long revision,
-      int managers,
-      int reachableManagers,
-      List<String> downNodes,
-      List<ShortService> shortAlready,
-      List<FailureVerdict> hosts,
-      List<FailureVerdict> pairs,
-      List<FailureVerdict> labels,
-      Optional<FailureVerdict> named) {
-    this(
-        revision,
-        managers,
-        reachableManagers,
-        downNodes,
-        shortAlready,
-        hosts,
-        pairs,
-        labels,
-        named,
-        List.of());
-  }
-
   /// All verdicts of the report.
   public Stream<FailureVerdict> verdicts() {
     return Stream.concat(Stream.of(hosts, pairs, labels).flatMap(List::stream), named.stream());
@@ -107,7 +84,8 @@ public record RehearsalReport(
       clusters = Fields.list(clusters);
     }
 
-    /// Without clusters.
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
     public FailureVerdict(
         List<String> nodes,
         String label,
@@ -212,4 +190,29 @@ public record RehearsalReport(
       @Json.Property("Service") String service,
       @Json.Property("Slot") int slot,
       @Json.Property("Node") String node) {}
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public RehearsalReport(
+      long revision,
+      int managers,
+      int reachableManagers,
+      List<String> downNodes,
+      List<ShortService> shortAlready,
+      List<FailureVerdict> hosts,
+      List<FailureVerdict> pairs,
+      List<FailureVerdict> labels,
+      Optional<FailureVerdict> named) {
+    this(
+        revision,
+        managers,
+        reachableManagers,
+        downNodes,
+        shortAlready,
+        hosts,
+        pairs,
+        labels,
+        named,
+        List.of());
+  }
 }

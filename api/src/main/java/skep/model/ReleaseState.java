@@ -22,7 +22,8 @@ public record ReleaseState(
     serving = Fields.list(serving);
   }
 
-  /// A release that has not turned out bad.
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
   public ReleaseState(boolean hasSucceeded, boolean isRollbackTarget, List<String> serving) {
     this(hasSucceeded, isRollbackTarget, serving, false);
   }

@@ -1,5 +1,6 @@
 package skep.model;
 
+
 import io.avaje.jsonb.Json;
 import java.time.Instant;
 import java.util.List;
@@ -63,14 +64,12 @@ public record RemovedService(
   /// The service as networks see it, with the networks and aliases of one of its tasks.
   public Service asService(Task task) {
     var spec =
-        new ServiceSpec(
-            name,
-            labels,
-            task.spec(),
-            ServiceMode.replicated(0),
-            Optional.empty(),
-            Optional.empty(),
-            EndpointSpec.NONE);
+        ServiceSpecBuilder.builder()
+            .name(name)
+            .labels(labels)
+            .taskTemplate(task.spec())
+            .mode(ServiceMode.replicated(0))
+            .build();
     return Service.created(id, updatedAt, spec, task.specVersion())
         .withEndpoint(Optional.of(new Service.Endpoint(EndpointSpec.NONE, List.of(), virtualIps)));
   }

@@ -45,43 +45,17 @@ public record RetiredCopy(
     asOf = Fields.option(asOf);
   }
 
-  /// A copy whose data has no known time.
-  public RetiredCopy(
-      String id,
-      Version version,
-      Instant updatedAt,
-      String nodeId,
-      String nodeName,
-      List<String> volumes,
-      boolean isObsolete,
-      Optional<Instant> divergedAt) {
-    this(
-        id,
-        version,
-        updatedAt,
-        nodeId,
-        nodeName,
-        volumes,
-        isObsolete,
-        divergedAt,
-        Optional.empty());
-  }
-
-  /// A copy that has not diverged.
-  public RetiredCopy(
-      String id,
-      Version version,
-      Instant updatedAt,
-      String nodeId,
-      String nodeName,
-      List<String> volumes,
-      boolean isObsolete) {
-    this(id, version, updatedAt, nodeId, nodeName, volumes, isObsolete, Optional.empty());
-  }
-
   public static RetiredCopy obsolete(CopyLocation copy, Instant now) {
     return new RetiredCopy(
-        copy.id(), Version.NONE, now, copy.nodeId(), copy.nodeName(), List.of(), true);
+        copy.id(),
+        Version.NONE,
+        now,
+        copy.nodeId(),
+        copy.nodeName(),
+        List.of(),
+        true,
+        Optional.empty(),
+        Optional.empty());
   }
 
   public CopyLocation location() {
@@ -107,5 +81,39 @@ public record RetiredCopy(
   public RetiredCopy withVersion(Version version) {
     return new RetiredCopy(
         id, version, updatedAt, nodeId, nodeName, volumes, isObsolete, divergedAt, asOf);
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public RetiredCopy(
+      String id,
+      Version version,
+      Instant updatedAt,
+      String nodeId,
+      String nodeName,
+      List<String> volumes,
+      boolean isObsolete,
+      Optional<Instant> divergedAt) {
+    this(
+        id,
+        version,
+        updatedAt,
+        nodeId,
+        nodeName,
+        volumes,
+        isObsolete,
+        divergedAt,
+        Optional.empty());
+  }
+
+  public RetiredCopy(
+      String id,
+      Version version,
+      Instant updatedAt,
+      String nodeId,
+      String nodeName,
+      List<String> volumes,
+      boolean isObsolete) {
+    this(id, version, updatedAt, nodeId, nodeName, volumes, isObsolete, Optional.empty());
   }
 }

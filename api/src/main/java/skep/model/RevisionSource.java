@@ -17,18 +17,14 @@ public record RevisionSource(
     @Json.Property("Author") String author,
     @Json.Property("Rollback") boolean isRollback,
     @Json.Property("Subject") Optional<String> subject) {
-  public static final RevisionSource NONE = new RevisionSource("", false, "", false);
+  public static final RevisionSource NONE =
+      new RevisionSource("", false, "", false, Optional.empty());
 
   @Json.Creator
   public RevisionSource {
     commit = Fields.text(commit);
     author = Fields.text(author);
     subject = Fields.option(subject);
-  }
-
-  /// Without a subject.
-  public RevisionSource(String commit, boolean isUncommitted, String author, boolean isRollback) {
-    this(commit, isUncommitted, author, isRollback, Optional.empty());
   }
 
   public RevisionSource withSubject(Optional<String> other) {
@@ -44,5 +40,11 @@ public record RevisionSource(
     return commit.isEmpty()
         ? ""
         : commit.substring(0, Math.min(7, commit.length())) + (isUncommitted ? "-dirty" : "");
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public RevisionSource(String commit, boolean isUncommitted, String author, boolean isRollback) {
+    this(commit, isUncommitted, author, isRollback, Optional.empty());
   }
 }

@@ -1,6 +1,7 @@
 package skep.model;
 
 import io.avaje.jsonb.Json;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -111,6 +112,7 @@ public record RouteGuards(
   /// @param setHeaders headers that earlier middlewares set; an empty value removes one
   /// @param responseCookies names of the cookies that a 2xx response may set in the client
   @Json
+  @RecordBuilder
   public record ForwardAuth(
       @Json.Property("Address") String address,
       @Json.Property("ResponseHeaders") List<String> responseHeaders,
@@ -119,7 +121,8 @@ public record RouteGuards(
       @Json.Property("KeepsLocation") boolean keepsLocation,
       @Json.Property("Strip") List<String> strip,
       @Json.Property("SetHeaders") SortedMap<String, String> setHeaders,
-      @Json.Property("ResponseCookies") List<String> responseCookies) {
+      @Json.Property("ResponseCookies") List<String> responseCookies)
+      implements ForwardAuthBuilder.With {
     public ForwardAuth {
       address = Fields.text(address);
       responseHeaders = headerNames(Fields.list(responseHeaders));
@@ -132,7 +135,29 @@ public record RouteGuards(
       var _ = Pattern.compile(responsePattern);
     }
 
-    /// One that passes no cookie on.
+    public static ForwardAuth of(String address, List<String> responseHeaders) {
+      return ForwardAuthBuilder.builder()
+          .address(address)
+          .responseHeaders(responseHeaders)
+          .requestHeaders(List.of())
+          .build();
+    }
+
+    public AuthAddress server() {
+      return AuthAddress.parse(address);
+    }
+
+    private static List<String> headerNames(List<String> names) {
+      for (var name : names) {
+        if (!name.matches("[A-Za-z0-9_.-]+")) {
+          throw new IllegalArgumentException("'%s' is not a header name".formatted(name));
+        }
+      }
+      return names.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
     public ForwardAuth(
         String address,
         List<String> responseHeaders,
@@ -150,36 +175,6 @@ public record RouteGuards(
           strip,
           setHeaders,
           List.of());
-    }
-
-    ForwardAuth withResponseCookies(List<String> names) {
-      return new ForwardAuth(
-          address,
-          responseHeaders,
-          responsePattern,
-          requestHeaders,
-          keepsLocation,
-          strip,
-          setHeaders,
-          names);
-    }
-
-    public static ForwardAuth of(String address, List<String> responseHeaders) {
-      return new ForwardAuth(
-          address, responseHeaders, "", List.of(), false, List.of(), Fields.map(null));
-    }
-
-    public AuthAddress server() {
-      return AuthAddress.parse(address);
-    }
-
-    private static List<String> headerNames(List<String> names) {
-      for (var name : names) {
-        if (!name.matches("[A-Za-z0-9_.-]+")) {
-          throw new IllegalArgumentException("'%s' is not a header name".formatted(name));
-        }
-      }
-      return names.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
     }
   }
 

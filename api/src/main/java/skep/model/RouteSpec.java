@@ -78,100 +78,9 @@ public record RouteSpec(
     guards = Fields.or(guards, RouteGuards.NONE);
   }
 
-  /// A route without a path in its redirect, compression and an access log.
-  public RouteSpec(
-      Match match,
-      int priority,
-      int targetPort,
-      boolean isTaskHttp2,
-      String tls,
-      boolean isPlainToo,
-      String redirect,
-      List<String> strip,
-      List<String> users,
-      String cookie,
-      List<String> cookieAttributes,
-      long bodyMax,
-      SortedMap<String, String> requestHeaders,
-      SortedMap<String, String> responseHeaders,
-      String closed,
-      RouteGuards guards) {
-    this(
-        match,
-        priority,
-        targetPort,
-        isTaskHttp2,
-        tls,
-        isPlainToo,
-        redirect,
-        strip,
-        users,
-        cookie,
-        cookieAttributes,
-        bodyMax,
-        requestHeaders,
-        responseHeaders,
-        closed,
-        guards,
-        "",
-        false,
-        false);
-  }
-
-  /// A route without guards.
-  public RouteSpec(
-      Match match,
-      int priority,
-      int targetPort,
-      boolean isTaskHttp2,
-      String tls,
-      boolean isPlainToo,
-      String redirect,
-      List<String> strip,
-      List<String> users,
-      String cookie,
-      List<String> cookieAttributes,
-      long bodyMax,
-      SortedMap<String, String> requestHeaders,
-      SortedMap<String, String> responseHeaders,
-      String closed) {
-    this(
-        match,
-        priority,
-        targetPort,
-        isTaskHttp2,
-        tls,
-        isPlainToo,
-        redirect,
-        strip,
-        users,
-        cookie,
-        cookieAttributes,
-        bodyMax,
-        requestHeaders,
-        responseHeaders,
-        closed,
-        RouteGuards.NONE);
-  }
-
   /// A plain HTTP route without options.
   public static RouteSpec of(Match match, int targetPort) {
-    return new RouteSpec(
-        match,
-        0,
-        targetPort,
-        false,
-        "",
-        false,
-        "",
-        List.of(),
-        List.of(),
-        "",
-        List.of(),
-        0,
-        Fields.map(null),
-        Fields.map(null),
-        "");
+    return RouteSpecBuilder.builder().match(match).targetPort(targetPort).build();
   }
 
   /// Whether clients are served over TLS.
@@ -305,5 +214,81 @@ public record RouteSpec(
     public String toString() {
       return path.equals("/") ? host : host + path;
     }
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public RouteSpec(
+      Match match,
+      int priority,
+      int targetPort,
+      boolean isTaskHttp2,
+      String tls,
+      boolean isPlainToo,
+      String redirect,
+      List<String> strip,
+      List<String> users,
+      String cookie,
+      List<String> cookieAttributes,
+      long bodyMax,
+      SortedMap<String, String> requestHeaders,
+      SortedMap<String, String> responseHeaders,
+      String closed,
+      RouteGuards guards) {
+    this(
+        match,
+        priority,
+        targetPort,
+        isTaskHttp2,
+        tls,
+        isPlainToo,
+        redirect,
+        strip,
+        users,
+        cookie,
+        cookieAttributes,
+        bodyMax,
+        requestHeaders,
+        responseHeaders,
+        closed,
+        guards,
+        "",
+        false,
+        false);
+  }
+
+  public RouteSpec(
+      Match match,
+      int priority,
+      int targetPort,
+      boolean isTaskHttp2,
+      String tls,
+      boolean isPlainToo,
+      String redirect,
+      List<String> strip,
+      List<String> users,
+      String cookie,
+      List<String> cookieAttributes,
+      long bodyMax,
+      SortedMap<String, String> requestHeaders,
+      SortedMap<String, String> responseHeaders,
+      String closed) {
+    this(
+        match,
+        priority,
+        targetPort,
+        isTaskHttp2,
+        tls,
+        isPlainToo,
+        redirect,
+        strip,
+        users,
+        cookie,
+        cookieAttributes,
+        bodyMax,
+        requestHeaders,
+        responseHeaders,
+        closed,
+        RouteGuards.NONE);
   }
 }

@@ -45,7 +45,28 @@ public record ScheduleStatus(
     exceededLimit = Fields.option(exceededLimit);
   }
 
-  /// With a last run that has exceeded no time limit.
+  /// State of the last run.
+  public enum RunState {
+    NONE,
+    RUNNING,
+    COMPLETE,
+    /// A task failed or was lost with its node, no node was eligible, or the run took too long.
+    FAILED,
+    /// The job was scaled to zero during the run.
+    STOPPED;
+
+    @Json.Value
+    public String wire() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  public boolean isRunning() {
+    return state == RunState.RUNNING;
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
   public ScheduleStatus(
       JobSchedule schedule,
       Instant plannedAt,
@@ -65,25 +86,5 @@ public record ScheduleStatus(
         lastSkipped,
         isRequested,
         Optional.empty());
-  }
-
-  /// State of the last run.
-  public enum RunState {
-    NONE,
-    RUNNING,
-    COMPLETE,
-    /// A task failed or was lost with its node, no node was eligible, or the run took too long.
-    FAILED,
-    /// The job was scaled to zero during the run.
-    STOPPED;
-
-    @Json.Value
-    public String wire() {
-      return name().toLowerCase(Locale.ROOT);
-    }
-  }
-
-  public boolean isRunning() {
-    return state == RunState.RUNNING;
   }
 }

@@ -91,198 +91,15 @@ public record Service(
     openedDatabasePorts = Fields.option(openedDatabasePorts).map(List::copyOf);
   }
 
-  /// A service whose ports are all opened in firewalls.
-  public Service(
-      String id,
-      Version version,
-      Instant createdAt,
-      Instant updatedAt,
-      ServiceSpec spec,
-      Optional<ServiceSpec> previousSpec,
-      Version specVersion,
-      Optional<ServiceStatus> serviceStatus,
-      Optional<Endpoint> endpoint,
-      Optional<UpdateStatus> updateStatus,
-      boolean isReleased,
-      Optional<JobStatus> jobStatus,
-      Optional<ScheduleStatus> scheduleStatus,
-      Optional<DeployHold> hold,
-      Optional<Version> addressesSince,
-      List<String> confinedAuthServers,
-      SortedMap<String, String> replacedImages) {
-    this(
-        id,
-        version,
-        createdAt,
-        updatedAt,
-        spec,
-        previousSpec,
-        specVersion,
-        serviceStatus,
-        endpoint,
-        updateStatus,
-        isReleased,
-        jobStatus,
-        scheduleStatus,
-        hold,
-        addressesSince,
-        confinedAuthServers,
-        replacedImages,
-        Optional.empty());
-  }
-
-  /// A service that runs the images that were deployed.
-  public Service(
-      String id,
-      Version version,
-      Instant createdAt,
-      Instant updatedAt,
-      ServiceSpec spec,
-      Optional<ServiceSpec> previousSpec,
-      Version specVersion,
-      Optional<ServiceStatus> serviceStatus,
-      Optional<Endpoint> endpoint,
-      Optional<UpdateStatus> updateStatus,
-      boolean isReleased,
-      Optional<JobStatus> jobStatus,
-      Optional<ScheduleStatus> scheduleStatus,
-      Optional<DeployHold> hold,
-      Optional<Version> addressesSince,
-      List<String> confinedAuthServers) {
-    this(
-        id,
-        version,
-        createdAt,
-        updatedAt,
-        spec,
-        previousSpec,
-        specVersion,
-        serviceStatus,
-        endpoint,
-        updateStatus,
-        isReleased,
-        jobStatus,
-        scheduleStatus,
-        hold,
-        addressesSince,
-        confinedAuthServers,
-        Fields.map(null));
-  }
-
-  /// A service whose auth servers may be anywhere.
-  public Service(
-      String id,
-      Version version,
-      Instant createdAt,
-      Instant updatedAt,
-      ServiceSpec spec,
-      Optional<ServiceSpec> previousSpec,
-      Version specVersion,
-      Optional<ServiceStatus> serviceStatus,
-      Optional<Endpoint> endpoint,
-      Optional<UpdateStatus> updateStatus,
-      boolean isReleased,
-      Optional<JobStatus> jobStatus,
-      Optional<ScheduleStatus> scheduleStatus,
-      Optional<DeployHold> hold,
-      Optional<Version> addressesSince) {
-    this(
-        id,
-        version,
-        createdAt,
-        updatedAt,
-        spec,
-        previousSpec,
-        specVersion,
-        serviceStatus,
-        endpoint,
-        updateStatus,
-        isReleased,
-        jobStatus,
-        scheduleStatus,
-        hold,
-        addressesSince,
-        List.of());
-  }
-
-  /// A service that is not held, and whose tasks see clients as the gateway.
-  public Service(
-      String id,
-      Version version,
-      Instant createdAt,
-      Instant updatedAt,
-      ServiceSpec spec,
-      Optional<ServiceSpec> previousSpec,
-      Version specVersion,
-      Optional<ServiceStatus> serviceStatus,
-      Optional<Endpoint> endpoint,
-      Optional<UpdateStatus> updateStatus,
-      boolean isReleased,
-      Optional<JobStatus> jobStatus,
-      Optional<ScheduleStatus> scheduleStatus) {
-    this(
-        id,
-        version,
-        createdAt,
-        updatedAt,
-        spec,
-        previousSpec,
-        specVersion,
-        serviceStatus,
-        endpoint,
-        updateStatus,
-        isReleased,
-        jobStatus,
-        scheduleStatus,
-        Optional.empty(),
-        Optional.empty());
-  }
-
-  /// A service without runs on a schedule.
-  public Service(
-      String id,
-      Version version,
-      Instant createdAt,
-      Instant updatedAt,
-      ServiceSpec spec,
-      Optional<ServiceSpec> previousSpec,
-      Version specVersion,
-      Optional<ServiceStatus> serviceStatus,
-      Optional<Endpoint> endpoint,
-      Optional<UpdateStatus> updateStatus,
-      boolean isReleased,
-      Optional<JobStatus> jobStatus) {
-    this(
-        id,
-        version,
-        createdAt,
-        updatedAt,
-        spec,
-        previousSpec,
-        specVersion,
-        serviceStatus,
-        endpoint,
-        updateStatus,
-        isReleased,
-        jobStatus,
-        Optional.empty());
-  }
-
   /// A new service, before any reconciler has seen it.
   public static Service created(String id, Instant now, ServiceSpec spec, Version specVersion) {
-    return new Service(
-        id,
-        Version.NONE,
-        now,
-        now,
-        spec,
-        Optional.empty(),
-        specVersion,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        false,
-        Optional.empty());
+    return ServiceBuilder.builder()
+        .id(id)
+        .createdAt(now)
+        .updatedAt(now)
+        .spec(spec)
+        .specVersion(specVersion)
+        .build();
   }
 
   /// The rules for replacing tasks now; a rollback has its own.
@@ -684,11 +501,6 @@ public record Service(
       @Json.Property("Addr") String address,
       @Json.Property("SkepOfTask") Optional<Boolean> ofTask) {
 
-    /// An address that the nodes balance.
-    public VirtualIp(String networkId, String address) {
-      this(networkId, address, Optional.empty());
-    }
-
     /// Whether the service's only task has this address as its own, so that no node balances it.
     public boolean isOfTask() {
       return ofTask.orElse(false);
@@ -707,5 +519,185 @@ public record Service(
       networkId = Fields.need(networkId, "NetworkID");
       address = Fields.text(address);
     }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+    public VirtualIp(String networkId, String address) {
+      this(networkId, address, Optional.empty());
+    }
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public Service(
+      String id,
+      Version version,
+      Instant createdAt,
+      Instant updatedAt,
+      ServiceSpec spec,
+      Optional<ServiceSpec> previousSpec,
+      Version specVersion,
+      Optional<ServiceStatus> serviceStatus,
+      Optional<Endpoint> endpoint,
+      Optional<UpdateStatus> updateStatus,
+      boolean isReleased,
+      Optional<JobStatus> jobStatus,
+      Optional<ScheduleStatus> scheduleStatus,
+      Optional<DeployHold> hold,
+      Optional<Version> addressesSince,
+      List<String> confinedAuthServers,
+      SortedMap<String, String> replacedImages) {
+    this(
+        id,
+        version,
+        createdAt,
+        updatedAt,
+        spec,
+        previousSpec,
+        specVersion,
+        serviceStatus,
+        endpoint,
+        updateStatus,
+        isReleased,
+        jobStatus,
+        scheduleStatus,
+        hold,
+        addressesSince,
+        confinedAuthServers,
+        replacedImages,
+        Optional.empty());
+  }
+
+  public Service(
+      String id,
+      Version version,
+      Instant createdAt,
+      Instant updatedAt,
+      ServiceSpec spec,
+      Optional<ServiceSpec> previousSpec,
+      Version specVersion,
+      Optional<ServiceStatus> serviceStatus,
+      Optional<Endpoint> endpoint,
+      Optional<UpdateStatus> updateStatus,
+      boolean isReleased,
+      Optional<JobStatus> jobStatus,
+      Optional<ScheduleStatus> scheduleStatus,
+      Optional<DeployHold> hold,
+      Optional<Version> addressesSince,
+      List<String> confinedAuthServers) {
+    this(
+        id,
+        version,
+        createdAt,
+        updatedAt,
+        spec,
+        previousSpec,
+        specVersion,
+        serviceStatus,
+        endpoint,
+        updateStatus,
+        isReleased,
+        jobStatus,
+        scheduleStatus,
+        hold,
+        addressesSince,
+        confinedAuthServers,
+        Fields.map(null));
+  }
+
+  public Service(
+      String id,
+      Version version,
+      Instant createdAt,
+      Instant updatedAt,
+      ServiceSpec spec,
+      Optional<ServiceSpec> previousSpec,
+      Version specVersion,
+      Optional<ServiceStatus> serviceStatus,
+      Optional<Endpoint> endpoint,
+      Optional<UpdateStatus> updateStatus,
+      boolean isReleased,
+      Optional<JobStatus> jobStatus,
+      Optional<ScheduleStatus> scheduleStatus,
+      Optional<DeployHold> hold,
+      Optional<Version> addressesSince) {
+    this(
+        id,
+        version,
+        createdAt,
+        updatedAt,
+        spec,
+        previousSpec,
+        specVersion,
+        serviceStatus,
+        endpoint,
+        updateStatus,
+        isReleased,
+        jobStatus,
+        scheduleStatus,
+        hold,
+        addressesSince,
+        List.of());
+  }
+
+  public Service(
+      String id,
+      Version version,
+      Instant createdAt,
+      Instant updatedAt,
+      ServiceSpec spec,
+      Optional<ServiceSpec> previousSpec,
+      Version specVersion,
+      Optional<ServiceStatus> serviceStatus,
+      Optional<Endpoint> endpoint,
+      Optional<UpdateStatus> updateStatus,
+      boolean isReleased,
+      Optional<JobStatus> jobStatus,
+      Optional<ScheduleStatus> scheduleStatus) {
+    this(
+        id,
+        version,
+        createdAt,
+        updatedAt,
+        spec,
+        previousSpec,
+        specVersion,
+        serviceStatus,
+        endpoint,
+        updateStatus,
+        isReleased,
+        jobStatus,
+        scheduleStatus,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  public Service(
+      String id,
+      Version version,
+      Instant createdAt,
+      Instant updatedAt,
+      ServiceSpec spec,
+      Optional<ServiceSpec> previousSpec,
+      Version specVersion,
+      Optional<ServiceStatus> serviceStatus,
+      Optional<Endpoint> endpoint,
+      Optional<UpdateStatus> updateStatus,
+      boolean isReleased,
+      Optional<JobStatus> jobStatus) {
+    this(
+        id,
+        version,
+        createdAt,
+        updatedAt,
+        spec,
+        previousSpec,
+        specVersion,
+        serviceStatus,
+        endpoint,
+        updateStatus,
+        isReleased,
+        jobStatus,
+        Optional.empty());
   }
 }

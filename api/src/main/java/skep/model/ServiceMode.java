@@ -30,14 +30,12 @@ public record ServiceMode(
             : Fields.option(replicated).or(() -> Optional.of(ReplicatedMode.ONE));
   }
 
-  /// A mode whose tasks always run.
-  public ServiceMode(Optional<ReplicatedMode> replicated, Optional<GlobalMode> global) {
-    this(replicated, global, Optional.empty(), Optional.empty());
-  }
-
   public static ServiceMode replicated(long replicas) {
     return new ServiceMode(
-        Optional.of(new ReplicatedMode(Optional.of(replicas))), Optional.empty());
+        Optional.of(new ReplicatedMode(Optional.of(replicas))),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /// A job of `total` tasks, of which at most `concurrent` run at a time.
@@ -115,5 +113,11 @@ public record ServiceMode(
     public long total() {
       return totalCompletions.orElse(1L);
     }
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public ServiceMode(Optional<ReplicatedMode> replicated, Optional<GlobalMode> global) {
+    this(replicated, global, Optional.empty(), Optional.empty());
   }
 }

@@ -1,6 +1,7 @@
 package skep.model;
 
 import io.avaje.jsonb.Json;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.Optional;
 import skep.model.ClusterObject.Access;
@@ -21,6 +22,7 @@ import skep.model.ClusterObject.Version;
 /// @param bad present if the release that brought this version was left while it was blamed or had
 ///   failed. A version that was left with it is also untrusted
 @Json
+@RecordBuilder
 public record ServiceRevision(
     @Json.Property("ID") String id,
     @Json.Property("Version") Version version,
@@ -33,7 +35,7 @@ public record ServiceRevision(
     @Json.Property("Source") Optional<RevisionSource> source,
     @Json.Property("Untrusted") Optional<Boolean> untrusted,
     @Json.Property("Bad") Optional<Boolean> bad)
-    implements ClusterObject {
+    implements ClusterObject, ServiceRevisionBuilder.With {
   public static final ObjectKind<ServiceRevision> KIND =
       new ObjectKind<>("ServiceRevision", "SERVICE_REVISION", ServiceRevision.class, Access.HIDDEN);
 
@@ -49,74 +51,13 @@ public record ServiceRevision(
     bad = Fields.option(bad);
   }
 
-  /// A revision that has not turned out bad.
-  public ServiceRevision(
-      String id,
-      Version version,
-      Instant createdAt,
-      String serviceId,
-      long number,
-      long stackNumber,
-      ServiceSpec spec,
-      int bytes,
-      Optional<RevisionSource> source,
-      Optional<Boolean> untrusted) {
-    this(
-        id,
-        version,
-        createdAt,
-        serviceId,
-        number,
-        stackNumber,
-        spec,
-        bytes,
-        source,
-        untrusted,
-        Optional.empty());
-  }
-
   public boolean isBad() {
     return bad.isPresent();
   }
 
   public ServiceRevision asBad() {
     var mark = Optional.of(true);
-    return new ServiceRevision(
-        id,
-        version,
-        createdAt,
-        serviceId,
-        number,
-        stackNumber,
-        spec,
-        bytes,
-        source,
-        untrusted,
-        mark);
-  }
-
-  /// A revision that has succeeded.
-  public ServiceRevision(
-      String id,
-      Version version,
-      Instant createdAt,
-      String serviceId,
-      long number,
-      long stackNumber,
-      ServiceSpec spec,
-      int bytes,
-      Optional<RevisionSource> source) {
-    this(
-        id,
-        version,
-        createdAt,
-        serviceId,
-        number,
-        stackNumber,
-        spec,
-        bytes,
-        source,
-        Optional.empty());
+    return withBad(mark);
   }
 
   public boolean isTrusted() {
@@ -125,21 +66,7 @@ public record ServiceRevision(
 
   public ServiceRevision withTrust(boolean isTrusted) {
     var mark = isTrusted ? Optional.<Boolean>empty() : Optional.of(true);
-    return new ServiceRevision(
-        id, version, createdAt, serviceId, number, stackNumber, spec, bytes, source, mark, bad);
-  }
-
-  /// Without a source.
-  public ServiceRevision(
-      String id,
-      Version version,
-      Instant createdAt,
-      String serviceId,
-      long number,
-      long stackNumber,
-      ServiceSpec spec,
-      int bytes) {
-    this(id, version, createdAt, serviceId, number, stackNumber, spec, bytes, Optional.empty());
+    return withUntrusted(mark);
   }
 
   public ServiceRevision withSpec(ServiceSpec other) {
@@ -147,22 +74,17 @@ public record ServiceRevision(
     return (isBad() ? next.asBad() : next).withTrust(isTrusted());
   }
 
-  public ServiceRevision withSource(Optional<RevisionSource> other) {
-    return new ServiceRevision(
-        id, version, createdAt, serviceId, number, stackNumber, spec, bytes, other, untrusted, bad);
-  }
-
   public static ServiceRevision of(
       String serviceId, long number, long stackNumber, Instant createdAt, ServiceSpec spec) {
-    return new ServiceRevision(
-        id(serviceId, number),
-        Version.NONE,
-        createdAt,
-        serviceId,
-        number,
-        stackNumber,
-        spec,
-        ModelJson.bytes(spec).length);
+    return ServiceRevisionBuilder.builder()
+        .id(id(serviceId, number))
+        .createdAt(createdAt)
+        .serviceId(serviceId)
+        .number(number)
+        .stackNumber(stackNumber)
+        .spec(spec)
+        .bytes(ModelJson.bytes(spec).length)
+        .build();
   }
 
   /// Ids sort by service, then by number.
@@ -195,7 +117,23 @@ public record ServiceRevision(
 
   @Override
   public ServiceRevision withVersion(Version version) {
-    return new ServiceRevision(
+    return ServiceRevisionBuilder.With.super.withVersion(version);
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public ServiceRevision(
+      String id,
+      Version version,
+      Instant createdAt,
+      String serviceId,
+      long number,
+      long stackNumber,
+      ServiceSpec spec,
+      int bytes,
+      Optional<RevisionSource> source,
+      Optional<Boolean> untrusted) {
+    this(
         id,
         version,
         createdAt,
@@ -206,6 +144,41 @@ public record ServiceRevision(
         bytes,
         source,
         untrusted,
-        bad);
+        Optional.empty());
+  }
+
+  public ServiceRevision(
+      String id,
+      Version version,
+      Instant createdAt,
+      String serviceId,
+      long number,
+      long stackNumber,
+      ServiceSpec spec,
+      int bytes,
+      Optional<RevisionSource> source) {
+    this(
+        id,
+        version,
+        createdAt,
+        serviceId,
+        number,
+        stackNumber,
+        spec,
+        bytes,
+        source,
+        Optional.empty());
+  }
+
+  public ServiceRevision(
+      String id,
+      Version version,
+      Instant createdAt,
+      String serviceId,
+      long number,
+      long stackNumber,
+      ServiceSpec spec,
+      int bytes) {
+    this(id, version, createdAt, serviceId, number, stackNumber, spec, bytes, Optional.empty());
   }
 }

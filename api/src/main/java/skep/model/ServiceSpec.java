@@ -46,51 +46,6 @@ public record ServiceSpec(
     setByCommand = Fields.list(setByCommand);
   }
 
-  /// The spec of a service that no command has changed.
-  public ServiceSpec(
-      String name,
-      SortedMap<String, String> labels,
-      TaskSpec taskTemplate,
-      ServiceMode mode,
-      Optional<UpdateConfig> updateConfig,
-      Optional<UpdateConfig> rollbackConfig,
-      EndpointSpec endpointSpec,
-      SortedMap<String, DependencyCondition> dependsOn,
-      List<String> form) {
-    this(
-        name,
-        labels,
-        taskTemplate,
-        mode,
-        updateConfig,
-        rollbackConfig,
-        endpointSpec,
-        dependsOn,
-        form,
-        List.of());
-  }
-
-  /// The spec of a service that waits for no other.
-  public ServiceSpec(
-      String name,
-      SortedMap<String, String> labels,
-      TaskSpec taskTemplate,
-      ServiceMode mode,
-      Optional<UpdateConfig> updateConfig,
-      Optional<UpdateConfig> rollbackConfig,
-      EndpointSpec endpointSpec) {
-    this(
-        name,
-        labels,
-        taskTemplate,
-        mode,
-        updateConfig,
-        rollbackConfig,
-        endpointSpec,
-        new TreeMap<>(),
-        List.of());
-  }
-
   /// What a service waits for, under the names of compose files.
   public enum DependencyCondition {
     /// A task runs.
@@ -168,5 +123,50 @@ public record ServiceSpec(
     public Duration monitorOrDefault() {
       return monitor.filter(given -> !given.isZero()).orElse(DEFAULT_MONITOR);
     }
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public ServiceSpec(
+      String name,
+      SortedMap<String, String> labels,
+      TaskSpec taskTemplate,
+      ServiceMode mode,
+      Optional<UpdateConfig> updateConfig,
+      Optional<UpdateConfig> rollbackConfig,
+      EndpointSpec endpointSpec,
+      SortedMap<String, DependencyCondition> dependsOn,
+      List<String> form) {
+    this(
+        name,
+        labels,
+        taskTemplate,
+        mode,
+        updateConfig,
+        rollbackConfig,
+        endpointSpec,
+        dependsOn,
+        form,
+        List.of());
+  }
+
+  public ServiceSpec(
+      String name,
+      SortedMap<String, String> labels,
+      TaskSpec taskTemplate,
+      ServiceMode mode,
+      Optional<UpdateConfig> updateConfig,
+      Optional<UpdateConfig> rollbackConfig,
+      EndpointSpec endpointSpec) {
+    this(
+        name,
+        labels,
+        taskTemplate,
+        mode,
+        updateConfig,
+        rollbackConfig,
+        endpointSpec,
+        new TreeMap<>(),
+        List.of());
   }
 }

@@ -42,17 +42,6 @@ public record StackOrigin(
     hostData = Fields.option(hostData);
   }
 
-  /// The origin of a project that does not run in place, and has no record of its host data.
-  public StackOrigin(
-      String id,
-      Version version,
-      Instant updatedAt,
-      OriginLocation location,
-      FileSelection selection,
-      Optional<RevisionSource> source) {
-    this(id, version, updatedAt, location, selection, source, Optional.empty(), Optional.empty());
-  }
-
   /// What a stack writes outside its own volumes. No copy of the project may write there, also
   /// while the stack is down.
   ///
@@ -164,5 +153,17 @@ public record StackOrigin(
 
   public StackOrigin withHostData(Optional<WrittenPaths> data) {
     return new StackOrigin(id, version, updatedAt, location, selection, source, inPlace, data);
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public StackOrigin(
+      String id,
+      Version version,
+      Instant updatedAt,
+      OriginLocation location,
+      FileSelection selection,
+      Optional<RevisionSource> source) {
+    this(id, version, updatedAt, location, selection, source, Optional.empty(), Optional.empty());
   }
 }

@@ -34,7 +34,18 @@ public record SuspectRelease(
     brokenUrls = Fields.list(brokenUrls);
   }
 
-  /// Without broken URLs.
+  /// Whether the route with this host name and path is among the broken URLs.
+  public boolean hasBrokenRoute(String route) {
+    return brokenUrls.contains("http://" + route) || brokenUrls.contains("https://" + route);
+  }
+
+  /// The same for a published TCP port.
+  public boolean hasBrokenPort(int published) {
+    return brokenUrls.contains("port " + published);
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
   public SuspectRelease(
       String stack,
       String name,
@@ -44,15 +55,5 @@ public record SuspectRelease(
       List<String> services,
       List<String> unproven) {
     this(stack, name, goodFrom, since, judgedAt, services, unproven, List.of());
-  }
-
-  /// Whether the route with this host name and path is among the broken URLs.
-  public boolean hasBrokenRoute(String route) {
-    return brokenUrls.contains("http://" + route) || brokenUrls.contains("https://" + route);
-  }
-
-  /// The same for a published TCP port.
-  public boolean hasBrokenPort(int published) {
-    return brokenUrls.contains("port " + published);
   }
 }

@@ -1,5 +1,6 @@
 package skep.model;
 
+
 import io.avaje.jsonb.Json;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
@@ -102,186 +103,6 @@ public record Task(
     stopTimeout = Fields.option(stopTimeout);
     order = Fields.option(order);
     ignoresCluster = Fields.option(ignoresCluster);
-  }
-
-  /// A task that follows the rules of its cluster, if it has one.
-  public Task(
-      String id,
-      Version version,
-      Instant createdAt,
-      Instant updatedAt,
-      String serviceId,
-      String serviceName,
-      int slot,
-      Optional<String> nodeId,
-      TaskSpec spec,
-      EndpointSpec endpoint,
-      Version specVersion,
-      TaskStatus status,
-      TaskState desiredState,
-      Optional<Instant> startAfter,
-      int attempt,
-      List<NetworkAttachment> networks,
-      Optional<JobIteration> jobIteration,
-      SortedMap<String, String> serviceLabels,
-      List<GenericResource> genericResources,
-      Optional<String> networkOf,
-      Optional<Duration> stopTimeout,
-      Optional<ContainerOrder> order) {
-    this(
-        id,
-        version,
-        createdAt,
-        updatedAt,
-        serviceId,
-        serviceName,
-        slot,
-        nodeId,
-        spec,
-        endpoint,
-        specVersion,
-        status,
-        desiredState,
-        startAfter,
-        attempt,
-        networks,
-        jobIteration,
-        serviceLabels,
-        genericResources,
-        networkOf,
-        stopTimeout,
-        order,
-        Optional.empty());
-  }
-
-  /// A task without a stop timeout and an order.
-  public Task(
-      String id,
-      Version version,
-      Instant createdAt,
-      Instant updatedAt,
-      String serviceId,
-      String serviceName,
-      int slot,
-      Optional<String> nodeId,
-      TaskSpec spec,
-      EndpointSpec endpoint,
-      Version specVersion,
-      TaskStatus status,
-      TaskState desiredState,
-      Optional<Instant> startAfter,
-      int attempt,
-      List<NetworkAttachment> networks,
-      Optional<JobIteration> jobIteration,
-      SortedMap<String, String> serviceLabels,
-      List<GenericResource> genericResources,
-      Optional<String> networkOf) {
-    this(
-        id,
-        version,
-        createdAt,
-        updatedAt,
-        serviceId,
-        serviceName,
-        slot,
-        nodeId,
-        spec,
-        endpoint,
-        specVersion,
-        status,
-        desiredState,
-        startAfter,
-        attempt,
-        networks,
-        jobIteration,
-        serviceLabels,
-        genericResources,
-        networkOf,
-        Optional.empty(),
-        Optional.empty());
-  }
-
-  /// A task with a network namespace of its own.
-  public Task(
-      String id,
-      Version version,
-      Instant createdAt,
-      Instant updatedAt,
-      String serviceId,
-      String serviceName,
-      int slot,
-      Optional<String> nodeId,
-      TaskSpec spec,
-      EndpointSpec endpoint,
-      Version specVersion,
-      TaskStatus status,
-      TaskState desiredState,
-      Optional<Instant> startAfter,
-      int attempt,
-      List<NetworkAttachment> networks,
-      Optional<JobIteration> jobIteration,
-      SortedMap<String, String> serviceLabels,
-      List<GenericResource> genericResources) {
-    this(
-        id,
-        version,
-        createdAt,
-        updatedAt,
-        serviceId,
-        serviceName,
-        slot,
-        nodeId,
-        spec,
-        endpoint,
-        specVersion,
-        status,
-        desiredState,
-        startAfter,
-        attempt,
-        networks,
-        jobIteration,
-        serviceLabels,
-        genericResources,
-        Optional.empty());
-  }
-
-  /// A task without overlay networks.
-  public Task(
-      String id,
-      Version version,
-      Instant createdAt,
-      Instant updatedAt,
-      String serviceId,
-      String serviceName,
-      int slot,
-      Optional<String> nodeId,
-      TaskSpec spec,
-      EndpointSpec endpoint,
-      Version specVersion,
-      TaskStatus status,
-      TaskState desiredState,
-      Optional<Instant> startAfter,
-      int attempt) {
-    this(
-        id,
-        version,
-        createdAt,
-        updatedAt,
-        serviceId,
-        serviceName,
-        slot,
-        nodeId,
-        spec,
-        endpoint,
-        specVersion,
-        status,
-        desiredState,
-        startAfter,
-        attempt,
-        List.of(),
-        Optional.empty(),
-        Fields.map(null),
-        List.of());
   }
 
   /// The run of a job that a task belongs to.
@@ -553,17 +374,6 @@ public record Task(
       storedCause = Fields.option(storedCause);
     }
 
-    /// Without a stored cause.
-    public TaskStatus(
-        Instant timestamp,
-        TaskState state,
-        String message,
-        String err,
-        Optional<ContainerStatus> containerStatus,
-        Optional<PortStatus> portStatus) {
-      this(timestamp, state, message, err, containerStatus, portStatus, Optional.empty());
-    }
-
     /// Why the task waits or has failed. Translated from the texts if the status has no cause, or
     /// one that this version does not know.
     public TaskCause cause() {
@@ -620,7 +430,7 @@ public record Task(
 
     /// The status with this probe in its container's status.
     public TaskStatus withProbe(TaskProbe probe) {
-      var known = containerStatus.orElse(new ContainerStatus("", 0, 0));
+      var known = containerStatus.orElse(ContainerStatus.of("", 0, 0));
       return withContainerStatus(Optional.of(known.withProbe(Optional.of(probe))));
     }
 
@@ -632,17 +442,29 @@ public record Task(
     /// Drops the stored cause, which belongs to the old text.
     @Override
     public TaskStatus withMessage(String message) {
-      return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus);
+      return with().message(message).storedCause(Optional.empty()).build();
     }
 
     /// Drops the stored cause, which belongs to the old text.
     @Override
     public TaskStatus withErr(String err) {
-      return new TaskStatus(timestamp, state, message, err, containerStatus, portStatus);
+      return with().err(err).storedCause(Optional.empty()).build();
     }
 
     public static TaskStatus of(Instant timestamp, TaskState state, String message) {
-      return new TaskStatus(timestamp, state, message, "", Optional.empty(), Optional.empty());
+      return TaskStatusBuilder.builder().timestamp(timestamp).state(state).message(message).build();
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+    public TaskStatus(
+        Instant timestamp,
+        TaskState state,
+        String message,
+        String err,
+        Optional<ContainerStatus> containerStatus,
+        Optional<PortStatus> portStatus) {
+      this(timestamp, state, message, err, containerStatus, portStatus, Optional.empty());
     }
   }
 
@@ -663,6 +485,7 @@ public record Task(
   /// @param manual absent until somebody stops, starts or pauses the container (skep's field)
   /// @param restarts absent until its node restarts it without a leader (skep's field)
   @Json
+  @RecordBuilder
   public record ContainerStatus(
       @Json.Property("ContainerID") String containerId,
       @Json.Property("PID") int pid,
@@ -674,7 +497,8 @@ public record Task(
       @Json.Property("SkepName") Optional<String> name,
       @Json.Property("SkepTakenName") Optional<String> takenName,
       @Json.Property("SkepManual") Optional<ManualState> manual,
-      @Json.Property("SkepRestarts") Optional<LocalRestarts> restarts) {
+      @Json.Property("SkepRestarts") Optional<LocalRestarts> restarts)
+      implements ContainerStatusBuilder.With {
 
     @Json.Creator
     public ContainerStatus {
@@ -689,7 +513,21 @@ public record Task(
       restarts = Fields.option(restarts).filter(it -> it.count() > 0);
     }
 
-    /// Without restarts.
+    public ContainerStatus withNames(Optional<String> own, Optional<String> taken) {
+      return with().name(own).takenName(taken).build();
+    }
+
+    /// Returns a status with only the fields that Docker has.
+    public static ContainerStatus of(String containerId, int pid, int exitCode) {
+      return ContainerStatusBuilder.builder()
+          .containerId(containerId)
+          .pid(pid)
+          .exitCode(exitCode)
+          .build();
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
     public ContainerStatus(
         String containerId,
         int pid,
@@ -715,22 +553,6 @@ public record Task(
           Optional.empty());
     }
 
-    public ContainerStatus withRestarts(Optional<LocalRestarts> given) {
-      return new ContainerStatus(
-          containerId,
-          pid,
-          exitCode,
-          image,
-          probe,
-          oomKills,
-          unhealthy,
-          name,
-          takenName,
-          manual,
-          given);
-    }
-
-    /// Without a manual state.
     public ContainerStatus(
         String containerId,
         int pid,
@@ -754,22 +576,6 @@ public record Task(
           Optional.empty());
     }
 
-    public ContainerStatus withManual(Optional<ManualState> given) {
-      return new ContainerStatus(
-          containerId,
-          pid,
-          exitCode,
-          image,
-          probe,
-          oomKills,
-          unhealthy,
-          name,
-          takenName,
-          given,
-          restarts);
-    }
-
-    /// Under its task's name, and not unhealthy.
     public ContainerStatus(
         String containerId,
         int pid,
@@ -789,67 +595,6 @@ public record Task(
           Optional.empty());
     }
 
-    public ContainerStatus withImage(Optional<TaskImage> given) {
-      return new ContainerStatus(
-          containerId,
-          pid,
-          exitCode,
-          given,
-          probe,
-          oomKills,
-          unhealthy,
-          name,
-          takenName,
-          manual,
-          restarts);
-    }
-
-    public ContainerStatus withPid(int given) {
-      return new ContainerStatus(
-          containerId,
-          given,
-          exitCode,
-          image,
-          probe,
-          oomKills,
-          unhealthy,
-          name,
-          takenName,
-          manual,
-          restarts);
-    }
-
-    public ContainerStatus withNames(Optional<String> own, Optional<String> taken) {
-      return new ContainerStatus(
-          containerId,
-          pid,
-          exitCode,
-          image,
-          probe,
-          oomKills,
-          unhealthy,
-          own,
-          taken,
-          manual,
-          restarts);
-    }
-
-    public ContainerStatus withUnhealthy(Optional<String> check) {
-      return new ContainerStatus(
-          containerId,
-          pid,
-          exitCode,
-          image,
-          probe,
-          oomKills,
-          check,
-          name,
-          takenName,
-          manual,
-          restarts);
-    }
-
-    /// Without kills.
     public ContainerStatus(
         String containerId,
         int pid,
@@ -859,42 +604,10 @@ public record Task(
       this(containerId, pid, exitCode, image, probe, Optional.empty());
     }
 
-    /// Without a probe.
     public ContainerStatus(String containerId, int pid, int exitCode, Optional<TaskImage> image) {
       this(containerId, pid, exitCode, image, Optional.empty());
     }
 
-    public ContainerStatus withProbe(Optional<TaskProbe> probe) {
-      return new ContainerStatus(
-          containerId,
-          pid,
-          exitCode,
-          image,
-          probe,
-          oomKills,
-          unhealthy,
-          name,
-          takenName,
-          manual,
-          restarts);
-    }
-
-    public ContainerStatus withOomKills(Optional<OomKills> kills) {
-      return new ContainerStatus(
-          containerId,
-          pid,
-          exitCode,
-          image,
-          probe,
-          kills,
-          unhealthy,
-          name,
-          takenName,
-          manual,
-          restarts);
-    }
-
-    /// Without its image.
     public ContainerStatus(String containerId, int pid, int exitCode) {
       this(containerId, pid, exitCode, Optional.empty());
     }
@@ -956,5 +669,183 @@ public record Task(
     public boolean isTerminal() {
       return compareTo(RUNNING) > 0;
     }
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public Task(
+      String id,
+      Version version,
+      Instant createdAt,
+      Instant updatedAt,
+      String serviceId,
+      String serviceName,
+      int slot,
+      Optional<String> nodeId,
+      TaskSpec spec,
+      EndpointSpec endpoint,
+      Version specVersion,
+      TaskStatus status,
+      TaskState desiredState,
+      Optional<Instant> startAfter,
+      int attempt,
+      List<NetworkAttachment> networks,
+      Optional<JobIteration> jobIteration,
+      SortedMap<String, String> serviceLabels,
+      List<GenericResource> genericResources,
+      Optional<String> networkOf,
+      Optional<Duration> stopTimeout,
+      Optional<ContainerOrder> order) {
+    this(
+        id,
+        version,
+        createdAt,
+        updatedAt,
+        serviceId,
+        serviceName,
+        slot,
+        nodeId,
+        spec,
+        endpoint,
+        specVersion,
+        status,
+        desiredState,
+        startAfter,
+        attempt,
+        networks,
+        jobIteration,
+        serviceLabels,
+        genericResources,
+        networkOf,
+        stopTimeout,
+        order,
+        Optional.empty());
+  }
+
+  public Task(
+      String id,
+      Version version,
+      Instant createdAt,
+      Instant updatedAt,
+      String serviceId,
+      String serviceName,
+      int slot,
+      Optional<String> nodeId,
+      TaskSpec spec,
+      EndpointSpec endpoint,
+      Version specVersion,
+      TaskStatus status,
+      TaskState desiredState,
+      Optional<Instant> startAfter,
+      int attempt,
+      List<NetworkAttachment> networks,
+      Optional<JobIteration> jobIteration,
+      SortedMap<String, String> serviceLabels,
+      List<GenericResource> genericResources,
+      Optional<String> networkOf) {
+    this(
+        id,
+        version,
+        createdAt,
+        updatedAt,
+        serviceId,
+        serviceName,
+        slot,
+        nodeId,
+        spec,
+        endpoint,
+        specVersion,
+        status,
+        desiredState,
+        startAfter,
+        attempt,
+        networks,
+        jobIteration,
+        serviceLabels,
+        genericResources,
+        networkOf,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  public Task(
+      String id,
+      Version version,
+      Instant createdAt,
+      Instant updatedAt,
+      String serviceId,
+      String serviceName,
+      int slot,
+      Optional<String> nodeId,
+      TaskSpec spec,
+      EndpointSpec endpoint,
+      Version specVersion,
+      TaskStatus status,
+      TaskState desiredState,
+      Optional<Instant> startAfter,
+      int attempt,
+      List<NetworkAttachment> networks,
+      Optional<JobIteration> jobIteration,
+      SortedMap<String, String> serviceLabels,
+      List<GenericResource> genericResources) {
+    this(
+        id,
+        version,
+        createdAt,
+        updatedAt,
+        serviceId,
+        serviceName,
+        slot,
+        nodeId,
+        spec,
+        endpoint,
+        specVersion,
+        status,
+        desiredState,
+        startAfter,
+        attempt,
+        networks,
+        jobIteration,
+        serviceLabels,
+        genericResources,
+        Optional.empty());
+  }
+
+  public Task(
+      String id,
+      Version version,
+      Instant createdAt,
+      Instant updatedAt,
+      String serviceId,
+      String serviceName,
+      int slot,
+      Optional<String> nodeId,
+      TaskSpec spec,
+      EndpointSpec endpoint,
+      Version specVersion,
+      TaskStatus status,
+      TaskState desiredState,
+      Optional<Instant> startAfter,
+      int attempt) {
+    this(
+        id,
+        version,
+        createdAt,
+        updatedAt,
+        serviceId,
+        serviceName,
+        slot,
+        nodeId,
+        spec,
+        endpoint,
+        specVersion,
+        status,
+        desiredState,
+        startAfter,
+        attempt,
+        List.of(),
+        Optional.empty(),
+        Fields.map(null),
+        List.of());
   }
 }

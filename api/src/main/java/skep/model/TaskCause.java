@@ -91,14 +91,14 @@ public record TaskCause(
     FOREIGN_CONTAINER,
     /// Waits for the image that another tool has given its service, and that the host has lost.
     REPLACED_IMAGE_MISSING,
+    /// Any other error.
+    OTHER,
     /// Was told to stop, and was killed after the grace period in the subjects. This is no failure,
     /// so its status has no error.
     KILLED,
     /// Runs, and gets no connections while another replica serves, because it does not listen yet.
     /// This is no failure, so its status has no error.
-    NOT_LISTENING,
-    /// Any other error.
-    OTHER;
+    NOT_LISTENING;
 
     private static final List<CauseKind> ALL = List.of(values());
 

@@ -46,28 +46,14 @@ public record Trial(
     healthyMembers = Fields.list(healthyMembers);
   }
 
-  /// The trial of a service outside any cluster.
-  public Trial(
-      String id,
-      Version version,
-      Instant updatedAt,
-      String stack,
-      Version specVersion,
-      boolean previousServes,
-      Optional<Comparison> comparison) {
-    this(id, version, updatedAt, stack, specVersion, previousServes, comparison, List.of());
-  }
-
   /// The trial of the version that `service` has, with nothing known about it yet.
   public static Trial of(Service service, Instant now) {
-    return new Trial(
-        service.id(),
-        Version.NONE,
-        now,
-        service.stack(),
-        service.specVersion(),
-        false,
-        Optional.empty());
+    return TrialBuilder.builder()
+        .id(service.id())
+        .updatedAt(now)
+        .stack(service.stack())
+        .specVersion(service.specVersion())
+        .build();
   }
 
   public Trial with(Comparison next, Instant now) {
@@ -97,5 +83,18 @@ public record Trial(
   @Override
   public Trial withVersion(Version version) {
     return TrialBuilder.With.super.withVersion(version);
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public Trial(
+      String id,
+      Version version,
+      Instant updatedAt,
+      String stack,
+      Version specVersion,
+      boolean previousServes,
+      Optional<Comparison> comparison) {
+    this(id, version, updatedAt, stack, specVersion, previousServes, comparison, List.of());
   }
 }

@@ -39,17 +39,6 @@ public record UrlCheck(
     baselines = Fields.list(baselines);
   }
 
-  /// Without baselines.
-  public UrlCheck(
-      List<String> services,
-      Duration timeout,
-      Optional<Instant> deadline,
-      UrlOutcome outcome,
-      String reason,
-      String hint) {
-    this(services, timeout, deadline, outcome, reason, hint, List.of());
-  }
-
   /// The requests that the visitors of one URL last got from a good release.
   ///
   /// @param failsProbes whether a later release has failed the leader's requests, and stayed
@@ -82,7 +71,21 @@ public record UrlCheck(
       response = Fields.option(response);
     }
 
-    /// Without a response.
+    public UrlBaseline asWorking() {
+      return withHasWorked(true);
+    }
+
+    public boolean isFailing() {
+      return failsProbes || failsVisitors;
+    }
+
+    /// Whether the leader has seen the URL down, before the release or since.
+    public boolean hasOutage() {
+      return wasDown || failure.isPresent();
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
     public UrlBaseline(
         String url,
         long requests,
@@ -104,7 +107,6 @@ public record UrlCheck(
           Optional.empty());
     }
 
-    /// For a URL that was not seen to be down.
     public UrlBaseline(
         String url,
         long requests,
@@ -113,19 +115,6 @@ public record UrlCheck(
         boolean failsVisitors,
         boolean hasWorked) {
       this(url, requests, failed, failsProbes, failsVisitors, hasWorked, false, Optional.empty());
-    }
-
-    public UrlBaseline asWorking() {
-      return withHasWorked(true);
-    }
-
-    public boolean isFailing() {
-      return failsProbes || failsVisitors;
-    }
-
-    /// Whether the leader has seen the URL down, before the release or since.
-    public boolean hasOutage() {
-      return wasDown || failure.isPresent();
     }
   }
 
@@ -153,11 +142,27 @@ public record UrlCheck(
   }
 
   public static UrlCheck of(List<String> services, Duration timeout) {
-    return new UrlCheck(services, timeout, Optional.empty(), UrlOutcome.OPEN, "", "");
+    return UrlCheckBuilder.builder()
+        .services(services)
+        .timeout(timeout)
+        .outcome(UrlOutcome.OPEN)
+        .build();
   }
 
   /// Whether all services run, and only this check is open.
   public boolean isRunning() {
     return outcome == UrlOutcome.OPEN && deadline.isPresent();
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public UrlCheck(
+      List<String> services,
+      Duration timeout,
+      Optional<Instant> deadline,
+      UrlOutcome outcome,
+      String reason,
+      String hint) {
+    this(services, timeout, deadline, outcome, reason, hint, List.of());
   }
 }

@@ -255,7 +255,28 @@ public record Volume(
       since = Fields.or(since, Instant.EPOCH);
     }
 
-    /// A home that is neither released nor replaced.
+    /// Since when its standby copy and its scheduled backups are paused.
+    public Optional<Instant> pausedAt() {
+      return replacement.filter(DataReplacement::pausesCopies).map(DataReplacement::at);
+    }
+
+    /// A home without services.
+    public static Home on(Node node, Marker marker, HomeState state, Instant now) {
+      return HomeBuilder.builder()
+          .nodeId(node.id())
+          .nodeName(node.name())
+          .marker(marker)
+          .state(state)
+          .since(now)
+          .build();
+    }
+
+    public Home plusServices(List<String> names) {
+      return withServices(Stream.concat(services.stream(), names.stream()).distinct().toList());
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
     public Home(
         String nodeId,
         String nodeName,
@@ -276,20 +297,6 @@ public record Volume(
           since,
           Optional.empty(),
           Optional.empty());
-    }
-
-    /// Since when its standby copy and its scheduled backups are paused.
-    public Optional<Instant> pausedAt() {
-      return replacement.filter(DataReplacement::pausesCopies).map(DataReplacement::at);
-    }
-
-    /// A home without services.
-    public static Home on(Node node, Marker marker, HomeState state, Instant now) {
-      return new Home(node.id(), node.name(), marker, state, List.of(), false, false, now);
-    }
-
-    public Home plusServices(List<String> names) {
-      return withServices(Stream.concat(services.stream(), names.stream()).distinct().toList());
     }
   }
 
@@ -348,6 +355,8 @@ public record Volume(
       nodeName = Fields.text(nodeName);
       since = Fields.or(since, Instant.EPOCH);
     }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
 
     public SetAside(String nodeId, String nodeName, Instant since) {
       this(nodeId, nodeName, since, Optional.empty());

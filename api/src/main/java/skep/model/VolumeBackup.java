@@ -1,5 +1,6 @@
 package skep.model;
 
+
 import io.avaje.jsonb.Json;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
@@ -66,36 +67,6 @@ public record VolumeBackup(
     failure = Fields.text(failure);
     retention = Fields.option(retention);
     verification = Fields.option(verification);
-  }
-
-  public VolumeBackup(
-      String id,
-      Version version,
-      Instant updatedAt,
-      Optional<BackupPlan> plan,
-      boolean isFromLabels,
-      Optional<Instant> nextRun,
-      Optional<BackupRun> run,
-      Optional<BackupResult> lastResult,
-      Optional<BackupResult> lastBackup,
-      Optional<BackupResult> lastPlanned,
-      String failure,
-      int failures) {
-    this(
-        id,
-        version,
-        updatedAt,
-        plan,
-        isFromLabels,
-        nextRun,
-        run,
-        lastResult,
-        lastBackup,
-        lastPlanned,
-        failure,
-        failures,
-        Optional.empty(),
-        Optional.empty());
   }
 
   /// Without a plan and without backups.
@@ -196,28 +167,6 @@ public record VolumeBackup(
       restic = Fields.option(restic);
     }
 
-    /// A backup or a verification.
-    public BackupRun(
-        String id,
-        BackupPlan plan,
-        boolean isPlanned,
-        BackupSource source,
-        Instant startedAt,
-        String step,
-        Optional<VerifyJob> verify) {
-      this(id, plan, isPlanned, source, startedAt, step, verify, Optional.empty());
-    }
-
-    public BackupRun(
-        String id,
-        BackupPlan plan,
-        boolean isPlanned,
-        BackupSource source,
-        Instant startedAt,
-        String step) {
-      this(id, plan, isPlanned, source, startedAt, step, Optional.empty());
-    }
-
     /// What the managers and the run's node have to know.
     public Feature feature() {
       return restic.isPresent() ? Feature.RESTIC_RUNS : plan.feature();
@@ -239,16 +188,69 @@ public record VolumeBackup(
 
     /// The result of this run if it makes no backup.
     public BackupResult failed(String error) {
-      return new BackupResult(
-          id,
-          plan.repository().location(),
-          source.node(),
-          source.volumes(),
-          Optional.empty(),
-          "",
-          0,
-          !plan.command().isEmpty(),
-          Limits.shortened(error, Limits.TASK_TEXT_MAX));
+      return BackupResultBuilder.builder()
+          .runId(id)
+          .destination(plan.repository().location())
+          .node(source.node())
+          .volumes(source.volumes())
+          .isDump(!plan.command().isEmpty())
+          .error(Limits.shortened(error, Limits.TASK_TEXT_MAX))
+          .build();
     }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+    public BackupRun(
+        String id,
+        BackupPlan plan,
+        boolean isPlanned,
+        BackupSource source,
+        Instant startedAt,
+        String step,
+        Optional<VerifyJob> verify) {
+      this(id, plan, isPlanned, source, startedAt, step, verify, Optional.empty());
+    }
+
+    public BackupRun(
+        String id,
+        BackupPlan plan,
+        boolean isPlanned,
+        BackupSource source,
+        Instant startedAt,
+        String step) {
+      this(id, plan, isPlanned, source, startedAt, step, Optional.empty());
+    }
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public VolumeBackup(
+      String id,
+      Version version,
+      Instant updatedAt,
+      Optional<BackupPlan> plan,
+      boolean isFromLabels,
+      Optional<Instant> nextRun,
+      Optional<BackupRun> run,
+      Optional<BackupResult> lastResult,
+      Optional<BackupResult> lastBackup,
+      Optional<BackupResult> lastPlanned,
+      String failure,
+      int failures) {
+    this(
+        id,
+        version,
+        updatedAt,
+        plan,
+        isFromLabels,
+        nextRun,
+        run,
+        lastResult,
+        lastBackup,
+        lastPlanned,
+        failure,
+        failures,
+        Optional.empty(),
+        Optional.empty());
   }
 }

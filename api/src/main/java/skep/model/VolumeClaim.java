@@ -24,7 +24,8 @@ public record VolumeClaim(
     rounds = Fields.list(rounds);
   }
 
-  /// Of a volume without copies.
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
   public VolumeClaim(String name, Marker marker, HomeState state) {
     this(name, marker, state, List.of(), false);
   }

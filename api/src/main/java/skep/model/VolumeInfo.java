@@ -1,6 +1,8 @@
 package skep.model;
 
+
 import io.avaje.jsonb.Json;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -22,6 +24,7 @@ import java.util.SortedMap;
 /// @param cluster name of the cluster of which one member has its data in it, see [ClusterInfo]
 /// @param newerCopy present if the home went back in time
 @Json
+@RecordBuilder
 public record VolumeInfo(
     @Json.Property("Name") String name,
     @Json.Property("Driver") String driver,
@@ -38,7 +41,8 @@ public record VolumeInfo(
     @Json.Property("Backup") Optional<BackupInfo> backup,
     @Json.Property("PausedAt") Optional<Instant> pausedAt,
     @Json.Property("Cluster") Optional<String> cluster,
-    @Json.Property("NewerCopy") Optional<NewerCopy> newerCopy) {
+    @Json.Property("NewerCopy") Optional<NewerCopy> newerCopy)
+    implements VolumeInfoBuilder.With {
   @Json.Creator
   public VolumeInfo {
     cluster = Fields.option(cluster);
@@ -56,135 +60,6 @@ public record VolumeInfo(
     newerCopy = Fields.option(newerCopy);
   }
 
-  /// A volume that has not gone back in time.
-  public VolumeInfo(
-      String name,
-      String driver,
-      SortedMap<String, String> options,
-      SortedMap<String, String> labels,
-      VolumeType type,
-      VolumeState state,
-      String problem,
-      List<String> services,
-      List<CopyInfo> copies,
-      Optional<StandbyInfo> standby,
-      Optional<VolumeMove> move,
-      List<RetiredCopy> replaced,
-      Optional<BackupInfo> backup,
-      Optional<Instant> pausedAt,
-      Optional<String> cluster) {
-    this(
-        name,
-        driver,
-        options,
-        labels,
-        type,
-        state,
-        problem,
-        services,
-        copies,
-        standby,
-        move,
-        replaced,
-        backup,
-        pausedAt,
-        cluster,
-        Optional.empty());
-  }
-
-  /// A volume that belongs to no cluster.
-  public VolumeInfo(
-      String name,
-      String driver,
-      SortedMap<String, String> options,
-      SortedMap<String, String> labels,
-      VolumeType type,
-      VolumeState state,
-      String problem,
-      List<String> services,
-      List<CopyInfo> copies,
-      Optional<StandbyInfo> standby,
-      Optional<VolumeMove> move,
-      List<RetiredCopy> replaced,
-      Optional<BackupInfo> backup,
-      Optional<Instant> pausedAt) {
-    this(
-        name,
-        driver,
-        options,
-        labels,
-        type,
-        state,
-        problem,
-        services,
-        copies,
-        standby,
-        move,
-        replaced,
-        backup,
-        pausedAt,
-        Optional.empty());
-  }
-
-  /// A volume whose copies are not paused.
-  public VolumeInfo(
-      String name,
-      String driver,
-      SortedMap<String, String> options,
-      SortedMap<String, String> labels,
-      VolumeType type,
-      VolumeState state,
-      String problem,
-      List<String> services,
-      List<CopyInfo> copies,
-      Optional<StandbyInfo> standby,
-      Optional<VolumeMove> move,
-      List<RetiredCopy> replaced,
-      Optional<BackupInfo> backup) {
-    this(
-        name,
-        driver,
-        options,
-        labels,
-        type,
-        state,
-        problem,
-        services,
-        copies,
-        standby,
-        move,
-        replaced,
-        backup,
-        Optional.empty());
-  }
-
-  /// Without a standby copy, a move or backups.
-  public VolumeInfo(
-      String name,
-      String driver,
-      SortedMap<String, String> options,
-      SortedMap<String, String> labels,
-      VolumeType type,
-      VolumeState state,
-      String problem,
-      List<String> services,
-      List<CopyInfo> copies) {
-    this(
-        name,
-        driver,
-        options,
-        labels,
-        type,
-        state,
-        problem,
-        services,
-        copies,
-        Optional.empty(),
-        Optional.empty(),
-        List.of(),
-        Optional.empty());
-  }
-
   public List<CopyInfo> copies(CopyRole role) {
     return copies.stream().filter(copy -> copy.role() == role).toList();
   }
@@ -198,23 +73,7 @@ public record VolumeInfo(
     var own = sizes.stream().filter(size -> size.name().equals(name)).toList();
     var measured = copies.stream().map(copy -> copy.withSize(own)).toList();
     var actual = own.stream().map(CopySize::driver).filter(each -> !each.isEmpty()).findFirst();
-    return new VolumeInfo(
-        name,
-        actual.orElse(driver),
-        options,
-        labels,
-        type,
-        state,
-        problem,
-        services,
-        measured,
-        standby,
-        move,
-        replaced,
-        backup,
-        pausedAt,
-        cluster,
-        newerCopy);
+    return with().driver(actual.orElse(driver)).copies(measured).build();
   }
 
   /// A copy that has writes which the home lacks, because the home's disk went back in time.
@@ -296,6 +155,7 @@ public record VolumeInfo(
   /// @param isRedundant whether this copy is set aside, and a move has taken all its writes to the
   ///   home
   @Json
+  @RecordBuilder
   public record CopyInfo(
       @Json.Property("NodeID") String nodeId,
       @Json.Property("Node") String node,
@@ -309,7 +169,8 @@ public record VolumeInfo(
       @Json.Property("ChangedAt") Optional<Instant> changedAt,
       @Json.Property("DivergedAt") Optional<Instant> divergedAt,
       @Json.Property("SetAsideAt") Optional<Instant> setAsideAt,
-      @Json.Property("Redundant") boolean isRedundant) {
+      @Json.Property("Redundant") boolean isRedundant)
+      implements CopyInfoBuilder.With {
     public static final String READY = "ready";
     public static final String REMOVED = "removed";
 
@@ -326,7 +187,16 @@ public record VolumeInfo(
       setAsideAt = Fields.option(setAsideAt);
     }
 
-    /// A copy without the time at which it was set aside.
+    private CopyInfo withSize(List<CopySize> sizes) {
+      var size = sizes.stream().filter(each -> exists && each.nodeId().equals(nodeId)).findFirst();
+      return with()
+          .sizeBytes(size.flatMap(CopySize::sizeBytes))
+          .changedAt(size.flatMap(CopySize::changedAt))
+          .build();
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
     public CopyInfo(
         String nodeId,
         String node,
@@ -355,7 +225,6 @@ public record VolumeInfo(
           false);
     }
 
-    /// A copy that has not diverged.
     public CopyInfo(
         String nodeId,
         String node,
@@ -380,24 +249,6 @@ public record VolumeInfo(
           changedAt,
           Optional.empty());
     }
-
-    private CopyInfo withSize(List<CopySize> sizes) {
-      var size = sizes.stream().filter(each -> exists && each.nodeId().equals(nodeId)).findFirst();
-      return new CopyInfo(
-          nodeId,
-          node,
-          nodeState,
-          role,
-          exists,
-          isPrunable,
-          generation,
-          tasks,
-          size.flatMap(CopySize::sizeBytes),
-          size.flatMap(CopySize::changedAt),
-          divergedAt,
-          setAsideAt,
-          isRedundant);
-    }
   }
 
   /// A node's measurement of a volume: an item of `GET /skep/volume-sizes`.
@@ -413,5 +264,132 @@ public record VolumeInfo(
       sizeBytes = Fields.option(sizeBytes);
       changedAt = Fields.option(changedAt);
     }
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public VolumeInfo(
+      String name,
+      String driver,
+      SortedMap<String, String> options,
+      SortedMap<String, String> labels,
+      VolumeType type,
+      VolumeState state,
+      String problem,
+      List<String> services,
+      List<CopyInfo> copies,
+      Optional<StandbyInfo> standby,
+      Optional<VolumeMove> move,
+      List<RetiredCopy> replaced,
+      Optional<BackupInfo> backup,
+      Optional<Instant> pausedAt,
+      Optional<String> cluster) {
+    this(
+        name,
+        driver,
+        options,
+        labels,
+        type,
+        state,
+        problem,
+        services,
+        copies,
+        standby,
+        move,
+        replaced,
+        backup,
+        pausedAt,
+        cluster,
+        Optional.empty());
+  }
+
+  public VolumeInfo(
+      String name,
+      String driver,
+      SortedMap<String, String> options,
+      SortedMap<String, String> labels,
+      VolumeType type,
+      VolumeState state,
+      String problem,
+      List<String> services,
+      List<CopyInfo> copies,
+      Optional<StandbyInfo> standby,
+      Optional<VolumeMove> move,
+      List<RetiredCopy> replaced,
+      Optional<BackupInfo> backup,
+      Optional<Instant> pausedAt) {
+    this(
+        name,
+        driver,
+        options,
+        labels,
+        type,
+        state,
+        problem,
+        services,
+        copies,
+        standby,
+        move,
+        replaced,
+        backup,
+        pausedAt,
+        Optional.empty());
+  }
+
+  public VolumeInfo(
+      String name,
+      String driver,
+      SortedMap<String, String> options,
+      SortedMap<String, String> labels,
+      VolumeType type,
+      VolumeState state,
+      String problem,
+      List<String> services,
+      List<CopyInfo> copies,
+      Optional<StandbyInfo> standby,
+      Optional<VolumeMove> move,
+      List<RetiredCopy> replaced,
+      Optional<BackupInfo> backup) {
+    this(
+        name,
+        driver,
+        options,
+        labels,
+        type,
+        state,
+        problem,
+        services,
+        copies,
+        standby,
+        move,
+        replaced,
+        backup,
+        Optional.empty());
+  }
+
+  public VolumeInfo(
+      String name,
+      String driver,
+      SortedMap<String, String> options,
+      SortedMap<String, String> labels,
+      VolumeType type,
+      VolumeState state,
+      String problem,
+      List<String> services,
+      List<CopyInfo> copies) {
+    this(
+        name,
+        driver,
+        options,
+        labels,
+        type,
+        state,
+        problem,
+        services,
+        copies,
+        Optional.empty(),
+        Optional.empty(),
+        List.of(),
+        Optional.empty());
   }
 }

@@ -16,10 +16,8 @@ import skep.model.ProjectMount;
 import skep.model.Service;
 import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
-import skep.model.ServiceSpec.EndpointSpec;
 import skep.model.Task;
-import skep.model.Task.TaskState;
-import skep.model.Task.TaskStatus;
+import skep.model.TaskBuilder;
 import skep.model.TaskSpec;
 import skep.model.Volume;
 import skep.model.Volume.Storage;
@@ -109,22 +107,13 @@ public final class DataMounts {
 
   /// A task of this slot that is not stored, and has no node.
   public static Task newTask(Service service, int slot) {
-    return new Task(
-        "task",
-        Version.NONE,
-        Instant.EPOCH,
-        Instant.EPOCH,
-        service.id(),
-        service.name(),
-        slot,
-        Optional.empty(),
-        service.taskSpec(),
-        EndpointSpec.NONE,
-        Version.NONE,
-        TaskStatus.of(Instant.EPOCH, TaskState.NEW, ""),
-        TaskState.RUNNING,
-        Optional.empty(),
-        0);
+    return TaskBuilder.builder()
+        .id("task")
+        .serviceId(service.id())
+        .serviceName(service.name())
+        .slot(slot)
+        .spec(service.taskSpec())
+        .build();
   }
 
   /// The named volumes of a new task in this slot, each once.

@@ -39,16 +39,6 @@ public record PortSpec(
     hostIps = List.copyOf(hostIps);
   }
 
-  /// On all addresses.
-  public PortSpec(int target, int published, String protocol, String mode, Value options) {
-    this(target, published, protocol, mode, options, List.of());
-  }
-
-  /// Without skep's options.
-  public PortSpec(int target, int published, String protocol, String mode) {
-    this(target, published, protocol, mode, Value.noFields());
-  }
-
   /// The ports of `8080:80/tcp`, `8000-8002:80-82` or `published=8080,target=80,mode=host`. The
   /// long form also has skep's own `host-ip=127.0.0.1`, `proxy-protocol=v2`, `client-address=keep`
   /// and `accelerate=nft`.
@@ -267,5 +257,15 @@ public record PortSpec(
           "invalid publish mode value (" + text + "): must be either 'ingress' or 'host'");
     }
     return text;
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public PortSpec(int target, int published, String protocol, String mode, Value options) {
+    this(target, published, protocol, mode, options, List.of());
+  }
+
+  public PortSpec(int target, int published, String protocol, String mode) {
+    this(target, published, protocol, mode, Value.noFields());
   }
 }

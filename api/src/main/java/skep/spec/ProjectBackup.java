@@ -68,11 +68,6 @@ public record ProjectBackup(
                   "verify-timeout"))
           .toList();
 
-  /// Settings under which all data is copied frozen.
-  public ProjectBackup(BackupOptions options, List<String> excluded) {
-    this(options, excluded, List.of(), "");
-  }
-
   /// @param labels of a service
   public static Optional<ProjectBackup> of(Map<String, String> labels) {
     var values = BackupOptions.under(LABEL_PREFIX, labels).values();
@@ -170,5 +165,11 @@ public record ProjectBackup(
   /// The name of the snapshots with a project's secrets. No volume can have it.
   public static String secretsName(String project) {
     return "secrets@" + project;
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public ProjectBackup(BackupOptions options, List<String> excluded) {
+    this(options, excluded, List.of(), "");
   }
 }

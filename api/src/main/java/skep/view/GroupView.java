@@ -68,7 +68,12 @@ public record GroupView(
       Optional<Long> matchIndex,
       boolean isBehind) {
 
-    /// A member that is not behind.
+    private boolean hadContactWithin(Duration limit) {
+      return isLinked && sinceRaft.filter(age -> age.compareTo(limit) < 0).isPresent();
+    }
+
+    // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
     public Member(
         String id,
         boolean voter,
@@ -77,10 +82,6 @@ public record GroupView(
         Optional<Duration> sinceHeard,
         Optional<Long> matchIndex) {
       this(id, voter, isLinked, sinceRaft, sinceHeard, matchIndex, false);
-    }
-
-    private boolean hadContactWithin(Duration limit) {
-      return isLinked && sinceRaft.filter(age -> age.compareTo(limit) < 0).isPresent();
     }
   }
 

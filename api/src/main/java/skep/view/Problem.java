@@ -109,35 +109,6 @@ public record Problem(
     this(kind, id, name, tone, cause, text, services, advice, List.of());
   }
 
-  /// Creates a problem whose only remedy is `fix`.
-  public Problem(
-      Subject subject,
-      String id,
-      String name,
-      Tone tone,
-      String cause,
-      String text,
-      String fix,
-      List<String> services,
-      ProblemKind kind,
-      List<ProblemStep> steps,
-      List<Problem> effects) {
-    this(
-        subject,
-        id,
-        name,
-        tone,
-        cause,
-        text,
-        fix,
-        services,
-        kind,
-        steps,
-        effects,
-        Advice.of(
-            Remedy.byHand(kind == ProblemKind.MANAGER_UNREACHABLE ? START_MANAGER : "", fix)));
-  }
-
   /// Creates a problem with the subject of its kind, whose only remedy is `fix`.
   public Problem(
       ProblemKind kind,
@@ -149,22 +120,8 @@ public record Problem(
       String fix,
       List<String> services,
       List<ProblemStep> steps) {
-    this(kind.subject(), id, name, tone, cause, text, fix, services, kind, steps, List.of());
-  }
-
-  /// Creates a problem of an unknown kind. Its only possible step is the one that [#rollbackOf]
-  /// names.
-  public Problem(
-      Subject subject,
-      String id,
-      String name,
-      Tone tone,
-      String cause,
-      String text,
-      String fix,
-      List<String> services) {
     this(
-        subject,
+        kind.subject(),
         id,
         name,
         tone,
@@ -172,12 +129,15 @@ public record Problem(
         text,
         fix,
         services,
-        ProblemKind.UNKNOWN,
-        services.stream()
-            .filter(service -> fix.equals(rollbackOf(service)))
-            .map(StepKind.ROLL_BACK::of)
-            .toList(),
-        List.of());
+        kind,
+        steps,
+        List.of(),
+        byHand(kind, fix));
+  }
+
+  private static Advice byHand(ProblemKind kind, String fix) {
+    return Advice.of(
+        Remedy.byHand(kind == ProblemKind.MANAGER_UNREACHABLE ? START_MANAGER : "", fix));
   }
 
   /// The fix for a problem that the last update of `service` has caused.
@@ -209,5 +169,63 @@ public record Problem(
   /// `1 problem`, `3 problems`
   public static String count(List<Problem> problems) {
     return problems.size() + (problems.size() == 1 ? " problem" : " problems");
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  /// Creates a problem whose only remedy is `fix`.
+  public Problem(
+      Subject subject,
+      String id,
+      String name,
+      Tone tone,
+      String cause,
+      String text,
+      String fix,
+      List<String> services,
+      ProblemKind kind,
+      List<ProblemStep> steps,
+      List<Problem> effects) {
+    this(
+        subject,
+        id,
+        name,
+        tone,
+        cause,
+        text,
+        fix,
+        services,
+        kind,
+        steps,
+        effects,
+        byHand(kind, fix));
+  }
+
+  /// Creates a problem of an unknown kind. Its only possible step is the one that [#rollbackOf]
+  /// names.
+  public Problem(
+      Subject subject,
+      String id,
+      String name,
+      Tone tone,
+      String cause,
+      String text,
+      String fix,
+      List<String> services) {
+    this(
+        subject,
+        id,
+        name,
+        tone,
+        cause,
+        text,
+        fix,
+        services,
+        ProblemKind.UNKNOWN,
+        services.stream()
+            .filter(service -> fix.equals(rollbackOf(service)))
+            .map(StepKind.ROLL_BACK::of)
+            .toList(),
+        List.of());
   }
 }

@@ -53,8 +53,6 @@ public enum ProblemKind {
   MAINTENANCE(Subject.ROUTE),
   CERTIFICATE_FAILING(Subject.CERTIFICATE),
   NETWORK_FAILING(Subject.NETWORK),
-  /// The node runs and has its networks, but no packet of them passes to or from other nodes.
-  PATH_BLOCKED(Subject.NETWORK),
   /// A power cut has left a part of a network in the store of the node's Docker Engine.
   NETWORK_HALF_WRITTEN(Subject.NETWORK),
   /// The host no longer has the address to which other nodes send its tasks' packets.
@@ -80,8 +78,6 @@ public enum ProblemKind {
   CAPACITY_LOW(Subject.SWARM),
   /// A registry refuses every login with which a node would pull a service's image.
   LOGIN_REFUSED(Subject.SWARM),
-  /// A user's key expires soon, or has just expired.
-  KEY_EXPIRING(Subject.SWARM),
   /// Another host has a node's certificate, as after the start of a disk snapshot.
   HOST_COPIED(Subject.SWARM),
   /// Two nodes run, but do not reach each other. At least one is a manager.
@@ -93,7 +89,11 @@ public enum ProblemKind {
   /// Reported by a later version, or recorded without a kind.
   UNKNOWN(Subject.SWARM),
   /// The quorum is lost, or the managers have not elected a leader yet.
-  NO_LEADER(Subject.MANAGER);
+  NO_LEADER(Subject.MANAGER),
+  /// The node runs and has its networks, but no packet of them passes to or from other nodes.
+  PATH_BLOCKED(Subject.NETWORK),
+  /// A user's key expires soon, or has just expired.
+  KEY_EXPIRING(Subject.SWARM);
 
   private final Subject subject;
 

@@ -20,7 +20,8 @@ public record ProjectRecords(
     SortedMap<StatusTopic, String> unread,
     List<StatusEntry> gaps) {
 
-  /// Without gaps.
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
   public ProjectRecords(
       List<RevisionInfo> revisions,
       Optional<StatsHistory> numbers,

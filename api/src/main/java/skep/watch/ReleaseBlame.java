@@ -110,7 +110,7 @@ record ReleaseBlame(
     var end = update.flatMap(UpdateStatus::completedAt);
     var own = List.of(row.name());
     var unproven = service.rollout().isPaused() ? own : List.<String>of();
-    return Optional.of(new SuspectRelease("", "", since, since, end, own, unproven));
+    return Optional.of(new SuspectRelease("", "", since, since, end, own, unproven, List.of()));
   }
 
   private boolean isBlamed(SuspectRelease release, Problem problem, ServiceHealth row) {

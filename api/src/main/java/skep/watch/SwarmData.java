@@ -10,16 +10,12 @@ import skep.view.OldCopy;
 /// The swarm's volumes, warnings of data that has no home, and the images that only its nodes have.
 public record SwarmData(
     List<VolumeInfo> volumes, List<DataWarning> warnings, List<ImageUse> images) {
-  public static final SwarmData NONE = new SwarmData(List.of(), List.of());
+  public static final SwarmData NONE = new SwarmData(List.of(), List.of(), List.of());
 
   public SwarmData {
     volumes = List.copyOf(volumes);
     warnings = List.copyOf(warnings);
     images = List.copyOf(images);
-  }
-
-  public SwarmData(List<VolumeInfo> volumes, List<DataWarning> warnings) {
-    this(volumes, warnings, List.of());
   }
 
   /// Returns the old copies of all volumes, by volume.
@@ -33,5 +29,11 @@ public record SwarmData(
 
   public List<VolumeInfo> volumesOf(String service) {
     return volumes.stream().filter(volume -> volume.services().contains(service)).toList();
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public SwarmData(List<VolumeInfo> volumes, List<DataWarning> warnings) {
+    this(volumes, warnings, List.of());
   }
 }

@@ -26,7 +26,8 @@ public record SwarmReports(
     Optional<List<SuspectRelease>> releases) {
 
   public static final SwarmReports NONE =
-      new SwarmReports(List.of(), List.of(), List.of(), List.of(), SwarmData.NONE);
+      new SwarmReports(
+          List.of(), List.of(), List.of(), List.of(), SwarmData.NONE, List.of(), Optional.empty());
 
   public SwarmReports {
     managers = List.copyOf(managers);
@@ -34,27 +35,6 @@ public record SwarmReports(
     routes = List.copyOf(routes);
     networks = List.copyOf(networks);
     reported = List.copyOf(reported);
-  }
-
-  /// Without releases.
-  public SwarmReports(
-      List<Manager> managers,
-      List<IngressPort> ports,
-      List<RouteInfo> routes,
-      List<NetworkProblem> networks,
-      SwarmData data,
-      List<ReportedProblem> reported) {
-    this(managers, ports, routes, networks, data, reported, Optional.empty());
-  }
-
-  /// Without reported problems.
-  public SwarmReports(
-      List<Manager> managers,
-      List<IngressPort> ports,
-      List<RouteInfo> routes,
-      List<NetworkProblem> networks,
-      SwarmData data) {
-    this(managers, ports, routes, networks, data, List.of());
   }
 
   /// With the problems of `status`, or with its managers if an earlier version has sent it.
@@ -81,7 +61,7 @@ public record SwarmReports(
         "no leader: %d of %d managers answer, %d needed"
             .formatted(status.reachable(), status.voters(), status.quorum());
     return Optional.of(
-        new ReportedProblem(
+        ReportedProblem.of(
             ProblemKind.NO_LEADER.word(),
             "quorum",
             "quorum",
@@ -89,5 +69,26 @@ public record SwarmReports(
             cause,
             cause,
             "skep swarm status"));
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public SwarmReports(
+      List<Manager> managers,
+      List<IngressPort> ports,
+      List<RouteInfo> routes,
+      List<NetworkProblem> networks,
+      SwarmData data,
+      List<ReportedProblem> reported) {
+    this(managers, ports, routes, networks, data, reported, Optional.empty());
+  }
+
+  public SwarmReports(
+      List<Manager> managers,
+      List<IngressPort> ports,
+      List<RouteInfo> routes,
+      List<NetworkProblem> networks,
+      SwarmData data) {
+    this(managers, ports, routes, networks, data, List.of());
   }
 }

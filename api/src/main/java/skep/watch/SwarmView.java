@@ -71,18 +71,20 @@ public record SwarmView(
   private static final Duration SILENCE = Duration.ofSeconds(3);
 
   public static final SwarmView UNKNOWN =
-      new SwarmView(
-          SwarmObjects.NONE,
-          SwarmHealth.NONE,
-          Optional.empty(),
-          List.of(),
-          List.of(),
-          List.of(),
-          new DaemonConnection.Opening(),
-          List.of(),
-          TreePMap.empty(),
-          SwarmUsage.NONE,
-          Instant.EPOCH);
+      SwarmViewBuilder.builder()
+          .objects(SwarmObjects.NONE)
+          .health(SwarmHealth.NONE)
+          .ports(List.of())
+          .routes(List.of())
+          .problems(List.of())
+          .connection(new DaemonConnection.Opening())
+          .events(List.of())
+          .placed(TreePMap.empty())
+          .usage(SwarmUsage.NONE)
+          .asOf(Instant.EPOCH)
+          .data(SwarmData.NONE)
+          .unread(new TreeMap<>())
+          .build();
 
   public SwarmView {
     ports = List.copyOf(ports);
@@ -90,64 +92,6 @@ public record SwarmView(
     problems = List.copyOf(problems);
     events = List.copyOf(events);
     unread = Collections.unmodifiableSortedMap(new TreeMap<>(unread));
-  }
-
-  /// A view of which all parts were read.
-  public SwarmView(
-      SwarmObjects objects,
-      SwarmHealth health,
-      Optional<SwarmStatus> status,
-      List<IngressPort> ports,
-      List<RouteInfo> routes,
-      List<NetworkProblem> problems,
-      DaemonConnection connection,
-      List<EventLine> events,
-      TreePMap<String, Instant> placed,
-      SwarmUsage usage,
-      Instant asOf,
-      SwarmData data) {
-    this(
-        objects,
-        health,
-        status,
-        ports,
-        routes,
-        problems,
-        connection,
-        events,
-        placed,
-        usage,
-        asOf,
-        data,
-        new TreeMap<>());
-  }
-
-  /// A view without volumes.
-  public SwarmView(
-      SwarmObjects objects,
-      SwarmHealth health,
-      Optional<SwarmStatus> status,
-      List<IngressPort> ports,
-      List<RouteInfo> routes,
-      List<NetworkProblem> problems,
-      DaemonConnection connection,
-      List<EventLine> events,
-      TreePMap<String, Instant> placed,
-      SwarmUsage usage,
-      Instant asOf) {
-    this(
-        objects,
-        health,
-        status,
-        ports,
-        routes,
-        problems,
-        connection,
-        events,
-        placed,
-        usage,
-        asOf,
-        SwarmData.NONE);
   }
 
   /// State of the connection to the daemon.
@@ -251,7 +195,8 @@ public record SwarmView(
 
   /// Everything that is wrong in the swarm; see [ProblemList].
   public List<Problem> problemList(Instant now) {
-    var reports = new SwarmReports(List.of(), ports, routes, problems, data);
+    var reports =
+        new SwarmReports(List.of(), ports, routes, problems, data, List.of(), Optional.empty());
     return ProblemList.of(
         health.services(),
         objects.nodes().values(),
@@ -451,5 +396,63 @@ public record SwarmView(
             status.voters(),
             status.leader().map(id -> "leader " + status.nameOf(id)).orElse("no leader"),
             missing);
+  }
+
+  // Constructors of earlier releases, kept for other programs. Main code does not call them.
+
+  public SwarmView(
+      SwarmObjects objects,
+      SwarmHealth health,
+      Optional<SwarmStatus> status,
+      List<IngressPort> ports,
+      List<RouteInfo> routes,
+      List<NetworkProblem> problems,
+      DaemonConnection connection,
+      List<EventLine> events,
+      TreePMap<String, Instant> placed,
+      SwarmUsage usage,
+      Instant asOf,
+      SwarmData data) {
+    this(
+        objects,
+        health,
+        status,
+        ports,
+        routes,
+        problems,
+        connection,
+        events,
+        placed,
+        usage,
+        asOf,
+        data,
+        new TreeMap<>());
+  }
+
+  public SwarmView(
+      SwarmObjects objects,
+      SwarmHealth health,
+      Optional<SwarmStatus> status,
+      List<IngressPort> ports,
+      List<RouteInfo> routes,
+      List<NetworkProblem> problems,
+      DaemonConnection connection,
+      List<EventLine> events,
+      TreePMap<String, Instant> placed,
+      SwarmUsage usage,
+      Instant asOf) {
+    this(
+        objects,
+        health,
+        status,
+        ports,
+        routes,
+        problems,
+        connection,
+        events,
+        placed,
+        usage,
+        asOf,
+        SwarmData.NONE);
   }
 }

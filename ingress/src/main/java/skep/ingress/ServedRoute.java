@@ -238,13 +238,11 @@ public final class ServedRoute {
   }
 
   private static PortRoute asPort(HttpRoute route) {
-    return new PortRoute(
-        PublishedPort.tcp(route.spec().targetPort()),
-        route.serviceId(),
-        route.serviceName(),
-        route.spec().targetPort(),
-        RouteOptions.NONE,
-        route.backends(),
-        route.holdMillis());
+    return route
+        .with()
+        .published(PublishedPort.tcp(route.spec().targetPort()))
+        .targetPort(route.spec().targetPort())
+        .options(RouteOptions.NONE)
+        .build();
   }
 }

@@ -63,7 +63,9 @@ final class TrialTally {
     int failed = hasFailed ? 1 : 0;
     requests =
         requests.plus(
-            isOfNew ? new CanaryCounts(1, failed, 0, 0) : new CanaryCounts(0, 0, 1, failed));
+            isOfNew
+                ? new CanaryCounts(1, failed, 0, 0, Optional.empty())
+                : new CanaryCounts(0, 0, 1, failed, Optional.empty()));
   }
 
   /// Chance has sent a new visitor to the new version.

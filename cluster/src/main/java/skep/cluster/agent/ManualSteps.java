@@ -12,6 +12,7 @@ import skep.core.store.TaskReason;
 import skep.model.ComposeLabels;
 import skep.model.ContainerOrder;
 import skep.model.ContainerOrder.ContainerAction;
+import skep.model.ContainerStatusBuilder;
 import skep.model.ManualState;
 import skep.model.ManualState.ManualPhase;
 import skep.model.RunState;
@@ -221,7 +222,9 @@ record ManualSteps(Task task, TaskOrders orders, Observation seen, Instant now) 
     var manual = new ManualState(ManualPhase.STOPPED, known().since(), done(true), "");
     // The leader compares the image with that of an updater's copy.
     var image = seen.status().containerStatus().flatMap(ContainerStatus::image);
-    var gone = Optional.of(new ContainerStatus("", 0, 0, image).withManual(Optional.of(manual)));
+    var gone =
+        Optional.of(
+            ContainerStatusBuilder.builder().image(image).manual(Optional.of(manual)).build());
     return gone.equals(seen.status().containerStatus())
         ? WAIT
         : Optional.of(TaskStep.report(current("removed").withContainerStatus(gone)));

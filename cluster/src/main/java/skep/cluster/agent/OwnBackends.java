@@ -55,40 +55,36 @@ record OwnBackends(SortedMap<String, Optional<IngressAddress>> byTask) {
   }
 
   private PortRoute applied(PortRoute route) {
-    return new PortRoute(
-        route.published(),
-        route.serviceId(),
-        route.serviceName(),
-        route.targetPort(),
-        route.options(),
-        applied(route.backends(), route.published().protocol()),
-        route.holdMillis());
+    return route.withBackends(applied(route.backends(), route.published().protocol()));
   }
 
   /// As in the leader's tables, a canary and a comparison need tasks of both versions.
   private HttpRoute applied(HttpRoute route) {
     var backends = applied(route.backends(), "tcp");
-    return new HttpRoute(
-        route.spec(),
-        route.serviceId(),
-        route.serviceName(),
-        backends,
-        route.authServices().stream()
-            .map(it -> new AuthService(it.address(), it.serviceId(), applied(it.backends(), "tcp")))
-            .toList(),
-        route.holdMillis(),
-        route
-            .canary()
-            .map(
-                it ->
-                    new CanaryRoute(it.specVersion(), it.percent(), applied(it.backends(), "tcp")))
-            .filter(it -> !backends.isEmpty() && !it.backends().isEmpty()),
-        route.maintenance(),
-        route.pages(),
-        backends.size() == route.backends().size() ? route.compared() : Optional.empty(),
-        route.versions().stream()
-            .map(it -> new VersionTasks(applied(it.backends(), "tcp")))
-            .toList());
+    return route
+        .with()
+        .backends(backends)
+        .authServices(
+            route.authServices().stream()
+                .map(
+                    it ->
+                        new AuthService(
+                            it.address(), it.serviceId(), applied(it.backends(), "tcp")))
+                .toList())
+        .canary(
+            route
+                .canary()
+                .map(
+                    it ->
+                        new CanaryRoute(
+                            it.specVersion(), it.percent(), applied(it.backends(), "tcp")))
+                .filter(it -> !backends.isEmpty() && !it.backends().isEmpty()))
+        .compared(backends.size() == route.backends().size() ? route.compared() : Optional.empty())
+        .versions(
+            route.versions().stream()
+                .map(it -> new VersionTasks(applied(it.backends(), "tcp")))
+                .toList())
+        .build();
   }
 
   private List<Backend> applied(List<Backend> backends, String protocol) {
@@ -107,13 +103,6 @@ record OwnBackends(SortedMap<String, Optional<IngressAddress>> byTask) {
                 .findFirst()
                 .map(
                     port ->
-                        new Backend(
-                            old.taskId(),
-                            old.nodeId(),
-                            old.address(),
-                            port.publishedPort(),
-                            at.address(),
-                            old.localPort(),
-                            old.source())));
+                        old.with().port(port.publishedPort()).localAddress(at.address()).build()));
   }
 }

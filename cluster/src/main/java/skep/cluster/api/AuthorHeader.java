@@ -24,10 +24,10 @@ public final class AuthorHeader {
     var parts = request.header(NAME).orElse("").split(":", -1);
     try {
       return parts.length == 2
-          ? new Author(decoded(parts[0]), decoded(parts[1]), node)
-          : new Author("", "", node);
+          ? Author.of(decoded(parts[0]), decoded(parts[1]), node)
+          : Author.of("", "", node);
     } catch (IllegalArgumentException _) {
-      return new Author("", "", node);
+      return Author.of("", "", node);
     }
   }
 

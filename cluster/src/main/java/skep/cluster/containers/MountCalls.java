@@ -1,7 +1,6 @@
 package skep.cluster.containers;
 
 import java.io.IOException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -21,13 +20,9 @@ import skep.cluster.api.ApiResponse;
 import skep.cluster.engine.Engine;
 import skep.cluster.engine.Engine.EngineException;
 import skep.core.access.ImageScope;
-import skep.model.ClusterObject.Version;
 import skep.model.ModelJson;
 import skep.model.PushedImage;
-import skep.model.ServiceSpec.EndpointSpec;
-import skep.model.Task;
-import skep.model.Task.TaskState;
-import skep.model.Task.TaskStatus;
+import skep.model.TaskBuilder;
 import skep.model.TaskSpec;
 
 /// Handler of questions about this node's host paths and images, see {@link MountSources}. Blocks.
@@ -67,7 +62,7 @@ public record MountCalls(Engine engine) {
                 mounts
                     .declaredVolumes(image)
                     .map(paths -> new DeclaredVolumes(image, paths, mounts.exposedPorts(image))))
-        .orElse(Optional.of(new DeclaredVolumes(image, List.of())));
+        .orElse(Optional.of(new DeclaredVolumes(image, List.of(), List.of())));
   }
 
   /// Serves {@link MountSources#USER}.
@@ -138,22 +133,13 @@ public record MountCalls(Engine engine) {
   /// Progress is written by this thread, so that a slow client does not hold up the Engine's.
   private void pull(TaskSpec spec, Optional<TransferStream> watcher) throws IOException {
     var task =
-        new Task(
-            "pull",
-            Version.NONE,
-            Instant.EPOCH,
-            Instant.EPOCH,
-            "pull",
-            "pull",
-            1,
-            Optional.empty(),
-            spec,
-            EndpointSpec.NONE,
-            Version.NONE,
-            TaskStatus.of(Instant.EPOCH, TaskState.NEW, ""),
-            TaskState.RUNNING,
-            Optional.empty(),
-            0);
+        TaskBuilder.builder()
+            .id("pull")
+            .serviceId("pull")
+            .serviceName("pull")
+            .slot(1)
+            .spec(spec)
+            .build();
     try {
       var progress = new AtomicReference<>("");
       var pulled = engine.pull(task, progress::set);

@@ -105,7 +105,7 @@ final class NodeBuilds {
   private void requireSpace() throws IOException {
     for (var directory : engine.directories()) {
       var disk = DiskBudget.of(directory);
-      if (new DiskSpace("", disk.totalBytes(), disk.freeBytes()).isNearlyFull(false)) {
+      if (new DiskSpace("", disk.totalBytes(), disk.freeBytes(), 0, 0).isNearlyFull(false)) {
         throw new IOException(NodeAbility.DISK_FULL.reason() + "; " + NodeHealth.FREE_DISK);
       }
     }

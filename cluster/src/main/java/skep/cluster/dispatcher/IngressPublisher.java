@@ -247,23 +247,13 @@ final class IngressPublisher extends TablePublisher<IngressPublisher.NodeIngress
           removed.add(route.published());
         }
       }
-      return new IngressRoutes(
-          part.version(), part.base(), part.part(), part.parts(), known, removed, part.http());
+      return part.with().routes(known).removed(removed).build();
     }
 
     /// A node that would ignore the guards of a route gets the route closed.
     void tellRoutes(List<IngressRoutes> parts) {
       for (var part : parts) {
-        tell(
-            List.of(
-                new IngressRoutes(
-                    part.version(),
-                    part.base(),
-                    part.part(),
-                    part.parts(),
-                    part.routes(),
-                    part.removed(),
-                    part.http().forLevel(level))));
+        tell(List.of(part.withHttp(part.http().forLevel(level))));
       }
     }
 

@@ -140,7 +140,7 @@ final class OverlayPublisher extends TablePublisher<OverlayPublisher.NodeOverlay
               (id, text) -> {
                 var network = state.object(Network.KIND, id).map(Network::name).orElse("");
                 if (id.isEmpty() || !network.isEmpty()) {
-                  problems.add(new NetworkProblem(nodeId, name, network, text));
+                  problems.add(new NetworkProblem(nodeId, name, network, text, "", List.of()));
                 }
               });
           if (node.isFlushed) {

@@ -43,7 +43,8 @@ public final class MemoryVolumes implements EngineVolumes {
 
   /// Creates a volume unless it exists.
   public void create(String name, Storage storage) {
-    if (copies.putIfAbsent(name, new VolumeCopy(storage, Optional.empty())) == null) {
+    if (copies.putIfAbsent(name, new VolumeCopy(storage, Optional.empty(), false, List.of(), false))
+        == null) {
       watchers.forEach(Runnable::run);
     }
   }

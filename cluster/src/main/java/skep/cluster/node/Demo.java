@@ -216,7 +216,9 @@ public final class Demo implements AutoCloseable {
     var node = add(1).node();
     var port = address();
     var init =
-        node.init(new InitRequest(port, port, false, false, Optional.empty(), Optional.empty()));
+        node.init(
+            new InitRequest(
+                port, port, false, false, Optional.empty(), Optional.empty(), List.of(), 0, "", 0));
     awaitState(
         () -> init.isDone() || node.manager().flatMap(it -> it.state().cluster()).isPresent());
     onAnswering.run();
@@ -236,7 +238,8 @@ public final class Demo implements AutoCloseable {
       joins.add(
           add(number)
               .node()
-              .join(new JoinRequest(own, own, List.of(managerAddress), token, Optional.empty())));
+              .join(
+                  new JoinRequest(own, own, List.of(managerAddress), token, Optional.empty(), "")));
     }
     for (int number = 2; number <= NODES; number++) {
       try {

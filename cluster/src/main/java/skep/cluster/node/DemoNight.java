@@ -307,7 +307,7 @@ final class DemoNight {
 
   private HistoryEntry change(int ago, String action, String images) {
     return entry(ago, EntryType.CHANGE, leaking, action, "Image: " + images)
-        .withAuthor(Optional.of(new Author("ann", "", nodes.getFirst().name())));
+        .withAuthor(Optional.of(Author.of("ann", "", nodes.getFirst().name())));
   }
 
   private HistoryEntry entry(

@@ -347,12 +347,7 @@ final class SwarmNode implements NodeControl, AutoCloseable {
   }
 
   private NodeDescription unknownDescription() {
-    return new NodeDescription(
-        settings.hostname(),
-        NodeDescription.UNKNOWN.platform(),
-        NodeDescription.UNKNOWN.resources(),
-        NodeDescription.UNKNOWN.engine(),
-        Optional.empty());
+    return NodeDescription.UNKNOWN.withHostname(settings.hostname());
   }
 
   @Override

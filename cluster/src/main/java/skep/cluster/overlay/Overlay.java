@@ -23,7 +23,9 @@ public interface Overlay {
       new Overlay() {
         @Override
         public Optional<NodeDescription.DataPath> dataPath() {
-          return Optional.of(new NodeDescription.DataPath("", 1500, ""));
+          return Optional.of(
+              new NodeDescription.DataPath(
+                  "", 1500, "", List.of(), false, false, Optional.empty()));
         }
 
         @Override

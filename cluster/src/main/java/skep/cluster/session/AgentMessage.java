@@ -1,6 +1,7 @@
 package skep.cluster.session;
 
 import io.avaje.jsonb.Json;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -346,6 +347,7 @@ public sealed interface AgentMessage {
   /// @param http the same for HTTP routes; earlier versions of skep skip it and serve the ports
   ///   alone
   @Json
+  @RecordBuilder
   record IngressRoutes(
       @Json.Property("Version") long version,
       @Json.Property("Base") long base,
@@ -354,7 +356,7 @@ public sealed interface AgentMessage {
       @Json.Property("Routes") List<PortRoute> routes,
       @Json.Property("Removed") List<PublishedPort> removed,
       @Json.Property("Http") HttpChange http)
-      implements FromManager {
+      implements FromManager, IngressRoutesBuilder.With {
     public IngressRoutes {
       routes = List.copyOf(routes);
       removed = List.copyOf(removed);

@@ -23,6 +23,7 @@ import skep.model.Deployment.DeploymentCause;
 import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Service;
 import skep.model.Trial;
+import skep.model.UrlBaselineBuilder;
 import skep.model.UrlCheck;
 import skep.model.UrlCheck.UrlBaseline;
 import skep.model.UrlCheck.UrlOutcome;
@@ -130,7 +131,12 @@ public record OpenRelease(String stack, Optional<Deployment> deployment, List<Se
         Deployments.of(state, stack).reversed().stream().filter(it -> !it.isRunning()).findFirst();
     var usual =
         UsualErrors.of(counters, earlier.flatMap(Deployment::endedAt).orElse(Instant.MIN), now);
-    var measured = new UrlBaseline(url, usual.requests(), usual.failed(), false, false, false);
+    var measured =
+        UrlBaselineBuilder.builder()
+            .url(url)
+            .requests(usual.requests())
+            .failed(usual.failed())
+            .build();
     var known = earlier.flatMap(it -> DownUrls.baseline(it, url)).flatMap(UrlBaseline::failure);
     return Deployments.of(state, stack).reversed().stream()
         .takeWhile(it -> it.verdict() != DeploymentVerdict.SUCCEEDED)

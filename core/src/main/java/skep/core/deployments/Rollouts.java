@@ -8,6 +8,7 @@ import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
 import skep.model.RunState;
 import skep.model.Service;
+import skep.model.ServiceRolloutBuilder;
 import skep.model.StatusTexts;
 
 /// Ties a [ServiceRollout] to its version of a service while others change that service.
@@ -22,19 +23,14 @@ public final class Rollouts {
   ///
   /// @param since the revision of the state before
   public static ServiceRollout begun(Service service, Version since) {
-    return new ServiceRollout(
-        service.id(),
-        service.name(),
-        service.specVersion(),
-        since,
-        false,
-        !isStopped(service),
-        false,
-        RolloutPhase.STARTING,
-        Optional.empty(),
-        "",
-        "",
-        Optional.empty());
+    return ServiceRolloutBuilder.builder()
+        .id(service.id())
+        .name(service.name())
+        .specVersion(service.specVersion())
+        .since(since)
+        .wantsTasks(!isStopped(service))
+        .phase(RolloutPhase.STARTING)
+        .build();
   }
 
   public static boolean isStopped(Service service) {

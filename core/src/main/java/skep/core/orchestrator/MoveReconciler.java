@@ -12,6 +12,7 @@ import skep.core.volumes.CopyImages;
 import skep.core.volumes.MoveRules;
 import skep.core.volumes.MoveRules.NodeFit;
 import skep.model.Feature;
+import skep.model.HomeBuilder;
 import skep.model.RetiredCopy;
 import skep.model.Task;
 import skep.model.Volume;
@@ -171,15 +172,15 @@ public final class MoveReconciler implements Reconciler {
       var target = move.target();
       var services = old.map(Home::services).orElse(List.of());
       var home =
-          new Home(
-              target.nodeId(),
-              target.nodeName(),
-              marker,
-              HomeState.MARKED,
-              services,
-              true,
-              false,
-              now);
+          HomeBuilder.builder()
+              .nodeId(target.nodeId())
+              .nodeName(target.nodeName())
+              .marker(marker)
+              .state(HomeState.MARKED)
+              .services(services)
+              .isFixed(true)
+              .since(now)
+              .build();
       return old.map(
               left ->
                   volume
@@ -222,7 +223,9 @@ public final class MoveReconciler implements Reconciler {
               facts.hasCurrentData(volume.name(), home)
                   ? raised.withState(HomeState.EXISTING)
                   : raised)
-          .plusSetAside(new SetAside(move.target().nodeId(), move.target().nodeName(), now));
+          .plusSetAside(
+              new SetAside(
+                  move.target().nodeId(), move.target().nodeName(), now, Optional.empty()));
     }
 
     /// After a failure, the copy stays for as long as it may be the only one.

@@ -8,6 +8,7 @@ import skep.model.RemovedService;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskStatusBuilder;
 
 /// Handles tasks of removed objects. Tasks of a removed service are removed, in their [StopOrder];
 /// tasks on a removed node become ORPHANED, because no agent will report their state.
@@ -55,7 +56,12 @@ public final class RemovalReconciler implements Reconciler {
   }
 
   private static TaskStatus orphaned(TaskStatus last, Instant now) {
-    return new TaskStatus(
-        now, TaskState.ORPHANED, NODE_DELETED, "", last.containerStatus(), last.portStatus());
+    return TaskStatusBuilder.builder()
+        .timestamp(now)
+        .state(TaskState.ORPHANED)
+        .message(NODE_DELETED)
+        .containerStatus(last.containerStatus())
+        .portStatus(last.portStatus())
+        .build();
   }
 }

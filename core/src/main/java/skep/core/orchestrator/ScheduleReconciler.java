@@ -14,6 +14,7 @@ import skep.model.Feature;
 import skep.model.JobSchedule;
 import skep.model.RunState;
 import skep.model.ScheduleStatus;
+import skep.model.ScheduleStatusBuilder;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -138,15 +139,13 @@ public final class ScheduleReconciler implements Reconciler {
         inputs.state().tasksOfService(service.id()).values().stream()
             .filter(task -> task.desiredState() != TaskState.REMOVE)
             .max(Comparator.comparing(Task::createdAt));
-    return new ScheduleStatus(
-        schedule,
-        inputs.now(),
-        Optional.empty(),
-        newest.map(Task::specVersion).orElse(Version.NONE),
-        newest.map(Task::createdAt),
-        newest.isPresent() ? ScheduleStatus.RunState.RUNNING : ScheduleStatus.RunState.NONE,
-        Optional.empty(),
-        false);
+    return ScheduleStatusBuilder.builder()
+        .schedule(schedule)
+        .plannedAt(inputs.now())
+        .run(newest.map(Task::specVersion).orElse(Version.NONE))
+        .lastRun(newest.map(Task::createdAt))
+        .state(newest.isPresent() ? ScheduleStatus.RunState.RUNNING : ScheduleStatus.RunState.NONE)
+        .build();
   }
 
   /// With a next time that fits the schedule, unless the job is stopped.

@@ -52,7 +52,7 @@ import skep.text.Value;
 final class PlacementFacts {
   private static final ContainerSpec BLANK = ContainerSpec.ofImage("");
   private static final Task.ContainerStatus UNHEALTHY =
-      new Task.ContainerStatus("", 0, 0).withUnhealthy(Optional.of("unhealthy"));
+      Task.ContainerStatus.of("", 0, 0).withUnhealthy(Optional.of("unhealthy"));
   private static final List<String> SERVICE_LABELS =
       List.of(
           ClusterObject.STACK_LABEL,
@@ -199,7 +199,15 @@ final class PlacementFacts {
             .withPlacement(spec.placement())
             .withNetworks(
                 spec.networks().stream()
-                    .map(each -> new NetworkTarget(each.target(), List.of(), new TreeMap<>()))
+                    .map(
+                        each ->
+                            new NetworkTarget(
+                                each.target(),
+                                List.of(),
+                                new TreeMap<>(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.empty()))
                     .toList());
     // Stands in for the dropped options that keep the task from nodes with an older version.
     return reduced.feature().equals(spec.feature())
@@ -227,15 +235,12 @@ final class PlacementFacts {
           Value.noFields().with("Name", spec.driver()).with("Options", fields(spec.options()));
       options = Value.noFields().with("DriverConfig", driver).with("Labels", fields(spec.labels()));
     }
-    return new Mount(
-        mount.type(),
-        mount.source(),
-        mount.target(),
-        mount.readOnly(),
-        options,
-        Value.nothing(),
-        mount.tmpfsOptions(),
-        Value.nothing());
+    return mount
+        .with()
+        .volumeOptions(options)
+        .bindOptions(Value.nothing())
+        .imageOptions(Value.nothing())
+        .build();
   }
 
   private static Value fields(Map<String, String> texts) {

@@ -65,7 +65,7 @@ final class CanaryRequests {
     var warnings = new ArrayList<>(changes.warnings());
     warnings.addAll(obstacles);
     warnings.addAll(notes);
-    return new StackChanges(rows, changes.unchanged(), warnings);
+    return StackChanges.of(rows, changes.unchanged(), warnings);
   }
 
   private StackChange withCanary(StackChange change) {

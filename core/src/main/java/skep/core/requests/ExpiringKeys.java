@@ -35,7 +35,7 @@ public final class ExpiringKeys {
     var age = QuorumText.age(distance(key, now));
     var when = key.isExpired(now) ? "expired " + age + " ago" : "expires in " + age;
     var text = "the key %s of user %s %s".formatted(id, user.name(), when);
-    return new ReportedProblem(
+    return ReportedProblem.of(
         ProblemKind.KEY_EXPIRING.word(),
         "%s key %s".formatted(user.name(), id),
         user.name(),

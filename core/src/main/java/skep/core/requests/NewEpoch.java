@@ -9,7 +9,6 @@ import skep.core.store.Draft;
 import skep.core.volumes.VolumeReports;
 import skep.model.Node;
 import skep.model.Node.NodeRole;
-import skep.model.Node.NodeSpec;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
 import skep.model.VolumeBackup;
@@ -71,7 +70,7 @@ public final class NewEpoch {
 
   private static Node other(Node node, NodeStatus unseen) {
     var spec = node.spec();
-    var worker = new NodeSpec(spec.name(), spec.labels(), NodeRole.WORKER, spec.availability());
+    var worker = spec.withRole(NodeRole.WORKER);
     var status =
         node.status().state() == NodeState.DOWN
             ? node.status()

@@ -118,7 +118,7 @@ final class ProjectRequests {
     if (values.isEmpty()) {
       draft.remove(ProjectVariables.KIND, stack);
     } else {
-      draft.put(new ProjectVariables(stack, Version.NONE, now, values));
+      draft.put(new ProjectVariables(stack, Version.NONE, now, values, new TreeMap<>()));
     }
   }
 

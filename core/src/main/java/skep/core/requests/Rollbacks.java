@@ -108,7 +108,7 @@ public final class Rollbacks {
         .service(history.members().getFirst().getLast().serviceId())
         .flatMap(any -> BadReleases.newMark(before, after, any))
         .ifPresent(warnings::add);
-    var result = new StackChanges(changes, unchanged, warnings);
+    var result = StackChanges.of(changes, unchanged, warnings);
     StackDeployment.requireOneEntry(draft, result);
     return result;
   }

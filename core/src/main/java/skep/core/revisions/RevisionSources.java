@@ -43,7 +43,7 @@ record RevisionSources(ClusterState before, ClusterState after, Predicate<Servic
     return RevisionTrust.deployments(after, service.stack()).stream()
         .filter(each -> each.revision() == 0 && each.cause() == DeploymentCause.VARIABLES)
         .flatMap(each -> each.author().stream())
-        .map(author -> new RevisionSource("", false, author.text(), false))
+        .map(author -> new RevisionSource("", false, author.text(), false, Optional.empty()))
         .findFirst();
   }
 

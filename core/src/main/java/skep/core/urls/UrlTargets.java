@@ -1,5 +1,6 @@
 package skep.core.urls;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -38,6 +39,7 @@ public final class UrlTargets {
   /// @param mustListen false for a port that may be unused
   /// @param mayLackSite whether it may be a project's own proxy, which responds to a node's address
   ///   with 503
+  @RecordBuilder
   public record UrlTarget(
       String service,
       String name,
@@ -47,7 +49,8 @@ public final class UrlTargets {
       Expectation expected,
       boolean mustListen,
       boolean mayLackSite,
-      List<Backend> backends) {
+      List<Backend> backends)
+      implements UrlTargetBuilder.With {
     private static final int UNAVAILABLE = 503;
 
     /// A web application's first response may compile or fill caches.
@@ -58,16 +61,7 @@ public final class UrlTargets {
     /// The same, once its old tasks have given this reply. Any status shows that a port is a URL.
     public UrlTarget after(ProbeReply reply) {
       return reply instanceof ProbeReply.Status && !isNoUrl(reply)
-          ? new UrlTarget(
-              service,
-              name,
-              route,
-              port,
-              request,
-              Expectation.ROUTE,
-              mustListen,
-              mayLackSite,
-              backends)
+          ? withExpected(Expectation.ROUTE)
           : this;
     }
 

@@ -17,6 +17,7 @@ import skep.model.BackupPlan;
 import skep.model.BackupPlan.BackupRepository;
 import skep.model.BackupResult;
 import skep.model.BackupRetention;
+import skep.model.BackupRunBuilder;
 import skep.model.Feature;
 import skep.model.JobSchedule;
 import skep.model.Node.NodeState;
@@ -155,7 +156,13 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
       throw new BackupObstacle(
           behind.get().trouble().text() + ", so its data may be behind; back up another member");
     }
-    return new BackupRun(ids.get(), plan, isPlanned, source, now, "");
+    return BackupRunBuilder.builder()
+        .id(ids.get())
+        .plan(plan)
+        .isPlanned(isPlanned)
+        .source(source)
+        .startedAt(now)
+        .build();
   }
 
   /// A run in which a client uses restic with the plan's repository.

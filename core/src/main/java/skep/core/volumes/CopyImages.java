@@ -57,7 +57,15 @@ public final class CopyImages {
 
   private static CopyJob job(String owner, CopyLocation target, List<JobImage> images) {
     return new CopyJob(
-        owner + "-images", CopyAction.PULL, target, new TreeMap<>(), "", Duration.ZERO, images);
+        owner + "-images",
+        CopyAction.PULL,
+        target,
+        new TreeMap<>(),
+        "",
+        Duration.ZERO,
+        images,
+        List.of(),
+        false);
   }
 
   private static boolean canPull(ClusterState state, CopyLocation target) {

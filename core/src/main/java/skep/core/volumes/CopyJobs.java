@@ -168,7 +168,8 @@ public final class CopyJobs {
                 data.volumes().stream()
                     .flatMap(name -> draft.state().object(Volume.KIND, name).stream())
                     .flatMap(volume -> volume.divergedOn(on.nodeId()).stream())
-                    .findFirst()));
+                    .findFirst(),
+                Optional.empty()));
       }
     }
   }

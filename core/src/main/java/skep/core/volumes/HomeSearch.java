@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import skep.core.store.ClusterState;
 import skep.core.store.TaskReason;
+import skep.model.HomeBuilder;
 import skep.model.Node;
 import skep.model.Task;
 import skep.model.Task.TaskState;
@@ -171,15 +172,12 @@ public final class HomeSearch {
                 own ->
                     facts.homes(name).stream()
                         .noneMatch(home -> home.marker().id().equals(own.id())));
-    return new Home(
-        nodeId,
-        facts.nodeName(nodeId),
-        marker.orElseGet(() -> new Marker(NO_ID, facts.nextGeneration(name))),
-        marker.isPresent() ? HomeState.MARKED : HomeState.EXISTING,
-        List.of(),
-        false,
-        false,
-        Instant.EPOCH);
+    return HomeBuilder.builder()
+        .nodeId(nodeId)
+        .nodeName(facts.nodeName(nodeId))
+        .marker(marker.orElseGet(() -> new Marker(NO_ID, facts.nextGeneration(name))))
+        .state(marker.isPresent() ? HomeState.MARKED : HomeState.EXISTING)
+        .build();
   }
 
   private Location amongCopies() {

@@ -92,15 +92,7 @@ public final class NodeOrders {
               .with("DriverConfig.Name", spec.driver().isEmpty() ? "local" : spec.driver())
               .with("DriverConfig.Options", object(spec.options()));
     }
-    return new Mount(
-        mount.type(),
-        mount.source(),
-        mount.target(),
-        mount.readOnly(),
-        options,
-        mount.bindOptions(),
-        mount.tmpfsOptions(),
-        mount.imageOptions());
+    return mount.withVolumeOptions(options);
   }
 
   private static Value object(Map<String, String> texts) {

@@ -13,6 +13,7 @@ import skep.core.volumes.BackupSources.BackupObstacle;
 import skep.core.volumes.InPlaceFiles.FileWriter;
 import skep.model.BackupPlan;
 import skep.model.BackupResult;
+import skep.model.BackupRunBuilder;
 import skep.model.BackupVerification;
 import skep.model.BackupVerification.RestoredMount;
 import skep.model.BackupVerification.VerifyJob;
@@ -49,8 +50,14 @@ public record VerifyRuns(BackupRuns runs) {
             ? new VerifyJob(verify, "", "", List.of(), List.of())
             : job(verify, volume, task(volume, source.nodeId(), plan.service()));
     var once = plan.withSchedule(Optional.empty()).withKeep(new TreeMap<>());
-    return new BackupRun(
-        runs.ids().get(), once, isPlanned, source, runs.now(), "", Optional.of(job));
+    return BackupRunBuilder.builder()
+        .id(runs.ids().get())
+        .plan(once)
+        .isPlanned(isPlanned)
+        .source(source)
+        .startedAt(runs.now())
+        .verify(Optional.of(job))
+        .build();
   }
 
   private Task task(String volume, String nodeId, String service) throws BackupObstacle {

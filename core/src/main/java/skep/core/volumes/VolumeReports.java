@@ -127,9 +127,11 @@ public final class VolumeReports {
       ClusterState state, SortedMap<String, VolumeCopy> copies) {
     var stored = new TreeMap<>(copies);
     if (!state.managersWithout(Feature.HOST_VOLUMES).isEmpty()) {
-      stored.replaceAll((_, copy) -> new VolumeCopy(copy.storage(), copy.marker()));
+      stored.replaceAll(
+          (_, copy) -> new VolumeCopy(copy.storage(), copy.marker(), false, List.of(), false));
     } else if (!storesRounds(state)) {
-      stored.replaceAll((_, it) -> new VolumeCopy(it.storage(), it.marker(), it.reachesHost()));
+      stored.replaceAll(
+          (_, it) -> new VolumeCopy(it.storage(), it.marker(), it.reachesHost(), List.of(), false));
     }
     if (stored.size() > Limits.ENTRIES_MAX) {
       var facts = new VolumeFacts(state);

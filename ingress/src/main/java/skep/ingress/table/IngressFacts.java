@@ -1,6 +1,7 @@
 package skep.ingress.table;
 
 import io.avaje.jsonb.Json;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -83,6 +84,7 @@ public record IngressFacts(
   /// @param stopped those of `unanswered` whose task had left the table. They say nothing about the
   ///   version that serves
   @Json
+  @RecordBuilder
   public record RouteCounters(
       @Json.Property("Match") Match match,
       @Json.Property("Active") long active,
@@ -94,7 +96,8 @@ public record IngressFacts(
       @Json.Property("TotalMicros") Optional<Long> totalMicros,
       @Json.Property("Spell") Optional<ErrorSpell.SpellReport> spell,
       @Json.Property("Abandoned") long abandoned,
-      @Json.Property("Stopped") long stopped) {
+      @Json.Property("Stopped") long stopped)
+      implements RouteCountersBuilder.With {
     /// Limits of the groups of {@link #times}.
     public static final List<Integer> LIMITS_MILLIS =
         List.of(1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 30_000);
@@ -130,21 +133,6 @@ public record IngressFacts(
           Optional.empty(),
           0,
           0);
-    }
-
-    public RouteCounters withSpell(Optional<ErrorSpell.SpellReport> other) {
-      return new RouteCounters(
-          match,
-          active,
-          answers,
-          unanswered,
-          bytesIn,
-          bytesOut,
-          times,
-          totalMicros,
-          other,
-          abandoned,
-          stopped);
     }
 
     /// The counters of a route that has not answered yet.
@@ -261,6 +249,7 @@ public record IngressFacts(
   /// @param bytesIn from clients to tasks
   /// @param bytesOut from tasks to clients
   @Json
+  @RecordBuilder
   public record PortCounters(
       @Json.Property("Port") PublishedPort port,
       @Json.Property("Accepted") long accepted,
@@ -268,7 +257,8 @@ public record IngressFacts(
       @Json.Property("Refused") long refused,
       @Json.Property("BytesIn") long bytesIn,
       @Json.Property("BytesOut") long bytesOut,
-      @Json.Property("Backends") List<BackendCounters> backends) {
+      @Json.Property("Backends") List<BackendCounters> backends)
+      implements PortCountersBuilder.With {
 
     public PortCounters {
       port = Fields.need(port, "Port");

@@ -1,6 +1,7 @@
 package skep.ingress.table;
 
 import io.avaje.jsonb.Json;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -81,6 +82,7 @@ public record IngressTable(
   /// @param holdMillis how long a connection may wait for a task, while skep itself replaces or
   ///   moves the service's tasks; 0: it fails at once. Older nodes ignore it
   @Json
+  @RecordBuilder
   public record PortRoute(
       @Json.Property("Published") PublishedPort published,
       @Json.Property("ServiceID") String serviceId,
@@ -88,7 +90,8 @@ public record IngressTable(
       @Json.Property("TargetPort") int targetPort,
       @Json.Property("Options") RouteOptions options,
       @Json.Property("Backends") List<Backend> backends,
-      @Json.Property("HoldMs") int holdMillis) {
+      @Json.Property("HoldMs") int holdMillis)
+      implements PortRouteBuilder.With {
 
     @Json.Creator
     public PortRoute {
@@ -108,6 +111,7 @@ public record IngressTable(
   /// @param versions the tasks that may be asked for a missing file, including those that are not
   ///   among `backends` yet or any more; empty unless at least two versions have such tasks
   @Json
+  @RecordBuilder
   public record HttpRoute(
       @Json.Property("Spec") RouteSpec spec,
       @Json.Property("ServiceID") String serviceId,
@@ -119,7 +123,8 @@ public record IngressTable(
       @Json.Property("Maintenance") Optional<MaintenanceSpec> maintenance,
       @Json.Property("Pages") SortedMap<String, String> pages,
       @Json.Property("Compared") Optional<ComparedRoute> compared,
-      @Json.Property("Versions") List<VersionTasks> versions) {
+      @Json.Property("Versions") List<VersionTasks> versions)
+      implements HttpRouteBuilder.With {
 
     @Json.Creator
     public HttpRoute {
@@ -152,37 +157,19 @@ public record IngressTable(
     public HttpRoute forLevel(int level) {
       boolean isOld = level < Feature.MAINTENANCE.level();
       var known = isOld && maintenance.isPresent() ? spec.withClosed("it is in maintenance") : spec;
-      return new HttpRoute(
-          known.forLevel(level),
-          serviceId,
-          serviceName,
-          backends,
-          authServices,
-          holdMillis,
-          canary,
-          maintenance.filter(_ -> !isOld),
-          isOld ? Fields.map(null) : pages,
-          compared.filter(_ -> level >= Feature.TRIALS.level()),
-          level < Feature.MISSING_FILES.level() ? List.of() : versions);
+      return with()
+          .spec(known.forLevel(level))
+          .maintenance(maintenance.filter(_ -> !isOld))
+          .pages(isOld ? Fields.map(null) : pages)
+          .compared(compared.filter(_ -> level >= Feature.TRIALS.level()))
+          .versions(level < Feature.MISSING_FILES.level() ? List.of() : versions)
+          .build();
     }
 
     /// The same route, whose [#versions] lack the tasks that `isExcluded` names by their ids.
     public HttpRoute withoutInVersions(Predicate<String> isExcluded) {
       var rest = versions.stream().map(version -> version.without(isExcluded)).toList();
-      return rest.equals(versions)
-          ? this
-          : new HttpRoute(
-              spec,
-              serviceId,
-              serviceName,
-              backends,
-              authServices,
-              holdMillis,
-              canary,
-              maintenance,
-              pages,
-              compared,
-              rest);
+      return rest.equals(versions) ? this : withVersions(rest);
     }
 
     /// Whether nodes count the requests of two versions.
@@ -361,6 +348,7 @@ public record IngressTable(
   /// @param localPort inside the container
   /// @param source of connections from its own node
   @Json
+  @RecordBuilder
   public record Backend(
       @Json.Property("TaskID") String taskId,
       @Json.Property("NodeID") String nodeId,
@@ -368,7 +356,8 @@ public record IngressTable(
       @Json.Property("Port") int port,
       @Json.Property("LocalAddress") String localAddress,
       @Json.Property("LocalPort") int localPort,
-      @Json.Property("Source") ClientAddress source) {
+      @Json.Property("Source") ClientAddress source)
+      implements BackendBuilder.With {
 
     @Json.Creator
     public Backend {
@@ -382,9 +371,7 @@ public record IngressTable(
 
     /// The same task, which sees its node in place of clients.
     public Backend withoutClients() {
-      return source == ClientAddress.KEEP
-          ? new Backend(taskId, nodeId, address, port, localAddress, localPort, ClientAddress.NODE)
-          : this;
+      return source == ClientAddress.KEEP ? withSource(ClientAddress.NODE) : this;
     }
 
     /// Whether the task runs on the node with this id.

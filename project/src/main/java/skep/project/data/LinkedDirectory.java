@@ -75,14 +75,9 @@ final class LinkedDirectory {
   private static ProjectOptions with(
       ProjectOptions options, String directory, ComposeProject.Files files) {
     var source = options.source();
-    return new ProjectOptions(
+    return options.withSource(
         new Source(
-            source.composeFiles(), directory, source.environment(), source.profiles(), files),
-        options.name(),
-        options.directory(),
-        options.envFiles(),
-        options.services(),
-        options.stored());
+            source.composeFiles(), directory, source.environment(), source.profiles(), files));
   }
 
   private static boolean exists(String directory, String path) {

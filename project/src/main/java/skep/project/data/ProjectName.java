@@ -131,7 +131,7 @@ public final class ProjectName {
             source.profiles(),
             source.files());
     try {
-      return inCompose(new ProjectOptions(unnamed, "", options.directory(), List.of(), List.of()));
+      return inCompose(ProjectOptions.of(unnamed).withDirectory(options.directory()));
     } catch (ComposeException _) {
       return stack; // The directory's name is no project name.
     }

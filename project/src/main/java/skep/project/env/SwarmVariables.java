@@ -51,7 +51,15 @@ public final class SwarmVariables implements StoredVariables {
 
   private ProjectSecrets assumed(String project) {
     return assumed.getOrDefault(
-        project, new ProjectSecrets(project, List.of(), List.of(), new TreeMap<>()));
+        project,
+        new ProjectSecrets(
+            project,
+            List.of(),
+            List.of(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            List.of()));
   }
 
   /// Lets this command read the project's files with values from a backup.
@@ -127,6 +135,7 @@ public final class SwarmVariables implements StoredVariables {
         new TreeMap<>(),
         new TreeMap<>(),
         List.of(),
-        sources);
+        sources,
+        new TreeMap<>());
   }
 }

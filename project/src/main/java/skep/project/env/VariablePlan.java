@@ -239,7 +239,12 @@ public final class VariablePlan {
 
   public ProjectChange change() {
     return new ProjectChange(
-        Optional.of(project.variables().version()), project.versions(), set, removed, sources);
+        Optional.of(project.variables().version()),
+        project.versions(),
+        set,
+        removed,
+        sources,
+        new TreeMap<>());
   }
 
   /// What is not applied, and why; for people.

@@ -161,7 +161,7 @@ public final class ProjectFiles {
             deployed,
             new FileOptions(false, true, List.of()),
             FileHandling.COPY,
-            new ComposeMounts(uses, List.of(), new TreeMap<>()),
+            new ComposeMounts(uses, List.of(), new TreeMap<>(), List.of()),
             new UploadConsent());
     files.rewrite(true);
     files.homes.clear();

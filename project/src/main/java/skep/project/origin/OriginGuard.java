@@ -176,7 +176,9 @@ public final class OriginGuard {
                 .map(StackOrigin::selection)
                 .filter(_ -> isOneOff && !isConfirmed)
                 .orElse(selection),
-            Optional.of(source())));
+            Optional.of(source()),
+            Optional.empty(),
+            Optional.empty()));
   }
 
   /// Empty for an operator, who has no name in the swarm.

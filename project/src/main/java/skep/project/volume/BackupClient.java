@@ -112,7 +112,7 @@ public record BackupClient(ProjectContext context, String volume) {
 
   /// Opens a transfer for which the leader has given the node the repository's credentials.
   public TransferStream open(String kind, Node node, SortedMap<String, String> options) {
-    return open(kind, node, new BackupRequest(options, node.id()), Map.of());
+    return open(kind, node, BackupRequest.of(options, node.id()), Map.of());
   }
 
   /// Has the node unpack a snapshot, or load a dump, and returns the name of the resulting copy.
@@ -170,7 +170,7 @@ public record BackupClient(ProjectContext context, String volume) {
   private List<BackupSnapshot> list(
       Node node, SortedMap<String, String> options, Map<String, String> params) {
     try (var stream =
-        open(VolumeBackups.LIST, node, new BackupRequest(options, node.id()), params)) {
+        open(VolumeBackups.LIST, node, BackupRequest.of(options, node.id()), params)) {
       return ModelJson.readList(BackupSnapshot.class, stream.readText());
     } catch (IOException e) {
       throw failed("cannot list the snapshots on " + node.name(), e, "");

@@ -71,7 +71,7 @@ public record RepositoryClient(ProjectContext context, SortedMap<String, String>
   /// A dump that fits into memory.
   public byte[] dump(BackupSnapshot snapshot, Node node) {
     try (var stream = client().open(VolumeBackups.DUMP, node, options)) {
-      stream.writeText(ModelJson.write(new RestoreSpec(snapshot.id(), new TreeMap<>())));
+      stream.writeText(ModelJson.write(RestoreSpec.of(snapshot.id(), new TreeMap<>())));
       return stream.in().readAllBytes();
     } catch (IOException e) {
       throw failed(snapshot, e);

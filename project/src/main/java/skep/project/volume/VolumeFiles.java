@@ -93,7 +93,8 @@ public record VolumeFiles(ProjectContext context, String volume) {
     var request = new TransferRequest(source.nodeId(), VolumeBackups.EXPORT, Map.of());
     try (var stream = context.api().transfer(request)) {
       stream.writeText(
-          ModelJson.write(new ExportSpec(source, BackupOptions.DEFAULT_MAX_PAUSE.toMillis(), "")));
+          ModelJson.write(
+              new ExportSpec(source, BackupOptions.DEFAULT_MAX_PAUSE.toMillis(), "", "")));
       var _ = stream.readText();
       var archive = new CheckedArchive(stream.in(), true);
       var tar = tar(directory, "-xpf", "-", volume);
@@ -129,7 +130,7 @@ public record VolumeFiles(ProjectContext context, String volume) {
     String copy;
     var request = new TransferRequest(node.id(), VolumeBackups.IMPORT, Map.of());
     try (var stream = context.api().transfer(request)) {
-      stream.writeText(ModelJson.write(new RestoreSpec("", sources)));
+      stream.writeText(ModelJson.write(RestoreSpec.of("", sources)));
       var tar = tar(directory, "-cf", "-", ".");
       try {
         tar.process().getInputStream().transferTo(stream.out());

@@ -154,18 +154,13 @@ record SetupFile(ProjectOptions options) {
   private ProjectOptions reading(byte[] content) {
     var source = options.source();
     var files = new ReplacedFile(source.files(), path().toString(), content);
-    return new ProjectOptions(
+    return options.withSource(
         new Source(
             source.composeFiles(),
             source.directory(),
             source.environment(),
             source.profiles(),
-            files),
-        options.name(),
-        options.directory(),
-        options.envFiles(),
-        options.services(),
-        options.stored());
+            files));
   }
 
   /// The mode comes last, because a change of owner clears some of its bits.

@@ -202,8 +202,7 @@ record HostRoster(HostList list, List<Node> nodes) {
       live.keySet().removeIf(key -> isWish && entry.labels().containsKey(key));
       labels.putAll(live);
     }
-    return new HostEntry(
-        name, entry.address(), role, entry.login(), entry.advertise(), entry.hostKey(), labels);
+    return entry.with().name(name).role(role).labels(labels).build();
   }
 
   /// The labels that a successor inherits.

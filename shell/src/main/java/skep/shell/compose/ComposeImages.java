@@ -278,27 +278,12 @@ final class ComposeImages {
                 .toList()));
     var ssh = new ArrayList<>(build.ssh());
     ssh.addAll(arguments.texts("--ssh"));
-    return new ComposeBuild(
-        build.image(),
-        build.context(),
-        build.dockerfile(),
-        build.dockerfileInline(),
-        build.target(),
-        args,
-        build.labels(),
-        build.secrets(),
-        ssh,
-        build.additionalContexts(),
-        build.cacheFrom(),
-        build.cacheTo(),
-        build.noCache() || arguments.isOn("--no-cache"),
-        build.pull() || arguments.isOn("--pull"),
-        build.network(),
-        build.extraHosts(),
-        build.shmSize(),
-        build.tags(),
-        build.platforms(),
-        build.storedArgs(),
-        build.storedSecrets());
+    return build
+        .with()
+        .args(args)
+        .ssh(ssh)
+        .noCache(build.noCache() || arguments.isOn("--no-cache"))
+        .pull(build.pull() || arguments.isOn("--pull"))
+        .build();
   }
 }

@@ -225,7 +225,7 @@ public record RevisionCommands(String noun) {
 
   private static StackChanges unchanged(
       CommandContext context, Arguments arguments, List<RevisionInfo> releases) {
-    var nothing = new StackChanges(List.of(), 0, List.of()).settled();
+    var nothing = StackChanges.of(List.of(), 0, List.of()).settled();
     var result = new ReleaseReport(context);
     if (arguments.isOn("--dry-run")) {
       result.dryRun(Stream.empty());
@@ -251,7 +251,13 @@ public record RevisionCommands(String noun) {
       // Of a release that was taken back, the commit that failed does not return.
       target =
           new RevisionInfo(
-              number, target.createdAt(), target.changes(), target.source(), target.rollbackTo());
+              number,
+              target.createdAt(),
+              target.changes(),
+              target.source(),
+              target.rollbackTo(),
+              Optional.empty(),
+              Optional.empty());
     }
     var start = "Returning %s to release ".formatted(stack);
     int room = OutputFlags.screenWidth(context.console()) - start.length() - 1;

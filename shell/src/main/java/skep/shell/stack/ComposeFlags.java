@@ -38,8 +38,8 @@ public final class ComposeFlags {
   private static ProjectOptions options(CommandContext context, Arguments arguments) {
     var files = new ArrayList<String>();
     arguments.texts(FILE.name()).forEach(given -> files.addAll(List.of(given.split(","))));
-    return new ProjectOptions(
-        source(context, arguments, files), "", "", arguments.texts(ENV_FILE.name()), List.of());
+    return ProjectOptions.of(source(context, arguments, files))
+        .withEnvFiles(arguments.texts(ENV_FILE.name()));
   }
 
   /// These files of this machine, with the caller's directory, variables and profiles.

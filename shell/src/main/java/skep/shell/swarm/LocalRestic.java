@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import skep.base.ProcessResult;
 import skep.base.SshOutput;
 import skep.base.Subprocess;
+import skep.client.BackupSnapshotBuilder;
 import skep.client.VolumeBackups.BackupSnapshot;
 import skep.common.Exit;
 import skep.common.UserError;
@@ -79,15 +80,16 @@ final class LocalRestic {
   }
 
   private static BackupSnapshot snapshot(Value listed) {
-    return new BackupSnapshot(
-        listed.get("id").text(),
-        OffsetDateTime.parse(listed.get("time").text()).toInstant(),
-        List.of(VolumeBackup.OF_SWARM),
-        true,
-        false,
-        listed.get("hostname").text(),
-        Optional.empty(),
-        BackupSnapshot.lastGoodOf(listed.get("tags").items().stream().map(Value::text).toList()));
+    return BackupSnapshotBuilder.builder()
+        .id(listed.get("id").text())
+        .takenAt(OffsetDateTime.parse(listed.get("time").text()).toInstant())
+        .volumes(List.of(VolumeBackup.OF_SWARM))
+        .isDump(true)
+        .swarm(listed.get("hostname").text())
+        .lastGood(
+            BackupSnapshot.lastGoodOf(
+                listed.get("tags").items().stream().map(Value::text).toList()))
+        .build();
   }
 
   private static String describe(BackupSnapshot snapshot) {

@@ -47,7 +47,7 @@ record RepositoryPlan(CommandContext context) {
       options.put("command", "skep swarm backup");
     }
     requireManagers();
-    var request = new BackupRequest(options, "");
+    var request = BackupRequest.of(options, "");
     if (options.containsKey("schedule")) {
       context.send(BackupsApi.storePlan(VolumeBackup.OF_SWARM, request));
       var stored = stored();

@@ -6,12 +6,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import skep.client.Incident;
-import skep.model.ClusterObject.Version;
 import skep.model.HistoryEntry;
 import skep.model.HistoryEntry.EntryType;
+import skep.model.HistoryEntryBuilder;
 import skep.model.PushedImage;
 import skep.model.Service;
 import skep.view.HistoryText;
@@ -112,19 +111,15 @@ final class ChangeRows {
   private static HistoryEntry route(Incident incident, Instant beginning) {
     var problem = incident.problem();
     var length = QuorumText.age(Duration.between(incident.since(), incident.until()));
-    return new HistoryEntry(
-        "",
-        Version.NONE,
-        beginning,
-        incident.until(),
-        1,
-        EntryType.FAILURE,
-        problem.kind(),
-        problem.name(),
-        "",
-        List.of(),
-        "failing",
-        List.of(problem.cause(), "for about " + length),
-        Optional.empty());
+    return HistoryEntryBuilder.builder()
+        .time(beginning)
+        .lastTime(incident.until())
+        .count(1)
+        .type(EntryType.FAILURE)
+        .objectKind(problem.kind())
+        .name(problem.name())
+        .action("failing")
+        .details(List.of(problem.cause(), "for about " + length))
+        .build();
   }
 }

@@ -88,7 +88,7 @@ public final class BackupRound {
 
   private void begin(BackupClient client) {
     report(client.volume(), BackupVerdict.UNKNOWN, row -> row);
-    context.send(BackupsApi.run(client.volume(), new BackupRequest(options, "")));
+    context.send(BackupsApi.run(client.volume(), BackupRequest.of(options, "")));
     hasRunning = true;
     report(client.volume(), BackupVerdict.RUNNING, row -> row);
     context.line(

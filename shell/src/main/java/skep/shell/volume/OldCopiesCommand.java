@@ -38,7 +38,7 @@ final class OldCopiesCommand {
     var volumes =
         names.isEmpty() ? client.all() : names.stream().distinct().map(client::get).toList();
     var withCopies = volumes.stream().filter(it -> !OldCopy.of(it).isEmpty()).toList();
-    var copies = new SwarmData(client.withSizes(withCopies), List.of()).oldCopies();
+    var copies = new SwarmData(client.withSizes(withCopies), List.of(), List.of()).oldCopies();
     var now = context.pacer().now();
     OutputFlags.list(
         context,

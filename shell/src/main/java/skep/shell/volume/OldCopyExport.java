@@ -77,7 +77,7 @@ record OldCopyExport(CommandContext context, Arguments arguments) {
           && copy.role() != CopyRole.HOME
           && copy.exists()) {
         return new ExportSpec(
-            source(copy.nodeId(), List.of(volume.name()), Feature.VOLUME_BACKUPS), pause, "");
+            source(copy.nodeId(), List.of(volume.name()), Feature.VOLUME_BACKUPS), pause, "", "");
       }
     }
     var ids =

@@ -25,6 +25,7 @@ import skep.common.ProjectContext;
 import skep.common.ServicesApi;
 import skep.common.UserError;
 import skep.model.BackupResult;
+import skep.model.BackupResultBuilder;
 import skep.model.ModelJson;
 import skep.model.Service;
 import skep.model.VolumeBackup;
@@ -194,7 +195,7 @@ public final class VolumeBackupCommands {
 
   private static Exit schedule(BackupClient client, SortedMap<String, String> options) {
     var context = client.context();
-    context.send(BackupsApi.storePlan(client.volume(), new BackupRequest(options, "")));
+    context.send(BackupsApi.storePlan(client.volume(), BackupRequest.of(options, "")));
     var stored = client.stored();
     var plan = stored.plan().orElseThrow();
     context.line(client.volume() + " is backed up " + BackupText.plan(plan, stored.nextRun()));
@@ -217,7 +218,7 @@ public final class VolumeBackupCommands {
   static BackupResult toRepository(BackupWait wait, SortedMap<String, String> options) {
     var client = wait.client();
     var context = client.context();
-    var start = BackupsApi.run(client.volume(), new BackupRequest(options, ""));
+    var start = BackupsApi.run(client.volume(), BackupRequest.of(options, ""));
     var result = wait.run(start, VolumeBackup::lastResult);
     if (result.takenAt().isEmpty()) {
       throw new UserError(
@@ -273,7 +274,7 @@ public final class VolumeBackupCommands {
           download.write(
               () -> {
                 stream.writeText(
-                    ModelJson.write(new ExportSpec(source, maxPause.toMillis(), command)));
+                    ModelJson.write(new ExportSpec(source, maxPause.toMillis(), command, "")));
                 manifests.add(ModelJson.read(BackupManifest.class, stream.readText()));
                 return stream.in();
               },
@@ -286,16 +287,14 @@ public final class VolumeBackupCommands {
     }
     if (!download.isPipe()) {
       var result =
-          new BackupResult(
-              "",
-              String.valueOf(Path.of(download.target()).getFileName()),
-              source.node(),
-              source.volumes(),
-              Optional.of(manifests.getFirst().takenAt()),
-              "",
-              size,
-              !command.isEmpty(),
-              "");
+          BackupResultBuilder.builder()
+              .destination(String.valueOf(Path.of(download.target()).getFileName()))
+              .node(source.node())
+              .volumes(source.volumes())
+              .takenAt(Optional.of(manifests.getFirst().takenAt()))
+              .sizeBytes(size)
+              .isDump(!command.isEmpty())
+              .build();
       context.line(BackupText.summary(result.withDestination(download.target())));
       note(client, result);
     }

@@ -152,7 +152,7 @@ final class VolumeRestore {
       confirm(node, sources, takenAt.map(this::time), takenAt);
       var request = new TransferRequest(node.id(), VolumeBackups.IMPORT, Map.of());
       try (var stream = context.api().transfer(request)) {
-        stream.writeText(ModelJson.write(new RestoreSpec("", sources)));
+        stream.writeText(ModelJson.write(RestoreSpec.of("", sources)));
         upload(in, stream);
         copy = stream.readText();
       }
@@ -206,7 +206,7 @@ final class VolumeRestore {
           it ->
               context.warn(
                   "Loading the dump with an isolated container of " + it.service().name()));
-      copy = holder.restore(new RestoreSpec(snapshot.id(), sources), node, options, load);
+      copy = holder.restore(RestoreSpec.of(snapshot.id(), sources), node, options, load);
     } catch (IOException e) {
       throw BackupClient.failed("cannot restore snapshot " + id, e, UNCHANGED);
     }
@@ -230,7 +230,7 @@ final class VolumeRestore {
     }
     var origin = describe(snapshot, node, options);
     try (var stream = holder.open(VolumeBackups.DUMP, node, options)) {
-      stream.writeText(ModelJson.write(new RestoreSpec(snapshot.id(), files)));
+      stream.writeText(ModelJson.write(RestoreSpec.of(snapshot.id(), files)));
       download.write(stream::in, false);
     } catch (IOException e) {
       throw BackupClient.failed("cannot read snapshot " + id, e, "");

@@ -74,7 +74,7 @@ final class VolumeVerify {
     var result =
         new BackupWait(owner, "verification")
             .run(
-                BackupsApi.verify(owner.volume(), new BackupRequest(options, "")),
+                BackupsApi.verify(owner.volume(), BackupRequest.of(options, "")),
                 stored -> stored.verification().flatMap(BackupVerification::lastResult));
     if (!result.error().isEmpty()) {
       throw new UserError(
@@ -102,7 +102,7 @@ final class VolumeVerify {
     client.stored();
     var context = client.context();
     var owner = client.planOwner();
-    var request = new BackupRequest(isOff ? new TreeMap<>() : options, "");
+    var request = BackupRequest.of(isOff ? new TreeMap<>() : options, "");
     context.send(BackupsApi.planVerification(owner.volume(), request));
     var stored = owner.stored();
     var next = stored.verification().flatMap(BackupVerification::nextRun);

@@ -40,7 +40,7 @@ public final class ProjectFacts {
     if (numbers.isEmpty()) {
       unread.put(StatusTopic.ERRORS, (isCurrent ? recorded : RecordedData.NOTHING).gap());
     }
-    var records = new ProjectRecords(fetched.revisions(), numbers, unread);
+    var records = new ProjectRecords(fetched.revisions(), numbers, unread, List.of());
     return rows.stacks().stream()
         .filter(stack -> stack.name().equals(name))
         .findFirst()

@@ -80,7 +80,7 @@ public record DashModel(
     public static final Echo NOTHING = new Echo("", "", Style.PLAIN, 0, false);
 
     Echo saying(String text, Style style) {
-      return new Echo(command, text, style, 0, false);
+      return with().text(text).style(style).lines(0).isOfCommand(false).build();
     }
   }
 

@@ -34,7 +34,7 @@ final class SocketPeer {
   /// Without the node. Only root's clients get a login: any other process could set its own.
   static Author of(SocketChannel channel) {
     var user = account(channel);
-    return new Author(user, user.equals("root") ? login(channel).orElse("") : "", "");
+    return Author.of(user, user.equals("root") ? login(channel).orElse("") : "", "");
   }
 
   /// Empty if it is unknown.

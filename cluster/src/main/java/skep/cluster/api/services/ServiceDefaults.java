@@ -8,6 +8,7 @@ import skep.model.ContainerSpec.DnsConfig;
 import skep.model.ModelJson;
 import skep.model.Service;
 import skep.model.ServiceSpec.UpdateConfig;
+import skep.model.ServiceSpecBuilder;
 import skep.model.TaskSpec;
 import skep.model.TaskSpec.RestartPolicy;
 
@@ -18,14 +19,15 @@ final class ServiceDefaults {
   static Service filled(Service service) {
     var spec = service.spec();
     var filled =
-        new skep.model.ServiceSpec(
-            spec.name(),
-            spec.labels(),
-            filled(spec.taskTemplate()),
-            spec.mode(),
-            Optional.of(filled(spec.updateConfig().orElse(noUpdateConfig()))),
-            Optional.of(filled(spec.rollbackConfig().orElse(noUpdateConfig()))),
-            spec.endpointSpec());
+        ServiceSpecBuilder.builder()
+            .name(spec.name())
+            .labels(spec.labels())
+            .taskTemplate(filled(spec.taskTemplate()))
+            .mode(spec.mode())
+            .updateConfig(Optional.of(filled(spec.updateConfig().orElse(noUpdateConfig()))))
+            .rollbackConfig(Optional.of(filled(spec.rollbackConfig().orElse(noUpdateConfig()))))
+            .endpointSpec(spec.endpointSpec())
+            .build();
     return service.withSpec(filled);
   }
 

@@ -132,7 +132,7 @@ public final class ServiceEndpoints {
                       return ApiResponse.json(
                           200,
                           call.isForDocker()
-                              ? new ServiceUpdated(told)
+                              ? new ServiceUpdated(told, Optional.empty())
                               : new ServiceUpdated(told, written));
                     }));
   }

@@ -121,7 +121,7 @@ record BrokenLinks(
           (isLed ? "" : "on " + better.get() + ": ") + "skep swarm transfer-leader " + better.get();
     }
     var name = String.join("/", names);
-    return new ReportedProblem(
+    return ReportedProblem.of(
         ProblemKind.LINK_BROKEN.word(), name, name, hasLeader, text, text, fix);
   }
 

@@ -79,6 +79,6 @@ final class EpochProblems {
   }
 
   private static ReportedProblem problem(ProblemKind kind, String name, String text, String fix) {
-    return new ReportedProblem(kind.word(), name, name, true, text, text, fix);
+    return ReportedProblem.of(kind.word(), name, name, true, text, text, fix);
   }
 }

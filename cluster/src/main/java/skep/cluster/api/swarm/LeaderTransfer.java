@@ -44,12 +44,12 @@ record LeaderTransfer(ManagerAccess manager) {
 
   private DryRun dryRun(String leader, String target) {
     if (target.equals(leader)) {
-      return new DryRun(List.of(), List.of());
+      return DryRun.of(List.of());
     }
     var name = Managers.nameOf(manager.state(), target);
     var from = Managers.nameOf(manager.state(), leader);
     var change = new DryRun.Change("update", "cluster", "", name, "leads in place of " + from);
-    return new DryRun(List.of(change), List.of());
+    return DryRun.of(List.of(change));
   }
 
   private String voter(String name, GroupView group) {

@@ -62,7 +62,7 @@ final class Stalls {
         "the deployment of release %d has made no progress for more than %s"
             .formatted(deployment.revision(), GoDuration.format(limit));
     return Optional.of(
-        new ReportedProblem(
+        ReportedProblem.of(
             ProblemKind.DEPLOYMENT_STALLED.word(),
             service.get().id(),
             name,

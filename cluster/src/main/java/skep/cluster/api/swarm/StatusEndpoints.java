@@ -151,7 +151,9 @@ public final class StatusEndpoints {
             0,
             false,
             List.of(reason, "this worker may be cut off itself: ask on another node"),
-            managers));
+            managers,
+            Optional.empty(),
+            Optional.empty()));
   }
 
   private static SwarmStatus.Manager unknown(String address) {
@@ -163,6 +165,7 @@ public final class StatusEndpoints {
         true,
         false,
         false,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
@@ -183,6 +186,7 @@ public final class StatusEndpoints {
         seen.lag(),
         seen.lastContact(),
         seen.certificateExpires(),
+        Optional.empty(),
         Optional.empty());
   }
 

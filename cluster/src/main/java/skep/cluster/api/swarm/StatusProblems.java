@@ -224,7 +224,7 @@ final class StatusProblems {
     var name = node.name();
     var fix = "on %s: the daemon's log says more".formatted(name);
     problems.add(
-        new ReportedProblem(
+        ReportedProblem.of(
             ProblemKind.TUNNEL_MISSING.word(),
             node.id(),
             name,
@@ -259,10 +259,10 @@ final class StatusProblems {
   private void add(
       ProblemKind kind, Manager manager, boolean isError, String cause, String text, String fix) {
     problems.add(
-        new ReportedProblem(kind.word(), manager.id(), manager.name(), isError, cause, text, fix));
+        ReportedProblem.of(kind.word(), manager.id(), manager.name(), isError, cause, text, fix));
   }
 
   private void swarm(ProblemKind kind, String name, boolean isError, String text, String fix) {
-    problems.add(new ReportedProblem(kind.word(), name, name, isError, text, text, fix));
+    problems.add(ReportedProblem.of(kind.word(), name, name, isError, text, text, fix));
   }
 }

@@ -2,6 +2,7 @@ package skep.cluster.api.tasks;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -54,7 +55,8 @@ public final class ContainerEndpoints {
         action == ContainerAction.STOP
             ? List.of()
             : VolumeWarnings.of(new VolumeFacts(state), Lookup.service(state, call.id()).spec());
-    return writes.submit(call, request, _ -> ApiResponse.json(200, new ServiceUpdated(warnings)));
+    return writes.submit(
+        call, request, _ -> ApiResponse.json(200, new ServiceUpdated(warnings, Optional.empty())));
   }
 
   /// `POST /skep/tasks/{id}/kill?signal=`, `/pause` and `/unpause`

@@ -30,6 +30,7 @@ import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.CopyRole;
 import skep.model.VolumeInfo.VolumeState;
 import skep.model.VolumeInfo.VolumeType;
+import skep.model.VolumeInfoBuilder;
 import skep.spec.DataMounts;
 import skep.text.ClosestWord;
 import skep.view.NaturalOrder;
@@ -63,23 +64,17 @@ public final class VolumeView {
     return InPlaceFiles.all(state).entrySet().stream()
         .map(
             file ->
-                new VolumeInfo(
-                    file.getKey(),
-                    "",
-                    new TreeMap<>(),
-                    new TreeMap<>(),
-                    VolumeType.LOCAL,
-                    VolumeState.OK,
-                    "",
-                    file.getValue().stream()
-                        .map(writer -> writer.service().name())
-                        .sorted()
-                        .toList(),
-                    List.of(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    List.of(),
-                    backups.of(file.getKey())));
+                VolumeInfoBuilder.builder()
+                    .name(file.getKey())
+                    .type(VolumeType.LOCAL)
+                    .state(VolumeState.OK)
+                    .services(
+                        file.getValue().stream()
+                            .map(writer -> writer.service().name())
+                            .sorted()
+                            .toList())
+                    .backup(backups.of(file.getKey()))
+                    .build());
   }
 
   /// Like [#find], but also a single file.

@@ -147,6 +147,8 @@ public final class DataWarnings {
   }
 
   private static List<DataWarning> named(Service service, List<String> texts) {
-    return texts.stream().map(text -> new DataWarning(service.id(), service.name(), text)).toList();
+    return texts.stream()
+        .map(text -> new DataWarning(service.id(), service.name(), text, Optional.empty()))
+        .toList();
   }
 }

@@ -184,7 +184,7 @@ public final class MoveEndpoints {
                 changes.add(
                     new DryRun.Change(
                         "restart", "service", service.id(), service.name(), "on " + target)));
-    return new DryRun(changes, List.of());
+    return DryRun.of(changes);
   }
 
   static Optional<String> ifGiven(String text) {

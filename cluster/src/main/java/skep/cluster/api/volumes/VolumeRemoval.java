@@ -118,8 +118,7 @@ record VolumeRemoval(ManagerAccess manager, Call call) {
       var detail =
           copies.isEmpty() ? "no node has data" : "deletes its data on " + VolumeText.nodes(copies);
       var change = new DryRun.Change("remove", Volume.KIND.word(), call.id(), call.id(), detail);
-      return CompletableFuture.completedFuture(
-          ApiResponse.json(200, new DryRun(List.of(change), List.of())));
+      return CompletableFuture.completedFuture(ApiResponse.json(200, DryRun.of(List.of(change))));
     }
     var homes = copies.stream().filter(copy -> copy.role() == CopyRole.HOME).toList();
     var others = copies.stream().filter(copy -> !homes.contains(copy)).toList();

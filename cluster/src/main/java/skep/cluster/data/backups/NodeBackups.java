@@ -189,7 +189,7 @@ public final class NodeBackups implements AutoCloseable {
     } catch (ExecutionException | TimeoutException stillRunning) {
       // The leader asks again.
     }
-    return new BackupProgress(run.step, Optional.empty());
+    return new BackupProgress(run.step, Optional.empty(), Optional.empty());
   }
 
   public void cancel(String runId) {

@@ -40,6 +40,7 @@ import skep.model.NodeDescription.EngineDescription;
 import skep.model.NodeDescription.Platform;
 import skep.model.NodeDescription.Plugin;
 import skep.model.NodeDescription.Resources;
+import skep.model.NodeDescriptionBuilder;
 
 /// Converts Docker's responses to the types of the port.
 final class DockerResponses {
@@ -189,16 +190,17 @@ final class DockerResponses {
           equals < 0 ? label : label.substring(0, equals),
           equals < 0 ? "" : label.substring(equals + 1));
     }
-    return new NodeDescription(
-            hostname().orElse(text(info.getName())),
-            new Platform(text(info.getArchitecture()), text(info.getOsType())),
+    return NodeDescriptionBuilder.builder()
+        .hostname(hostname().orElse(text(info.getName())))
+        .platform(new Platform(text(info.getArchitecture()), text(info.getOsType())))
+        .resources(
             new Resources(
                 number(info.getNCPU() == null ? null : info.getNCPU().longValue()) * NANO_CPUS,
                 number(info.getMemTotal()),
-                generic(info)),
-            new EngineDescription(text(info.getServerVersion()), labels, plugins),
-            Optional.empty())
-        .withAddresses(addresses());
+                generic(info)))
+        .engine(new EngineDescription(text(info.getServerVersion()), labels, plugins))
+        .addresses(addresses())
+        .build();
   }
 
   private static List<GenericResource> generic(Info info) {

@@ -59,6 +59,7 @@ import skep.model.NodeDescription.EngineDescription;
 import skep.model.NodeDescription.Platform;
 import skep.model.NodeDescription.Plugin;
 import skep.model.NodeDescription.Resources;
+import skep.model.NodeDescriptionBuilder;
 import skep.model.NodeVolumes.VolumeCopy;
 import skep.model.PushedImage;
 import skep.model.Task;
@@ -219,13 +220,16 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
   public CompletableFuture<NodeDescription> describe() {
     var runtime = Runtime.getRuntime();
     return CompletableFuture.completedFuture(
-        new NodeDescription(
-            node,
-            new Platform(System.getProperty("os.arch", "").replace("amd64", "x86_64"), "linux"),
-            new Resources(runtime.availableProcessors() * 1_000_000_000L, runtime.maxMemory()),
-            new EngineDescription(
-                "embedded-" + version, new TreeMap<>(), List.of(new Plugin("Network", "host"))),
-            Optional.empty()));
+        NodeDescriptionBuilder.builder()
+            .hostname(node)
+            .platform(
+                new Platform(System.getProperty("os.arch", "").replace("amd64", "x86_64"), "linux"))
+            .resources(
+                new Resources(runtime.availableProcessors() * 1_000_000_000L, runtime.maxMemory()))
+            .engine(
+                new EngineDescription(
+                    "embedded-" + version, new TreeMap<>(), List.of(new Plugin("Network", "host"))))
+            .build());
   }
 
   @Override

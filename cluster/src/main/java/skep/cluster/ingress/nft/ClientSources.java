@@ -39,14 +39,7 @@ record ClientSources(IngressTable table, List<PortProblem> problems) {
                 "tasks see this node's address, not their client's: " + why));
       }
       routes.add(
-          new PortRoute(
-              route.published(),
-              route.serviceId(),
-              route.serviceName(),
-              route.targetPort(),
-              route.options(),
-              route.backends().stream().map(Backend::withoutClients).toList(),
-              route.holdMillis()));
+          route.withBackends(route.backends().stream().map(Backend::withoutClients).toList()));
     }
     return new ClientSources(table.withRoutes(routes), problems);
   }

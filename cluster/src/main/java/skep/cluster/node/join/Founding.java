@@ -46,6 +46,7 @@ import skep.model.Node.NodeRole;
 import skep.model.Node.NodeSpec;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
+import skep.model.NodeBuilder;
 import skep.model.NodeDescription;
 import skep.model.RootKey;
 
@@ -152,15 +153,15 @@ public record Founding(
       Availability availability,
       HostPort advertise,
       ManagerStatus status) {
-    return new Node(
-        nodeId,
-        Version.NONE,
-        now,
-        now,
-        new NodeSpec("", new TreeMap<>(), NodeRole.MANAGER, availability),
-        NodeDescription.ofLevel(Feature.LEVEL),
-        new NodeStatus(NodeState.UNKNOWN, "", advertise.host()),
-        Optional.of(status));
+    return NodeBuilder.builder()
+        .id(nodeId)
+        .createdAt(now)
+        .updatedAt(now)
+        .spec(new NodeSpec("", new TreeMap<>(), NodeRole.MANAGER, availability))
+        .description(NodeDescription.ofLevel(Feature.LEVEL))
+        .status(new NodeStatus(NodeState.UNKNOWN, "", advertise.host()))
+        .managerStatus(Optional.of(status))
+        .build();
   }
 
   /// A certificate for `self` that is signed on this host, without a leader.

@@ -58,6 +58,6 @@ public record MembershipDryRun(String hostname, Addresses addresses) {
   }
 
   private static DryRun changes(DryRun.Change... changes) {
-    return new DryRun(List.of(changes), List.of());
+    return DryRun.of(List.of(changes));
   }
 }

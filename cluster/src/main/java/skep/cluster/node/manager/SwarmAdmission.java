@@ -32,7 +32,6 @@ import skep.core.requests.ControlRequest;
 import skep.core.store.ClusterState;
 import skep.ingress.pem.CaException;
 import skep.model.Cluster;
-import skep.model.ClusterObject.Version;
 import skep.model.Epoch;
 import skep.model.ModelJson;
 import skep.model.Node;
@@ -42,6 +41,7 @@ import skep.model.Node.NodeRole;
 import skep.model.Node.NodeSpec;
 import skep.model.Node.NodeState;
 import skep.model.Node.NodeStatus;
+import skep.model.NodeBuilder;
 import skep.model.NodeDescription;
 import skep.model.RootKey;
 
@@ -235,17 +235,19 @@ public final class SwarmAdmission implements Admission {
   private static Node row(String nodeId, NodeRole role, JoinAsk ask) {
     var now = InstantSource.system().instant();
     var advertise = Addresses.dialable(ask.advertiseAddr());
-    return new Node(
-        nodeId,
-        Version.NONE,
-        now,
-        now,
-        new NodeSpec("", new TreeMap<>(), role, ask.availability().orElse(Availability.ACTIVE)),
-        NodeDescription.ofLevel(ask.level()),
-        new NodeStatus(NodeState.UNKNOWN, "", advertise.host()),
-        role == NodeRole.MANAGER
-            ? Optional.of(managerStatus(new RandomIds(RANDOM).get(), advertise))
-            : Optional.empty());
+    return NodeBuilder.builder()
+        .id(nodeId)
+        .createdAt(now)
+        .updatedAt(now)
+        .spec(
+            new NodeSpec("", new TreeMap<>(), role, ask.availability().orElse(Availability.ACTIVE)))
+        .description(NodeDescription.ofLevel(ask.level()))
+        .status(new NodeStatus(NodeState.UNKNOWN, "", advertise.host()))
+        .managerStatus(
+            role == NodeRole.MANAGER
+                ? Optional.of(managerStatus(new RandomIds(RANDOM).get(), advertise))
+                : Optional.empty())
+        .build();
   }
 
   public static ManagerStatus managerStatus(String raftId, HostPort advertise) {

@@ -459,13 +459,7 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   }
 
   private static PortCounters counters(PortTraffic port) {
-    return new PortCounters(
-        port.port(),
-        port.accepted(),
-        port.active(),
-        port.refused(),
-        port.bytesIn(),
-        port.bytesOut(),
+    return port.withBackends(
         port.backends().stream()
             .map(
                 each ->

@@ -94,8 +94,12 @@ public record SavedNode(
         (_, peer) -> peer.equals(ownRaft) ? Addresses.raftAddress(newAdvertise) : peer);
     var known =
         managers.stream().map(each -> isManager() && each.equals(advertise) ? own : each).toList();
-    return new SavedNode(
-        newListen.toString(), own, known, raftId, founders, peers, dataPath, interfaces);
+    return with()
+        .listen(newListen.toString())
+        .advertise(own)
+        .managers(known)
+        .raftPeers(peers)
+        .build();
   }
 
   /// Whether the advertised address was never seen on this host.
@@ -133,8 +137,7 @@ public record SavedNode(
 
   /// The same node without a part in the manager group.
   public SavedNode asWorker() {
-    return new SavedNode(
-        listen, advertise, managers, "", List.of(), new TreeMap<>(), dataPath, interfaces);
+    return with().raftId("").founders(List.of()).raftPeers(new TreeMap<>()).build();
   }
 
   /// Whether this node has a part in the manager group, and so a log.
