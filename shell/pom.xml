@@ -357,9 +357,14 @@
             </goals>
             <configuration>
               <target>
+                <!-- ./skep runs this copy of the launcher. -->
+                <unzip src="${project.basedir}/target/skep.jar" dest="${project.basedir}/target">
+                  <patternset includes="skep/bootstrap/launch.sh" />
+                  <flattenmapper />
+                </unzip>
                 <concat destfile="${project.basedir}/target/skep" binary="true" overwrite="true" force="true">
                   <fileset file="${project.basedir}/src/main/sh/self.sh" />
-                  <fileset file="${project.basedir}/../ssh-bootstrap/src/main/resources/skep/bootstrap/launch.sh" />
+                  <fileset file="${project.basedir}/target/launch.sh" />
                   <fileset file="${project.basedir}/target/skep.jar" />
                 </concat>
                 <chmod file="${project.basedir}/target/skep" perm="755" />

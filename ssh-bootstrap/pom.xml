@@ -79,6 +79,42 @@
           </annotationProcessorPaths>
         </configuration>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Inserts the Perl client into the launcher, which has to be one file on hosts. -->
+            <id>launcher</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property name="launcher" location="${project.build.outputDirectory}/skep/bootstrap/launch.sh" />
+                <loadfile property="client" srcFile="${project.basedir}/src/main/perl/daemon-client.pl">
+                  <filterchain>
+                    <linecontainsregexp negate="true">
+                      <regexp pattern="^( *#|use )" />
+                    </linecontainsregexp>
+                  </filterchain>
+                </loadfile>
+                <!-- An unchanged launcher keeps its time, so that later modules are not built again. -->
+                <dependset>
+                  <srcfileset dir="${project.basedir}" includes="pom.xml src/main/perl/* src/main/sh/*" />
+                  <targetfileset file="${launcher}" />
+                </dependset>
+                <copy file="${project.basedir}/src/main/sh/launch.sh" tofile="${launcher}">
+                  <filterchain>
+                    <replacestring from="daemon_client=''" to="daemon_client='${client}'" />
+                  </filterchain>
+                </copy>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 </project>

@@ -5,9 +5,9 @@
 # context, SOCKET is the directory with the sockets of the kept logins. The other end of the
 # protocol is in LauncherLine.java and CommandFrames.java.
 #
-# launch.sh has a copy of this code, which DaemonClientTest writes with -Dskep.rewrite=true. The
-# copy joins each paragraph into one line, so a comment must be on a line of its own. It also omits
-# the pragmas: on Linux the client loads no module, because that takes as long as all the rest.
+# The build inserts this code into launch.sh between single quotes, so write \x27 for that character.
+# It leaves out the lines that are comments, and the pragmas: on Linux the client loads no module,
+# because that takes as long as all the rest.
 use strict;
 use warnings;
 

@@ -1,6 +1,5 @@
 package skep.model;
 
-
 import io.avaje.jsonb.Json;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,5 @@
 package skep.model;
 
-
 import io.avaje.jsonb.Json;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;

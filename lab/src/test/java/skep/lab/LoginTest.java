@@ -298,7 +298,7 @@ final class LoginTest {
         .ok();
     var script =
         "install -D /bin/false \"$0/bin/java\"; HOME=$0 JAVA_HOME=$0 SKEP_AOT=0 SKEP_JAR=$1"
-            + " sh ../launch.sh --context kept node ls";
+            + " sh ../shell/target/launch.sh --context kept node ls";
     var command =
         List.of("sh", "-c", script, operator.home().toString(), operator.jar().toString());
 

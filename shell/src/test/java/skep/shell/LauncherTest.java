@@ -32,8 +32,7 @@ import skep.cluster.node.Demo;
 /// `launch.sh` has the daemon of a real swarm run what only reads. In Java's place is a program
 /// that says so and fails, so no response can come from a JVM.
 class LauncherTest {
-  private static final Path LAUNCHER =
-      Path.of("../ssh-bootstrap/src/main/resources/skep/bootstrap/launch.sh").toAbsolutePath();
+
   private static final int JAVA = 77;
 
   @TempDir static Path directory;
@@ -69,7 +68,7 @@ class LauncherTest {
   private static Result run(String shell, Map<String, String> environment, String... words)
       throws Exception {
     var line = new ArrayList<>(List.of(shell.split(" ")));
-    line.add(LAUNCHER.toString());
+    line.add(Pty.LAUNCHER.toString());
     line.addAll(List.of(words));
     var result =
         Subprocess.of(line)
@@ -313,7 +312,7 @@ class LauncherTest {
   /// The launcher asks a daemon only for nouns that it may run, since asking takes a moment.
   @Test
   void the_launcher_knows_the_first_words_of_all_commands_that_only_read() throws IOException {
-    var launcher = Files.readString(LAUNCHER).replaceAll("\\\\\n *", "");
+    var launcher = Files.readString(Pty.LAUNCHER).replaceAll("\\\\\n *", "");
     var reading =
         Commands.table().commands().stream()
             .filter(command -> command.isReading())

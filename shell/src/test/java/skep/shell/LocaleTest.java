@@ -40,10 +40,7 @@ class LocaleTest {
                 "PATH", System.getenv("PATH"),
                 "HOME", home.toString(),
                 "JAVA_HOME", System.getProperty("java.home"),
-                "LAUNCHER",
-                    Path.of("../ssh-bootstrap/src/main/resources/skep/bootstrap/launch.sh")
-                        .toAbsolutePath()
-                        .toString(),
+                "LAUNCHER", Pty.LAUNCHER.toString(),
                 "SKEP_JAR", System.getProperty("java.class.path"),
                 "SKEP_HOST", "unix://" + home.resolve("none.sock"),
                 "SKEP_AOT", "0"))

@@ -12,6 +12,10 @@ import java.util.concurrent.locks.LockSupport;
 
 /// A program in a pseudo-terminal of `script`, that is typed on and timed.
 final class Pty implements AutoCloseable {
+  /// The launcher as the build has written it, with its Perl client.
+  static final Path LAUNCHER =
+      Path.of("../ssh-bootstrap/target/classes/skep/bootstrap/launch.sh").toAbsolutePath();
+
   /// Matches a class of a terminal library in the log of loaded classes.
   static final String LIBRARY_CLASS = ".* (org\\.jline|com\\.googlecode\\.lanterna)\\..*";
 
@@ -42,8 +46,12 @@ final class Pty implements AutoCloseable {
 
   /// Skep from the class path of this test, started by the launcher.
   static String skep(String words) {
-    return "env JAVA_HOME='%s' SKEP_JAR='%s' sh ../ssh-bootstrap/src/main/resources/skep/bootstrap/launch.sh %s"
-        .formatted(System.getProperty("java.home"), System.getProperty("java.class.path"), words);
+    return "env JAVA_HOME='%s' SKEP_JAR='%s' sh '%s' %s"
+        .formatted(
+            System.getProperty("java.home"),
+            System.getProperty("java.class.path"),
+            LAUNCHER,
+            words);
   }
 
   /// A JVM with the class path of this test, which logs the classes that it loads.

@@ -282,14 +282,15 @@ final class SetUpScriptsTest {
 
   @Test
   void a_clone_without_symbolic_links_starts() throws Exception {
-    var launcher = "ssh-bootstrap/src/main/resources/skep/bootstrap/launch.sh";
-    for (var file : List.of("skep", ".mvn/jdk25.sh", launcher)) {
+    var launcher = "ssh-bootstrap/src/main/sh/launch.sh";
+    for (var file : List.of("skep", ".mvn/jdk25.sh")) {
       script(file, Files.readString(ROOT.resolve(file)));
     }
     Files.writeString(home.resolve("launch.sh"), launcher);
     script("jdk/bin/java", "echo \"$@\"");
     script("jdk/bin/javac", "true");
     Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
+    script("shell/target/launch.sh", Files.readString(ROOT.resolve(launcher)));
     script("shell/target/skep.jar", "");
     environment.putAll(Map.of("JAVA_HOME", home + "/jdk", "SKEP_AOT", "0"));
 

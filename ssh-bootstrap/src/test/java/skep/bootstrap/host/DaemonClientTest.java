@@ -1,7 +1,6 @@
 package skep.bootstrap.host;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +29,6 @@ import skep.base.Subprocess;
 /// runs the launcher against a real daemon.
 final class DaemonClientTest {
   private static final Path SOURCE = Path.of("src/main/perl/daemon-client.pl").toAbsolutePath();
-  private static final Path LAUNCHER = Path.of("src/main/resources/skep/bootstrap/launch.sh");
   private static final String OK = "HTTP/1.1 200 OK\r\nServer: test\r\n\r\n";
   private static final int OUT = 1;
   private static final int ERROR = 2;
@@ -44,31 +41,17 @@ final class DaemonClientTest {
 
   private record Result(int exit, String out, String err) {}
 
-  /// With `-Dskep.rewrite=true` this test writes the copy.
   @Test
-  void the_launcher_has_a_current_copy() throws IOException {
-    var assignment = Matcher.quoteReplacement("\ndaemon_client='\n" + copy() + "'\n");
-    var expected = Files.readString(LAUNCHER).replaceFirst("\ndaemon_client='[^']*'\n", assignment);
-    if (Boolean.getBoolean("skep.rewrite")) {
-      Files.writeString(LAUNCHER, expected);
-    }
+  void the_build_inserts_the_whole_client_into_the_launcher() throws IOException {
+    var code = Files.readString(SOURCE).replaceAll("(?m)^( *#|use ).*\n", "");
 
-    assertThat(copy())
-        .as("the shell quotes it; write \\x27 and whole-line comments")
-        .doesNotContain("'", "#");
-    assertThat(LAUNCHER)
-        .content()
-        .as("out of date; run this test with -Dskep.rewrite=true")
-        .contains(copy())
-        .isEqualTo(expected);
+    assertThat(code).as("the shell quotes the client, so write \\x27").doesNotContain("'");
+    assertThat(copy()).isEqualTo(code);
   }
 
-  /// The source without comments and pragmas, with one line for each paragraph.
-  private static String copy() throws IOException {
-    var code = Files.readString(SOURCE).replaceAll("(?m)^( *#|use ).*\n", "");
-    return Stream.of(code.strip().split("\n\n", -1))
-        .map(paragraph -> paragraph.replaceAll("\n *", " ") + "\n")
-        .collect(joining());
+  /// Returns the client that the built launcher has.
+  private static String copy() {
+    return FactsScript.resource("launch.sh").split("\ndaemon_client='", 2)[1].split("'", 2)[0];
   }
 
   @Test

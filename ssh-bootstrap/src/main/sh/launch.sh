@@ -20,29 +20,9 @@ fi
 
 # --- 1. Have a daemon run the command
 
-# Generated from ssh-bootstrap/src/main/perl/daemon-client.pl. Read and edit that file, not this copy.
-# shellcheck disable=SC2016 # Perl expands these variables.
-daemon_client='
-my $DECLINED = 99; my $TAB_TIMED_OUT = 98;
-sub main { my ($path, $jar, $context, $context_file, @words) = @_; splice @words, 0, 2 if $words[0] eq "--context"; my $is_remote = $context_file ne ""; $SIG{PIPE} = "IGNORE"; $SIG{ALRM} = sub { exit $DECLINED }; alarm 2; $path = kept_login($path, $context_file) if $is_remote; my $daemon = connect_to($path) or return $DECLINED; my $program = $is_remote ? content_identity($jar) : file_identity($jar); return $DECLINED unless $program; my @settings = ("program=$program", $is_remote ? "context=$context" : ()); push @settings, "project=" . project_name(), terminal_settings(); syswrite $daemon, request(\@settings, \@words); if ($is_remote && $words[0] eq "__complete") { return $TAB_TIMED_OUT unless responds_within($daemon, $ENV{SKEP_COMPLETION_MS} || 380); } return is_accepted($daemon) ? print_frames($daemon, $path) : $DECLINED; }
-sub kept_login { my ($directory, $context_file) = @_; return "$directory/" . join("-", (stat $context_file)[1, 9]) . ".sock"; }
-sub connect_to { my ($path) = @_; my ($AF_UNIX, $SOCK_STREAM, $is_linux) = (1, 1, $^O eq "linux"); return if length $path >= ($is_linux ? 108 : 104); my $address = $is_linux ? pack("Sa108", $AF_UNIX, $path) : eval { require Socket; Socket::pack_sockaddr_un($path) }; socket(my $connection, $AF_UNIX, $SOCK_STREAM, 0) or return; return connect($connection, $address) ? $connection : (); }
-sub file_identity { my ($jar) = @_; return join "-", (stat $jar)[1, 7, 9]; }
-sub content_identity { my ($jar) = @_; my ($END_BYTES, $SEEK_END) = (22, 2); open(my $file, "<", $jar) or return; seek($file, -$END_BYTES, $SEEK_END) and read($file, my $end, $END_BYTES) or return; my $length = unpack "x12V", $end; seek($file, -$END_BYTES - $length, $SEEK_END) and read($file, my $entries, $length) or return; return "zip-$length-" . unpack("%32N*", $entries); }
-sub terminal_settings { my %values = map { $_ => $ENV{$_} } qw(COLUMNS LINES TERM SKEP_PAGER PAGER NO_COLOR COLORFGBG LANG LC_ALL LC_CTYPE TZ SKEP_REQUIRE_QUORUM); if (-t STDOUT) { $values{terminal} = 1; my $TIOCGWINSZ = $^O eq "linux" ? 0x5413 : 0x40087468; ioctl STDOUT, $TIOCGWINSZ, my $size = "\0" x 8; if ($values{TERM} && ($values{COLUMNS} // "") !~ /^\d+$/) { @values{"LINES", "COLUMNS"} = unpack "SS", $size; } } return map "$_=$values{$_}", grep defined $values{$_}, sort keys %values; }
-sub project_name { my $overrides = qr/COMPOSE_(PROJECT_NAME|FILE|ENV_FILES)/; return "?" if grep(/^$overrides/, keys %ENV) || file_text(".env") =~ $overrides; my ($relative, $absolute, @files) = find_compose_files(); return "" unless @files; return "?" if @files > 1 || has_symlink($ENV{PWD}) || file_text("$relative/.env") =~ $overrides; push @files, map { ("$relative/$_.override.yaml", "$relative/$_.override.yml") } "compose", "docker-compose"; return name_in_yaml(join("\n", map file_text($_), @files), $absolute); }
-sub find_compose_files { my ($relative, $absolute) = (".", $ENV{PWD}); while (1) { my @files = grep -e, map "$relative/$_", qw(compose.yaml compose.yml docker-compose.yml docker-compose.yaml); return ($relative, $absolute, @files) if @files; return if join(":", (stat $relative)[0, 1]) eq join(":", (stat "$relative/..")[0, 1]); $relative .= "/.."; $absolute =~ s{/[^/]*\z}{}; } }
-sub name_in_yaml { my ($yaml, $directory) = @_; my @keys = $yaml =~ /^["\x27]?name\b/mg; my @names = $yaml =~ /^name: +([a-z][a-z0-9_-]*) *$/mg; return "?" if @names > 1 || @names != @keys || $yaml =~ /^<</m || $yaml !~ /^services:/m; return $names[0] // ($directory =~ m{/([a-z0-9][a-z0-9_-]*)\z} ? $1 : "?"); }
-sub has_symlink { my ($path) = @_; for (; $path =~ m{/}; $path =~ s{/[^/]*\z}{}) { return 1 if -l $path; } return 0; }
-sub file_text { my ($path) = @_; -f $path and open(my $file, "<", $path) or return ""; local $/; return <$file> // ""; }
-sub request { my ($settings, $words) = @_; my $body = join "", map "$_\0", @$settings, "", @$words; my $length = length $body; return "POST /skep/line HTTP/1.0\r\nHost: skep\r\nContent-Length: $length\r\n\r\n$body"; }
-sub responds_within { my ($daemon, $milliseconds) = @_; vec(my $handles = "", fileno $daemon, 1) = 1; return scalar select $handles, undef, undef, $milliseconds / 1000; }
-sub is_accepted { my ($daemon) = @_; local $/ = "\r\n\r\n"; return scalar((<$daemon> // "") =~ /^HTTP\S+ 200 /); }
-sub read_frame { my ($daemon) = @_; (read($daemon, my $head, 5) // 0) == 5 or return; my ($kind, $length) = unpack "CN", $head; (read($daemon, my $content, $length) // 0) == $length or return; return ($kind, $content); }
-sub print_frames { my ($daemon, $path) = @_; my ($ERROR_FRAME, $EXIT_FRAME, $DECLINE_FRAME, $EPIPE) = (2, 3, 4, 32); $SIG{ALRM} = sub { exit report_loss($path) }; $| = 1; while (1) { alarm 15; my ($kind, $content) = read_frame($daemon) or return report_loss($path); alarm 0; return ord $content if $kind == $EXIT_FRAME; return $DECLINED if $kind == $DECLINE_FRAME; next if $content eq "" or print { $kind == $ERROR_FRAME ? *STDERR : *STDOUT } $content; return 0 if $! == $EPIPE; print STDERR "error: cannot write to standard output: $!\n"; return 1; } }
-sub report_loss { my ($path) = @_; print STDERR "error: lost the skep daemon at $path\n"; return 7; }
-exit main(@ARGV) unless caller; 1;
-'
+# The build inserts ssh-bootstrap/src/main/perl/daemon-client.pl here. Without that client, a JVM runs
+# every command.
+daemon_client=''
 
 # A daemon is warm, and has answered before a JVM would have started. It is this machine's daemon, or
 # for a context a manager whose login is kept. A JVM runs the command if the daemon declines it, if
@@ -67,7 +47,8 @@ certificate | changes | completion | config | events | image | info | ingress | 
   esac
   ;;
 esac
-if { [ -S "$socket" ] || [ -f "$context_file" ]; } && [ "${SKEP_WARM:-1}" != 0 ] && command -v perl >/dev/null; then
+if { [ -S "$socket" ] || [ -f "$context_file" ]; } && [ "${SKEP_WARM:-1}" != 0 ] &&
+  [ -n "$daemon_client" ] && command -v perl >/dev/null; then
   code=0
   # SSH forwards locales that a host may lack, and Perl would warn of them.
   PERL_BADLANG=0 PWD=$PWD perl -e "$daemon_client" "$socket" "$jar" "$context" "$context_file" "$@" || code=$?
