@@ -66,11 +66,7 @@ def check(required: list[str]) -> Iterator[str]:
     for report in reports():
         if faults := [*failures(report)] or [*skips(report)]:
             yield from faults[:40]
-            # The tests in lab/ run the jar, which the phase `test` does not build.
-            yield (
-                f"to run only this class: ./mvnw verify {'-Plab ' if required else ''}-pl {report.parts[0]} -am"
-                f" -Dtest={class_name(report)} -Dsurefire.failIfNoSpecifiedTests=false"
-            )
+            yield f"to run only this class: ./test {class_name(report)}{' -Plab' if required else ''}"
 
 
 @dataclass(frozen=True)
