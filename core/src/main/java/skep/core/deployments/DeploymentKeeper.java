@@ -29,16 +29,38 @@ import skep.model.Service;
 import skep.model.UrlCheck;
 import skep.model.UrlCheck.UrlOutcome;
 
-/// Judges the running deployments at the end of a pass, when its revisions have their numbers.
+/// Updates the progress of the running deployments, and gives each deployment its verdict:
+/// succeeded, failed, rolled back or replaced.
 ///
-/// @param before the state on which the pass is based
-/// @param after the state with the pass
+/// The leader loop calls [#run] in every pass, after the reconcilers have run and after
+/// `RevisionKeeper` has numbered the new revisions. This class asks [RolloutJudge] for the phase of
+/// each service, and [Rollouts#verdict] combines the phases. The result is stored in the
+/// [Deployment], which `skep up` watches while it waits.
+///
+/// Rules:
+///
+/// - A verdict is final. Only deployments that are still running are judged.
+/// - A deployment succeeds only if all its required services have succeeded, no new version has
+///   served requests worse than the old one, and the check of the stack's URLs, if there is one,
+///   has passed or found no URL.
+/// - Until the verdict, a crash reopens the rollout of a service that had already succeeded.
+/// - A success marks the services' versions as good, which makes them targets for `skep rollback`.
+/// - This class only records outcomes. The reconcilers start, stop and roll back the tasks.
+/// - The result depends only on the stored state and the time, so a new leader reaches the same
+///   verdict.
+///
+/// @param before the committed state from which the pass started
+/// @param after the state that includes the changes of the pass
+/// @param dirty the objects that the pass had to check; only the services among them are judged
+///   again
 public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty dirty, Instant now) {
   private static final int REASON_CHARS_MAX = 1_000;
 
-  /// Adds the progress of the deployments to `draft`.
+  /// Judges the running deployments of the stacks that have a changed service, and writes their
+  /// progress to `draft`.
   ///
-  /// @return `pass` with these decisions, and with the times at which to judge again
+  /// @param pass the plan that the reconcilers have made in this pass
+  /// @return `pass`, extended by the decisions made here and by the times at which to judge again
   public static Plan run(ClusterState before, Draft draft, Dirty dirty, Instant now, Plan pass) {
     var after = draft.state();
     if (after.all(Deployment.KIND).isEmpty()) {
@@ -48,7 +70,8 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
     for (var id : dirty.services()) {
       after.service(id).or(() -> before.service(id)).map(Service::stack).ifPresent(stacks::add);
     }
-    // A deployment that only removes services has none that its check could make dirty.
+    // A deployment that only removes services lists no service, so the result of its URL check
+    // marks no service as dirty. Judge such a deployment in every pass.
     after.all(Deployment.KIND).values().stream()
         .filter(it -> it.isRunning() && it.services().isEmpty())
         .forEach(it -> stacks.add(it.stack()));
@@ -57,7 +80,7 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
     plan.addAll(pass);
     for (var stack : stacks) {
       for (var deployment : Deployments.of(after, stack)) {
-        var next = deployment.isRunning() ? keeper.judged(deployment, plan) : deployment;
+        var next = deployment.isRunning() ? keeper.judgeDeployment(deployment, plan) : deployment;
         if (!next.equals(deployment)) {
           plan.put("deployment of %s -> %s".formatted(stack, next.verdict().wire()), next);
           draft.put(next);
@@ -72,9 +95,11 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
     return plan.plan();
   }
 
-  private Deployment judged(Deployment deployment, PlanBuilder plan) {
+  /// Returns the deployment with the current progress of its services, and with a verdict if the
+  /// deployment has ended.
+  private Deployment judgeDeployment(Deployment deployment, PlanBuilder plan) {
     var services =
-        deployment.services().stream().map(each -> judged(deployment, each, plan)).toList();
+        deployment.services().stream().map(each -> judgeService(deployment, each, plan)).toList();
     var next = deployment.withServices(services);
     if (next.revision() == 0) {
       next = next.withRevision(Deployments.revision(after, next.stack()));
@@ -84,29 +109,32 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
       return next;
     }
     if (verdict == DeploymentVerdict.SUCCEEDED) {
-      return judgedByVisitors(next);
+      return judgeByTraffic(next);
     }
     var failedCheck = next.urlCheck().filter(check -> check.outcome() == UrlOutcome.FAILED);
     if (verdict == DeploymentVerdict.ROLLED_BACK && failedCheck.isPresent()) {
-      // The service that fails was not among those that could be taken back.
+      // Some services were rolled back, but the service whose URL fails could not be. The verdict
+      // "rolled back" would wrongly suggest that the stack works as before.
       return ended(next, DeploymentVerdict.FAILED, failedCheck.get().reason());
     }
     long current = Deployments.revision(after, next.stack());
     boolean hasSuccessor = verdict == DeploymentVerdict.REPLACED && current > next.revision();
-    return ended(next, verdict, reason(services, verdict))
+    return ended(next, verdict, verdictReason(services, verdict))
         .withReplacedBy(hasSuccessor ? current : 0);
   }
 
-  /// All services run. The comparisons and the URLs decide whether that is a success.
-  private Deployment judgedByVisitors(Deployment deployment) {
+  /// Decides the verdict of a deployment whose services have all finished their rollout. The
+  /// deployment fails if a new version has served requests worse than the old version, or if the
+  /// check of the stack's URLs has failed. It keeps running while that check is open.
+  private Deployment judgeByTraffic(Deployment deployment) {
     for (var rollout : deployment.services()) {
-      var worse = rollout.comparison().filter(Comparison::hasFailed);
-      if (worse.isPresent()) {
-        var reason = rollout.name() + ": " + worse.get().reason();
+      var failed = rollout.comparison().filter(Comparison::hasFailed);
+      if (failed.isPresent()) {
+        var reason = rollout.name() + ": " + failed.get().reason();
         return ended(deployment, DeploymentVerdict.FAILED, reason);
       }
     }
-    var check = deployment.urlCheck().map(it -> begun(it, deployment.stack()));
+    var check = deployment.urlCheck().map(it -> startUrlCheck(it, deployment.stack()));
     var next = deployment.withUrlCheck(check);
     var reason = check.map(UrlCheck::reason).orElse("");
     return switch (check.map(UrlCheck::outcome).orElse(UrlOutcome.NO_URL)) {
@@ -116,7 +144,9 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
     };
   }
 
-  private UrlCheck begun(UrlCheck check, String stack) {
+  /// Starts the timeout of the URL check, unless the check has already started or ended. If the
+  /// stack has no URL, ends the check at once.
+  private UrlCheck startUrlCheck(UrlCheck check, String stack) {
     if (check.deadline().isPresent() || check.outcome() != UrlOutcome.OPEN) {
       return check;
     }
@@ -130,10 +160,15 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
     return deployment.withVerdict(verdict).withEndedAt(Optional.of(now)).withReason(reason);
   }
 
-  private ServiceRollout judged(Deployment deployment, ServiceRollout rollout, PlanBuilder plan) {
+  /// Returns the current progress of one service of the deployment, and adds to `plan` the times at
+  /// which that service has to be judged again.
+  private ServiceRollout judgeService(
+      Deployment deployment, ServiceRollout rollout, PlanBuilder plan) {
     var service = after.service(rollout.id());
-    // A trial that fails is copied before the rollout follows the rollback, and that of a restart
-    // afterwards.
+    // Copy the results of the canary and of the traffic comparison into the rollout. They are
+    // looked up by spec version, which `followed` may change, so they are copied twice. The first
+    // copy saves the results of a version that is being rolled back. The second copy finds the
+    // results under the new spec version after a restart.
     var copied = Trials.withResults(rollout, before, after);
     var moved = Rollouts.followed(copied, before.service(rollout.id()), service);
     var followed = Trials.withResults(moved, before, after);
@@ -142,7 +177,8 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
       return followed;
     } else if (followed.phase() == RolloutPhase.SUCCEEDED
         && crashes.filter(ReleaseCrashes::isCrashing).isPresent()) {
-      // The release has no verdict yet, so a crash after the service's observation still counts.
+      // The service had succeeded but is now crashing. The deployment has no verdict yet, so the
+      // crash still counts.
       followed = followed.withPhase(RolloutPhase.STARTING);
     } else if (followed.phase().isOver()) {
       return followed;
@@ -151,7 +187,7 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
     var judge = new RolloutJudge(service.orElseThrow(), tasks, after::node, now);
     var next = judge.judge(followed, RolloutGoal.VERSION);
     if (crashes.isPresent() && !next.phase().isFailure()) {
-      next = judgedByCrashes(next, followed, crashes.get(), plan);
+      next = judgeByCrashes(next, followed, crashes.get(), plan);
     }
     if (next.phase().isFailure()) {
       next = next.withReason(masked(next.reason(), service.get()));
@@ -169,25 +205,32 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
     return next;
   }
 
-  /// @param next what the tasks that run make of `known`
-  private ServiceRollout judgedByCrashes(
-      ServiceRollout next, ServiceRollout known, ReleaseCrashes crashes, PlanBuilder plan) {
+  /// Corrects the result of [RolloutJudge] for tasks that have crashed during the deployment.
+  /// Repeated crashes fail the rollout. After fewer crashes, success is delayed until the
+  /// replacement tasks have run long enough.
+  ///
+  /// @param next the result of [RolloutJudge]
+  /// @param previous the rollout before [RolloutJudge] judged it
+  private ServiceRollout judgeByCrashes(
+      ServiceRollout next, ServiceRollout previous, ReleaseCrashes crashes, PlanBuilder plan) {
     var failure = crashes.failure();
     if (failure.isPresent()) {
-      var first = next.phase() == RolloutPhase.ROLLING_BACK ? next.reason() + "; then " : "";
+      var prefix = next.phase() == RolloutPhase.ROLLING_BACK ? next.reason() + "; then " : "";
       return RolloutJudge.failed(
-          next, first + failure.get(), "see `skep service logs %s`".formatted(next.name()));
+          next, prefix + failure.get(), "see `skep service logs %s`".formatted(next.name()));
     }
     var until = crashes.observedUntil();
     if (next.phase() != RolloutPhase.SUCCEEDED || !until.isAfter(now)) {
       return next;
     }
     plan.wakeAt(next.id(), until);
-    return next.withPhase(RolloutPhase.VERIFYING).withStableSince(known.stableSince());
+    return next.withPhase(RolloutPhase.VERIFYING).withStableSince(previous.stableSince());
   }
 
-  /// An Engine's error may quote a command or a variable, and viewers may read the verdict. The
-  /// service's name stays whole, although a value such as `postgres` may be a part of it.
+  /// Masks the service's environment values, command and arguments in `reason`, and limits its
+  /// length. An error from the Docker Engine may quote these values, and read-only users can see
+  /// the verdict. The service's name stays readable, even if it contains a masked value such as
+  /// `postgres`.
   private static String masked(String reason, Service service) {
     var container = service.spec().taskTemplate().containerSpec();
     UnaryOperator<String> mask =
@@ -199,8 +242,10 @@ public record DeploymentKeeper(ClusterState before, ClusterState after, Dirty di
         REASON_CHARS_MAX);
   }
 
-  /// Names the service that decided the verdict. One that is blocked only follows another.
-  private static String reason(List<ServiceRollout> services, DeploymentVerdict verdict) {
+  /// Returns the name and the reason of the service that decided the verdict. A required service is
+  /// preferred to an optional one. A failed service is preferred to a blocked one, because a
+  /// service is blocked only by the failure of another.
+  private static String verdictReason(List<ServiceRollout> services, DeploymentVerdict verdict) {
     var deciding =
         switch (verdict) {
           case RUNNING, SUCCEEDED -> List.<RolloutPhase>of();

@@ -37,16 +37,38 @@ import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 import skep.view.TaskHealth;
 
-/// Decides how far the current version of one service has come. Only the tasks count, because the
-/// status of an update may be left over from an earlier one.
+/// Decides which phase the rollout of one service has reached, such as waiting, starting,
+/// verifying, succeeded or failed.
+///
+/// On the leader, [DeploymentKeeper] creates a judge for each changed service of a running
+/// deployment and calls [#judge]. Clients use the same class when they wait for a change of a
+/// single service, or when the managers are too old to store deployments.
+///
+/// Rules:
+///
+/// - An instance describes one service at one instant. It does no I/O and changes nothing.
+///   [#wakeAt] tells the caller when the passing of time calls for a new judgement.
+/// - A rollout that has ended is returned unchanged.
+/// - The service's update status alone never proves a success, because that status may be left over
+///   from an earlier update. The tasks have to show the success.
+/// - A long-running service normally succeeds when all its tasks have run for the [#monitor] time.
+///   A job or a one-shot (a service that runs to its end, such as a migration) succeeds when it
+///   completes.
+/// - If the old version comes up again after an automatic rollback, the rollout ends as rolled
+///   back, never as succeeded.
+///
+/// A service is *held* while its new version waits for the services that it depends on.
 public final class RolloutJudge {
-  /// How long tasks must keep running when the spec has no update monitor (Docker: 5 s).
+  /// How long tasks must keep running if the spec has no update configuration and [#monitor] does
+  /// not choose Docker's default of 5 s.
   private static final Duration DEFAULT_MONITOR = Duration.ofSeconds(1);
 
-  /// The update of a global service never completes while a node is paused.
+  /// How long to wait beyond the monitor time for the service's update to complete. The wait needs
+  /// a limit, because the update of a global service never completes while a node is paused.
   private static final Duration HANDOVER_MARGIN = Duration.ofSeconds(10);
 
-  /// How reasons begin that only repeat the phase. Leaders of all versions write these texts.
+  /// Matches the prefixes of a failure reason that only repeat the phase, such as "update rolled
+  /// back: ". The pattern has to match the texts that leaders of all skep versions write.
   private static final Pattern PHASE_IN_REASON =
       Pattern.compile(
           "^(?:"
@@ -56,16 +78,18 @@ public final class RolloutJudge {
               + "(?:: | due to |$))?"
               + "(?:the job failed: |service (?:update|rollback) paused: )?");
 
-  /// The next step after a dependency has failed.
+  /// The hint for a service that cannot start because one of its dependencies has failed.
   public static final String WAY_OUT_OF_HOLD = "run `skep up` to try again";
 
-  /// What counts as a success.
+  /// The condition under which a rollout counts as a success.
   public enum RolloutGoal {
-    /// The current version runs wherever a version ran before.
+    /// The current version has replaced the earlier one. Tasks that had no node before the update
+    /// need not run.
     VERSION,
-    /// The same, or the version that serves during a hold has its replicas.
+    /// Like [#VERSION], but while the new version is held back or on trial, it is enough that the
+    /// old version has the requested number of replicas. Commands such as `scale` use this goal.
     REPLICAS,
-    /// All tasks of the current version run, and the run of a scheduled job has ended.
+    /// All tasks of the current version run. For a scheduled job, the current run has completed.
     ALL_TASKS
   }
 
@@ -76,7 +100,9 @@ public final class RolloutJudge {
   private final Instant now;
   private final ServiceHealth health;
 
-  /// @param tasks all of the service
+  /// Creates a judge for the service as it is at `now`.
+  ///
+  /// @param tasks all tasks of the service, of any version
   /// @param nodes finds a node by its id
   public RolloutJudge(
       Service service,
@@ -95,22 +121,27 @@ public final class RolloutJudge {
     this.health = ServiceHealth.of(service, TaskHealth.of(counted, nodes), nodes, now);
   }
 
-  /// Of the tasks of the current version; of a one-shot or a held service, of all tasks.
+  /// Returns the health of the service, computed from the tasks of the current version. For a
+  /// one-shot, or a service that waits for its dependencies, the tasks of all versions count.
   public ServiceHealth health() {
     return health;
   }
 
-  /// Of all versions.
+  /// Returns all tasks of the service, of any version.
   public Collection<Task> tasks() {
     return tasks;
   }
 
+  /// Returns whether the service runs to its end once, like a migration, and has no schedule.
   public static boolean isOneShot(Service service) {
     return ComposeOrder.of(service.spec()).isOneShot() && service.schedule().isEmpty();
   }
 
-  /// How long all tasks of the service have to run. skep's own commands observe a new service as
-  /// long as an updated one.
+  /// Returns how long all tasks of the service must keep running before the rollout succeeds.
+  ///
+  /// The spec's update configuration decides, if there is one. Otherwise a deployment by skep's own
+  /// commands uses Docker's default for updates, also for a new service, and any other rollout uses
+  /// the shorter [#DEFAULT_MONITOR].
   public static Duration monitor(Service service, ServiceRollout rollout) {
     return service
         .spec()
@@ -122,15 +153,18 @@ public final class RolloutJudge {
                 : DEFAULT_MONITOR);
   }
 
-  /// The next state of a rollout. One that is over stays as it is.
+  /// Returns `rollout` with the phase that the service has now reached. A rollout that has ended is
+  /// returned unchanged.
   public ServiceRollout judge(ServiceRollout rollout, RolloutGoal goal) {
     if (rollout.phase().isOver()) {
       return rollout;
     }
-    var next = step(rollout.withIsUpdate(rollout.isUpdate() || state.isUpdating()), goal);
+    var next = nextPhase(rollout.withIsUpdate(rollout.isUpdate() || state.isUpdating()), goal);
     if (rollout.phase() != RolloutPhase.ROLLING_BACK || next.phase().isFailure()) {
       return next;
     }
+    // The service is rolling back, so the tasks just judged belong to the old version. Their
+    // success completes the rollback.
     return next.phase() == RolloutPhase.SUCCEEDED
         ? ended(
             next,
@@ -142,17 +176,21 @@ public final class RolloutJudge {
         : next.withPhase(RolloutPhase.ROLLING_BACK).withReason(rollout.reason());
   }
 
-  /// The reason of a failure, for a sentence that already says what has become of the service.
+  /// Returns the reason of a failure without a prefix such as "update rolled back: ". Use it in a
+  /// message that already says what has happened to the service.
   public static String cause(ServiceRollout rollout) {
     return PHASE_IN_REASON.matcher(rollout.reason()).replaceFirst("");
   }
 
+  /// Returns whether the new version has failed on real requests, either as a canary or in the
+  /// comparison with the old version.
   private static boolean hasFailedVisitors(ServiceRollout rollout) {
     return rollout.canary().filter(it -> it.outcome() == CanaryOutcome.FAILED).isPresent()
         || rollout.comparison().filter(Comparison::hasFailed).isPresent();
   }
 
-  /// When the [StartTimeout] ends, while the rollout waits for a task that is not ready.
+  /// Returns when the [StartTimeout] expires, or empty if the rollout is not waiting for a task to
+  /// become healthy. A deadline that the rollout already has is kept.
   Optional<Instant> startDeadline(ServiceRollout rollout) {
     if (rollout.phase().isOver() || health.tasks().stream().noneMatch(TaskHealth::awaitsHealth)) {
       return Optional.empty();
@@ -160,7 +198,8 @@ public final class RolloutJudge {
     return rollout.deadline().or(() -> StartTimeout.of(service.labels()).map(now::plus));
   }
 
-  /// When time alone changes the judgement of `rollout`.
+  /// Returns the next time at which `rollout` has to be judged again even if nothing changes, or
+  /// empty if there is no such time.
   public Optional<Instant> wakeAt(ServiceRollout rollout) {
     return rollout.phase().isOver()
         ? Optional.empty()
@@ -168,26 +207,29 @@ public final class RolloutJudge {
             .stableSince()
             .map(
                 since -> {
-                  var lasted = since.plus(monitor(service, rollout));
-                  return lasted.isAfter(now) ? lasted : handedOver(since);
+                  var monitorEnd = since.plus(monitor(service, rollout));
+                  return monitorEnd.isAfter(now) ? monitorEnd : handoverDeadline(since);
                 })
             .filter(now::isBefore);
   }
 
-  private ServiceRollout step(ServiceRollout rollout, RolloutGoal goal) {
+  /// Computes the rollout's next phase. The special cases come first, and the first case that
+  /// applies decides. [#judgeTasks] handles the ordinary case.
+  private ServiceRollout nextPhase(ServiceRollout rollout, RolloutGoal goal) {
+    // A service from `compose create` is not meant to start, so there is nothing to wait for.
     if (ComposeLabels.isCreated(service.labels())) {
-      return at(rollout, RolloutPhase.SUCCEEDED);
+      return inPhase(rollout, RolloutPhase.SUCCEEDED);
     }
     if (state instanceof Held(var hold, _)) {
-      return held(rollout, hold, goal);
+      return judgeHeld(rollout, hold, goal);
     }
     var earlierRun = tasks.stream().filter(task -> EarlierRuns.isLeftToEnd(service, task, nodes));
     if (earlierRun.findAny().isPresent()) {
-      return at(rollout, RolloutPhase.WAITING)
+      return inPhase(rollout, RolloutPhase.WAITING)
           .withReason("waits for its earlier run to end; `skep up --interrupt` stops that");
     }
     if (isOneShot(service)) {
-      return oneShot(rollout);
+      return judgeOneShot(rollout);
     }
     var stopped = health.stoppedByHand();
     if (stopped.stream().anyMatch(row -> row.task().version().index() > rollout.since().index())) {
@@ -196,7 +238,7 @@ public final class RolloutJudge {
     }
 
     if (goal == RolloutGoal.REPLICAS && keepsOldVersion()) {
-      return scaled(rollout);
+      return judgeScaling(rollout);
     }
     if (state instanceof Paused(var status, _)) {
       var hint =
@@ -206,16 +248,20 @@ public final class RolloutJudge {
                   hasFailedVisitors(rollout)
                       ? "it has data, so it was not taken back"
                       : waysOn(health));
-      // Only a cluster's update pauses for a task that still runs after its start timeout.
-      var overdue =
+      // An update normally pauses because a task has ended. Only the update of a database cluster
+      // also pauses for a task that still runs after its start timeout; report that timeout.
+      var failure =
           ServiceCluster.isMember(service) ? overdue(rollout) : Optional.<ServiceRollout>empty();
-      return overdue.orElseGet(() -> failed(rollout, pauseReason(status), hint));
+      return failure.orElseGet(() -> failed(rollout, pauseReason(status), hint));
     }
-    return unbound(rollout).or(() -> overdue(rollout)).orElseGet(() -> converging(rollout, goal));
+    return portFailure(rollout)
+        .or(() -> overdue(rollout))
+        .orElseGet(() -> judgeTasks(rollout, goal));
   }
 
-  /// Fails the rollout if the Engine cannot open a port in place, where no other node can help.
-  private Optional<ServiceRollout> unbound(ServiceRollout rollout) {
+  /// Returns a failed rollout if the Docker Engine cannot bind a port of a service that runs in
+  /// place. Such a service is tied to one node, so a retry on another node cannot help.
+  private Optional<ServiceRollout> portFailure(ServiceRollout rollout) {
     if (!service.rules().keepsContainer() || health.running() == health.desired()) {
       return Optional.empty();
     }
@@ -226,7 +272,8 @@ public final class RolloutJudge {
         .map(row -> failed(rollout, row.name() + ": " + row.error(), StatusTexts.FREE_PORT));
   }
 
-  /// Whether the service's replicas get the old version: during a canary, or in a paused update.
+  /// Returns whether new replicas of the service would run the old version, as they do during a
+  /// canary or a paused update.
   private boolean keepsOldVersion() {
     return service.rules().triesNewVersions()
         && (state.isPaused() || state.canaryText().isPresent())
@@ -234,36 +281,39 @@ public final class RolloutJudge {
             || tasks.stream().anyMatch(task -> task.isLive() && service.isOutdated(task, nodes)));
   }
 
-  /// A command that only changes the replicas does not wait for the version on trial.
-  private ServiceRollout scaled(ServiceRollout rollout) {
+  /// Judges a command that only changes the number of replicas while a new version is on trial.
+  /// Running tasks of any version count, so the command does not wait for the trial to end.
+  private ServiceRollout judgeScaling(ServiceRollout rollout) {
     long running =
         tasks.stream()
             .filter(task -> task.isLive() && task.containerState() == TaskState.RUNNING)
             .map(Task::name)
             .distinct()
             .count();
-    return at(
+    return inPhase(
         rollout, running == health.desired() ? RolloutPhase.SUCCEEDED : RolloutPhase.STARTING);
   }
 
-  /// A command that left the held template as it was, such as `scale`, does not wait for it.
-  private ServiceRollout held(ServiceRollout rollout, DeployHold hold, RolloutGoal goal) {
+  /// Judges a service whose new version waits for its dependencies. The rollout waits too, and ends
+  /// as blocked if a dependency has failed. A command that only changes the replicas, such as
+  /// `scale`, does not wait for the new version.
+  private ServiceRollout judgeHeld(ServiceRollout rollout, DeployHold hold, RolloutGoal goal) {
     if (goal == RolloutGoal.REPLICAS
         && (hold.serving().isPresent() || Rollouts.isStopped(service))) {
-      return converging(rollout, goal);
+      return judgeTasks(rollout, goal);
     }
     if (!hold.hasFailed()) {
-      return at(rollout, RolloutPhase.WAITING).withReason(hold.message());
+      return inPhase(rollout, RolloutPhase.WAITING).withReason(hold.message());
     }
-    var what =
+    var prefix =
         health.running() > 0
             ? "the previous version keeps running; the update "
             : "not started: it ";
-    return ended(rollout, RolloutPhase.BLOCKED, what + hold.message(), WAY_OUT_OF_HOLD);
+    return ended(rollout, RolloutPhase.BLOCKED, prefix + hold.message(), WAY_OUT_OF_HOLD);
   }
 
-  /// The next step for a service that does not converge. Whether a rollback helps is decided with
-  /// the swarm's problems.
+  /// Returns the hint for a service whose rollout does not finish. The hint never suggests a
+  /// rollback, because that advice is decided elsewhere, from the list of the swarm's problems.
   public static String waysOn(ServiceHealth health) {
     return waysOn(health.name());
   }
@@ -276,19 +326,21 @@ public final class RolloutJudge {
     return OneShotProgress.of(health, nodes);
   }
 
-  private ServiceRollout oneShot(ServiceRollout rollout) {
+  /// Judges a one-shot, which succeeds only by completing. A one-shot that runs as part of a
+  /// rollback fails at its first failed task, without waiting for retries.
+  private ServiceRollout judgeOneShot(ServiceRollout rollout) {
     var progress = oneShotProgress();
-    boolean isExcused =
+    boolean failedInRollback =
         service.rollout().isOneShotOfRollback()
             && !progress.isComplete()
             && progress.failed().isPresent();
-    if (progress.hasGivenUp() || isExcused) {
+    if (progress.hasGivenUp() || failedInRollback) {
       return failed(
           rollout,
           progress.failed().map(RolloutJudge::error).orElse("its task was stopped"),
           "see `skep service logs %s`".formatted(service.name()));
     }
-    return at(rollout, progress.isComplete() ? RolloutPhase.SUCCEEDED : RolloutPhase.STARTING);
+    return inPhase(rollout, progress.isComplete() ? RolloutPhase.SUCCEEDED : RolloutPhase.STARTING);
   }
 
   private String pauseReason(UpdateStatus update) {
@@ -305,8 +357,9 @@ public final class RolloutJudge {
     return row.error().replaceFirst("^task: ", "");
   }
 
-  /// Fails the rollout if a task exceeds its [StartTimeout], or its `post_start` fails. The
-  /// successor of a task that had failed before the rollout gets its own time.
+  /// Returns a failed rollout if a task has exceeded its [StartTimeout] or its `post_start` hook
+  /// has failed, unless the leader is going to roll the service back. A task that had failed before
+  /// the rollout began is ignored, so that its replacement gets the full timeout.
   private Optional<ServiceRollout> overdue(ServiceRollout rollout) {
     return health.tasks().stream()
         .filter(
@@ -331,21 +384,24 @@ public final class RolloutJudge {
     return row.task().status().cause().kind() == CauseKind.HOOK_FAILED;
   }
 
+  /// Returns whether the failure of this task makes the leader roll the update back automatically.
   private boolean willRollBack(TaskHealth row) {
     return !StartTimeout.hasData(row.task().spec())
         && service.updateRules().failureAction().equals("rollback")
         && state.isUpdating();
   }
 
-  private ServiceRollout converging(ServiceRollout rollout, RolloutGoal goal) {
+  /// Judges the ordinary case. The rollout is starting until all desired tasks run, is verifying
+  /// while they run for the monitor time, and then succeeds.
+  private ServiceRollout judgeTasks(ServiceRollout rollout, RolloutGoal goal) {
     var mode = service.spec().mode();
     if (mode.isJob()) {
-      return job(rollout, goal);
+      return judgeJob(rollout, goal);
     }
-    if (health.state() == ServiceState.COMPLETE || hasEndedShort(rollout, goal)) {
-      return at(rollout, RolloutPhase.SUCCEEDED);
+    if (health.state() == ServiceState.COMPLETE || onlyLacksNodes(rollout, goal)) {
+      return inPhase(rollout, RolloutPhase.SUCCEEDED);
     }
-    if (isGivenUp()) {
+    if (hasFailedForGood()) {
       return failed(
           rollout,
           "the service failed and is not restarted: " + health.reason(),
@@ -353,40 +409,46 @@ public final class RolloutJudge {
     }
     var message = state.canaryText();
     if (message.isPresent()) {
-      return at(rollout, RolloutPhase.CANARY).withReason(message.get());
+      return inPhase(rollout, RolloutPhase.CANARY).withReason(message.get());
     }
-    // A change that replaces no task leaves stopped ones as they are.
+    // Tasks that somebody has stopped by hand count as settled, because a change that replaces no
+    // task leaves them stopped.
     long settled = health.running() + health.stoppedByHand().size();
     if (settled != health.desired() || (!mode.isReplicated() && health.desired() == 0)) {
-      return at(rollout, RolloutPhase.STARTING);
+      return inPhase(rollout, RolloutPhase.STARTING);
     }
-    // A time ahead was written by a leader with a wrong clock.
+    // Ignore a time in the future, which a leader with a wrong clock has written.
     var since = rollout.stableSince().filter(time -> !time.isAfter(now)).orElse(now);
-    // The update of a `skep up` service can still fail, or has old tasks that serve.
+    // For a service of `skep up`, also wait until the update has completed. Until then the update
+    // can still fail, and old tasks may still serve requests.
     boolean isCompared = Trials.keepsOldTasks(rollout.comparison(), now);
     boolean isHandingOver =
         service.rules().handsOver()
             && state.isUpdating()
-            && (isCompared || now.isBefore(handedOver(since)));
+            && (isCompared || now.isBefore(handoverDeadline(since)));
     return now.isBefore(since.plus(monitor(service, rollout))) || isHandingOver
-        ? at(rollout, RolloutPhase.VERIFYING).withStableSince(Optional.of(since))
-        : at(rollout, RolloutPhase.SUCCEEDED);
+        ? inPhase(rollout, RolloutPhase.VERIFYING).withStableSince(Optional.of(since))
+        : inPhase(rollout, RolloutPhase.SUCCEEDED);
   }
 
-  private Instant handedOver(Instant stableSince) {
+  /// Returns the time after which the rollout stops waiting for the service's update to complete.
+  private Instant handoverDeadline(Instant stableSince) {
     return stableSince.plus(service.updateRules().monitorOrDefault()).plus(HANDOVER_MARGIN);
   }
 
-  /// An update that is under way may still bring tasks, by a rollback for example.
-  private boolean isGivenUp() {
+  /// Returns whether the service's tasks have failed and nothing will start new ones. This is never
+  /// the case during an update, which may still create tasks, for example by rolling back.
+  private boolean hasFailedForGood() {
     return health.state() == ServiceState.FAILING
         && health.tasks().stream().noneMatch(row -> row.task().isLive())
         && !state.isUpdating()
         && service.spec().taskTemplate().restartPolicy().condition() == RestartCondition.NONE;
   }
 
-  /// Whether the update has ended, and the tasks that do not run had no node before it either.
-  private boolean hasEndedShort(ServiceRollout rollout, RolloutGoal goal) {
+  /// Returns whether the update has completed and the only tasks that do not run are waiting for a
+  /// node. The update did not add replicas, so these tasks are taken to have lacked a node before
+  /// the update too, and they do not prevent a success.
+  private boolean onlyLacksNodes(ServiceRollout rollout, RolloutGoal goal) {
     var mode = service.spec().mode();
     boolean hasGrown =
         mode.isReplicated()
@@ -404,7 +466,8 @@ public final class RolloutJudge {
             .allMatch(row -> row.isRunning() || (row.isWaiting() && !row.error().isEmpty()));
   }
 
-  /// The task of each slot that counts.
+  /// Returns the current task of each slot. A task on a node that is down or removed is left out,
+  /// unless the service is replicated and the task cannot move to another node.
   public static List<TaskHealth> currentTasks(ServiceHealth health) {
     boolean isReplicated = health.service().spec().mode().isReplicated();
     return health.tasks().stream()
@@ -412,8 +475,10 @@ public final class RolloutJudge {
         .toList();
   }
 
-  /// A change of a scheduled job starts no run, so it waits for none and does not fail with one.
-  private ServiceRollout job(ServiceRollout rollout, RolloutGoal goal) {
+  /// Judges a job. A job without a schedule succeeds when it completes. A change of a scheduled job
+  /// starts no run, so the rollout succeeds at once, whatever becomes of the runs. Only the goal
+  /// [RolloutGoal#ALL_TASKS] waits for the current run and fails with it.
+  private ServiceRollout judgeJob(ServiceRollout rollout, RolloutGoal goal) {
     var schedule = service.scheduleStatus();
     if (schedule.isEmpty()) {
       if (health.hasGivenUp()) {
@@ -423,16 +488,16 @@ public final class RolloutJudge {
             "see `skep service ps %s`".formatted(service.id()));
       }
       boolean isComplete = health.state() == ServiceState.COMPLETE || Rollouts.isStopped(service);
-      return at(rollout, isComplete ? RolloutPhase.SUCCEEDED : RolloutPhase.STARTING);
+      return inPhase(rollout, isComplete ? RolloutPhase.SUCCEEDED : RolloutPhase.STARTING);
     }
     var status = schedule.get();
     if (goal == RolloutGoal.ALL_TASKS && status.isRunning()) {
-      return at(rollout, RolloutPhase.STARTING);
+      return inPhase(rollout, RolloutPhase.STARTING);
     }
     if (goal != RolloutGoal.ALL_TASKS
         || status.lastRun().isEmpty()
         || status.state() == ScheduleStatus.RunState.COMPLETE) {
-      return at(rollout, RolloutPhase.SUCCEEDED);
+      return inPhase(rollout, RolloutPhase.SUCCEEDED);
     }
     return failed(
         rollout,
@@ -443,7 +508,9 @@ public final class RolloutJudge {
         "see `skep service why %s`".formatted(service.name()));
   }
 
-  private static ServiceRollout at(ServiceRollout rollout, RolloutPhase phase) {
+  /// Returns the rollout in the given phase, with its reason and the start of its monitor time
+  /// cleared.
+  private static ServiceRollout inPhase(ServiceRollout rollout, RolloutPhase phase) {
     return rollout.withPhase(phase).withStableSince(Optional.empty()).withReason("");
   }
 
@@ -453,6 +520,6 @@ public final class RolloutJudge {
 
   private static ServiceRollout ended(
       ServiceRollout rollout, RolloutPhase phase, String reason, String hint) {
-    return at(rollout, phase).withReason(reason).withHint(hint);
+    return inPhase(rollout, phase).withReason(reason).withHint(hint);
   }
 }

@@ -49,10 +49,24 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.spec.DataMounts;
 
-/// One pass of all reconcilers over a draft. In this order no reconciler needs to see what a later
-/// one changed: removals, homes of volumes, which tasks should exist, their resources, their nodes,
-/// and old tasks and data to delete. A second pass over the result decides nothing until time
-/// passes or the cluster changes.
+/// Runs all reconcilers once, in a fixed order, over a draft of the swarm's state. This is the step
+/// that turns a changed service into tasks and assigns those tasks to nodes.
+///
+/// The leader loop calls [#run] after it has applied the waiting requests and the agents' reports
+/// to the draft. The loop then has `DeploymentKeeper` judge the running deployments, and proposes
+/// the whole draft to the Raft log as one batch.
+///
+/// Rules:
+///
+/// - A pass does no I/O and changes only the draft. The time and new ids are arguments, so the same
+///   inputs always give the same decisions.
+/// - Each reconciler sees the decisions of the reconcilers before it. The order is: removals, the
+///   nodes that hold volumes, which tasks should exist, the tasks' ports and addresses, the tasks'
+///   nodes, and last the deletion of old tasks and data. So one pass can both create a task and
+///   place it.
+/// - A pass goes through the list only once. An earlier reconciler reacts to the decisions of a
+///   later one in the next pass.
+/// - A pass sets no timers. The returned [Plan] tells the caller when to run the next pass.
 public final class Pass {
   private static final List<Reconciler> ORDER =
       List.of(
@@ -73,7 +87,8 @@ public final class Pass {
           new GlobalReconciler(Scheduler::fitsInPlaceOf),
           new JobReconciler(),
           new ScheduleReconciler(),
-          // Again: scaling down to one replica has only now chosen the task that stays.
+          // This reconciler runs a second time, because when a service is scaled down to one
+          // replica, the reconcilers above have only now chosen the task that stays.
           new VolumeReconciler(),
           new LostContact(),
           new Dependencies(),
@@ -81,7 +96,8 @@ public final class Pass {
           new SuccessorPlacement(),
           new Scheduler(),
           new StandbyReconciler(),
-          // After the scheduler: tasks that waited for a rebooted node are placed in its turn.
+          // This must follow the scheduler, so that the tasks that waited for a rebooted node are
+          // placed before the node's reboot is marked as finished.
           new RebootEnds(),
           new NetworkUpgrade(),
           new NetworkMembers(),
@@ -89,14 +105,16 @@ public final class Pass {
           new TaskReaper(),
           new FileVersionReaper());
 
-  /// Each round of a preview stops one level of `depends_on`.
+  /// The maximum number of rounds in [#preview]. Each round stops the services at one level of the
+  /// `depends_on` graph.
   private static final int STOP_ROUNDS_MAX = 20;
 
   private Pass() {}
 
-  /// A large batch is written in pieces. A task must not reach its node in an earlier piece than
-  /// the home of its volume.
-  private static void add(Draft draft, StoreAction action) {
+  /// Adds the action to the draft. The assignment of a task with volumes goes to the end of the
+  /// batch. A large batch is split into several log entries, and the task must not reach its node
+  /// before the entry that records which node holds the volume.
+  private static void addToDraft(Draft draft, StoreAction action) {
     if (action instanceof StoreAction.Put(Task task)
         && task.state() == TaskState.ASSIGNED
         && task.isLive()
@@ -107,17 +125,21 @@ public final class Pass {
     }
   }
 
-  /// A [#dryRun] that also has the stops that wait for others, and what follows from them.
+  /// Predicts the effects of a change, for the dry run of a request.
+  ///
+  /// Unlike [#dryRun], this method also covers tasks that are stopped only after their dependents
+  /// have ended. It advances the time to the end of each such wait and runs further passes.
   ///
   /// @param before the state without the change
+  /// @param draft the state with the change
   public static Plan preview(
       ClusterState before, Draft draft, Dirty dirty, Instant now, Supplier<String> ids) {
-    var whole = new PlanBuilder();
+    var combined = new PlanBuilder();
     var next = dirty;
     var time = now;
     for (int round = 0; round < STOP_ROUNDS_MAX && !next.isEmpty(); round++) {
       var plan = dryRun(draft, next, time, ids);
-      whole.addAll(plan);
+      combined.addAll(plan);
       var waiting = StopOrder.waiting(draft.state());
       waiting.removeAll(StopOrder.waiting(before));
       next = new Dirty(waiting, new TreeSet<>());
@@ -125,48 +147,52 @@ public final class Pass {
         time = Collections.max(List.of(time, plan.wakeAt().getOrDefault(id, time)));
       }
     }
-    return whole.plan();
+    return combined.plan();
   }
 
-  /// Runs passes until nothing more is decided while time stands still.
+  /// Runs passes at the fixed time `now` until no work is left over, and returns all their
+  /// decisions.
   public static Plan dryRun(Draft draft, Dirty dirty, Instant now, Supplier<String> ids) {
-    var whole = new PlanBuilder();
+    var combined = new PlanBuilder();
     var next = dirty;
     while (!next.isEmpty()) {
       var plan = run(draft, next, now, ids);
-      whole.addAll(plan);
+      combined.addAll(plan);
       var due = new TreeSet<String>();
       plan.wakeAt().entrySet().stream()
           .filter(wake -> !wake.getValue().isAfter(now))
           .forEach(wake -> due.add(wake.getKey()));
       next = new Dirty(due, new TreeSet<>());
     }
-    return whole.plan();
+    return combined.plan();
   }
 
-  /// Makes the decisions that `dirty` requires and applies them to `draft`; each reconciler sees
-  /// the decisions of those before it. A pass that has decided enough leaves the rest to the next
-  /// one: `wakeAt` is then `now`.
+  /// Runs each reconciler once, and applies its decisions to `draft`.
   ///
-  /// @param dirty everything that changed since the last pass (by any batch, the leader's own
-  ///   included), and the services whose time has come
-  /// @param now the leader's clock
-  /// @param ids new object ids
-  /// @return the decisions, already applied to `draft`, for logs and events, and when to check
-  ///   which service again. This replaces earlier times for the services in `dirty`: a service
-  ///   without a time needs no further check until something changes.
+  /// A pass that reaches its size limit leaves the remaining work to the next pass, by returning
+  /// `now` as the wake-up time of the unfinished services.
+  ///
+  /// @param dirty the objects to check: those that any batch has changed since the last pass,
+  ///   including the leader's own batches, and the services whose wake-up time has come
+  /// @param now the time on the leader's clock
+  /// @param ids supplies the ids of new objects
+  /// @return the decisions, for logs and events, and the time at which to check each service again.
+  ///   For the services in `dirty`, these times replace all earlier ones. A service without a time
+  ///   needs no check until something changes.
   public static Plan run(Draft draft, Dirty dirty, Instant now, Supplier<String> ids) {
-    var whole = new PlanBuilder();
+    var combined = new PlanBuilder();
     for (var reconciler : ORDER) {
       var plan = reconciler.reconcile(new Inputs(draft.state(), dirty, now, ids));
-      plan.decisions().forEach(decision -> add(draft, decision.action()));
-      whole.addAll(plan);
+      plan.decisions().forEach(decision -> addToDraft(draft, decision.action()));
+      combined.addAll(plan);
     }
+    // Switch to the compact storage format, in which tasks share their specs, once the swarm has
+    // outgrown the old format and all managers can read the new one.
     if (!dirty.services().isEmpty()
         && Capacity.needsLargeSwarms(draft.state())
         && draft.state().managersWithout(Feature.LARGE_SWARMS).isEmpty()) {
       draft.require(Feature.LARGE_SWARMS);
     }
-    return whole.plan();
+    return combined.plan();
   }
 }

@@ -43,86 +43,111 @@ import skep.model.StoredFile.FileSpec;
 import skep.model.StoredFile.Secret;
 import skep.spec.KeptBackups;
 
-/// Compares the objects that a stack is to have with those that it has, and changes the draft by
-/// the same requests that users send for single objects. Objects without a difference are not
-/// touched. Used for one deployment.
+/// Applies one deployment request to a draft of the swarm's state. It compares the networks,
+/// secrets, configs and services in the request with those that the stack has, and creates, updates
+/// or removes the objects that differ.
+///
+/// [ControlHandler] calls [#run] on the leader, both for a real deployment and for a dry run.
+/// Afterwards the handler records the deployment whose rollout will be judged. This class creates
+/// no tasks; the leader loop runs `Pass` over the same draft for that.
+///
+/// Rules:
+///
+/// - Objects are created, updated and removed through the handlers that also serve requests for
+///   single objects, so the same validation applies.
+/// - An object that does not differ is not updated. Objects that the request omits are removed only
+///   if the request asks for pruning.
+/// - A deployment is all or nothing. After a refusal the draft is partly changed, and the caller
+///   must discard it.
+/// - Refusals are collected within each stage, so that the user sees several errors at once.
+/// - The order of the changes matters, because a large batch is split into several Raft log
+///   entries. Networks, secrets and configs come first, then all services, and last the removal of
+///   what the services no longer use. `PendingBatch` keeps the services in one entry.
+/// - An instance serves one request. It does no I/O and is not thread-safe.
 final class StackDeployment {
-  private final DeployStack wanted;
+  private final DeployStack request;
   private final Optional<ProjectRequests> project;
   private final Draft draft;
   private final ControlHandler handler;
   private final List<StackChange> changes = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
   private final List<ControlException> refusals = new ArrayList<>();
+
+  /// The number of objects in the request that need no change.
   private int unchanged;
 
-  /// @param handler of the same draft
+  /// Prepares the deployment without changing the draft.
+  ///
+  /// @param project stores the project's variables and Compose files, if the request has any
+  /// @param handler must write to the same `draft`
   StackDeployment(
-      DeployStack wanted, Optional<ProjectRequests> project, Draft draft, ControlHandler handler) {
-    this.wanted = wanted;
+      DeployStack request, Optional<ProjectRequests> project, Draft draft, ControlHandler handler) {
+    this.request = request;
     this.project = project;
     this.draft = draft;
     this.handler = handler;
   }
 
-  /// The log gets the changes in this order: what services need, all services, and what they need
-  /// no more. {@link skep.cluster.manager.PendingBatch} keeps the services in one entry.
+  /// Applies the request to the draft, and returns the changes and warnings for the client.
   ///
-  /// @throws ControlException with everything that is refused
+  /// @throws ControlException with all refusals of the first stage that has any
   StackChanges run() {
     var before = draft.state();
-    wanted.networks().forEach(this::network);
-    wanted.secrets().forEach(spec -> file(Secret.KIND, spec));
-    wanted.configs().forEach(spec -> file(Config.KIND, spec));
-    refuse();
-    missing();
-    refuse();
-    // A renamed service needs the ports and routes that it had under its old name.
-    var names = wanted.services().stream().map(ServiceSpec::name).toList();
-    var old = Revisions.servicesOf(before, wanted.stack()).stream().map(Service::spec).toList();
+    request.networks().forEach(this::applyNetwork);
+    request.secrets().forEach(spec -> applyFile(Secret.KIND, spec));
+    request.configs().forEach(spec -> applyFile(Config.KIND, spec));
+    throwIfRefused();
+    checkReferences();
+    throwIfRefused();
+    var names = request.services().stream().map(ServiceSpec::name).toList();
+    var old = Revisions.servicesOf(before, request.stack()).stream().map(Service::spec).toList();
     var kept =
-        new KeptBackups(old, Stream.concat(names.stream(), wanted.spared().stream()).toList());
-    var specs = wanted.services().stream().map(kept::completed).toList();
-    warnings.addAll(kept.warnings(wanted.services()));
+        new KeptBackups(old, Stream.concat(names.stream(), request.spared().stream()).toList());
+    var specs = request.services().stream().map(kept::completed).toList();
+    warnings.addAll(kept.warnings(request.services()));
+    // Remove old services first, because a renamed service needs the ports and routes that it had
+    // under its old name.
     prune(Service.KIND, names);
-    // A port or route that moves is free only when its earlier service has been changed.
+    // A port or route that moves between two services is free only after its old service has been
+    // updated. So each refused service gets a second attempt after all others, and only the
+    // refusals of that attempt count.
     var refused = new ArrayList<ServiceSpec>();
-    for (var given : specs) {
-      var spec = project.map(it -> it.labelled(given)).orElse(given);
-      if (!isAccepted(spec)) {
+    for (var completed : specs) {
+      var spec = project.map(it -> it.labelled(completed)).orElse(completed);
+      if (!tryApplyService(spec)) {
         refused.add(spec);
       }
     }
     refusals.clear();
-    refused.forEach(this::service);
-    refuse();
+    refused.forEach(this::applyService);
+    throwIfRefused();
     project.ifPresent(it -> it.relabel(specs));
     new DeployOrder(before, draft, handler)
-        .deployed(wanted.stack(), new TreeSet<>(ordered(names)), wanted.editsVersions())
-        .forEach(this::restarted);
+        .deployed(request.stack(), new TreeSet<>(servicesToOrder(names)), request.editsVersions())
+        .forEach(this::recordRestart);
     draft.state().all(Network.KIND).values().stream()
         .filter(network -> !servicesIn(network.name()).isEmpty())
         .forEach(network -> checkAddresses(before, network));
-    refuse();
+    throwIfRefused();
     VolumeGuards.checkServices(
         before,
         draft.state(),
-        wanted.services().stream()
-            .flatMap(spec -> present(Service.KIND, spec.name()).stream())
+        request.services().stream()
+            .flatMap(spec -> find(Service.KIND, spec.name()).stream())
             .toList());
-    prune(Network.KIND, wanted.networks().stream().map(NetworkSpec::name).toList());
-    prune(Secret.KIND, wanted.secrets().stream().map(FileSpec::name).toList());
-    prune(Config.KIND, wanted.configs().stream().map(FileSpec::name).toList());
+    prune(Network.KIND, request.networks().stream().map(NetworkSpec::name).toList());
+    prune(Secret.KIND, request.secrets().stream().map(FileSpec::name).toList());
+    prune(Config.KIND, request.configs().stream().map(FileSpec::name).toList());
     ProjectRequests.removeIdleSources(draft);
-    wanted.services().forEach(spec -> warnings.addAll(RouteRules.warnings(draft.state(), spec)));
+    request.services().forEach(spec -> warnings.addAll(RouteRules.warnings(draft.state(), spec)));
     var facts = new VolumeFacts(draft.state());
-    wanted.services().stream()
+    request.services().stream()
         .flatMap(spec -> VolumeWarnings.of(facts, spec).stream())
         .distinct()
         .forEach(warnings::add);
     changes.replaceAll(change -> UpdatePlan.withOrder(draft.state(), change));
-    warnings.addAll(TieWarnings.ofStack(draft.state(), wanted.stack()));
-    Revisions.servicesOf(before, wanted.stack()).stream()
+    warnings.addAll(TieWarnings.ofStack(draft.state(), request.stack()));
+    Revisions.servicesOf(before, request.stack()).stream()
         .limit(1)
         .flatMap(any -> BadReleases.newMark(before, draft.state(), any).stream())
         .forEach(warnings::add);
@@ -131,15 +156,18 @@ final class StackDeployment {
     return result;
   }
 
-  /// A change of variables names only the services that use them, and these must still wait for
-  /// their dependencies.
-  private List<String> ordered(List<String> names) {
-    return names.isEmpty() || !wanted.editsVersions()
+  /// Returns the services to which [DeployOrder] applies `depends_on`. These are normally the
+  /// services in the request. A request that only edits deployed services, such as a change of
+  /// variables, lists only the affected services. Those must still wait for their dependencies, so
+  /// all services of the stack are returned.
+  private List<String> servicesToOrder(List<String> names) {
+    return names.isEmpty() || !request.editsVersions()
         ? names
-        : Revisions.servicesOf(draft.state(), wanted.stack()).stream().map(Service::name).toList();
+        : Revisions.servicesOf(draft.state(), request.stack()).stream().map(Service::name).toList();
   }
 
-  /// Refuses changes of services that do not fit into one entry of the log, with the response.
+  /// Refuses the change if the changed services and the response together are too large for one
+  /// Raft log entry.
   static void requireOneEntry(Draft draft, StackChanges result) {
     long bytes = ModelJson.bytes(result).length;
     for (var action : draft.batch().actions()) {
@@ -156,7 +184,8 @@ final class StackDeployment {
     }
   }
 
-  private void refuse() {
+  /// Throws all refusals collected so far as one exception, if there are any.
+  private void throwIfRefused() {
     if (refusals.isEmpty()) {
       return;
     }
@@ -167,17 +196,19 @@ final class StackDeployment {
         refusals.stream().flatMap(each -> each.hint().stream()).findFirst().orElse(""));
   }
 
-  /// Carries out the request for one object.
+  /// Carries out the request for one object, and records either the change or the refusal.
   private void change(
-      String action, ObjectKind<?> kind, String name, List<String> details, ControlRequest how) {
-    change(action, kind, name, details, () -> handler.handle(how));
+      String verb, ObjectKind<?> kind, String name, List<String> details, ControlRequest write) {
+    change(verb, kind, name, details, () -> handler.handle(write));
   }
 
-  /// @param how returns the object's id
+  /// Runs `write`, and records either the change or the refusal.
+  ///
+  /// @param write changes the draft and returns the id of the changed object
   private void change(
-      String action, ObjectKind<?> kind, String name, List<String> details, Supplier<String> how) {
+      String verb, ObjectKind<?> kind, String name, List<String> details, Supplier<String> write) {
     try {
-      changes.add(new StackChange(action, kind.word(), how.get(), name, details));
+      changes.add(new StackChange(verb, kind.word(), write.get(), name, details));
     } catch (ControlException e) {
       refusals.add(
           new ControlException(
@@ -187,7 +218,8 @@ final class StackDeployment {
     }
   }
 
-  private <T extends ClusterObject> Optional<T> present(ObjectKind<T> kind, String name) {
+  /// Finds an object in the draft by its name. A network that is being removed counts as absent.
+  private <T extends ClusterObject> Optional<T> find(ObjectKind<T> kind, String name) {
     return Optional.ofNullable(draft.state().ids(kind).get(name))
         .flatMap(id -> draft.state().object(kind, id))
         .filter(object -> !isLeaving(object));
@@ -198,12 +230,14 @@ final class StackDeployment {
   }
 
   private boolean isOwn(ClusterObject object) {
-    return wanted.stack().equals(object.stack());
+    return request.stack().equals(object.stack());
   }
 
-  private void network(NetworkSpec spec) {
-    var known = present(Network.KIND, spec.name()).filter(this::isOwn);
-    if (known.isEmpty()) {
+  /// Creates the network if the stack lacks it. An existing network cannot change, so different
+  /// settings only cause a warning.
+  private void applyNetwork(NetworkSpec spec) {
+    var existing = find(Network.KIND, spec.name()).filter(this::isOwn);
+    if (existing.isEmpty()) {
       change(
           StackChange.CREATE,
           Network.KIND,
@@ -213,29 +247,31 @@ final class StackDeployment {
       return;
     }
     unchanged++;
-    if (!known.get().spec().isAlike(spec)) {
-      boolean isUp = wanted.services().stream().allMatch(it -> it.rules().deploysInOrder());
+    if (!existing.get().spec().isAlike(spec)) {
+      boolean isUp = request.services().stream().allMatch(it -> it.rules().deploysInOrder());
       warnings.add(
           "network %s keeps its settings, which differ from the file: only `skep %s %s` and a"
-                  .formatted(spec.name(), isUp ? "down -p" : "stack rm", wanted.stack())
+                  .formatted(spec.name(), isUp ? "down -p" : "stack rm", request.stack())
               + " new deployment change them");
     }
   }
 
   private List<ServiceSpec> servicesIn(String network) {
-    return wanted.services().stream()
+    return request.services().stream()
         .filter(spec -> spec.taskTemplate().networkIds().contains(network))
         .toList();
   }
 
-  /// Refuses to overfill a network. One that is overfull already does not block other changes.
+  /// Refuses the deployment if the network has too few addresses for its services, and warns if
+  /// addresses may run out during an update. A network that was already too small causes a refusal
+  /// only if this deployment raises the demand, so that it does not block other changes.
   private void checkAddresses(ClusterState before, Network network) {
     long capacity = NetworkAddresses.capacity(network);
     var demand = NetworkDemand.of(draft.state(), network);
     if (demand.usual() <= capacity) {
       return;
     }
-    var has =
+    var size =
         "network %s (%s) has %d addresses"
             .formatted(network.name(), network.ipam().configs().getFirst().subnet(), capacity);
     var fix =
@@ -246,26 +282,27 @@ final class StackDeployment {
           new ControlException(
               Kind.PRECONDITION,
               "%s, but its services, tasks and nodes need at least %d"
-                  .formatted(has, demand.least()),
+                  .formatted(size, demand.least()),
               fix + "; nothing was changed"));
     } else {
-      warnings.add("%s and may need %d during updates: %s".formatted(has, demand.usual(), fix));
+      warnings.add("%s and may need %d during updates: %s".formatted(size, demand.usual(), fix));
     }
   }
 
-  private void file(ObjectKind<? extends StoredFile> kind, FileSpec spec) {
-    var known = present(kind, spec.name());
-    if (known.isEmpty()) {
+  /// Creates or updates a secret or config.
+  private void applyFile(ObjectKind<? extends StoredFile> kind, FileSpec spec) {
+    var existing = find(kind, spec.name());
+    if (existing.isEmpty()) {
       change(
           StackChange.CREATE,
           kind,
           spec.name(),
           List.of(),
           new ControlRequest.CreateFile(kind, spec));
-    } else if (known.get().spec().equals(spec)) {
+    } else if (existing.get().spec().equals(spec)) {
       unchanged++;
     } else {
-      var old = known.get();
+      var old = existing.get();
       change(
           StackChange.UPDATE,
           kind,
@@ -275,20 +312,20 @@ final class StackDeployment {
     }
   }
 
-  /// Refuses networks, secrets and configs that services name and nobody has created.
-  private void missing() {
+  /// Records a refusal if a service refers to a network, secret or config that does not exist.
+  private void checkReferences() {
     var missing = new TreeMap<String, String>();
-    for (var service : wanted.services()) {
+    for (var service : request.services()) {
       for (var network : service.taskTemplate().networks()) {
-        if (network.isOfSwarm() && present(Network.KIND, network.target()).isEmpty()) {
+        if (network.isOfSwarm() && find(Network.KIND, network.target()).isEmpty()) {
           missing.put(
               "network " + network.target(),
               "skep network create --driver overlay " + network.target());
         }
       }
       var container = service.taskTemplate().containerSpec();
-      missing(Secret.KIND, container.secrets(), missing);
-      missing(Config.KIND, container.configs(), missing);
+      collectMissing(Secret.KIND, container.secrets(), missing);
+      collectMissing(Config.KIND, container.configs(), missing);
     }
     if (!missing.isEmpty()) {
       refusals.add(
@@ -300,12 +337,12 @@ final class StackDeployment {
     }
   }
 
-  private void missing(
+  private void collectMissing(
       ObjectKind<? extends StoredFile> kind,
       List<? extends FileReference> files,
       SortedMap<String, String> missing) {
     for (var file : files) {
-      if (present(kind, file.name()).isEmpty()) {
+      if (find(kind, file.name()).isEmpty()) {
         missing.put(
             kind.word() + " " + file.name(),
             "skep %s create %s FILE".formatted(kind.word(), file.name()));
@@ -313,19 +350,23 @@ final class StackDeployment {
     }
   }
 
-  private boolean isAccepted(ServiceSpec spec) {
+  /// Creates or updates the service, and returns whether that succeeded. The warnings of a refused
+  /// attempt are dropped, because the second attempt would repeat them.
+  private boolean tryApplyService(ServiceSpec spec) {
     int refused = refusals.size();
     int warned = warnings.size();
-    service(spec);
+    applyService(spec);
     if (refusals.size() > refused) {
       warnings.subList(warned, warnings.size()).clear();
     }
     return refusals.size() == refused;
   }
 
-  private void service(ServiceSpec spec) {
-    var known = present(Service.KIND, spec.name()).filter(this::isOwn);
-    if (known.isEmpty()) {
+  /// Creates the service, or updates it if its spec differs. A service whose last update failed and
+  /// can be tried again is retried even if its spec is the same.
+  private void applyService(ServiceSpec spec) {
+    var existing = find(Service.KIND, spec.name()).filter(this::isOwn);
+    if (existing.isEmpty()) {
       draft.state().socketAccess().warning(spec).ifPresent(warnings::add);
       change(
           StackChange.CREATE,
@@ -335,40 +376,47 @@ final class StackDeployment {
           new ControlRequest.CreateService(spec));
       return;
     }
-    var old = known.get();
+    var old = existing.get();
     var template = spec.taskTemplate();
-    // `skep up` restarts services by a higher count, in order with the rest of the deployment.
+    // `skep up` requests a restart by raising the `ForceUpdate` counter, so that the restart
+    // follows the same dependency order as the rest of the deployment. The counter never goes down.
     long restarts = spec.rules().deploysInOrder() ? template.forceUpdate() : 0;
     var next =
         spec.withTaskTemplate(
             template.withForceUpdate(Math.max(restarts, old.spec().taskTemplate().forceUpdate())));
-    // Adding the label of a cluster restarts nothing.
-    boolean takesAddress =
-        !wanted.editsVersions()
+    // A member of a database cluster needs a new task if its container lacks the member's fixed
+    // address. Membership is read from the old spec, so that merely adding the cluster label
+    // restarts nothing.
+    boolean needsAddress =
+        !request.editsVersions()
             && ServiceCluster.isMember(old)
             && MemberAddresses.needsNewTask(
                 draft.state(), old.withSpec(next.withTaskTemplate(old.spec().taskTemplate())));
-    if (takesAddress) {
+    if (needsAddress) {
       next = ReplacedImages.restarted(old, next);
     }
     List<String> details;
-    var returns = Optional.<String>empty();
+    var imageWarning = Optional.<String>empty();
     try {
-      if (!wanted.editsVersions() && !old.replacedImages().isEmpty()) {
-        returns = ReplacedImages.warning(old, handler.services().replacing(old, next));
-        next = returns.isPresent() ? ReplacedImages.restarted(old, next) : next;
+      // An updater such as Watchtower may have given the container another image. Returning to the
+      // image in the spec then needs a restart, and the user gets a warning.
+      if (!request.editsVersions() && !old.replacedImages().isEmpty()) {
+        imageWarning = ReplacedImages.warning(old, handler.services().replacing(old, next));
+        next = imageWarning.isPresent() ? ReplacedImages.restarted(old, next) : next;
       }
       details =
           SpecDifference.of(old.spec(), handler.services().replacing(old, next), this::networkName);
     } catch (ControlException _) {
-      // The update is refused for the same reason.
+      // The new spec is invalid. This placeholder makes the code below attempt the update, which
+      // fails for the same reason and records the refusal.
       details = List.of("");
     }
     int refused = refusals.size();
     boolean isRetry =
         spec.rules().triesNewVersions() && UpdatePlan.isUnfinished(draft.state(), old);
     if (details.isEmpty() && !spec.setByCommand().containsAll(old.spec().setByCommand())) {
-      // The files now say what a command had set, so it goes when its line does.
+      // The Compose file now has a value that a command had set earlier. Stop tracking the value as
+      // set by command, so that deleting its line from the file later removes the setting.
       var names = old.spec().setByCommand().stream().filter(spec.setByCommand()::contains).toList();
       draft.put(old.withSpec(old.spec().withSetByCommand(names)));
     }
@@ -389,16 +437,16 @@ final class StackDeployment {
           spec.name(),
           details,
           new ControlRequest.UpdateService(
-              old.id(), old.version().index(), next, false, wanted.terms().blamedAt()));
+              old.id(), old.version().index(), next, false, request.terms().blamedAt()));
     }
-    if (returns.isPresent() && refusals.size() == refused) {
-      warnings.add(returns.get());
+    if (imageWarning.isPresent() && refusals.size() == refused) {
+      warnings.add(imageWarning.get());
       ReplacedImages.end(draft, old.id());
     }
     if (isRetry) {
       handler.services().retryUpdate(old.id());
     }
-    if (takesAddress) {
+    if (needsAddress) {
       warnings.add(
           "%s restarts once, so that its container has the address of its name"
               .formatted(old.name()));
@@ -406,17 +454,20 @@ final class StackDeployment {
     reserveAddresses(draft.state().service(old.id()).orElseThrow());
   }
 
+  /// Reserves the fixed addresses of a database cluster's member for the member's next task. Does
+  /// nothing for other services.
   private void reserveAddresses(Service service) {
     var reserved = MemberAddresses.reserved(draft.state(), service);
-    if (!wanted.editsVersions()
+    if (!request.editsVersions()
         && !reserved.equals(service)
         && !MemberAddresses.needsNewTask(draft.state(), service)) {
       draft.put(reserved);
     }
   }
 
-  /// Adds the restart to the service's other changes, if it has any.
-  private void restarted(StackChange restart) {
+  /// Adds a restart to the list of changes. If the service already has an entry in the list, the
+  /// two entries are merged.
+  private void recordRestart(StackChange restart) {
     var details = new ArrayList<String>();
     changes.stream()
         .filter(other -> other.id().equals(restart.id()))
@@ -433,16 +484,18 @@ final class StackDeployment {
     return draft.state().object(Network.KIND, target).map(Network::name).orElse(target);
   }
 
-  /// Removes the stack's objects that are in no file, if that is asked for. Those that other
-  /// services use are kept, and named.
+  /// Removes the stack's objects of one kind that are not in `names`, if the request asks for
+  /// pruning. The services that the request exempts stay, and so does everything that they use. An
+  /// object that cannot be removed, for example because another service uses it, is reported as
+  /// kept.
   private void prune(ObjectKind<?> kind, List<String> names) {
-    if (!wanted.prunes()) {
+    if (!request.prunes()) {
       return;
     }
     var kept = new TreeSet<>(names);
     var spared = new TreeSet<String>();
-    for (var name : wanted.spared()) {
-      present(Service.KIND, name)
+    for (var name : request.spared()) {
+      find(Service.KIND, name)
           .ifPresent(
               service -> {
                 spared.add(service.id());
@@ -457,16 +510,19 @@ final class StackDeployment {
           || spared.contains(object.id())) {
         continue;
       }
-      var obstacle = remove(kind, object);
+      var obstacle = tryRemove(kind, object);
       var action = obstacle.isEmpty() ? StackChange.REMOVE : StackChange.KEEP;
       changes.add(new StackChange(action, kind.word(), object.id(), object.name(), obstacle));
     }
   }
 
-  /// Returns why the object stays: one reason, or none. The next deployment of a removed stack
-  /// needs what stands in for its lost files.
-  private List<String> remove(ObjectKind<?> kind, ClusterObject object) {
-    if (wanted.services().isEmpty() && object.labels().containsKey(ComposeLabels.RESTORED)) {
+  /// Tries to remove the object. Returns an empty list on success, and otherwise the one reason why
+  /// the object stays.
+  ///
+  /// When the whole stack is removed, a secret or config that was restored from a backup stays. It
+  /// replaces a lost file, so the next deployment will need it.
+  private List<String> tryRemove(ObjectKind<?> kind, ClusterObject object) {
+    if (request.services().isEmpty() && object.labels().containsKey(ComposeLabels.RESTORED)) {
       return List.of(
           "it stands in for a lost file; `skep %s rm %s` deletes it"
               .formatted(kind.word(), object.name()));

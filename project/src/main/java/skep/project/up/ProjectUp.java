@@ -13,33 +13,56 @@ import skep.project.stack.FileFaults;
 import skep.project.stack.StackBasis.OutdatedPlan;
 import skep.project.up.PlanningContext.OpenQuestion;
 
-/// Deploys a Compose project: it has [UpPlanner] plan, asks the user the open questions, and has
-/// [StepExecutor] perform the steps, until a plan has deployed. Used for one run.
+/// Deploys a Compose project by alternating between planning and executing.
+///
+/// The shell's `UpRun` calls [#run]. In each round, [UpPlanner] makes a plan and [StepExecutor]
+/// performs the plan's steps. The loop ends when a step has deployed the stack.
+///
+/// Another plan is needed in three cases:
+///
+/// - The planner needs an answer, for example from the user. This class gets the answer and keeps
+///   it for all later plans.
+/// - The plan ended at a step whose result the remaining steps depend on: a build, a pull, a
+///   restore or a removal.
+/// - Somebody else changed the stack after it was read ([OutdatedPlan]). This class reads the swarm
+///   again and retries, up to a limit. It gives up at once if the other change deployed code that
+///   this run would overwrite.
+///
+/// A dry run ends after the first plan. An instance serves one run and is not thread-safe.
 public final class ProjectUp {
   private final UpTarget target;
   private final UpOptions options;
-  private final PlanningContext planning;
+  private final PlanningContext planContext;
   private final UpFacts facts;
   private final StepExecutor executor;
 
-  /// Empty when the swarm was read again.
+  /// The planner for the current snapshot of the swarm. It is empty before the first plan and after
+  /// the swarm has been read again, so that a new planner repeats all checks.
   private Optional<UpPlanner> planner = Optional.empty();
 
+  /// The restore that `--restore` asks for, until that restore has been performed.
   private Optional<RestoreOptions> restore = Optional.empty();
 
-  /// @param removal removes the containers of services, for [UpStep.RemoveContainers]
+  /// Prepares a run without changing anything.
+  ///
+  /// @param removal removes the containers of the given services, for [UpStep.RemoveContainers]
   public ProjectUp(UpTarget target, UpOptions options, Consumer<List<Service>> removal) {
     this.target = target;
     this.options = options;
-    this.planning = new PlanningContext(target.context());
-    this.facts = UpFacts.of(planning, target, options);
+    this.planContext = new PlanningContext(target.context());
+    this.facts = UpFacts.of(planContext, target, options);
     this.executor = new StepExecutor(new StepExecutor.UpParts(target, facts.images(), removal));
   }
 
-  /// @param announce gets each plan before its steps are performed
-  /// @param show gets it next, once the containers that it replaces are removed
-  /// @return empty for a dry run
-  /// @throws UserError for a refusal, or if other code was deployed meanwhile
+  /// Plans and performs steps until the leader has accepted the deployment. Does not wait for the
+  /// rollout.
+  ///
+  /// @param announce receives each plan before any of the plan's steps run
+  /// @param show receives the same plan after its [UpStep.RemoveContainers] steps and before its
+  ///   other steps
+  /// @return the accepted deployment, or empty for a dry run
+  /// @throws UserError if the deployment is refused, or if somebody has deployed other code
+  ///   meanwhile
   public Optional<UpResult> run(Consumer<UpPlan> announce, Consumer<UpPlan> show) {
     try {
       if (options.restore().isPresent()) {
@@ -55,25 +78,27 @@ public final class ProjectUp {
       }
       return deploy(announce, show);
     } catch (ComposeException e) {
-      throw notingRemoval(FileFaults.refused(target.context(), e));
+      throw withRemovalNote(FileFaults.refused(target.context(), e));
     } catch (UserError e) {
-      throw notingRemoval(e);
+      throw withRemovalNote(e);
     }
   }
 
   private Optional<UpResult> deploy(Consumer<UpPlan> announce, Consumer<UpPlan> show)
       throws ComposeException {
     while (true) {
-      Optional<PlannedStack> shown = Optional.empty();
+      Optional<PlannedStack> shownStack = Optional.empty();
       try {
         var plan = plan();
         announce.accept(plan);
-        // Compose's progress lines come before the plan. A dry run prints them too.
+        // Remove containers first, because Compose's progress lines about the removal must appear
+        // before the plan. In a dry run this step only prints those lines.
         var _ = executor.perform(plan.steps(UpStep.RemoveContainers.class::isInstance));
         show.accept(plan);
-        shown = plan.stack();
+        shownStack = plan.stack();
         if (options.isDry()) {
-          // Only a restore knows what it would do.
+          // The plan does not say what a restore would do. Run the restore step, which in a dry run
+          // only prints what it would restore.
           var restores = plan.steps(UpStep.RestoreData.class::isInstance);
           var _ = executor.perform(restores);
           if (!restores.isEmpty()) {
@@ -92,13 +117,13 @@ public final class ProjectUp {
           return Optional.of(
               new UpResult(stack, stack.specs(), changes.get(), executor.restarted()));
         }
-        prepareNext(plan);
+        prepareNextPlan(plan);
       } catch (OutdatedPlan _) {
         planner = Optional.empty();
         target.retry();
-        shown.ifPresent(
+        shownStack.ifPresent(
             stack ->
-                planning
+                planContext
                     .ui()
                     .warn(
                         "note: %s has changed meanwhile; planning again"
@@ -107,6 +132,8 @@ public final class ProjectUp {
     }
   }
 
+  /// Returns the next plan. Whenever the planner stops with a question, gets the answer and plans
+  /// again.
   private UpPlan plan() throws ComposeException {
     while (true) {
       try {
@@ -115,15 +142,21 @@ public final class ProjectUp {
         }
         return planner.get().plan(restore);
       } catch (OpenQuestion open) {
-        planning.settle(open.question);
+        planContext.settle(open.question);
         target.beforeNextPlan();
       }
     }
   }
 
-  /// After a build the guards still hold, unless the stack has changed.
-  private void prepareNext(UpPlan done) {
-    for (var step : done.steps()) {
+  /// Prepares the next round after a plan that did not deploy the stack.
+  ///
+  /// A plan with a [UpStep.PlanAgain] step has changed the swarm, so the swarm is read again for a
+  /// new planner. Any other plan has only built or pulled images. The current planner's checks then
+  /// still hold, unless somebody else has changed the stack.
+  ///
+  /// @throws OutdatedPlan if the stack has changed during the build or pull
+  private void prepareNextPlan(UpPlan performed) {
+    for (var step : performed.steps()) {
       if (step instanceof UpStep.PlanAgain(var keptImages)) {
         facts.images().keep(keptImages);
         restore = Optional.empty();
@@ -135,8 +168,9 @@ public final class ProjectUp {
     target.requireCurrent();
   }
 
-  /// Refusals say that nothing was changed, which after a removal is not the whole truth.
-  private UserError notingRemoval(UserError e) {
+  /// Adds to the error which services this run has already removed. Most refusals say "nothing was
+  /// changed", which is no longer true after a removal.
+  private UserError withRemovalNote(UserError e) {
     if (executor.removed().isEmpty()
         || e.exit() == Exit.TIMED_OUT
         || e.exit() == Exit.INTERRUPTED) {

@@ -28,22 +28,40 @@ import skep.project.image.SwarmImages;
 import skep.project.restore.ProjectRestore;
 import skep.project.stack.StackWrite;
 
-/// Performs steps. It decides nothing, and keeps what they have done. Used for one run.
+/// Performs the steps of a plan: builds, uploads, removals, and the request that deploys the stack.
+///
+/// [ProjectUp] calls [#perform(List)] with the steps that [UpPlanner] has listed. Other commands
+/// that change a stack, such as `stack deploy`, `env`, `down` and `rollback`, call [#deploy] with a
+/// single write. The step [UpStep.Deploy] sends its [StackWrite] to the daemon, where
+/// `StackEndpoints` receives the request.
+///
+/// Rules:
+///
+/// - The executor makes no decisions. It performs the steps in the given order.
+/// - A step that throws ends the plan, and the earlier steps are not undone.
+/// - No other class sends a [StackWrite], except as a preview. `PlannerTest` enforces this.
+/// - An instance remembers what its steps have done, so it serves one run. It is not thread-safe.
 public final class StepExecutor {
-  private static final Duration POLL = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final ProjectContext context;
   private final Optional<UpParts> up;
   private final SortedSet<String> removed = new TreeSet<>();
   private final SortedMap<String, String> restarted = new TreeMap<>();
+
+  /// The leader's response to the last [UpStep.Deploy] step, or empty before the first such step.
   private Optional<StackChanges> changes = Optional.empty();
 
-  /// What the executor needs for the steps that only [UpPlanner] lists.
+  /// The objects that the executor needs only for the steps of `up`. Other commands have none of
+  /// them.
   ///
-  /// @param images receives what was pushed, pulled and built
-  /// @param removal removes the containers of services in the order of `compose stop`
+  /// @param images records the images that the steps have built, pushed and pulled
+  /// @param removal removes the containers of the given services, in the order that `compose stop`
+  ///   uses
   record UpParts(UpTarget target, UpImages images, Consumer<List<Service>> removal) {}
 
+  /// Creates an executor for a command other than `up`. Such an executor cannot build or pull
+  /// images, or remove containers.
   public StepExecutor(ProjectContext context) {
     this.context = context;
     this.up = Optional.empty();
@@ -54,15 +72,16 @@ public final class StepExecutor {
     this.up = Optional.of(up);
   }
 
-  /// Performs a plan whose only step is this write.
+  /// Sends `write` as a plan with a single step, and returns the leader's response.
   public static StackChanges deploy(ProjectContext context, StackWrite write) {
     return new StepExecutor(context).perform(List.of(new UpStep.Deploy(write))).orElseThrow();
   }
 
-  /// Stops at a [UpStep.PlanAgain].
+  /// Performs the steps in order, and stops before the first [UpStep.PlanAgain].
   ///
-  /// @return the leader's response, if a step has deployed
-  /// @throws OutdatedPlan if the stack has changed since it was read
+  /// @return the leader's response to the deployment, or empty if this executor has not deployed
+  ///   yet
+  /// @throws skep.project.stack.StackBasis.OutdatedPlan if the stack has changed since it was read
   public Optional<StackChanges> perform(List<? extends UpStep> steps) {
     steps.stream().takeWhile(step -> !(step instanceof UpStep.PlanAgain)).forEach(this::perform);
     return changes;
@@ -85,7 +104,7 @@ public final class StepExecutor {
         context.line("removed the unused network %s of Docker Compose".formatted(name));
       }
       case UpStep.CheckDeployment(var write) -> write.preview(context);
-      case UpStep.LabelVolumes(var labels, var isRequired) -> label(() -> labels, isRequired);
+      case UpStep.LabelVolumes(var labels, var isRequired) -> relabel(() -> labels, isRequired);
       case UpStep.TakeDown down -> {
         down.services().forEach(service -> removed.add(service.name()));
         new SiteMove(context).takeDown(down);
@@ -105,15 +124,16 @@ public final class StepExecutor {
       }
       case UpStep.RememberSwarm(var guard) -> guard.lastSwarm().write(context, guard.swarm());
       case UpStep.RecordMounts(var data) ->
-          label(() -> data.labelsAfter(VolumeCensus.read(context)), false);
+          relabel(() -> data.labelsAfter(VolumeCensus.read(context)), false);
       case UpStep.ChangeSite(var change) -> new SiteMove(context).finish(change);
       case UpStep.Restart(var restarts, var planned) ->
           restarted.putAll(restarts.finish(context, planned.changes(), changes.orElseThrow()));
     }
   }
 
-  /// A failure to record must not hide what the command has done.
-  private void label(Supplier<List<LabelChange>> labels, boolean isRequired) {
+  /// Updates the labels of volumes. Unless `isRequired` is set, a failed request only causes a
+  /// warning, because an error would hide that the command's real work has succeeded.
+  private void relabel(Supplier<List<LabelChange>> labels, boolean isRequired) {
     try {
       for (var each : labels.get()) {
         context.send(VolumesApi.update(each.volume(), each.update()));
@@ -128,6 +148,8 @@ public final class StepExecutor {
     }
   }
 
+  /// Removes the services whose data passes to other services, as after a rename. Then waits until
+  /// the old tasks have ended, so that old and new tasks never write the same data at once.
   private void handOver(UpStep.HandOver step) {
     for (var service : step.removed()) {
       context.send(ServicesApi.remove(service.id()));
@@ -135,7 +157,7 @@ public final class StepExecutor {
       context.line("removed %s, whose data is kept".formatted(service.name()));
     }
     var exit =
-        new Wait(context.pacer(), step.timeout(), POLL)
+        new Wait(context.pacer(), step.timeout(), POLL_INTERVAL)
             .until(context, "", () -> haveWritersEnded(step), () -> Exit.TIMED_OUT);
     if (exit != Exit.OK) {
       throw new UserError(
@@ -145,6 +167,7 @@ public final class StepExecutor {
     }
   }
 
+  /// Returns whether all tasks of removed services that mount the handed-over data have ended.
   private boolean haveWritersEnded(UpStep.HandOver step) {
     var staying = step.staying().stream().map(Service::id).toList();
     return context.get(TasksApi.ofStack(step.stack())).stream()
@@ -153,12 +176,12 @@ public final class StepExecutor {
         .noneMatch(mount -> step.data().stream().anyMatch(each -> each.overlaps(mount.source())));
   }
 
-  /// Names of the services that were removed before a deployment.
+  /// Returns the names of the services that steps have removed in preparation for the deployment.
   SortedSet<String> removed() {
     return removed;
   }
 
-  /// Ids by name of the services that start again.
+  /// Returns the services that this run starts again, as a map from name to id.
   SortedMap<String, String> restarted() {
     return restarted;
   }

@@ -49,9 +49,28 @@ import skep.project.stack.Stacks;
 import skep.spec.KeptBackups;
 import skep.tree.Utf8Paths;
 
-/// Turns a project, facts and options into steps, and changes nothing. It ends with a [UserError]
-/// for a refusal, and with an open question if it needs an answer. Its constructor runs the guards
-/// that need no images, so that they come before a build. Used for one reading of the swarm.
+/// Decides what `skep up` has to do. It turns a Compose project, the state of the swarm and the
+/// user's options into an [UpPlan], which is a list of steps.
+///
+/// [ProjectUp] creates a planner, calls [#plan], and passes the steps to [StepExecutor]. To learn
+/// which services would change, the planner asks the leader for a preview (a dry run) of the
+/// deployment.
+///
+/// Rules:
+///
+/// - The planner only reads and prints warnings. It changes neither the swarm nor any file.
+///   `PlannerTest` enforces this for all code that the planner can reach.
+/// - The planner refuses a deployment by throwing, usually a [UserError]. Each refusal needs a case
+///   in `PlanCasesTest`.
+/// - The planner never prompts. If it needs an answer, it throws [PlanningContext.OpenQuestion],
+///   and [ProjectUp] gets the answer and plans again.
+/// - Checks that need no images belong in the constructor, so that a refusal comes before a slow
+///   build. The project's files are planned and checked later, in [#plan].
+/// - An instance is valid for one snapshot of the swarm. The deployment carries a token of that
+///   snapshot ([StackBasis]), and the leader refuses the deployment if the stack has changed since.
+///
+/// A project runs *in place* if its containers use the project's own directory on one node, as
+/// under Docker Compose. That node and directory are the project's *site*.
 final class UpPlanner {
   private final UpFacts facts;
   private final PlanContext context;
@@ -60,7 +79,10 @@ final class UpPlanner {
   private final SwarmVariables variables;
   private final DataGuard data;
   private final UpImages images;
+
+  /// The services that the stack has in the swarm before this deployment.
   private final List<Service> deployed;
+
   private final AdjustedServices adjusted;
   private final ComposeApp app;
   private final OriginGuard guard;
@@ -68,12 +90,19 @@ final class UpPlanner {
   private final Optional<StackOrigin> origin;
 
   private final OlderNodes older;
+
+  /// The deployed services that are still in the Compose files but are left out of this run.
+  /// `--remove-orphans` must not remove them.
   private final List<String> spared;
+
   private final InPlaceNetworks networks;
 
-  /// Empty if the images are the host's; each plan reads those again.
+  /// The images that the services get, and the build that they need. Empty if the project runs in
+  /// place and uses the images of this host's Docker Engine; each call of [#plan] then reads those
+  /// images again.
   private final Optional<ImagePlan> imagePlan;
 
+  /// Reads the project and the deployed services, and runs the checks that need no images.
   UpPlanner(UpFacts facts, UpOptions options) throws ComposeException {
     var target = facts.target();
     var rules =
@@ -100,7 +129,8 @@ final class UpPlanner {
     try {
       rights().beforeUp(options.images().builds() && source.isEmpty());
     } catch (ApiException refusal) {
-      // A clash is the cause that more rights would not remove.
+      // If the project also clashes with another stack, report the clash instead, because more
+      // rights would not resolve it.
       UpClashes.check(context, options, target.given(), data, app, adjusted::withholds);
       throw refusal;
     }
@@ -109,7 +139,7 @@ final class UpPlanner {
         new SiteChoice(
                 context, facts.here(), options.isDry(), options.site(), target.given().name())
             .decide(app, deployed);
-    site.requireWhole(leftOut());
+    site.requireWhole(leftOutServices());
     var specs = SpecJson.read(app.specs()).values();
     DatabaseWarnings.before(
         context, specs.stream().filter(spec -> !adjusted.withholds(spec.name())).toList());
@@ -128,7 +158,7 @@ final class UpPlanner {
     this.spared = checkOrphans();
     UpClashes.check(context, options, target.given(), data, app, adjusted::withholds);
     if (options.restore().isEmpty()) {
-      context.get(NetworksApi.list()).forEach(this::requireProtection);
+      context.get(NetworksApi.list()).forEach(this::requireSameProtection);
     }
     older.requireSharedNetworks(app.specs());
     older.requireHooks(app.specs());
@@ -145,8 +175,10 @@ final class UpPlanner {
         context, variables, app.withSpecs(SpecBackups.withoutNeedless(app.specs(), deployed)));
   }
 
-  /// A network never changes, so a deployment would report success while traffic stays exposed.
-  private void requireProtection(Network network) {
+  /// Refuses the deployment if the Compose files make an existing network internal or encrypted. A
+  /// deployed network cannot change, so the deployment would report success while the traffic
+  /// stayed exposed.
+  private void requireSameProtection(Network network) {
     var wanted = app.specs().networks().get(network.name());
     if (wanted == null || !network.stack().equals(app.name())) {
       return;
@@ -154,37 +186,44 @@ final class UpPlanner {
     boolean encrypts = wanted.get("Options").fields().containsKey(Network.ENCRYPTED);
     boolean lacksInternal = wanted.get("Internal").isTrue() && !network.spec().isInternal();
     if (lacksInternal || (encrypts && !network.isEncrypted())) {
-      // `down` keeps a network that others use. A one-off job has its stack only on its containers.
+      // `skep down` keeps a network that services of other stacks use, so the hint has to name
+      // those services.
       var others =
           context.get(ServicesApi.list()).stream()
               .filter(it -> it.uses().contains(network.id()) && !app.name().equals(stackOf(it)))
               .map(Service::name)
               .collect(Collectors.joining(", "));
-      var first = others.isEmpty() ? "" : "take %s out of the network, ".formatted(others);
+      var firstStep = others.isEmpty() ? "" : "take %s out of the network, ".formatted(others);
       throw new UserError(
           Exit.CONFLICT,
           "the files make network %s %s, but a deployed network cannot change"
               .formatted(network.name(), lacksInternal ? "internal" : "encrypted"),
           "%srun `skep down -p %s`, which keeps the data, and then `up` again; nothing was changed"
-              .formatted(first, app.name()));
+              .formatted(firstStep, app.name()));
     }
   }
 
+  /// Returns the stack of a service from the labels of its containers. The service's own labels
+  /// would not do, because a one-off job names its stack only on its containers.
   private static String stackOf(Service service) {
     return service.taskSpec().containerSpec().labels().getOrDefault(Service.STACK_LABEL, "");
   }
 
-  /// Returns whether it has warned of an override file. In place, the files are the server's own.
-  private boolean checkOverride(ProjectOptions given) {
+  /// Tells the user if the deployment includes a Compose override file that no option named. Such a
+  /// file often has settings for development. A project that runs in place is not checked, because
+  /// its files are the server's own.
+  ///
+  /// @return whether a warning was printed
+  private boolean checkOverride(ProjectOptions projectOptions) {
     return options.namesOverride()
         && site.after().isEmpty()
-        && OverrideGuard.of(context, app, given)
+        && OverrideGuard.of(context, app, projectOptions)
             .map(found -> found.check(options, deployed))
             .orElse(false);
   }
 
-  /// The deployed services that this run neither deploys nor removes.
-  private List<String> leftOut() {
+  /// Returns the names of the deployed services that this run neither deploys nor removes.
+  private List<String> leftOutServices() {
     return deployed.stream()
         .map(Service::name)
         .filter(
@@ -206,11 +245,13 @@ final class UpPlanner {
         options.site() == UpOptions.SiteWish.THIS_DIRECTORY);
   }
 
-  /// The leader checks where the files of a stack that runs in place come from, also in a dry run.
-  private StackWrite write(StackSpecs specs) {
+  /// Returns the part of the request that previews and the real deployment share. The request
+  /// always includes the project's origin, because for a stack that runs in place the leader checks
+  /// where the files come from, even in a preview.
+  private StackWrite baseWrite(StackSpecs specs) {
     boolean isPartial =
         !app.omitted().isEmpty()
-            || !leftOut().isEmpty()
+            || !leftOutServices().isEmpty()
             || app.specs().services().keySet().stream().anyMatch(adjusted::withholds);
     var kept =
         isPartial ? guard.stored().flatMap(StackOrigin::hostData) : Optional.<WrittenPaths>empty();
@@ -221,16 +262,21 @@ final class UpPlanner {
         .changingSite(site.isChange());
   }
 
-  private ComposeApp withOmissions(ComposeApp whole) {
+  /// Adapts the project's specs to this swarm. For example, it drops network aliases that another
+  /// stack already uses, drops the backups if `--no-backups` is given, and otherwise keeps the
+  /// deployed backup settings.
+  private ComposeApp withOmissions(ComposeApp original) {
     var specs =
-        UpOmissions.withoutTakenAliases(context, AddressFamilies.fitted(context, whole.specs()));
+        UpOmissions.withoutTakenAliases(context, AddressFamilies.fitted(context, original.specs()));
     specs = options.omitsBackups() ? UpOmissions.withoutBackups(context, specs, deployed) : specs;
-    var untracked = GitFiles.untrackedIn(Utf8Paths.of(whole.directory()));
-    return whole.withSpecs(
-        SpecBackups.withUntracked(withKeptBackups(specs, whole.omitted()), untracked));
+    var untracked = GitFiles.untrackedIn(Utf8Paths.of(original.directory()));
+    return original.withSpecs(
+        SpecBackups.withUntracked(withKeptBackups(specs, original.omitted()), untracked));
   }
 
-  /// The leader would keep them too, but a renamed service is removed before the new one comes.
+  /// Copies into the specs the deployed backup and standby settings that the Compose files omit.
+  /// The leader applies the same rule, but cannot do so for a renamed service, because `up` removes
+  /// the old service before it deploys the new one.
   private StackSpecs withKeptBackups(StackSpecs specs, Collection<String> omitted) {
     deployed.forEach(service -> facts.seen().put(service.name(), service.spec()));
     var listed = Stream.concat(specs.services().keySet().stream(), omitted.stream()).toList();
@@ -241,10 +287,14 @@ final class UpPlanner {
     return specs.withServices(services);
   }
 
-  /// A plan ends early at a step whose result the rest depends on. A dry run goes on with the
-  /// images that the swarm has.
+  /// Returns the steps to perform next.
   ///
-  /// @param restore present while that is still to be done
+  /// The plan ends early at a build, a pull, a restore or a removal of containers, because the
+  /// remaining steps depend on the result. The caller performs the steps and then asks for another
+  /// plan. A dry run does not end at a build or a pull; it continues with the images that the swarm
+  /// already has.
+  ///
+  /// @param restore the restore that still has to be performed, if any
   /// @throws OutdatedPlan if the stack has changed since it was read
   UpPlan plan(Optional<RestoreOptions> restore) {
     var steps = new ArrayList<UpStep>();
@@ -272,13 +322,14 @@ final class UpPlanner {
     }
     var named =
         adjusted.withUnderscores(pinned, site.after().isPresent() && older.knowCreatedServices());
-    var stack = stack(networks.addedTo(named));
+    var stack = planStack(networks.addedTo(named));
+    // Only `compose create` finds outdated services. It removes their containers before it deploys.
     var outdated =
         OutdatedServices.find(
             stack.prepared(),
             deployed.stream().filter(adjusted::mayBeOutdated).toList(),
             this::isRecreated,
-            all -> forecast(all).interrupting(true).preview(context));
+            all -> previewWrite(all).interrupting(true).preview(context));
     if (!outdated.isEmpty()) {
       steps.add(new UpStep.RemoveContainers(outdated));
       if (!options.isDry()) {
@@ -286,34 +337,39 @@ final class UpPlanner {
         return new UpPlan(steps, Optional.empty());
       }
     }
+    // A stack that moves to another node or directory, or that starts or stops running in place, is
+    // removed first. The steps after `PlanAgain` are not performed. They are planned so that any
+    // refusal comes before the removal.
     var leaving = site.leaving(context);
     if (!leaving.isEmpty()) {
       steps.add(new UpStep.LabelVolumes(data.labelsBeforeRemoval(), false));
       steps.add(new UpStep.TakeDown(app.name(), leaving, options.timeout()));
       steps.add(new UpStep.PlanAgain(images.running(pinned, deployed)));
     }
-    steps.addAll(preparation(stack));
-    steps.addAll(deployment(stack));
+    steps.addAll(preparationSteps(stack));
+    steps.addAll(deploymentSteps(stack));
     steps.removeIf(step -> step instanceof UpStep.LabelVolumes(var labels, _) && labels.isEmpty());
     return new UpPlan(steps, Optional.of(stack));
   }
 
-  private PlannedStack stack(StackSpecs pinned) {
+  /// Plans which project files to send, completes the specs, and asks the leader what a deployment
+  /// of these specs would change.
+  private PlannedStack planStack(StackSpecs pinned) {
     var files =
         ProjectFiles.plan(
             facts.nodes(), data, pinned, deployed, options.files(), handling(), facts.consent());
     site.requireAllData(context, facts.here(), files.specs());
     files.keepEarlierForms(
         this::isRecreated,
-        earlier -> Stacks.changedServices(write(kept(earlier).specs()).preview(context)).keySet());
+        it -> Stacks.changedServices(baseWrite(keptChanges(it).specs()).preview(context)).keySet());
     var services = new TreeMap<>(files.specs().services());
     services.keySet().removeIf(adjusted::withholds);
-    var kept = kept(files.specs().withServices(services));
+    var kept = keptChanges(files.specs().withServices(services));
     var specs = kept.specs();
-    var changes = new PlannedChanges(foresee(specs), deployed);
+    var changes = new PlannedChanges(previewChanges(specs), deployed);
     return new PlannedStack(
         specs,
-        kept(files.specs()).specs(),
+        keptChanges(files.specs()).specs(),
         changes,
         kept,
         files,
@@ -323,15 +379,16 @@ final class UpPlanner {
         List.copyOf(app.builds().keySet()));
   }
 
-  /// What may still fail comes before what a user can see.
-  private List<UpStep> preparation(PlannedStack stack) {
+  /// Returns the steps that precede the deployment. Steps that may still fail, such as the upload,
+  /// come before steps that users would notice, such as the removal of a service.
+  private List<UpStep> preparationSteps(PlannedStack stack) {
     var steps = new ArrayList<UpStep>();
     stack.files().upload().map(UpStep.SendFiles::new).ifPresent(steps::add);
     var removed = deployed.stream().filter(it -> data.replaced().contains(it.name())).toList();
     var staying = deployed.stream().filter(it -> !removed.contains(it)).toList();
     if (!removed.isEmpty()) {
       rights().beforeRemoval(data.replaced());
-      steps.add(new UpStep.CheckDeployment(forecast(stack.specs())));
+      steps.add(new UpStep.CheckDeployment(previewWrite(stack.specs())));
     }
     networks.leftovers().stream().map(UpStep.RemoveNetwork::new).forEach(steps::add);
     stack.files().newHomes().stream().map(UpStep.CreateHome::new).forEach(steps::add);
@@ -340,6 +397,8 @@ final class UpPlanner {
       steps.add(
           new UpStep.HandOver(app.name(), removed, staying, data.takeovers(), options.timeout()));
     }
+    // Check in the client that nobody else has changed the services. The leader cannot make this
+    // check after the run's own removals, and older managers never make it.
     if (!removed.isEmpty() || basis.token().isEmpty()) {
       steps.add(new UpStep.RequireServices(basis, staying));
     }
@@ -349,9 +408,11 @@ final class UpPlanner {
     return steps;
   }
 
-  private List<UpStep> deployment(PlannedStack stack) {
+  /// Returns the step that deploys the stack, followed by the steps that need an accepted
+  /// deployment.
+  private List<UpStep> deploymentSteps(PlannedStack stack) {
     var write =
-        write(stack.restarts().addedTo(stack.specs()))
+        baseWrite(stack.restarts().addedTo(stack.specs()))
             .with(variables.deployment(data.app(), stack.specs().services().keySet()))
             .pruning(options.prunes(), spared)
             .interrupting(options.interrupts())
@@ -377,7 +438,9 @@ final class UpPlanner {
     return options.recreates() && options.isNamed(app.name(), service);
   }
 
-  private KeptChanges kept(StackSpecs specs) {
+  /// Merges the specs with the settings that users have changed by command, such as `skep service
+  /// scale`, since the last deployment. `--reset` drops those settings.
+  private KeptChanges keptChanges(StackSpecs specs) {
     var fitted =
         options.omitsBackups()
             ? SpecBackups.excluded(specs)
@@ -385,8 +448,13 @@ final class UpPlanner {
     return KeptChanges.read(context, fitted, options.resets());
   }
 
-  private StackChanges foresee(StackSpecs specs) {
-    var plan = forecast(specs).preview(context);
+  /// Asks the leader what a deployment of `specs` would change.
+  ///
+  /// If [#previewWrite] has turned on pruning only to show the removal of a renamed service, the
+  /// response also lists unused networks, secrets and configs as removed. The real deployment keeps
+  /// those objects, so this method drops them from the list.
+  private StackChanges previewChanges(StackSpecs specs) {
+    var plan = previewWrite(specs).preview(context);
     if (options.prunes() || data.replaced().isEmpty()) {
       return plan;
     }
@@ -396,10 +464,14 @@ final class UpPlanner {
     return new StackChanges(changes, plan.unchanged(), plan.warnings());
   }
 
-  /// A service that hands its data to a renamed one goes also without `--remove-orphans`.
-  private StackWrite forecast(StackSpecs specs) {
+  /// Returns the request for a preview of the deployment.
+  ///
+  /// `up` removes a service whose data passes to a renamed service even without `--remove-orphans`.
+  /// To include that removal in the preview, the request turns on pruning and exempts all other
+  /// services.
+  private StackWrite previewWrite(StackSpecs specs) {
     var write =
-        write(specs)
+        baseWrite(specs)
             .with(variables.unchanged(app.name()))
             .withCanary(options.canary())
             .plannedOn(basis);
@@ -413,7 +485,11 @@ final class UpPlanner {
     return write.pruning(older.knowComposeRules() || others.isEmpty(), others);
   }
 
-  /// @return the deployed services that are in the files, and that this run leaves out
+  /// Warns of orphans, which are deployed services that the Compose files no longer contain.
+  /// Refuses `--remove-orphans` if the managers are too old to exempt the services that this run
+  /// only leaves out.
+  ///
+  /// @return the deployed services that are still in the files but are left out of this run
   private List<String> checkOrphans() {
     var others = new TreeSet<String>();
     deployed.forEach(service -> others.add(service.name()));

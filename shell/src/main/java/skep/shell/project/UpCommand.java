@@ -20,10 +20,24 @@ import skep.shell.stack.StackDeploy;
 import skep.shell.stack.WaitGoal;
 import skep.shell.waits.ClusterWaits;
 
-/// `skep up`: builds a Compose project, sends its images and files, deploys it and prints its URLs.
+/// Defines `skep up`, which builds a Compose project, sends its images and files to the swarm,
+/// deploys the project and prints its URLs.
+///
+/// The shell finds [#command] in its command table, parses the command line and calls [#run]. This
+/// class turns the flags into [UpOptions] and passes them to [UpRun], which does the work.
+///
+/// Rules:
+///
+/// - This class contains only what is particular to `skep up`. Code that `skep compose up` needs
+///   too belongs in [UpRun].
+/// - After the leader has accepted the deployment, the command waits for the deployment's verdict.
+///   With `--no-wait` the command exits at once, and the rollout continues on the leader.
+/// - The command prints the URLs only after a successful wait.
 public final class UpCommand {
   private UpCommand() {}
 
+  /// Returns the entry of `skep up` in the command table. The parser, the help page, the manual
+  /// page and the completions are all derived from this entry.
   public static Command command() {
     return Command.of("up", "Build and deploy the Compose project in this directory")
         .takes(Positionals.any("[SERVICE...]"))
@@ -118,9 +132,10 @@ public final class UpCommand {
   }
 
   private static Exit run(CommandContext context, Arguments arguments) {
-    return UpRun.withProgress(context, arguments, shown -> deploy(shown, arguments));
+    return UpRun.withProgress(context, arguments, progress -> deploy(progress, arguments));
   }
 
+  /// Deploys the project and, unless `--no-wait` is given, waits for the result.
   private static Exit deploy(CommandContext context, Arguments arguments) {
     var flags =
         new UpFlags(
@@ -135,6 +150,9 @@ public final class UpCommand {
             UpFlags.strictly(arguments));
     var run = UpRun.open(context, flags, arguments.positionals());
     var target = run.target();
+    // If the project runs in place (in its own directory on one host), a script may just have
+    // changed its containers with plain `docker` commands. Wait until the node has reported those
+    // changes, so that the plan is not based on an outdated state.
     new KeptContainers(context)
         .requireReports(
             target.context().get(ServicesApi.ofStack(CommandProject.of(target).stack())));
@@ -142,11 +160,11 @@ public final class UpCommand {
     if (isDetached && arguments.isOn("--wait")) {
       context.warn("warning: --wait has no effect with --no-wait");
     }
-    return run.deploy(options, result -> isDetached ? Exit.OK : await(run, options, result));
+    return run.deploy(options, result -> isDetached ? Exit.OK : awaitRelease(run, options, result));
   }
 
-  /// Waits for the release's verdict, and prints the project's URLs.
-  private static Exit await(UpRun run, UpOptions options, UpResult result) {
+  /// Waits for the deployment's verdict and, after a success, prints the project's URLs.
+  private static Exit awaitRelease(UpRun run, UpOptions options, UpResult result) {
     var exit = run.await(result, WaitGoal.verdict());
     if (exit != Exit.OK) {
       return exit;

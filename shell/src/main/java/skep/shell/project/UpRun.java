@@ -38,14 +38,27 @@ import skep.shell.waits.ClusterWaits;
 import skep.text.GoDuration;
 import skep.text.Value;
 
-/// The one run of `up`, `compose up`, `compose create` and `compose run`: it prints the plan, has
-/// it applied, and ends a dry run. A command supplies only its options and its goal.
+/// Runs one deployment for `skep up`, `compose up`, `compose create` or `compose run`, and connects
+/// that deployment to the terminal.
 ///
-/// @param started the services that a dry run would have started before its deployment
+/// A command calls [#open] to find the project, and then `deploy` with its options and a goal. The
+/// goal is the function that continues the command once the leader has accepted the deployment. It
+/// typically calls [#await]. `deploy` leaves the planning and the writing to [ProjectUp].
+///
+/// Rules:
+///
+/// - Each plan is printed before its steps run. The exception is the removal of containers by
+///   `compose create`, which comes before the plan, as in Docker Compose's output.
+/// - A dry run ends after the plan is printed, and never calls the goal.
+/// - The four commands differ only in the options and callbacks that they pass.
+///
+/// @param target the stack to which the project is deployed
+/// @param started the services that the command would have started before the deployment if this
+///   were not a dry run; the dry run reports them as changed
 public record UpRun(CommandContext context, UpFlags flags, UpTarget target, List<String> started) {
 
-  /// Runs `command` with the output that `--progress` of `up` asks for. Compose has its own values
-  /// of that flag, which all of its commands take.
+  /// Runs `command` with the output style that `skep up --progress` selects. The Compose commands
+  /// do not use this method, because their `--progress` flag has other values.
   static Exit withProgress(
       CommandContext context, Arguments arguments, Function<CommandContext, Exit> command) {
     var style = arguments.text("--progress");
@@ -58,33 +71,38 @@ public record UpRun(CommandContext context, UpFlags flags, UpTarget target, List
     };
   }
 
-  /// @param keys of the services that the command names
+  /// Finds the project and the stack to which it is deployed, and returns a run that is ready to
+  /// deploy.
+  ///
+  /// @param keys the services named on the command line, by their names in the Compose file
   public static UpRun open(CommandContext context, UpFlags flags, List<String> keys) {
     var arguments = flags.arguments();
     if (!arguments.isOn("--dry-run") && arguments.isOn("--exit-code")) {
       if (!arguments.command().followsCompose()) {
         throw UserError.usage("--exit-code needs --dry-run", "add --dry-run; nothing was changed");
       }
-      // Compose's commands were released without this refusal.
+      // Released versions of the Compose commands accept this combination, so they only warn.
       context.warn("warning: --exit-code has no effect without --dry-run");
     }
-    var target = target(context, arguments, CommandProject.options(context, arguments, keys));
+    var target = readTarget(context, arguments, CommandProject.options(context, arguments, keys));
     context.result().put("Project", Value.of(target.name().stack()));
     return new UpRun(context, flags, target, List.of());
   }
 
+  /// Returns a copy of this run whose dry run also reports `services` as changed.
   public UpRun afterStarting(List<String> services) {
     return new UpRun(context, flags, target, services);
   }
 
-  private static UpTarget target(
-      CommandContext context, Arguments arguments, ProjectOptions given) {
+  private static UpTarget readTarget(
+      CommandContext context, Arguments arguments, ProjectOptions projectOptions) {
     try {
       try {
-        return CommandProject.target(context, arguments, given);
+        return CommandProject.target(context, arguments, projectOptions);
       } catch (ApiException | UnreachableException e) {
-        // Faults of the files are reported also without a swarm.
-        var _ = ComposeApp.read(given, !arguments.isOn("--no-deps"));
+        // The swarm is unreachable or has refused a request. Read the Compose files anyway, so that
+        // the user learns of errors in them even without a swarm.
+        var _ = ComposeApp.read(projectOptions, !arguments.isOn("--no-deps"));
         throw e;
       }
     } catch (ComposeException e) {
@@ -92,6 +110,7 @@ public record UpRun(CommandContext context, UpFlags flags, UpTarget target, List
     }
   }
 
+  /// Deploys the project for a command that neither observes the plans nor removes containers.
   Exit deploy(UpOptions options, Function<UpResult, Exit> goal) {
     return deploy(
         options,
@@ -102,41 +121,50 @@ public record UpRun(CommandContext context, UpFlags flags, UpTarget target, List
         goal);
   }
 
-  /// @param observer gets each plan before its steps are performed
-  /// @param removal removes the containers of services
-  /// @param goal what the command does once the leader has accepted the deployment; a dry run ends
-  ///   without it
+  /// Plans and deploys the project, and then calls `goal`. Returns the exit code of the goal, or
+  /// that of the dry run.
+  ///
+  /// @param observer receives each plan before the plan's steps run
+  /// @param removal removes the containers of the given services; only `compose create` needs it
+  /// @param goal continues the command once the leader has accepted the deployment; a dry run does
+  ///   not call it
   public Exit deploy(
       UpOptions options,
       Consumer<UpPlan> observer,
       Consumer<List<Service>> removal,
       Function<UpResult, Exit> goal) {
-    var shared = context.through(target.context());
+    var snapshotContext = context.through(target.context());
     var plans = new ArrayList<UpPlan>();
-    Consumer<UpPlan> print = new PlanPrinter(shared, options.isDry())::print;
+    Consumer<UpPlan> print = new PlanPrinter(snapshotContext, options.isDry())::print;
     var result =
         new ProjectUp(target, options, removal)
             .run(
-                observer.andThen(plans::add).andThen(this::noteProject),
-                print.andThen(this::noteEdits));
-    result.ifPresent(it -> afterWrite(shared, it));
-    // The rows of the builds end here. The rollout has rows only for services that change.
+                observer.andThen(plans::add).andThen(this::recordProjectName),
+                print.andThen(this::printFileNotes));
+    result.ifPresent(it -> afterAccepted(snapshotContext, it));
+    // Clear the rows of the builds from the live table. The rollout would not replace all of them,
+    // because it shows rows only for the services that change.
     context.console().table().ifPresent(table -> table.show(List.of()));
     return result.map(goal).orElseGet(() -> endDryRun(plans.getLast()));
   }
 
-  private void afterWrite(CommandContext shared, UpResult result) {
+  /// Handles `--ignore-clusters` for the accepted deployment, and prints warnings about firewalls,
+  /// databases and client addresses.
+  private void afterAccepted(CommandContext snapshotContext, UpResult result) {
     var specs = result.specs();
     ClusterWaits.ofServices(context.api(), specs.services().keySet())
         .ignoreIfAsked(flags.arguments(), result.changes());
-    FirewallWarnings.print(shared, specs.services().keySet());
-    var earlier = result.plan().changes().deployed().stream().map(Service::spec).toList();
-    DatabaseWarnings.after(shared, SpecJson.read(specs).values(), earlier);
+    FirewallWarnings.print(snapshotContext, specs.services().keySet());
+    var oldSpecs = result.plan().changes().deployed().stream().map(Service::spec).toList();
+    DatabaseWarnings.after(snapshotContext, SpecJson.read(specs).values(), oldSpecs);
     ClientAddressWarnings.print(
-        shared, specs.services().keySet(), ServicesApi.ofStack(specs.stack()));
+        snapshotContext, specs.services().keySet(), ServicesApi.ofStack(specs.stack()));
   }
 
-  /// A dry run builds, pulls and restores nothing, so such a step counts as a change.
+  /// Reports which services would change, and returns the exit code of the dry run.
+  ///
+  /// A dry run builds, pulls and restores nothing, so it cannot know whether such a step would
+  /// change a service. For `--exit-code`, such a step therefore counts as a change.
   private Exit endDryRun(UpPlan plan) {
     var changes = plan.stack().map(stack -> stack.changes().changes());
     var services = new ArrayList<>(changes.stream().flatMap(ReleaseReport::services).toList());
@@ -160,21 +188,27 @@ public record UpRun(CommandContext context, UpFlags flags, UpTarget target, List
     return flags.arguments().isOn("--exit-code") && isPending ? Exit.CHANGES_PENDING : Exit.OK;
   }
 
-  /// A renamed project may go on under its earlier name, which only the plan knows.
-  private void noteProject(UpPlan plan) {
+  /// Records the stack's name in the command's machine-readable result. A renamed project may keep
+  /// its earlier stack name, and only the plan knows whether that is the case.
+  private void recordProjectName(UpPlan plan) {
     plan.stack().ifPresent(it -> context.result().put("Project", Value.of(it.specs().stack())));
   }
 
-  private void noteEdits(UpPlan plan) {
+  /// Prints the edits that the Compose file probably needs for production. The `skep compose`
+  /// commands do not print these notes.
+  private void printFileNotes(UpPlan plan) {
     if (!flags.arguments().command().path().contains("compose")) {
       plan.stack().map(FileNotes::of).orElse(List.of()).forEach(it -> context.warn("note: " + it));
     }
   }
 
+  /// Waits until the rollout reaches `goal`, fails or times out. After a success, also checks that
+  /// the published ports are open and that the changed files have arrived.
   public Exit await(UpResult result, WaitGoal goal) {
     var arguments = waitArguments().with("--quiet", flags.isQuiet() ? List.of("true") : List.of());
     if (goal.needsVisitors()) {
-      // The verdict takes long, and must not be shown as a success first.
+      // Check the ports before the long wait for the verdict. Otherwise the command could print a
+      // success and only then fail because a port is blocked.
       awaitPorts(result);
     }
     var exit =
@@ -196,11 +230,14 @@ public record UpRun(CommandContext context, UpFlags flags, UpTarget target, List
     return exit;
   }
 
+  /// Waits until the host has opened the published ports of the services that run in place, that
+  /// is, in the project's own directory on one host.
   private void awaitPorts(UpResult result) {
     new InPlacePorts(context).awaitOpen(SpecJson.read(result.specs()).values());
   }
 
-  /// For `compose up --wait`, which does not ask the application.
+  /// Waits until the project's routes have their TLS certificates. `compose up --wait` needs this
+  /// separate wait, because that command does not check the application's URLs.
   ///
   /// @throws UserError if a route gets no certificate
   public Exit awaitCertificates(UpResult result) {
@@ -220,7 +257,9 @@ public record UpRun(CommandContext context, UpFlags flags, UpTarget target, List
     return withTimeout(flags.arguments(), flags.timeout());
   }
 
-  /// The waits take their limit from `--timeout`, which means something else to Compose.
+  /// Returns `arguments` with `--timeout` set to `timeout`, or to the default. The code that waits
+  /// reads its limit from that flag, but in Compose's commands the user's `--timeout` means
+  /// something else and has to be overwritten.
   static Arguments withTimeout(Arguments arguments, Optional<Duration> timeout) {
     return arguments.with(
         "--timeout", List.of(GoDuration.format(timeout.orElse(UpFlags.DEFAULT_TIMEOUT))));

@@ -34,9 +34,25 @@ import skep.model.Service;
 import skep.model.ServiceRevision;
 import skep.text.GoDuration;
 
-/// `/skep/stacks`: deploys a whole stack in one change.
+/// Serves the API routes under `/skep/stacks/`. The main route deploys a whole stack in one
+/// request.
+///
+/// The API server finds the handlers through [#routes], and forwards a write to the leader before
+/// it calls the handler. The handler `deployStack` turns the HTTP request into a
+/// [ControlRequest.DeployStack] and submits that to the leader loop, where `StackDeployment`
+/// applies it.
+///
+/// Rules:
+///
+/// - The handler of a deployment only parses and submits. The leader loop validates the stack and
+///   decides what changes.
+/// - The response to a deployment is sent once the changes are committed to the Raft log. It does
+///   not wait for the rollout.
+/// - With `dryRun`, the leader runs the same checks and returns the changes without writing them.
+/// - A worker node may use these routes only if the swarm gives workers full access.
+/// - The class has no state, so any thread may call the handlers.
 public final class StackEndpoints {
-  /// Beginning of the paths that take whole stacks.
+  /// The common prefix of the paths of all stack routes.
   public static final String PATH = "/skep/stacks/";
 
   private StackEndpoints() {}
@@ -48,18 +64,22 @@ public final class StackEndpoints {
             "POST",
             PATH + "{id}/access",
             WorkerAccess.FULL,
-            new Route.Answerer.Leader(StackEndpoints::foresee)),
+            new Route.Answerer.Leader(StackEndpoints::checkAccess)),
         Route.write("DELETE", PATH + "{id}/kept-images", StackEndpoints::forgetImages),
-        secret("kept-images", StackEndpoints::keptImages),
-        secret("variables", StackEndpoints::variables),
-        secret("sources", StackEndpoints::sources));
+        privilegedRead("kept-images", StackEndpoints::keptImages),
+        privilegedRead("variables", StackEndpoints::variables),
+        privilegedRead("sources", StackEndpoints::sources));
   }
 
-  private static Route secret(String part, Route.ReadHandler handler) {
+  /// Returns a GET route whose response may contain secrets, so that a worker node needs full
+  /// access to call it.
+  private static Route privilegedRead(String part, Route.ReadHandler handler) {
     return Route.of(
         "GET", PATH + "{id}/" + part, WorkerAccess.FULL, new Route.Answerer.Read(handler));
   }
 
+  /// Returns the images that the stack's removed services ran. The next `skep up` deploys these
+  /// images again, so that `down` followed by `up` does not upgrade anything.
   private static ApiResponse keptImages(ClusterReads reads, Call call) {
     var stored = reads.state().object(KeptImages.KIND, call.id());
     return ApiResponse.json(200, stored.map(KeptImages::images).orElse(List.of()));
@@ -76,8 +96,15 @@ public final class StackEndpoints {
     return ApiResponse.json(200, stored.orElse(ProjectVariables.none(call.id())));
   }
 
-  /// Those of the stack's current specs. With `of`, those of a revision or of `now`, each with its
-  /// services. A label cannot lead to another stack's source.
+  /// Returns the stack's sources, which are the stored Compose files and variables from which its
+  /// services were deployed.
+  ///
+  /// Without the query parameter `of`, the response lists the sources of the current services. With
+  /// `of`, which is a revision number or `now`, the response lists the sources of that revision,
+  /// each with the names of its services.
+  ///
+  /// A service names its source in a label. A source of another stack is ignored, so that nobody
+  /// can read such a source by setting the label.
   private static ApiResponse sources(ClusterReads reads, Call call) {
     var state = reads.state();
     var of = call.request().query("of");
@@ -105,11 +132,17 @@ public final class StackEndpoints {
                 .toList());
   }
 
-  /// Refuses the services of a document as far as it is known that their deployment would be. With
-  /// `as`, an administrator asks about services that this user's variables have shaped.
-  private static CompletableFuture<ApiResponse> foresee(ManagerAccess manager, Call call) {
+  /// Checks whether the access rules would refuse a deployment of the services in the request body,
+  /// and responds with 403 if so. Clients ask before they build, so the check covers only what is
+  /// known without the images and files.
+  ///
+  /// A user with limited rights is checked against their own rights. An administrator can pass
+  /// `as=USER` to check services that contain that user's stored variables against the rights of
+  /// that user.
+  private static CompletableFuture<ApiResponse> checkAccess(ManagerAccess manager, Call call) {
     var draft = new Draft(manager.state());
-    // A deployment inherits nothing from the services that are removed before it.
+    // A deployment may keep privileges that the stack's services already have. The services in
+    // `without` will be removed before the deployment, so their privileges must not count.
     var leaving = List.of(call.request().query("without").orElse("").split(",", -1));
     Revisions.servicesOf(draft.state(), call.id()).stream()
         .filter(service -> leaving.contains(service.name()))
@@ -120,11 +153,11 @@ public final class StackEndpoints {
         Stream.of(call.request().query("built").orElse("").split(","))
             .filter(name -> !name.isEmpty())
             .toList();
-    var limited = call.caller().limited();
+    var limitedUser = call.caller().limited();
     var refusal =
-        limited.isPresent()
+        limitedUser.isPresent()
             ? AccessRules.foresee(
-                limited.get(), state, call.id(), specs, built, call.flag("pushes"))
+                limitedUser.get(), state, call.id(), specs, built, call.flag("pushes"))
             : call.request()
                 .query("as")
                 .map(name -> DeployerInputs.rightsOf(state, name, call.id()))
@@ -137,7 +170,7 @@ public final class StackEndpoints {
     return CompletableFuture.completedFuture(ApiResponse.rawJson(200, "{}"));
   }
 
-  private static CanaryRule canary(String text) {
+  private static CanaryRule parseCanary(String text) {
     try {
       return CanaryRule.parse(text);
     } catch (IllegalArgumentException e) {
@@ -145,7 +178,8 @@ public final class StackEndpoints {
     }
   }
 
-  /// Zero if the request asks for no check of the stack's URLs.
+  /// Returns how long the leader waits for the stack's URLs to respond well, or zero if the request
+  /// asks for no check of the URLs.
   static Duration urlTimeout(Call call) {
     try {
       var timeout = call.request().query("urlTimeout").map(GoDuration::parse).orElse(Duration.ZERO);
@@ -158,40 +192,46 @@ public final class StackEndpoints {
     }
   }
 
+  /// Returns whether the request may stop a member of a database cluster while other members are
+  /// unhealthy. A dry run ignores the flag.
   static boolean ignoresClusters(Call call) {
     return call.flag("ignoreClusters") && !call.flag("dryRun");
   }
 
-  /// Makes a stack have the objects of a document, and answers with the changes.
+  /// Deploys the networks, secrets, configs and services in the request body as one stack, and
+  /// responds with the list of changes.
+  ///
+  /// Before a real deployment, this method asks whether a current problem is blamed on the running
+  /// release. The leader needs the answer to mark that release as bad.
   private static CompletableFuture<ApiResponse> deployStack(ClusterWrites writes, Call call) {
-    var given = call.body(StackDocument.class);
+    var document = call.body(StackDocument.class);
     return call.flag("dryRun")
-        ? deployStack(writes, call, given, 0)
+        ? deployStack(writes, call, document, 0)
         : RollbackBlame.read(writes.manager(), call.id(), true)
-            .thenCompose(blamedAt -> deployStack(writes, call, given, blamedAt));
+            .thenCompose(blamedAt -> deployStack(writes, call, document, blamedAt));
   }
 
   private static CompletableFuture<ApiResponse> deployStack(
-      ClusterWrites writes, Call call, StackDocument given, long blamedAt) {
+      ClusterWrites writes, Call call, StackDocument document, long blamedAt) {
     var request =
         new ControlRequest.DeployStack(
             call.id(),
-            given.networks().values().stream().map(NetworkEndpoints::spec).toList(),
-            List.copyOf(given.secrets().values()),
-            List.copyOf(given.configs().values()),
-            List.copyOf(given.services().values()),
+            document.networks().values().stream().map(NetworkEndpoints::spec).toList(),
+            List.copyOf(document.secrets().values()),
+            List.copyOf(document.configs().values()),
+            List.copyOf(document.services().values()),
             call.flag("prune"),
             List.of(call.request().query().getOrDefault("spare", "").split(",", -1)),
-            given.project(),
-            given.origin(),
+            document.project(),
+            document.origin(),
             new ControlRequest.DeployTerms(
                 call.request().query("basis"),
                 call.flag("interrupt"),
                 call.flag("changeSite"),
-                call.request().query("canary").map(StackEndpoints::canary),
+                call.request().query("canary").map(StackEndpoints::parseCanary),
                 new VisitorTerms(urlTimeout(call), call.flag("takeBack")),
                 call.flag("edit"),
-                given.images(),
+                document.images(),
                 blamedAt,
                 ignoresClusters(call)));
     var before = writes.manager().state();
