@@ -1,8 +1,8 @@
-/// Backup files: sealed ones of a swarm's state, and tar archives of volumes.
+/// The formats of backup files: encrypted backups of a swarm's state, and tar archives of volumes.
 ///
-/// What belongs here: the file format and its secrets. What does not: creating and restoring the
-/// state (node). The command line seals and opens files itself, so passphrases never reach the
-/// daemon.
+/// What belongs here: the file formats and their keys. What does not: reading and restoring the
+/// swarm's state (`skep.cluster.node`). The command line encrypts and decrypts the files itself, so
+/// passphrases never reach the daemon.
 @NullMarked
 package skep.backup;
 

@@ -1,4 +1,5 @@
-/// The Java heap of the processes that run all day: daemon and dashboard. Imports nothing.
+/// A deprecated limit on the growth of the Java heap in long-running processes. skep's own
+/// processes use G1's periodic collection instead.
 @NullMarked
 package skep.heap;
 

@@ -1,8 +1,17 @@
-/// The swarm's objects: Docker's Engine API model as immutable records, with Docker's JSON names
-/// and a few fields that skep adds (each says so).
+/// The swarm's objects as immutable records, and the first package to read in the module `api`.
 ///
-/// What belongs here: records, enums and their JSON. What does not: decisions, clocks, threads,
-/// I/O. Any package may import it; it imports nothing of skep.
+/// The module has what a client needs: these records, the API client (`skep.client`), Compose files
+/// (`skep.compose`), shared wording (`skep.view`) and a live view of a swarm (`skep.watch`).
+///
+/// Rules:
+///
+/// - The module depends only on `base`, and knows nothing of the daemon's code.
+/// - Its public classes are offered to other programs and must stay compatible, except the
+///   deprecated ones. New code that only skep's own clients need goes into the module `common`.
+/// - This package has only records, enums and their JSON: no clocks, threads or I/O. The records
+///   follow Docker's Engine API and keep its JSON names, with additional fields for skep.
+///
+/// Begin with [Service], [Task] and [Node], and then read `skep.client.SwarmReads`.
 @NullMarked
 package skep.model;
 

@@ -1,4 +1,5 @@
-/// Image archives, and the exchange of an image over a transfer. Clients and nodes both use them.
+/// Image archives, and the protocol that sends an image over the transfer channel. Both clients and
+/// nodes use this package.
 @NullMarked
 package skep.oci;
 

@@ -1,5 +1,5 @@
-/// Go templates: for `--format`, and for what a task's spec and files say about the task itself.
-/// Pure; knows no commands and no daemon.
+/// Go templates, as used by `--format` and by the placeholders in a task's spec and files, such as
+/// `{{.Task.Slot}}`. The package is pure, and knows neither commands nor the daemon.
 @NullMarked
 package skep.template;
 

@@ -1,8 +1,8 @@
-/// Documents as values, and how Docker writes things: JSON, YAML, sizes, durations, amounts of CPU,
-/// names of images.
+/// Reads and writes text formats: JSON and YAML documents, and Docker's notation for sizes,
+/// durations, amounts of CPU and image names.
 ///
-/// What belongs here: pure text to value and back. What does not: what a document means. It imports
-/// nothing of skep.
+/// What belongs here: pure conversions between text and values. What does not: what a document
+/// means. Of skep it imports only `base`.
 @NullMarked
 package skep.text;
 

@@ -1,4 +1,17 @@
-/// The daemon. Each package below is one part of it; the module `api` holds what clients need too.
+/// The module `cluster`: the daemon that runs on every node. It has the API server, Raft, the
+/// leader loop, the agent, and the adapters for Docker, networks and volumes. Here "cluster" means
+/// the swarm.
+///
+/// Rules:
+///
+/// - This module carries out what the module `core` decides. It may use `base`, `api`, `ingress`
+///   and `core`, and none of the client modules.
+/// - Only the leader loop writes to the replicated state.
+/// - The loops reach time, threads, Docker and the network through interfaces ("ports"), so that
+///   tests can simulate a whole swarm. Adapters such as `raft` and `engine.docker` implement the
+///   ports and do not know each other. Only `node` and its subpackages wire them together.
+///
+/// Begin with `manager.LeaderLoop` and `agent.Agent`. The process starts in `node.DaemonMain`.
 @NullMarked
 package skep.cluster;
 

@@ -1,9 +1,17 @@
-/// What skep's own clients share and other programs do not need: calls of the daemon's API,
-/// waiting, errors, and questions to the user.
+/// The module `common`: what skep's own clients share and other programs do not need. That is typed
+/// calls of the daemon's API, waiting, errors, and questions to the user.
 ///
-/// Each route that commands use has one method in the class of its noun, such as
-/// [skep.common.NodesApi]. The method returns an [skep.common.ApiRead], an [skep.common.ApiWrite]
-/// or an [skep.common.ApiStream], which an [skep.common.Api] sends.
+/// Rules:
+///
+/// - Each API route that commands use has one method in the class for its resource, such as
+///   [NodesApi]. Commands never build a path themselves.
+/// - Such a method sends nothing. It returns the request as an [ApiRead], an [ApiWrite] or an
+///   [ApiStream], which an [Api] then sends.
+/// - The module may use `base`, `api` and `core`, which defines some responses, but not `cluster`.
+/// - It neither writes to the terminal nor exits. It reaches the user through [UserInterface], and
+///   fails a command with [UserError].
+///
+/// Begin with [Api] and [NodesApi].
 @NullMarked
 package skep.common;
 

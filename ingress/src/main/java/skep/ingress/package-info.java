@@ -1,9 +1,17 @@
-/// The ingress: forwards connections to published ports to the tasks behind them, on every node.
+/// The module `ingress`: the proxy that accepts connections to published ports and HTTP routes on a
+/// node, and forwards them to tasks.
 ///
-/// What belongs here: the port {@link skep.ingress.DataPath}, its reports, and what all
-/// implementations share: round-robin, ejection and counters. What does not: system calls and
-/// sockets (ingress.linux, ingress.portable), firewall rules (ingress.nft), and choosing a port's
-/// tasks (ingress.table). The agent, the data paths and the composition root may import it.
+/// Rules:
+///
+/// - The proxy faces the internet, so it normally runs as a separate, unprivileged process.
+/// - It knows only the routing table that the daemon sends (`ingress.table`), never the swarm's
+///   store. The module may use only `base` and `api`.
+/// - This package has the interface [DataPath] and what its implementations share, such as
+///   round-robin, skipping of failed tasks, and counters. The socket code is in `ingress.linux` and
+///   `ingress.portable`.
+///
+/// Begin with [DataPath]. The process starts in `skep.ingress.proxy.ProxyMain`, and
+/// docs/design/ingress.md gives the reasons for the design.
 @NullMarked
 package skep.ingress;
 

@@ -1,8 +1,11 @@
-/// Certificates from CAs that speak ACME (RFC 8555), such as Let's Encrypt.
+/// Gets certificates from CAs that speak ACME (RFC 8555), such as Let's Encrypt.
 ///
-/// What belongs here: the protocol, and the steps that `certificates` decides. What does not: when
-/// a step is due. Own code, since what is hard about it (one order in the whole swarm, resumed by
-/// any leader, answered by every node) is in no library, and the protocol is seven requests.
+/// What belongs here: the protocol, and carrying out the steps that `skep.core.certificates`
+/// chooses. What does not: deciding when a step is due.
+///
+/// skep uses no ACME library. The protocol has only seven requests, and no library covers the hard
+/// part: one order for the whole swarm, which any leader can resume and whose challenges every node
+/// answers.
 @NullMarked
 package skep.cluster.acme;
 

@@ -4,7 +4,7 @@
 ///
 /// What belongs here: creating, reading and verifying keys, certificates and tokens. What does not:
 /// sockets, HTTP, the log, and deciding *who* should be a manager. Loops and adapters may import
-/// it; it imports only the model and `seal`.
+/// it.
 @NullMarked
 package skep.cluster.ca;
 

@@ -1,8 +1,8 @@
-/// Requests about the containers of a node: logs, resource usage, and commands run in them. Only
-/// the leader sends them, over the node's session, so nothing here opens a port.
+/// Handles requests about the containers of a node: logs, resource usage, and commands run in them.
+/// Only the leader sends such requests, over the node's session, so nothing here opens a port.
 ///
-/// What belongs here: the responses. What does not: sending requests and responses (`api.http`),
-/// talking to an engine (`engine`), and access control (`api`).
+/// What belongs here: producing the responses. What does not: the transport (`api.http`), talking
+/// to an engine (`engine`), and access control (`api`).
 @NullMarked
 package skep.cluster.containers;
 

@@ -1,8 +1,8 @@
-/// Time and threads as a port. Everything that runs (leader loop, dispatcher, agent, raft) uses an
-/// {@link skep.cluster.loop.EventLoop}, so a simulation can run a whole cluster in one thread.
+/// The interface to time and threads. The leader loop, the dispatcher, the agent and Raft all run
+/// on an {@link skep.cluster.loop.EventLoop}, so a simulation can run a whole swarm in one thread.
 ///
-/// What belongs here: the port and its real implementation. What does not: any decision. Everything
-/// above the pure layers may import it; it imports nothing of skep.
+/// What belongs here: the interface and its real implementation. What does not: any decision.
+/// Everything above the pure layers may import it. Of skep it imports only `base`.
 @NullMarked
 package skep.cluster.loop;
 

@@ -1,8 +1,8 @@
-/// The leader loop, and the port to the store that it writes to.
+/// The leader loop, and the interface to the replicated store that the loop writes to.
 ///
-/// Users' requests are in `requests`, and the leader's background work in `jobs`. Decisions about
-/// tasks (`orchestrator`, `scheduler`), the Raft group (`raft`) and wire formats do not belong
-/// here.
+/// Users' requests are handled in `skep.core.requests`, and the leader's background work is in
+/// `jobs`. Decisions about tasks (`skep.core.orchestrator`, `skep.core.scheduler`), the Raft group
+/// (`raft`) and wire formats do not belong here.
 @NullMarked
 package skep.cluster.manager;
 

@@ -1,7 +1,7 @@
-/// The overlay networks of a node as its agent needs them.
+/// The interface through which a node's agent uses overlay networks.
 ///
-/// What belongs here: the port. What does not: how a system builds networks (overlay.linux), what
-/// has to be built (overlay.plan), who decides on addresses (allocator).
+/// What does not belong here: creating the networks on Linux (`overlay.linux`), deciding what to
+/// create (`skep.core.overlay.plan`), and allocating addresses (`skep.core.allocator`).
 @NullMarked
 package skep.cluster.overlay;
 

@@ -1,4 +1,5 @@
-/// Recorded numbers: their frames, a manager's files of them, and the queries over those.
+/// Recorded statistics: the format of one minute's measurements (a frame), the files in which a
+/// manager stores the frames, and the queries over those files. See docs/design/stats.md.
 @NullMarked
 package skep.cluster.stats;
 

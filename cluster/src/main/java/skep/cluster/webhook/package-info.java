@@ -1,7 +1,7 @@
-/// Sends notices to a web address.
+/// Sends notices to the swarm's webhook.
 ///
-/// What belongs here: HTTP. What does not: which notices there are (`notices`), and when they are
-/// sent again (`manager`).
+/// What belongs here: the HTTP request. What does not: which notices exist (`skep.core.notices`),
+/// and when a failed request is repeated (`manager.jobs`).
 @NullMarked
 package skep.cluster.webhook;
 

@@ -1,8 +1,8 @@
-/// The allocator: assigns published ports, which belong to the whole swarm.
+/// The allocator: assigns the resources that belong to the whole swarm, which are published ports
+/// and the addresses in overlay networks.
 ///
-/// What belongs here: pure allocation of cluster-wide resources. What does not: choosing nodes
-/// (scheduler) and deciding whether a task should exist (orchestrator). Imports the orchestrator's
-/// ports, the model and the store.
+/// What belongs here: pure allocation. What does not: choosing nodes (`scheduler`), and deciding
+/// whether a task should exist (`orchestrator`).
 @NullMarked
 package skep.core.allocator;
 

@@ -1,8 +1,7 @@
-/// What the leader does next for the certificates of HTTPS hosts.
+/// Decides what the leader does next to get or renew the certificates of HTTPS hosts.
 ///
-/// What belongs here: the pure decision. What does not: the protocol of certificate authorities
-/// (`acme`), who carries the steps out (`manager`), and TLS (`ingress.tls`). Imports
-/// `ingress.table` for the hosts that routes need.
+/// What belongs here: the pure decision. What does not: the ACME protocol (`skep.cluster.acme`),
+/// carrying out the steps (`skep.cluster.manager.jobs`), and TLS (`skep.ingress.tls`).
 @NullMarked
 package skep.core.certificates;
 

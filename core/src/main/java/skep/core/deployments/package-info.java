@@ -1,5 +1,6 @@
-/// Deployments of stacks: when one begins, how far its services are, and its verdict. Pure. Clients
-/// use the same judgement for changes of single services.
+/// Deployments of stacks: when a deployment begins, how far the rollout of each service has come,
+/// and the verdict. Pure. Begin with [DeploymentKeeper]. Clients also use [RolloutJudge], to wait
+/// for the change of a single service.
 @NullMarked
 package skep.core.deployments;
 

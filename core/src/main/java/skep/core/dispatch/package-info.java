@@ -1,8 +1,9 @@
-/// What the dispatcher decides: which host is a node, and a task as its node gets it, with its
-/// orders.
+/// The pure decisions of the dispatcher: whether a connecting host is the real node or a clone of
+/// its disk, what to do on meeting a manager from before or after a recovery, and the form in which
+/// a node receives a task.
 ///
-/// What belongs here: the rule for a node's host, and pure code that combines the decisions of
-/// other packages for one task. What does not: those decisions themselves, and sessions.
+/// That form combines decisions of other packages. Those decisions and the sessions with the agents
+/// do not belong here.
 @NullMarked
 package skep.core.dispatch;
 

@@ -1,7 +1,8 @@
-/// Which notices about the swarm its webhook gets.
+/// Decides which notices about the swarm are sent to its webhook.
 ///
-/// What belongs here: the pure decision. What does not: who keeps and sends them (`manager`), and
-/// HTTP (`webhook`). How services are is decided in `view`.
+/// What belongs here: the pure decision. What does not: queueing and sending
+/// (`skep.cluster.manager.jobs`), HTTP (`skep.cluster.webhook`), and judging the health of services
+/// (`skep.view`).
 @NullMarked
 package skep.core.notices;
 

@@ -2,7 +2,8 @@
 /// dead and drained nodes, and the task history.
 ///
 /// What belongs here: pure reconcilers, their inputs and plans, and the rules for changing a task.
-/// What does not: where a task runs (scheduler), and effects of any kind. Imports model and store.
+/// What does not: where a task runs (`scheduler`), and effects of any kind. Begin with
+/// [Reconciler].
 @NullMarked
 package skep.core.orchestrator;
 

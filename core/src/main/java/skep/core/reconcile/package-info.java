@@ -1,8 +1,7 @@
-/// The order in which all reconcilers run.
+/// Runs all reconcilers in a fixed order, and combines their decisions. See [Pass].
 ///
-/// What belongs here: the order of the reconcilers, and combining their decisions. What does not:
-/// any decision. Pure, like the packages it imports: orchestrator, allocator, scheduler, store. The
-/// leader loop and simulations import it; orchestrator, allocator and scheduler never do.
+/// The package is pure, and leaves the decisions to `orchestrator`, `allocator` and `scheduler`,
+/// which never import it. The leader loop and `rehearse` call it.
 @NullMarked
 package skep.core.reconcile;
 

@@ -1,5 +1,5 @@
-/// What the failure or drain of nodes would cost, by running the real pass on a copy of the state.
-/// Pure; it runs in the operator's process.
+/// Predicts the effects of a failure or drain of nodes, by running the real reconcilers on a copy
+/// of the state. Pure; `skep rehearse` runs it in the operator's process.
 @NullMarked
 package skep.core.rehearse;
 

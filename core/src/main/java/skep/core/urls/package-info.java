@@ -1,4 +1,4 @@
-/// Which URLs a stack has, and what the responses to requests for them say about a version.
+/// Finds the URLs of a stack, and judges from their responses whether a new version works. Pure.
 @NullMarked
 package skep.core.urls;
 

@@ -1,8 +1,8 @@
-/// Where the data of volumes is, and what follows for tasks.
+/// Which nodes hold the data of each volume, and where tasks may run as a result.
 ///
-/// What belongs here: pure queries and rules over the state. What does not: writing homes
-/// (`orchestrator`, `scheduler`), refusing requests (`manager`), and the volumes themselves
-/// (`agent`).
+/// What belongs here: pure queries and rules over the state. What does not: assigning a volume to a
+/// node (`orchestrator`, `scheduler`), refusing requests (`requests`), and the volumes on disk
+/// (`skep.cluster.agent`).
 @NullMarked
 package skep.core.volumes;
 

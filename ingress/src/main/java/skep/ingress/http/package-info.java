@@ -1,7 +1,7 @@
-/// What clients and tasks say on ports 80 and 443, as bytes.
+/// Parses and writes the bytes of HTTP messages, and reads the first message of a TLS handshake.
 ///
-/// What belongs here: pure readers and writers of TLS' first message and of HTTP. What does not:
-/// sockets and TLS libraries. The data paths import it.
+/// What belongs here: pure readers and writers. What does not: sockets and TLS libraries. The data
+/// paths import it.
 @NullMarked
 package skep.ingress.http;
 

@@ -1,8 +1,8 @@
-/// HTTP/2 (RFC 9113) in memory, for clients and for tasks that speak it.
+/// HTTP/2 (RFC 9113) on memory buffers, towards clients and towards tasks that speak it.
 ///
-/// What belongs here: frames, windows, limits, and the translation of each stream to a conversation
-/// in HTTP/1.1, so that the rules for requests stand in `ingress.http` alone. What does not:
-/// sockets and threads.
+/// What belongs here: frames, flow control, limits, and the translation of each stream into an
+/// HTTP/1.1 exchange, so that only `ingress.http` has rules for requests. What does not: sockets
+/// and threads.
 @NullMarked
 package skep.ingress.http2;
 

@@ -1,7 +1,8 @@
-/// TLS by the JDK, for platforms without a native library.
+/// TLS by the JDK, for platforms without the native BoringSSL library.
 ///
-/// What belongs here: an `SSLEngine` behind the port `ingress.tls`. The daemon's JVM runs without
-/// the compiler that knows the processor's AES instructions, so large responses cost much CPU.
+/// What belongs here: an `SSLEngine` behind the interface in `ingress.tls`. The JDK uses the
+/// processor's AES instructions only in code that C2 has compiled, so without C2 large responses
+/// cost much CPU.
 @NullMarked
 package skep.ingress.jdktls;
 

@@ -1,5 +1,5 @@
-/// The ingress table that every node serves, as immutable records. `skep.core.routing` in the
-/// module `cluster` computes it.
+/// The routing table that every node's proxy serves, as immutable records. `skep.core.routing` in
+/// the module `core` computes it.
 @NullMarked
 package skep.ingress.table;
 

@@ -1,4 +1,5 @@
-/// Keeps a Compose project on its data when a volume, a service or the project is renamed.
+/// Makes sure that a Compose project keeps its data when a volume, a service or the project is
+/// renamed.
 @NullMarked
 package skep.project.data;
 

@@ -1,4 +1,5 @@
-/// The file step of `skep up`: turns bind mounts into shipped trees and volumes with a home.
+/// Plans the files of `skep up`. A bind mount of project files becomes a directory tree that is
+/// uploaded to the nodes, or a volume that lives on one node.
 @NullMarked
 package skep.project.files;
 

@@ -1,4 +1,5 @@
-/// Where a stack came from: the facts from git, and the guard of `up` and `down`.
+/// Records from which git repository and directory a stack was deployed. Stops `up` and `down`
+/// before they change a stack that came from elsewhere, or use another swarm than last time.
 @NullMarked
 package skep.project.origin;
 

@@ -1,4 +1,5 @@
-/// What `up` does: options, guards, the plan, and its application.
+/// The work of `up`: its options, its checks, the plan, and the execution of the plan's steps.
+/// Begin with [ProjectUp].
 @NullMarked
 package skep.project.up;
 

@@ -1,4 +1,4 @@
-/// Clients of volumes, their moves and their backups.
+/// Client-side operations on volumes, their moves and their backups.
 @NullMarked
 package skep.project.volume;
 

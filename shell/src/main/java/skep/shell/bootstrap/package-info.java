@@ -1,4 +1,5 @@
-/// Commands of `skep bootstrap`: hosts over SSH (`skep.bootstrap`) joined with the swarm they make.
+/// Commands of `skep bootstrap`. They connect the work on hosts over SSH (`skep.bootstrap`) with
+/// the API of the swarm that the hosts form.
 @NullMarked
 package skep.shell.bootstrap;
 

@@ -1,7 +1,7 @@
-/// Manual pages and completion scripts, written from the command table.
+/// Generates the manual pages and completion scripts from the command table.
 ///
-/// What belongs here: pure text, one class for each format. What does not: what a command is or
-/// does, files, live names of a swarm. `skep.shell` imports it; it imports [skep.shell.help].
+/// What belongs here: pure text generation, with one class for each format. What does not: the
+/// definitions of commands, writing files, and completing the names of a live swarm's objects.
 @NullMarked
 package skep.shell.docs;
 

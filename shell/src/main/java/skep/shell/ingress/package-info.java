@@ -1,4 +1,4 @@
-/// Commands of `skep ingress`, and what other nouns say of published ports.
+/// Commands of `skep ingress`, and the messages about published ports that other commands print.
 @NullMarked
 package skep.shell.ingress;
 

@@ -1,5 +1,6 @@
-/// Lines that people type or put in scripts: their words, builtins, what goes to `/bin/sh`,
-/// completion. Everything but `ProcessShell` is without a terminal or a process.
+/// Interprets the lines that users type at the prompt or put in scripts: splitting into words,
+/// builtins, passing commands to `/bin/sh`, and completion. Only `ProcessShell` uses a terminal or
+/// starts a process.
 @NullMarked
 package skep.shell.line;
 

@@ -1,4 +1,5 @@
-/// Commands without a noun, and this host's daemon as a service.
+/// Top-level commands that belong to no group, and the management of this host's daemon as a system
+/// service.
 @NullMarked
 package skep.shell.system;
 

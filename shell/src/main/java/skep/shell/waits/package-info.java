@@ -1,4 +1,5 @@
-/// How commands wait: in real time until Ctrl-C, and for the members of an application's cluster.
+/// Waiting in commands: the real-time wait that Ctrl-C interrupts, and the wait for the members of
+/// an application's cluster, such as a replicated database.
 @NullMarked
 package skep.shell.waits;
 

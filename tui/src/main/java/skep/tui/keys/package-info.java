@@ -1,8 +1,7 @@
-/// Keys and what they do: names of keys, named actions, the map between them and the file that
-/// changes it. Pure.
+/// Key bindings: the names of keys, the named actions, the map between them, and the user's file
+/// that changes the map. Pure.
 ///
-/// What belongs here: nothing that knows a screen or a swarm. [skep.tui.model] and
-/// [skep.tui.screens] import it.
+/// Nothing here knows a screen or a swarm. [skep.tui.model] and [skep.tui.screens] import it.
 @NullMarked
 package skep.tui.keys;
 

@@ -1,8 +1,8 @@
-/// How the dashboard looks: its state in, cells out. Pure: the same state on the same size gives
-/// the same screen.
+/// Draws the dashboard's state as a grid of cells. Pure: the same state and size give the same
+/// screen.
 ///
-/// What belongs here: layout, wording of hints, which style something has. What does not: what a
-/// key does ([skep.tui.model]), escape sequences ([skep.tui.terminal]).
+/// What belongs here: layout, the wording of hints, and styles. What does not: what a key does
+/// ([skep.tui.model]), and escape sequences ([skep.tui.terminal]).
 @NullMarked
 package skep.tui.screens;
 

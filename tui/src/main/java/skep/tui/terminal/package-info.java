@@ -1,7 +1,7 @@
-/// The terminal: cells out, keys in, and everything put back the way it was. The one place that
-/// knows Lanterna, `stty` and escape sequences.
+/// Writes cells to the terminal, reads keys from it, and restores its settings on exit. This is the
+/// only package of the dashboard that knows Lanterna, `stty` and escape sequences.
 ///
-/// What belongs here: what is about terminals in general. What does not: what is on the screen.
+/// What belongs here: code about terminals in general. What does not: the content of the screen.
 /// [skep.tui.live] and the code that opens the dashboard import it.
 @NullMarked
 package skep.tui.terminal;

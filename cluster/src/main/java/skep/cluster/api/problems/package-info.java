@@ -1,4 +1,5 @@
-/// The leader's input to the list of problems, for the metrics and the webhook.
+/// Collects, on the leader, the reports from which the list of problems is computed. Clients read
+/// the same reports through the API.
 @NullMarked
 package skep.cluster.api.problems;
 

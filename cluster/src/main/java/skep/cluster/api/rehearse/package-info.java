@@ -1,4 +1,5 @@
-/// The state that `skep rehearse` works on.
+/// The API route that sends a copy of the swarm's state to `skep rehearse`, which simulates
+/// failures on that copy.
 @NullMarked
 package skep.cluster.api.rehearse;
 

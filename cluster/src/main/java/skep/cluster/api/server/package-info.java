@@ -1,5 +1,5 @@
-/// Takes each request to its route, and to the node that must answer it. `RouteList` names the
-/// resources.
+/// Finds the route of each API request, and forwards the request if another node has to answer it.
+/// `RouteList` collects the routes of all resources.
 @NullMarked
 package skep.cluster.api.server;
 

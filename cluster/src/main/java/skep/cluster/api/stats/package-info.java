@@ -1,5 +1,5 @@
-/// A manager's part in recorded numbers: its endpoints, its record of the swarm's state, and its
-/// copies to other managers.
+/// A manager's work on recorded statistics: the API routes that query them, the recording of the
+/// swarm's state each minute, and the copying of records to the other managers.
 @NullMarked
 package skep.cluster.api.stats;
 

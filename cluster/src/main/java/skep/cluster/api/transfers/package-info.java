@@ -1,4 +1,5 @@
-/// The route that grants transfers.
+/// The API route that authorizes a bulk transfer, such as the upload of an image. See
+/// `skep.cluster.transfer`.
 @NullMarked
 package skep.cluster.api.transfers;
 

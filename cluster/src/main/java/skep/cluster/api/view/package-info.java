@@ -1,4 +1,5 @@
-/// What several resources show of a state or a change: volumes and dry runs.
+/// Builds the parts of responses that several API resources share: descriptions of volumes, of
+/// their copies and backups, and of dry runs.
 @NullMarked
 package skep.cluster.api.view;
 

@@ -1,5 +1,5 @@
-/// Copies of volumes on a node: rounds, the copy store, and installing a copy as the data.
-/// docs/design/volumes.md has the reasons.
+/// Copies volumes between nodes in incremental rounds, stores the copies that a node receives, and
+/// installs a copy as a volume's data. docs/design/volumes.md gives the reasons for the design.
 @NullMarked
 package skep.cluster.data.copier;
 

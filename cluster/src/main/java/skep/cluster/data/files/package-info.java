@@ -1,4 +1,5 @@
-/// Project files on a node: the store of trees, and the volumes that are filled from them.
+/// Project files on a node: the store of the directory trees that `skep up` has uploaded, and the
+/// volumes that are filled from those trees.
 @NullMarked
 package skep.cluster.data.files;
 

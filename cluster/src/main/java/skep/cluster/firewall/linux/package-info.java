@@ -1,5 +1,5 @@
 /// Watches the host's ufw or firewalld and, if the operator has allowed it, keeps skep's ports open
-/// through these programs. What to change is decided in `firewall.rules`.
+/// through these programs. `skep.core.firewall` decides what to change.
 @NullMarked
 package skep.cluster.firewall.linux;
 

@@ -1,7 +1,8 @@
-/// Overlay networks on Linux: VXLAN devices plugged into the engine's bridges, and the namespace
-/// `skep` with a leg in each.
+/// Overlay networks on Linux: VXLAN devices attached to the engine's bridges, and the network
+/// namespace `skep`, which has an interface in each network.
 ///
-/// What belongs here: running what overlay.plan decides. Only the composition root imports it.
+/// What belongs here: carrying out what `skep.core.overlay.plan` decides. Only the composition root
+/// imports it.
 @NullMarked
 package skep.cluster.overlay.linux;
 

@@ -1,4 +1,4 @@
-/// Measures a node's minutes and sends them to the managers.
+/// Measures a node's statistics, and sends each minute's measurements to the managers.
 @NullMarked
 package skep.cluster.stats.node;
 

@@ -1,7 +1,8 @@
-/// What a node has to build for its overlay networks, decided from the table and what is there.
+/// Decides which devices, peers, addresses and firewall rules a node has to create for its overlay
+/// networks, by comparing the leader's table with what the node already has. Pure.
 ///
-/// What belongs here: devices, peers, addresses and rules as text. What does not: the code that
-/// runs the commands (overlay.linux), the table itself (overlay.table). Pure.
+/// What does not belong here: running the commands (`skep.cluster.overlay.linux`), and the table
+/// itself (`overlay.table`).
 @NullMarked
 package skep.core.overlay.plan;
 

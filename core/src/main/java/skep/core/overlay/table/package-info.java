@@ -2,8 +2,9 @@
 /// that the leader makes from the state and sends to the nodes.
 ///
 /// What belongs here: immutable records of the table, the change from one table to the next, and
-/// pure functions of them. What does not: devices, sockets and rules (skep.overlay.*), who was sent
-/// which version (dispatcher). Imports model and store.
+/// pure functions of them. What does not: devices, sockets and rules
+/// (`skep.cluster.overlay.linux`), and which node has received which version
+/// (`skep.cluster.dispatcher`).
 @NullMarked
 package skep.core.overlay.table;
 
