@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import skep.base.Failures;
-import skep.client.StackDocument.StackChanges;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.manager.LeaderInput.Asked;
 import skep.cluster.manager.LeaderInput.ManagerSeen;
@@ -23,30 +22,23 @@ import skep.cluster.manager.LeaderInput.NodeDescribed;
 import skep.cluster.manager.LeaderInput.NodeSeen;
 import skep.cluster.manager.LeaderInput.Reported;
 import skep.cluster.session.AgentMessage.Observed;
-import skep.core.access.Caller;
 import skep.core.deployments.DeploymentKeeper;
-import skep.core.deployments.Deployments;
-import skep.core.history.ChangeRecorder;
 import skep.core.history.FailureRecorder;
 import skep.core.orchestrator.Dirty;
 import skep.core.orchestrator.Plan;
 import skep.core.reconcile.Pass;
-import skep.core.requests.CheckedRequests;
 import skep.core.requests.ControlException;
-import skep.core.requests.ControlHandler;
 import skep.core.requests.ControlRequest;
 import skep.core.requests.ImageRules;
 import skep.core.requests.Rollbacks;
 import skep.core.revisions.RevisionKeeper;
 import skep.core.store.Batch;
 import skep.core.store.ClusterState;
-import skep.core.store.ClusterState.RequestOutcome;
 import skep.core.store.Draft;
 import skep.core.store.StoreAction;
 import skep.core.volumes.SupersededCopies;
 import skep.model.CopyJob.CopyOutcome;
 import skep.model.HistoryEntry.Author;
-import skep.model.ModelJson;
 import skep.model.Node.NodeState;
 import skep.model.NodeDescription;
 import skep.model.NodeVolumes.VolumeCopy;
@@ -55,83 +47,102 @@ import skep.model.VolumeRound;
 import skep.spec.DataMounts;
 import skep.view.GroupView;
 
-/// The leader's main loop and the only writer of the swarm's state. Requests, agents' reports and
-/// timers are inputs in its queue. A pass takes the waiting inputs, runs all reconcilers over the
-/// state and proposes the changes as one batch. The next pass begins when that batch is committed.
+/// The leader's main loop, and the only writer of the swarm's replicated state.
 ///
-/// Every manager has this loop; it is idle on followers. A new leader runs the same loop with every
-/// object marked as changed, so there is no recovery path. Runs on its event loop; any thread may
-/// call its methods.
+/// The API passes requests to [#submit], and the dispatcher passes on what the agents report. These
+/// inputs wait in a queue until a *pass* handles them. A pass applies requests ([RequestApplier])
+/// and reports ([Observations]) to a draft of the state, runs the reconcilers over the draft
+/// ([Pass#run]), and proposes all changes to the [Store] as one batch.
+///
+/// - Only one batch is in flight. The next pass begins after that batch is committed or has failed.
+/// - A request is confirmed, and a report is acknowledged, only after its changes are committed.
+/// - Every manager has this loop. On a follower, the loop refuses requests and drops other inputs.
+/// - A new leader first catches up with the log, and then treats every object as changed. The
+///   reconcilers therefore need no special code for a change of leader.
+/// - An input that makes a pass throw is dropped, and a service that makes a pass throw is skipped
+///   for a minute. The loop continues with the other inputs and services.
+/// - All passes run on the manager's event loop, and so do the callbacks of [Store.Listener]. Any
+///   thread may call the other public methods.
 public final class LeaderLoop implements Store.Listener {
   private static final System.Logger LOG = System.getLogger(LeaderLoop.class.getName());
 
-  /// Inputs of one pass; the rest waits for the next.
+  /// The most inputs that one pass handles. Further inputs wait for the next pass.
   private static final int INPUTS_MAX = 500;
 
   private static final int QUEUE_MAX = 50_000;
 
-  /// How long a service is skipped after its part of a pass has failed.
-  private static final Duration SET_ASIDE = Duration.ofMinutes(1);
+  /// How long a service is skipped after reconciling it has thrown an exception.
+  private static final Duration FAILED_SERVICE_DELAY = Duration.ofMinutes(1);
 
   private final EventLoop loop;
   private final Store store;
   private final Supplier<String> ids;
   private final Leadership leadership;
   private final Agenda agenda;
+  private final RequestApplier requests;
   private final WriteProbe probe;
   private final ArrayDeque<LeaderInput> queue = new ArrayDeque<>();
 
-  /// Requests that the current pass answers, refused ones included. Each gets a response, whatever
-  /// happens to the batch.
+  /// The pending responses to the requests of the batch in flight, including refused requests.
+  /// Every future is completed, whether or not the batch is committed.
   private final List<CompletableFuture<String>> inFlight = new ArrayList<>();
 
-  /// Observations in the current batch. Some are reported only once, so the leader processes them
-  /// again if the batch fails.
-  private final List<LeaderInput> observed = new ArrayList<>();
+  /// The observations (all inputs except requests) in the batch in flight. Some are reported only
+  /// once, so they go back into the queue if the batch fails.
+  private final List<LeaderInput> proposedObservations = new ArrayList<>();
 
-  /// The last list of volumes from each node in this term, by node id.
+  /// The latest list of volumes that each node has reported to this leader, by node id.
   private final SortedMap<String, LeaderInput.VolumesSeen> volumeLists = new TreeMap<>();
 
-  /// Limit of inputs for the next pass; low after a failed pass.
+  /// The most inputs that the next pass handles. The limit shrinks after a pass has thrown, and
+  /// doubles after each successful pass.
   private int inputsMax = INPUTS_MAX;
 
   private boolean isProposing;
-  private boolean isPassPlanned;
+  private boolean isPassScheduled;
 
-  /// @param ids new object ids; previews call it on other threads
+  /// Creates the loop and registers it as a listener of `store`.
+  ///
+  /// @param ids generates ids for new objects; must be thread-safe, because previews call it on
+  ///   other threads
   public LeaderLoop(EventLoop loop, Store store, Supplier<String> ids) {
     this.loop = loop;
     this.store = store;
     this.ids = ids;
-    this.leadership = new Leadership(loop, store, this::ready);
-    this.agenda = new Agenda(loop, this::planPass);
+    this.leadership = new Leadership(loop, store, this::checkEverything);
+    this.agenda = new Agenda(loop, this::schedulePass);
+    this.requests = new RequestApplier(store, ids);
     this.probe = new WriteProbe(loop, store, () -> isProposing);
     store.addListener(this);
   }
 
-  /// Completes with the id of the object that the request named, when the change is in the log.
+  /// Queues a request for the next pass. When the change is committed, the future completes with
+  /// the request's result, which is usually the id of the affected object.
   ///
-  /// Fails with {@link ControlException}: the leader's refusal, NO_LEADER, or OUTCOME_UNKNOWN. In
-  /// the last case, the same request may be sent again with the same id.
+  /// The future fails with a [ControlException] if the leader refuses the request, if this manager
+  /// does not lead (NO_LEADER), or if the commit was not confirmed (OUTCOME_UNKNOWN). After
+  /// OUTCOME_UNKNOWN, the client may safely send the request again with the same id.
   ///
-  /// @param requestId chosen by the client; a repeated request gets the first response again
+  /// @param requestId chosen by the client; if a recently committed request had the same id, its
+  ///   result is returned and nothing is applied again
   public CompletableFuture<String> submit(String requestId, ControlRequest request) {
     return submit(requestId, request, Optional.empty());
   }
 
-  /// @param author with one, the history records what the request changes
+  /// Queues a request like [#submit(String, ControlRequest)]. If `author` is present, the swarm's
+  /// history records the request's changes under that author.
   public CompletableFuture<String> submit(
       String requestId, ControlRequest request, Optional<Author> author) {
     var reply = new CompletableFuture<String>();
-    add(new Asked(requestId, request, author, reply));
+    enqueue(new Asked(requestId, request, author, reply));
     return reply;
   }
 
-  /// The effect of `request`, computed by the same checks and the same pass, without making the
-  /// change. Fails like {@link #submit} if the request would be refused.
+  /// Computes the effect of `request` with the usual checks and reconcilers, but writes nothing.
+  /// The future fails like that of [#submit] if the request would be refused.
   ///
-  /// @param author with a key, the request has the rights of that key's user
-  /// @param worker computes it from a copy of the loop's inputs, so that the loop goes on
+  /// @param author who asks; if the author used an access key, the rights of the key's user apply
+  /// @param worker computes the preview from a snapshot, so that the event loop is not blocked
   public CompletableFuture<Preview> preview(
       ControlRequest request, Optional<Author> author, Executor worker) {
     var reply = new CompletableFuture<Preview>();
@@ -151,9 +162,9 @@ public final class LeaderLoop implements Store.Listener {
                   return; // The caller has given up.
                 }
                 try {
-                  reply.complete(previewed(request, author, before, group, lists, now));
+                  reply.complete(computePreview(request, author, before, group, lists, now));
                 } catch (RuntimeException | StackOverflowError refusal) {
-                  // Only the draft was changed.
+                  // The exception is safe to catch, because the preview changes only its own draft.
                   reply.completeExceptionally(refusal);
                 }
               });
@@ -161,7 +172,7 @@ public final class LeaderLoop implements Store.Listener {
     return reply;
   }
 
-  private Preview previewed(
+  private Preview computePreview(
       ControlRequest request,
       Optional<Author> author,
       ClusterState before,
@@ -169,13 +180,10 @@ public final class LeaderLoop implements Store.Listener {
       SortedMap<String, LeaderInput.VolumesSeen> lists,
       Instant now) {
     var draft = new Draft(before);
-    var result =
-        new CheckedRequests(before, caller(before, author, now), now)
-            .preview(request, draft, own -> new ControlHandler(own, now, ids, group))
-            .result();
+    var result = requests.preview(draft, request, author, group, now);
     addVolumeLists(draft, lists, now);
-    var touched = Dirty.of(before, draft.state(), draft.batch());
-    var plan = Pass.preview(before, draft, touched, now, ids);
+    var dirty = Dirty.of(before, draft.state(), draft.batch());
+    var plan = Pass.preview(before, draft, dirty, now, ids);
     return new Preview(
         before,
         draft.batch(),
@@ -183,36 +191,37 @@ public final class LeaderLoop implements Store.Listener {
         result);
   }
 
-  /// Processes the task states that a node's agent reports.
+  /// Queues the task statuses that a node's agent has reported.
   ///
-  /// @param taken called on the loop when the report is in the log; never, if leadership is lost
-  ///   first
-  public void report(String nodeId, List<Observed> statuses, Runnable taken) {
-    add(new Reported(nodeId, statuses, taken));
+  /// @param onCommitted runs on the event loop when the report is committed, so that the agent can
+  ///   stop repeating it; never runs if this manager loses its leadership first
+  public void report(String nodeId, List<Observed> statuses, Runnable onCommitted) {
+    enqueue(new Reported(nodeId, statuses, onCommitted));
   }
 
-  /// Processes a change of a node's state.
+  /// Queues a change of a node's state, such as from Ready to Down.
   ///
-  /// @param address as the leader sees it; empty: unchanged
+  /// @param address the node's address as the leader sees it; empty keeps the stored address
   public void nodeSeen(String nodeId, NodeState state, String message, String address) {
-    add(new NodeSeen(nodeId, state, message, address));
+    enqueue(new NodeSeen(nodeId, state, message, address));
   }
 
-  /// Records that another host with the node's certificate has appeared at `address`, or has gone.
+  /// Records that a second host with the node's certificate, such as a clone of its disk, has
+  /// appeared at `address` or has disappeared from there.
   public void hostCopySeen(String nodeId, String address, boolean isPresent) {
-    add(new LeaderInput.HostCopySeen(nodeId, address, isPresent));
+    enqueue(new LeaderInput.HostCopySeen(nodeId, address, isPresent));
   }
 
-  /// Records which other manager reaches a node that is Down, if any.
+  /// Records the name of another manager that can still reach a Down node; empty if no manager can.
   public void nodeReached(String nodeId, Optional<String> manager) {
-    add(new LeaderInput.NodeReached(nodeId, manager));
+    enqueue(new LeaderInput.NodeReached(nodeId, manager));
   }
 
   public void nodeDescribed(String nodeId, NodeDescription description) {
-    add(new NodeDescribed(nodeId, description));
+    enqueue(new NodeDescribed(nodeId, description));
   }
 
-  /// Processes the list of a node's volumes.
+  /// Queues the list of volumes that a node has reported.
   public void volumesSeen(
       String nodeId,
       SortedMap<String, VolumeCopy> copies,
@@ -220,16 +229,17 @@ public final class LeaderLoop implements Store.Listener {
       Optional<List<VolumeRound>> rounds) {
     var seen = new LeaderInput.VolumesSeen(nodeId, copies, engineId, rounds);
     loop.execute(() -> volumeLists.put(nodeId, seen));
-    add(seen);
+    enqueue(seen);
   }
 
-  /// Processes the outcome of a node's copy job.
+  /// Queues the outcome of a job in which a node copied a volume.
   public void copySeen(String nodeId, CopyOutcome outcome) {
-    add(new LeaderInput.CopySeen(nodeId, outcome));
+    enqueue(new LeaderInput.CopySeen(nodeId, outcome));
   }
 
-  /// Lists are stored only as far as services need them ({@link VolumeReports}), so a service with
-  /// a volume has to bring them up to date before it is placed.
+  /// Applies the nodes' latest volume lists to the draft if the draft writes a service with
+  /// volumes. The lists are stored only as far as services need them (see `VolumeReports`), so they
+  /// may be missing from the state when the scheduler is about to place such a service.
   private static void addVolumeLists(
       Draft draft, SortedMap<String, LeaderInput.VolumesSeen> lists, Instant now) {
     if (draft.batch().actions().stream()
@@ -241,25 +251,27 @@ public final class LeaderLoop implements Store.Listener {
     }
   }
 
-  /// Processes the reason why a manager has no vote.
+  /// Records why a manager has no vote in the Raft group.
   ///
-  /// @param message empty when nothing prevents it any more
+  /// @param message the reason; empty when nothing keeps the manager from voting any more
   public void managerSeen(String nodeId, String raftId, String message) {
-    add(new ManagerSeen(nodeId, raftId, message));
+    enqueue(new ManagerSeen(nodeId, raftId, message));
   }
 
-  /// Whether this manager leads and has every change acknowledged before it did. Only on the loop.
+  /// Returns whether this manager leads and has applied every change that was acknowledged before
+  /// its election.
   public boolean isReady() {
     return leadership.isReady();
   }
 
-  /// Time since a majority last acknowledged a write of this leader; empty when this manager does
-  /// not lead. Any thread.
+  /// Returns the time since a majority of managers last acknowledged a write of this leader; empty
+  /// if this manager does not lead.
   public Optional<Duration> sinceWrite() {
     return probe.sinceWrite();
   }
 
-  /// Fails all waiting requests, after the loop has ended.
+  /// Fails all requests that still wait for a response. Call this only after the event loop has
+  /// ended.
   public void abandon() {
     inFlight.forEach(reply -> reply.completeExceptionally(outcomeUnknown()));
     queue.forEach(this::refuse);
@@ -271,7 +283,7 @@ public final class LeaderLoop implements Store.Listener {
       return;
     }
     agenda.add(Dirty.of(before, after, batch));
-    planPass();
+    schedulePass();
   }
 
   @Override
@@ -286,14 +298,14 @@ public final class LeaderLoop implements Store.Listener {
     }
   }
 
-  private void add(LeaderInput input) {
+  private void enqueue(LeaderInput input) {
     loop.execute(
         () -> {
           if (!leadership.isHeld() || queue.size() >= QUEUE_MAX) {
             refuse(input);
           } else {
             queue.add(input);
-            planPass();
+            schedulePass();
           }
         });
   }
@@ -304,9 +316,9 @@ public final class LeaderLoop implements Store.Listener {
     }
   }
 
-  private void ready(ClusterState state) {
+  private void checkEverything(ClusterState state) {
     agenda.add(Dirty.everything(state));
-    planPass();
+    schedulePass();
   }
 
   private void stopLeading() {
@@ -314,19 +326,20 @@ public final class LeaderLoop implements Store.Listener {
     probe.end();
     agenda.clear();
     volumeLists.clear();
-    var left = List.copyOf(queue);
+    var waiting = List.copyOf(queue);
     queue.clear();
-    observed.clear();
-    left.forEach(this::refuse);
+    proposedObservations.clear();
+    waiting.forEach(this::refuse);
   }
 
-  /// Schedules one pass for each turn of the loop, however many inputs arrived.
-  private void planPass() {
-    if (!isPassPlanned) {
-      isPassPlanned = true;
+  /// Schedules a pass unless one is already scheduled, so that inputs which arrive together share a
+  /// pass.
+  private void schedulePass() {
+    if (!isPassScheduled) {
+      isPassScheduled = true;
       loop.execute(
           () -> {
-            isPassPlanned = false;
+            isPassScheduled = false;
             if (leadership.isReady() && !isProposing) {
               pass();
             }
@@ -334,12 +347,12 @@ public final class LeaderLoop implements Store.Listener {
     }
   }
 
-  /// A pass that throws has changed only its own draft. Its inputs are retried in smaller groups
-  /// until the faulty one is alone.
+  /// Runs one pass. If the pass throws, its inputs are retried in smaller and smaller groups until
+  /// the faulty input is alone. Retrying is safe, because a failed pass has changed only its draft.
   private void pass() {
     var inputs = nextInputs();
     try {
-      decide(inputs);
+      decideAndPropose(inputs);
       inputsMax = Math.min(INPUTS_MAX, inputsMax * 2);
     } catch (RuntimeException | StackOverflowError bug) {
       if (inputs.size() > 1) {
@@ -347,29 +360,32 @@ public final class LeaderLoop implements Store.Listener {
         inputs.reversed().forEach(queue::addFirst);
         inputsMax = inputs.size() / 2;
       } else {
-        alone(inputs, bug);
+        isolateFailure(inputs, bug);
       }
-      planPass();
+      schedulePass();
     }
   }
 
-  /// Determines whether a pass fails because of its only input or because of stored data.
-  private void alone(List<LeaderInput> input, Throwable bug) {
+  /// Handles a failed pass that had at most one input. If a pass without the input succeeds, the
+  /// input was at fault and is dropped. Otherwise the stored state is at fault, and the failing
+  /// services are postponed. If no service is to blame, the exception ends the event loop.
+  private void isolateFailure(List<LeaderInput> input, Throwable bug) {
     try {
-      decide(List.of());
+      decideAndPropose(List.of());
       input.forEach(each -> drop(each, bug));
-    } catch (RuntimeException | StackOverflowError stored) {
+    } catch (RuntimeException | StackOverflowError stateFailure) {
       var services = failingServices();
       if (services.isEmpty()) {
-        throw stored;
+        throw stateFailure;
       }
-      loop.contained("services are left as they are for a minute: " + services, stored);
-      agenda.postpone(services, loop.now().plus(SET_ASIDE));
+      loop.contained("services are left as they are for a minute: " + services, stateFailure);
+      agenda.postpone(services, loop.now().plus(FAILED_SERVICE_DELAY));
       input.forEach(queue::addFirst);
     }
   }
 
-  /// The due services that make a pass fail on their own; empty if every pass fails.
+  /// Returns the ids of the due services that each make a pass throw. Returns an empty list if even
+  /// a pass without any service throws.
   private List<String> failingServices() {
     return isFailing(Dirty.nothing())
         ? List.of()
@@ -397,9 +413,9 @@ public final class LeaderLoop implements Store.Listener {
                   new ControlException(
                       ControlException.Kind.INVALID,
                       "the leader cannot carry out this request, nothing was changed: "
-                          + reason(bug),
+                          + rootMessage(bug),
                       "this is a bug in skep; the leader's log says where"));
-      // Otherwise the node would repeat the report for ever.
+      // Acknowledge the dropped report, or the agent would repeat it for ever.
       case Reported report -> report.taken().run();
       case NodeSeen _,
           LeaderInput.HostCopySeen _,
@@ -411,26 +427,27 @@ public final class LeaderLoop implements Store.Listener {
     }
   }
 
-  /// The message of the root cause.
-  private static String reason(Throwable bug) {
+  private static String rootMessage(Throwable bug) {
     var cause = bug.getCause();
     if (cause != null) {
-      return reason(cause);
+      return rootMessage(cause);
     }
     var message = bug.getMessage();
     return message == null ? bug.getClass().getSimpleName() : message;
   }
 
-  /// Changes no lasting state before the batch is proposed.
-  private void decide(List<LeaderInput> inputs) {
+  /// Applies the inputs to a draft, runs the reconcilers, and proposes the resulting batch. No
+  /// input is consumed before the batch is proposed, so the caller can retry if this method throws.
+  private void decideAndPropose(List<LeaderInput> inputs) {
     var now = loop.now();
     var before = store.state();
     var draft = new Draft(before);
-    var replies = carryOut(draft, now, inputs);
-    int asked = draft.batch().actions().size();
-    var requested = draft.state();
-    var seen = inputs.stream().filter(input -> !(input instanceof Asked)).toList();
-    var taken = observe(draft, now, seen);
+    // Requests go first, because PendingBatch expects their changes at the start of the batch.
+    var replies = requests.applyAll(draft, now, inputs);
+    int requestActions = draft.batch().actions().size();
+    var afterRequests = draft.state();
+    var observations = inputs.stream().filter(input -> !(input instanceof Asked)).toList();
+    var acks = observe(draft, now, observations);
     addVolumeLists(draft, volumeLists, now);
     var dirty = agenda.due(now).plus(Dirty.of(before, draft.state(), draft.batch()));
     var pass = Pass.run(draft, dirty, now, ids);
@@ -446,41 +463,41 @@ public final class LeaderLoop implements Store.Listener {
     var plan = DeploymentKeeper.run(before, draft, dirty, now, pass);
     SupersededCopies.keep(before, draft, now);
     ImageRules.followServices(before, draft, now);
-    FailureRecorder.record(requested, draft, now);
+    FailureRecorder.record(afterRequests, draft, now);
     var batch = draft.batch();
     if (batch.isEmpty()) {
-      planned(dirty, plan);
+      recordPlan(dirty, plan);
       replies.forEach(Runnable::run);
-      taken.forEach(Runnable::run);
+      acks.forEach(Runnable::run);
       agenda.sleep();
       if (!queue.isEmpty()) {
-        planPass();
+        schedulePass();
       }
       return;
     }
     var proposal =
         inputs.stream().anyMatch(LeaderLoop::isDeployment)
-            ? PendingBatch.ofDeployment(batch, asked)
-            : PendingBatch.of(batch, asked);
+            ? PendingBatch.ofDeployment(batch, requestActions)
+            : PendingBatch.of(batch, requestActions);
     var written = store.propose(proposal.piece());
     isProposing = true;
-    planned(dirty, plan);
-    observed.addAll(seen);
+    recordPlan(dirty, plan);
+    proposedObservations.addAll(observations);
     for (var input : inputs) {
       if (input instanceof Asked request) {
         inFlight.add(request.reply());
       }
     }
-    await(written, proposal, replies, taken);
+    awaitCommit(written, proposal, replies, acks);
   }
 
-  private void planned(Dirty dirty, Plan plan) {
+  private void recordPlan(Dirty dirty, Plan plan) {
     plan.decisions().forEach(d -> LOG.log(Level.DEBUG, d::cause));
     agenda.planned(dirty, plan);
   }
 
-  /// A deployment has a pass of its own: other requests would disturb the order of its changes, and
-  /// add to its entry of the log.
+  /// Removes the inputs of the next pass from the queue. A deployment gets a pass of its own,
+  /// because other requests would disturb the order of its changes and enlarge its log entry.
   private List<LeaderInput> nextInputs() {
     if (!queue.isEmpty() && isDeployment(queue.element())) {
       return List.of(queue.remove());
@@ -498,82 +515,17 @@ public final class LeaderLoop implements Store.Listener {
             || asked.request().plain() instanceof ControlRequest.RollBack);
   }
 
-  /// Requests come before observations, so that their changes are together, see {@link
-  /// PendingBatch}.
-  ///
-  /// @return the responses to send when this pass is committed
-  private List<Runnable> carryOut(Draft draft, Instant now, List<LeaderInput> inputs) {
-    var replies = new ArrayList<Runnable>();
-    for (var input : inputs) {
-      if (input instanceof Asked asked) {
-        replies.add(carryOut(draft, now, asked));
-      }
-    }
-    return replies;
-  }
-
-  /// @return the confirmations to send when this pass is committed
+  /// Applies observations to the draft, and returns the acknowledgements to send after the commit.
   private static List<Runnable> observe(Draft draft, Instant now, List<LeaderInput> inputs) {
-    var replies = new ArrayList<Runnable>();
+    var acks = new ArrayList<Runnable>();
     var observations = new Observations(draft, now);
     for (var input : inputs) {
       observations.take(input);
       if (input instanceof Reported(var _, var _, var taken)) {
-        replies.add(taken);
+        acks.add(taken);
       }
     }
-    return replies;
-  }
-
-  private Runnable carryOut(Draft draft, Instant now, Asked asked) {
-    var reply = asked.reply();
-    var known = draft.state().outcomes().get(asked.requestId());
-    if (known != null) {
-      return () -> reply.complete(known.result());
-    }
-    var before = draft.state();
-    var deployed =
-        stackOf(asked.request())
-            .flatMap(stack -> Deployments.begunBy(before, stack, asked.requestId()));
-    if (deployed.isPresent()) {
-      // The log no longer has the first response.
-      var warning =
-          "the first response was lost, so the changes are not listed; see `skep changes`";
-      var changes = new StackChanges(List.of(), 0, List.of(warning));
-      return () -> reply.complete(ModelJson.write(changes.withDeployment(deployed.get().id())));
-    }
-    try {
-      var handled =
-          new CheckedRequests(before, caller(before, asked.author(), now), now)
-              .handle(
-                  asked.request(), draft, own -> new ControlHandler(own, now, ids, store.group()));
-      var result = handled.result();
-      asked
-          .author()
-          .ifPresent(
-              author -> Deployments.sign(draft, handled.actions(), author, asked.requestId()));
-      asked
-          .author()
-          .map(author -> new ChangeRecorder(before, asked.request().operation(), author, now))
-          .ifPresent(recorder -> recorder.record(draft, handled.actions()));
-      draft.answer(new RequestOutcome(asked.requestId(), result));
-      return () -> reply.complete(result);
-    } catch (ControlException refusal) {
-      return () -> reply.completeExceptionally(refusal);
-    }
-  }
-
-  private static Optional<String> stackOf(ControlRequest request) {
-    return switch (request.plain()) {
-      case ControlRequest.DeployStack deploy -> Optional.of(deploy.stack());
-      case ControlRequest.RollBack back when back.isStack() -> Optional.of(back.name());
-      default -> Optional.empty();
-    };
-  }
-
-  /// A key may have been removed while its request was waiting.
-  private static Caller caller(ClusterState state, Optional<Author> author, Instant now) {
-    return Caller.of(state, author, now).orElseThrow(ControlException::unknownKey);
+    return acks;
   }
 
   private void reply(List<Runnable> replies) {
@@ -581,34 +533,36 @@ public final class LeaderLoop implements Store.Listener {
     replies.forEach(Runnable::run);
   }
 
-  private void tell(List<Runnable> taken) {
-    observed.clear();
-    taken.forEach(Runnable::run);
+  private void acknowledge(List<Runnable> acks) {
+    proposedObservations.clear();
+    acks.forEach(Runnable::run);
   }
 
-  private void propose(PendingBatch proposal, List<Runnable> replies, List<Runnable> taken) {
-    await(store.propose(proposal.piece()), proposal, replies, taken);
+  private void propose(PendingBatch proposal, List<Runnable> replies, List<Runnable> acks) {
+    awaitCommit(store.propose(proposal.piece()), proposal, replies, acks);
   }
 
-  private void await(
+  private void awaitCommit(
       CompletableFuture<ClusterState> written,
       PendingBatch proposal,
       List<Runnable> replies,
-      List<Runnable> taken) {
+      List<Runnable> acks) {
     var _ =
         written.whenComplete(
             (state, failure) ->
                 loop.execute(
                     () -> {
                       if (failure != null) {
-                        notTaken(proposal, replies, taken, failure);
+                        onFailed(proposal, replies, acks, failure);
                       } else {
-                        accepted(proposal, replies, taken);
+                        onCommitted(proposal, replies, acks);
                       }
                     }));
   }
 
-  private void accepted(PendingBatch proposal, List<Runnable> replies, List<Runnable> taken) {
+  /// Continues after one piece of the batch was committed. A large batch is written as several log
+  /// entries, and the next pass begins only after the last entry.
+  private void onCommitted(PendingBatch proposal, List<Runnable> replies, List<Runnable> acks) {
     if (leadership.isHeld()) {
       probe.written();
     }
@@ -617,19 +571,22 @@ public final class LeaderLoop implements Store.Listener {
     }
     if (proposal.isLast()) {
       isProposing = false;
-      tell(taken);
+      acknowledge(acks);
       agenda.sleep();
-      planPass();
+      schedulePass();
     } else {
-      propose(proposal.next(), replies, taken);
+      propose(proposal.next(), replies, acks);
     }
   }
 
-  private void notTaken(
-      PendingBatch proposal, List<Runnable> replies, List<Runnable> taken, Throwable failure) {
+  /// Handles a piece of the batch that was not acknowledged. A piece that is too large is split and
+  /// proposed again. After any other failure, the requests fail, the observations return to the
+  /// queue, and the leader catches up with the log, whose content is now uncertain.
+  private void onFailed(
+      PendingBatch proposal, List<Runnable> replies, List<Runnable> acks, Throwable failure) {
     var cause = Failures.unwrap(failure);
     if (cause instanceof StoreException.TooLarge && proposal.isDivisible()) {
-      propose(proposal.halved(), replies, taken);
+      propose(proposal.halved(), replies, acks);
       return;
     }
     LOG.log(Level.INFO, () -> "a batch was not acknowledged: " + Failures.message(cause));
@@ -638,8 +595,8 @@ public final class LeaderLoop implements Store.Listener {
     var refusal = isUnknown ? outcomeUnknown() : ControlException.noLeader();
     inFlight.forEach(reply -> reply.completeExceptionally(refusal));
     inFlight.clear();
-    observed.reversed().forEach(queue::addFirst);
-    observed.clear();
+    proposedObservations.reversed().forEach(queue::addFirst);
+    proposedObservations.clear();
     leadership.catchUpAgain();
   }
 
@@ -650,11 +607,11 @@ public final class LeaderLoop implements Store.Listener {
             + " been made");
   }
 
-  /// The effect of a request: the leader's next pass with it, which is not written.
+  /// The effect that a request would have. Nothing of it is written to the log.
   ///
-  /// @param before the state that the decision is based on
-  /// @param batch the first batch that would be written; later passes may do more
-  /// @param causes reasons of the reconcilers' decisions, for people
+  /// @param before the state on which the preview is based
+  /// @param batch the changes that the request would cause at once; later passes may add more
+  /// @param causes the reasons for the reconcilers' decisions, as text for users
   /// @param result the response that the request would get
   public record Preview(ClusterState before, Batch batch, List<String> causes, String result) {
     public Preview {

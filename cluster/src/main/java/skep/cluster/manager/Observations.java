@@ -32,8 +32,19 @@ import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.VolumeRound;
 
-/// Turns agents' reports and changes of node states into changes of the store. Ignores reports that
-/// change nothing, or that the sender may not make.
+/// Applies what agents and the dispatcher have observed, such as a task's status or a node's death,
+/// to a draft of the swarm's state.
+///
+/// The [LeaderLoop] calls [#take] for each observation at the start of a pass, and then runs the
+/// reconcilers over the same draft. This class only records facts. The reconcilers decide what
+/// follows from them, such as replacing the tasks of a Down node.
+///
+/// - An observation that changes nothing writes nothing, so reports can safely be repeated.
+/// - Only a task's own node may report on the task, and the task's observed state never moves back.
+/// - The texts and times in task statuses and node descriptions are bounded before they are stored,
+///   whatever an agent sends.
+/// - During an upgrade, a field is stored only when the versions of all managers know it.
+/// - An instance serves one draft, and is not thread-safe.
 final class Observations {
   private static final Instant LATEST = Instant.parse("9999-01-01T00:00:00Z");
 
@@ -45,6 +56,7 @@ final class Observations {
     this.now = now;
   }
 
+  /// Applies one input to the draft. Requests are ignored, because [RequestApplier] applies them.
   void take(LeaderInput input) {
     switch (input) {
       case Asked _ -> {}
@@ -69,21 +81,22 @@ final class Observations {
     }
   }
 
-  /// A task's observed state only moves forward, only from ASSIGNED on, and only by reports from
-  /// its own node.
+  /// Stores a task status that the agent of `nodeId` has reported. The report is ignored unless the
+  /// task is assigned to that node and [#advancesTask] accepts the status.
   void task(String nodeId, Observed observed) {
-    var known = draft.state().task(observed.taskId());
+    var stored = draft.state().task(observed.taskId());
     var reported = bounded(observed.status());
-    // The successor of a task that has stopped still needs its probe.
+    // Keep the stored probe (the task's measured ports and memory) if the report has none. The
+    // task's successor still needs the probe after the task has stopped.
     var status =
         reported
             .probe()
-            .or(() -> known.flatMap(Task::probe))
+            .or(() -> stored.flatMap(Task::probe))
             .map(reported::withProbe)
             .orElse(reported);
-    known
+    stored
         .filter(task -> task.nodeId().filter(nodeId::equals).isPresent())
-        .filter(task -> isNews(task, status))
+        .filter(task -> advancesTask(task, status))
         .ifPresent(
             task -> {
               var next = ContainerOrders.reported(draft.state(), task, status);
@@ -95,7 +108,8 @@ final class Observations {
   private static final int ADDRESSES_MAX = 100;
   private static final int SHORTAGE_BYTES_MAX = 2_000;
 
-  /// A node whose description is too long is stored without its engine's labels and plugins.
+  /// Returns the description, reduced to its essentials if it is too large to store. The reduced
+  /// form lacks details such as the Docker Engine's labels and plugins.
   private static NodeDescription bounded(NodeDescription reported) {
     return ModelJson.bytes(reported).length <= Limits.SPEC_BYTES_MAX
         ? reported
@@ -124,60 +138,61 @@ final class Observations {
             reported.healthCheckSeconds());
   }
 
-  /// Limits texts to a readable length, and times to a range that arithmetic cannot overflow.
+  /// Returns the status with its texts cut to a readable length. An implausible timestamp is
+  /// replaced, so that later arithmetic cannot overflow.
   private TaskStatus bounded(TaskStatus reported) {
     return new TaskStatus(
-        isTime(reported.timestamp()) ? reported.timestamp() : now,
+        isPlausibleTime(reported.timestamp()) ? reported.timestamp() : now,
         reported.state(),
         Limits.shortened(reported.message(), Limits.TASK_TEXT_MAX),
         Limits.shortened(reported.err(), Limits.TASK_TEXT_MAX),
-        reported.containerStatus().map(this::known),
+        reported.containerStatus().map(this::storable),
         reported.portStatus(),
         reported
             .storedCause()
             .filter(cause -> ModelJson.bytes(cause).length <= Limits.TASK_TEXT_MAX));
   }
 
-  private static boolean isTime(Instant time) {
+  private static boolean isPlausibleTime(Instant time) {
     return time.isAfter(Instant.EPOCH) && time.isBefore(LATEST);
   }
 
-  /// Without the image, the probe, the kills and the failed check until all managers know these
-  /// fields.
-  private ContainerStatus known(ContainerStatus given) {
+  /// Returns the container status with bounded texts and times, and without the fields that the
+  /// version of some manager does not know.
+  private ContainerStatus storable(ContainerStatus status) {
     boolean hasNames = draft.state().managersWithout(Feature.CONTAINER_NAMES).isEmpty();
     var reported =
-        given
+        status
             .withUnhealthy(
-                given
+                status
                     .unhealthy()
                     .map(check -> Limits.shortened(check, Limits.TASK_TEXT_MAX))
                     .filter(_ -> draft.state().managersWithout(Feature.UNHEALTHY_TASKS).isEmpty()))
             .withManual(
-                given
+                status
                     .manual()
-                    .filter(_ -> isKnown(Feature.STOPPED_CONTAINERS))
+                    .filter(_ -> canStore(Feature.STOPPED_CONTAINERS))
                     .map(
                         it ->
                             it.limited(
-                                isTime(it.since()) ? it.since() : Instant.EPOCH,
+                                isPlausibleTime(it.since()) ? it.since() : Instant.EPOCH,
                                 text -> Limits.shortened(text, Limits.TASK_TEXT_MAX))))
             .withRestarts(
-                given
+                status
                     .restarts()
-                    .filter(it -> it.times().stream().allMatch(Observations::isTime))
-                    .filter(_ -> isKnown(Feature.LOCAL_RESTARTS))
-                    .map(it -> it.withLastExit(readable(it.lastExit()))))
+                    .filter(it -> it.times().stream().allMatch(Observations::isPlausibleTime))
+                    .filter(_ -> canStore(Feature.LOCAL_RESTARTS))
+                    .map(it -> it.withLastExit(publicExitText(it.lastExit()))))
             .withNames(
-                hasNames ? given.name().map(Limits::shortened) : Optional.empty(),
-                hasNames ? given.takenName().map(Limits::shortened) : Optional.empty())
+                hasNames ? status.name().map(Limits::shortened) : Optional.empty(),
+                hasNames ? status.takenName().map(Limits::shortened) : Optional.empty())
             .withOomKills(
-                given
+                status
                     .oomKills()
-                    .filter(kills -> isTime(kills.last()))
+                    .filter(kills -> isPlausibleTime(kills.last()))
                     .filter(_ -> draft.state().managersWithout(Feature.OOM_KILLS).isEmpty()))
             .withProbe(
-                given
+                status
                     .probe()
                     .filter(probe -> ModelJson.bytes(probe).length <= Limits.TASK_TEXT_MAX)
                     .filter(_ -> draft.state().managersWithout(Feature.TASK_PROBES).isEmpty()));
@@ -187,29 +202,35 @@ final class Observations {
         : new ContainerStatus(reported.containerId(), reported.pid(), reported.exitCode());
   }
 
-  /// Viewers read this text too, so it has no output of a health check.
-  private static String readable(String exit) {
+  /// Returns the shortened text of a container's exit without the output of health checks and
+  /// hooks, because users who may not read the task's log can see this text.
+  private static String publicExitText(String exit) {
     return FailureCause.withoutCheckOutput(Limits.shortened(exit, Limits.TASK_TEXT_MAX));
   }
 
-  private static boolean isNews(Task task, TaskStatus status) {
+  /// Returns whether `status` is a later state of the task, or the same state with other details. A
+  /// task that is not yet assigned, or has already ended, accepts no status.
+  private static boolean advancesTask(Task task, TaskStatus status) {
     var before = task.state();
     var after = status.state();
     if (before.compareTo(TaskState.ASSIGNED) < 0 || before.isTerminal()) {
       return false;
     }
-    // Either side may lack the cause, which changes only with the texts.
+    // Compare without the cause, which either status may lack. The cause never changes unless the
+    // status's texts change too.
     return after.compareTo(before) > 0
         || (after == before && !status.withoutCause().equals(task.status().withoutCause()));
   }
 
+  /// Stores a node's state, such as Ready or Down. An empty `address` keeps the stored address.
   void node(String nodeId, NodeState state, String message, String address) {
     draft
         .state()
         .node(nodeId)
         .ifPresent(
             node -> {
-              // Behind NAT, the leader's own agent connects over loopback.
+              // Behind NAT, the leader's own agent connects over loopback. Other nodes cannot use
+              // that address, so store the manager's advertised address.
               boolean isLocal = address.equals("127.0.0.1") && node.managerStatus().isPresent();
               var status = node.status().seen(state, message, isLocal ? node.address() : address);
               if (!status.equals(node.status())) {
@@ -218,6 +239,7 @@ final class Observations {
             });
   }
 
+  /// Stores why a manager has no vote. A message about an earlier Raft id of the node is ignored.
   void manager(String nodeId, String raftId, String message) {
     draft
         .state()
@@ -254,26 +276,29 @@ final class Observations {
         .ifPresent(node -> draft.put(node.withDescription(description).withUpdatedAt(now)));
   }
 
-  /// Without the fields that some manager does not know.
+  /// Returns the description without the fields that the version of some manager does not know.
   private NodeDescription storable(NodeDescription reported) {
     return reported
-        .withFullDisk(isKnown(Feature.FULL_DISKS) ? reported.fullDisk() : Optional.empty())
-        .withShortages(isKnown(Feature.NODE_RESOURCES) ? reported.shortages() : List.of())
+        .withFullDisk(canStore(Feature.FULL_DISKS) ? reported.fullDisk() : Optional.empty())
+        .withShortages(canStore(Feature.NODE_RESOURCES) ? reported.shortages() : List.of())
         .withEngineOutage(
-            isKnown(Feature.SILENT_ENGINES) ? reported.engineOutage() : Optional.empty())
+            canStore(Feature.SILENT_ENGINES) ? reported.engineOutage() : Optional.empty())
         .withDataPath(
-            reported.dataPath().map(it -> isKnown(Feature.NODE_SUBNETS) ? it : it.withoutSubnets()))
+            reported
+                .dataPath()
+                .map(it -> canStore(Feature.NODE_SUBNETS) ? it : it.withoutSubnets()))
         .withOutdatedManager(
-            isKnown(Feature.OUTDATED_MANAGERS) ? reported.outdatedManager() : Optional.empty())
-        .withBootId(isKnown(Feature.BOOT_IDS) ? reported.bootId() : Optional.empty())
+            canStore(Feature.OUTDATED_MANAGERS) ? reported.outdatedManager() : Optional.empty())
+        .withBootId(canStore(Feature.BOOT_IDS) ? reported.bootId() : Optional.empty())
         .withHealthCheckSeconds(
-            isKnown(Feature.BOOT_IDS) ? reported.healthCheckSeconds() : Optional.empty())
-        .withDevices(isKnown(Feature.NODE_DEVICES) ? reported.devices() : List.of())
+            canStore(Feature.BOOT_IDS) ? reported.healthCheckSeconds() : Optional.empty())
+        .withDevices(canStore(Feature.NODE_DEVICES) ? reported.devices() : List.of())
         .withSkepVersion(
-            isKnown(Feature.NODE_VERSIONS) ? reported.skepVersion() : Optional.empty());
+            canStore(Feature.NODE_VERSIONS) ? reported.skepVersion() : Optional.empty());
   }
 
-  private boolean isKnown(Feature feature) {
+  /// Returns whether the versions of all managers know `feature`, so that its fields may be stored.
+  private boolean canStore(Feature feature) {
     return draft.state().managersWithout(feature).isEmpty();
   }
 }
