@@ -17,7 +17,6 @@ import skep.cluster.manager.LeaderLoop;
 import skep.cluster.manager.Store;
 import skep.cluster.session.AgentMessage;
 import skep.cluster.session.AgentMessage.FromAgent;
-import skep.cluster.session.AgentMessage.Trust;
 import skep.cluster.session.SessionLink;
 import skep.cluster.session.SessionLink.SessionHandler;
 import skep.core.canary.SideCounts;
@@ -35,16 +34,13 @@ import skep.core.volumes.NodeOrders;
 import skep.core.volumes.VolumeReports;
 import skep.ingress.table.IngressFacts;
 import skep.model.Cluster;
-import skep.model.ClusterSpec.DispatcherConfig;
 import skep.model.Epoch;
 import skep.model.Feature;
 import skep.model.Node;
-import skep.model.Node.ManagerStatus;
 import skep.model.Node.NodeState;
 import skep.model.NodeAbility;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.EngineOutage;
-import skep.model.NodeDescription.TlsInfo;
 import skep.model.NodeVolumes;
 import skep.model.RetiredCopy;
 import skep.model.RootKey;
@@ -57,13 +53,20 @@ import skep.model.Volume;
 import skep.model.VolumeMove;
 import skep.view.GroupView;
 
-/// The leader's end of all agent sessions: tells agents their tasks, and reports nodes' states to
-/// the leader loop.
+/// The leader's end of the sessions with all agents.
 ///
-/// Only the leader dispatches; other managers redirect agents to it. A node whose connection is
-/// closed is Disconnected at once; {@link Liveness} decides when a node is Down.
+/// The transport calls [#received] for each message of an agent, and the dispatcher passes the
+/// agent's reports to the [LeaderLoop]. In the other direction, the store calls [#applied] after
+/// each commit, and the dispatcher sends each agent its changed tasks ([NodeSession]) and routing
+/// tables ([NodeTables]).
 ///
-/// Runs on the leader loop's event loop.
+/// - Only the leader accepts sessions. Other managers redirect agents to the leader.
+/// - A node has at most one session. A new session gets all of the node's tasks, and then only
+///   changes, so sessions are never stored.
+/// - The dispatcher never writes to the store. It reports node states to the leader loop.
+/// - A node is Disconnected as soon as its connection closes. A node is Down when it leaves the
+///   swarm, or when its agent or Docker Engine is missing for longer than [Liveness] allows.
+/// - All methods run on the manager's event loop, unless their comment allows any thread.
 public final class Dispatcher implements SessionHandler, Store.Listener {
   private static final System.Logger LOG = System.getLogger(Dispatcher.class.getName());
 
@@ -73,13 +76,14 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   private final Store store;
   private final LeaderLoop leader;
   private final NodeTables tables;
+  private final SwarmMessages messages;
   private final Epoch epoch;
 
-  /// By node id.
+  /// The open sessions, by node id.
   private final TreeMap<String, NodeSession> sessions = new TreeMap<>();
 
-  /// Links whose agent has named this epoch, until its hello.
-  private final Set<SessionLink> inEpoch = new LinkedHashSet<>();
+  /// The connections whose agent has confirmed this manager's epoch but has not yet sent its Hello.
+  private final Set<SessionLink> linksInThisEpoch = new LinkedHashSet<>();
 
   private final CanaryTally canaries = new CanaryTally();
 
@@ -90,24 +94,27 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
 
   private boolean isLeading;
   private boolean isStopping;
-  private boolean isFlushPlanned;
+  private boolean isFlushScheduled;
   private boolean areJobsChanged;
-  private EventLoop.@Nullable Timer check;
+  private EventLoop.@Nullable Timer livenessTimer;
 
-  /// In the swarm's first epoch.
+  /// Creates the dispatcher and registers it as a listener of `store`.
   ///
-  /// @param epoch of the group this manager belongs to
+  /// @param epoch the epoch of this manager's Raft group; each recovery of the swarm starts a new
+  ///   one
   public Dispatcher(EventLoop loop, Store store, LeaderLoop leader, Epoch epoch) {
     this.loop = loop;
     this.store = store;
     this.leader = leader;
     this.tables = new NodeTables(loop, store, this::touch);
+    this.messages = new SwarmMessages(store);
     this.epoch = epoch;
     this.liveness = new Liveness(loop, store, this::heartbeat, true);
     this.contacts = new NodeContacts(loop, store, leader, this::heartbeat);
     store.addListener(this);
   }
 
+  /// Returns the record of which nodes this manager hears from. Any thread may call this method.
   public NodeContacts contacts() {
     return contacts;
   }
@@ -119,15 +126,16 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       link.send(new AgentMessage.ManagerEpoch(epoch));
     }
     if (!isLeading) {
-      sendOn(link);
+      redirect(link);
     }
   }
 
-  /// A message that triggers a bug ends its own node's session, which then restarts from the log.
+  /// Handles one message of an agent. If the message triggers a bug, only that agent's session is
+  /// closed. The agent then reconnects and gets its state again.
   @Override
   public void received(SessionLink link, AgentMessage message) {
     try {
-      take(link, message);
+      handle(link, message);
     } catch (RuntimeException bug) {
       loop.contained("the session of node " + link.peerNodeId() + " was closed", bug);
       closed(link);
@@ -135,9 +143,9 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     }
   }
 
-  private void take(SessionLink link, AgentMessage message) {
+  private void handle(SessionLink link, AgentMessage message) {
     if (!isLeading) {
-      sendOn(link);
+      redirect(link);
       return;
     }
     if (!(message instanceof FromAgent fromAgent)) {
@@ -146,27 +154,28 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       return;
     }
     var nodeId = link.peerNodeId();
-    if (fromAgent instanceof AgentMessage.AgentEpoch(var seen)) {
-      if (seen.equals(epoch)) {
-        inEpoch.add(link);
-      } else if (!epoch.isNewerThan(seen)) {
-        LOG.log(Level.WARNING, () -> nodeId + " has seen epoch " + seen + ", this is " + epoch);
+    if (fromAgent instanceof AgentMessage.AgentEpoch(var agentEpoch)) {
+      if (agentEpoch.equals(epoch)) {
+        linksInThisEpoch.add(link);
+      } else if (!epoch.isNewerThan(agentEpoch)) {
+        LOG.log(
+            Level.WARNING, () -> nodeId + " has seen epoch " + agentEpoch + ", this is " + epoch);
         link.close();
       }
       return;
     }
     if (fromAgent instanceof AgentMessage.Hello(var description)) {
-      // An agent of an earlier epoch may stay with its own side, so it is not ready here yet. Older
-      // agents always follow.
-      boolean follows =
-          inEpoch.remove(link)
+      // After a recovery, an agent that has not confirmed this epoch may stay with its old
+      // managers, so its node must not become Ready. Agents of older versions always follow.
+      boolean acceptsEpoch =
+          linksInThisEpoch.remove(link)
               || epoch.isFirst()
               || description.level() < Feature.KEPT_WRITES.level();
-      // Before a new leader has caught up, it must not tell a node that the node is unknown.
-      if (follows && leader.isReady()) {
-        welcome(link, description);
+      // A new leader must catch up first, or it might tell a valid node that the node was removed.
+      if (acceptsEpoch && leader.isReady()) {
+        openSession(link, description);
       } else {
-        sendOn(link);
+        redirect(link);
       }
       return;
     }
@@ -184,12 +193,12 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       case AgentMessage.Hello _, AgentMessage.AgentEpoch _, AgentMessage.Skipped _ -> {}
       case AgentMessage.Heartbeat(var engineUp) -> {
         link.send(new AgentMessage.HeartbeatTaken());
-        engine(nodeId, session, engineUp);
+        recordEngineState(nodeId, session, engineUp);
         session.repeatJobs();
       }
       case AgentMessage.Described(var description) -> {
         session.described(description);
-        entrust(session);
+        sendTrust(session);
         leader.nodeDescribed(nodeId, description);
       }
       case AgentMessage.Goodbye _ -> {
@@ -217,9 +226,10 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     }
   }
 
-  /// A node whose engine is gone for as long as a silent agent is allowed counts as Down. A restart
-  /// of the engine takes less. An engine that only hangs is up; see [NodeAbility].
-  private void engine(String nodeId, NodeSession session, boolean isUp) {
+  /// Records whether a heartbeat found the node's Docker Engine up. A node without an Engine
+  /// becomes Down after the same timeout as a silent node, which is longer than a restart of the
+  /// Engine takes. An Engine that merely hangs counts as up; see [NodeAbility].
+  private void recordEngineState(String nodeId, NodeSession session, boolean isUp) {
     if (!isUp) {
       session.engineGone(liveness.now());
       return;
@@ -233,7 +243,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
 
   @Override
   public void closed(SessionLink link) {
-    inEpoch.remove(link);
+    linksInThisEpoch.remove(link);
     var nodeId = link.peerNodeId();
     var session = sessions.get(nodeId);
     if (session != null && session.link().equals(link)) {
@@ -246,12 +256,15 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     }
   }
 
-  /// Announces that this manager closes its port. The sessions that end with it say nothing about
-  /// their nodes, so the next leader judges them, as it does after a crash.
+  /// Notes that this manager is about to close its port. The sessions that then end do not mean
+  /// that their nodes have failed, so the nodes are not marked Disconnected. The next leader judges
+  /// them, as it would after a crash.
   public void stopping() {
     isStopping = true;
   }
 
+  /// Passes a committed batch on to the agents. Tasks that may have changed for their agent are
+  /// only marked here ([#touch]), and [#scheduleFlush] sends them.
   @Override
   public void applied(ClusterState before, ClusterState after, Batch batch) {
     if (!isLeading) {
@@ -266,7 +279,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
         batch.isAbout(VolumeMove.KIND)
             || batch.isAbout(Standby.KIND)
             || batch.isAbout(RetiredCopy.KIND);
-    planFlush();
+    scheduleFlush();
     if (batch.isAbout(Node.KIND)
         && Stream.of(Feature.CONTAINER_NAMES, Feature.STOPPED_CONTAINERS, Feature.LOCAL_RESTARTS)
             .anyMatch(
@@ -289,15 +302,15 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
                 || SourceAddresses.differ(before.service(service.id()).orElse(service), service) ->
             touchTasks(after, service.id());
         case SlotHostnames names -> touchTasks(after, names.serviceId());
-        case Node node when after.node(node.id()).isEmpty() -> removed(node.id());
+        case Node node when after.node(node.id()).isEmpty() -> closeRemovedNode(node.id());
         case Node node -> {
           if (!before.node(node.id()).flatMap(Node::managerStatus).equals(node.managerStatus())) {
-            sessions.values().forEach(s -> s.link().send(new AgentMessage.Managers(managers())));
+            sessions.values().forEach(s -> s.link().send(messages.managers()));
           }
-          tellRole(before, node);
+          sendRoleIfChanged(before, node);
         }
-        case RootKey _ -> sessions.values().forEach(this::entrust);
-        case Cluster _ -> newSettings(before);
+        case RootKey _ -> sessions.values().forEach(this::sendTrust);
+        case Cluster _ -> sendSettingsIfChanged(before);
         case null, default -> {}
       }
     }
@@ -311,22 +324,23 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       tables.restart();
       liveness = new Liveness(loop, store, this::heartbeat, !hasSeenLeader);
       hosts = new HostWatch(this::heartbeat);
-      check = loop.schedule(CHECK_EVERY, this::checkLiveness);
+      livenessTimer = loop.schedule(CHECK_EVERY, this::checkLiveness);
     } else if (!group.isLeader() && isLeading) {
       isLeading = false;
       canaries.clear();
       tables.restart();
-      if (check != null) {
-        check.cancel();
+      if (livenessTimer != null) {
+        livenessTimer.cancel();
       }
       var links = sessions.values().stream().map(NodeSession::link).toList();
       sessions.clear();
-      links.forEach(this::sendOn);
+      links.forEach(this::redirect);
     }
     hasSeenLeader |= group.leader().isPresent();
   }
 
-  /// Sends all nodes on to a newer epoch, so that the whole side stops with its leader.
+  /// Redirects all connected agents to a newer epoch. A recovery has replaced this leader, and its
+  /// nodes must leave the old epoch together with it.
   public void yieldTo(Epoch newer, Optional<String> address) {
     for (var session : List.copyOf(sessions.values())) {
       session.link().send(new AgentMessage.ManagerEpoch(newer));
@@ -334,40 +348,44 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     }
   }
 
-  /// The nodes' ingress reports; empty unless this manager leads. Callable from any thread.
+  /// Returns the nodes' reports on their proxies; empty unless this manager leads. Any thread may
+  /// call this method.
   public CompletableFuture<IngressFacts> ingress() {
     var facts = new CompletableFuture<IngressFacts>();
     loop.execute(() -> facts.complete(ingressServed()));
     return facts;
   }
 
-  /// Measured against a table that has all changes of the state. On the loop only.
+  /// Returns the nodes' reports on their proxies. Pending changes are sent first, so that the
+  /// reports are compared with an up-to-date ingress table.
   public IngressFacts ingressServed() {
     tables.flush();
     return tables.ingress.facts();
   }
 
-  /// What the nodes have counted for the versions on trial. On the loop only.
+  /// Returns the requests that the nodes have counted for the old and the new version of services
+  /// that are being updated.
   public List<SideCounts> sideCounts() {
     return canaries.sums(store.state(), id -> CanaryTally.isRouted(store.state(), id), loop.now());
   }
 
-  /// The revision whose web certificates every node serves at least. On the loop only.
+  /// Returns the newest revision of the web certificates that all nodes have reached.
   public long certificatesServed() {
     return tables.certificates.servedEverywhere(store.state());
   }
 
-  /// Problems of overlay networks, from the nodes' reports; empty unless this manager leads.
-  /// Callable from any thread.
+  /// Returns the problems of overlay networks that follow from the nodes' reports; empty unless
+  /// this manager leads. Any thread may call this method.
   public CompletableFuture<List<NetworkProblem>> networkProblems() {
     var problems = new CompletableFuture<List<NetworkProblem>>();
     loop.execute(() -> problems.complete(tables.overlay.problems(store.state())));
     return problems;
   }
 
-  /// Sends a request to a node. Completes with whether the node has a session here; the response
-  /// arrives separately. A Ready node without a session is on its way to a new leader, and is
-  /// awaited until the caller completes the future. Callable from any thread.
+  /// Sends a request to a node, and completes with whether the request was sent. The node's
+  /// response arrives separately. A Ready node without a session is still connecting to a new
+  /// leader, so this method keeps trying until the caller completes the future. Any thread may call
+  /// this method.
   public CompletableFuture<Boolean> call(String nodeId, AgentMessage.Call call) {
     var sent = new CompletableFuture<Boolean>();
     loop.execute(() -> call(nodeId, call, sent));
@@ -394,11 +412,13 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     }
   }
 
-  private void welcome(SessionLink link, NodeDescription description) {
+  /// Answers an agent's Hello. If the node is a member and the host is not a clone of it, opens a
+  /// session and sends everything that the agent needs.
+  private void openSession(SessionLink link, NodeDescription description) {
     var nodeId = link.peerNodeId();
     if (store.state().cluster().isEmpty()) {
-      // The swarm is being created, or the log was lost: no reason to refuse a node.
-      sendOn(link);
+      // The swarm is being created, or the log was lost. Neither means that the node was removed.
+      redirect(link);
       return;
     }
     var node = store.state().node(nodeId);
@@ -425,11 +445,11 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     leader.nodeSeen(nodeId, NodeState.READY, "", link.peerAddress());
     leader.nodeDescribed(nodeId, description);
     link.allowSilence(liveness.linkSilence());
-    link.send(welcome());
-    entrust(session);
+    link.send(messages.welcome());
+    sendTrust(session);
     tables.opened(link, description.level());
     session.sendClaims(NodeOrders.claims(store.state(), nodeId));
-    session.sendWhole(store.state().tasksOfNode(nodeId).values(), shown());
+    session.sendWhole(store.state().tasksOfNode(nodeId).values(), agentView());
     link.send(AgentMessage.Role.of(node.get()));
     session.sendJobs(CopyJobs.of(store.state(), nodeId));
   }
@@ -443,18 +463,13 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     link.close();
   }
 
-  /// Gives tasks as their nodes should see them in the current state.
-  private UnaryOperator<Task> shown() {
+  /// Returns a function that converts a stored task into the task that its agent is sent.
+  private UnaryOperator<Task> agentView() {
     var tasks = new NodeTasks(store.state());
     return task -> tasks.shown(tables.shown(task));
   }
 
-  private AgentMessage.Welcome welcome() {
-    return new AgentMessage.Welcome(
-        heartbeat(), managers(), Feature.LEVEL, metricsAddress(store.state()));
-  }
-
-  private void tellRole(ClusterState before, Node node) {
+  private void sendRoleIfChanged(ClusterState before, Node node) {
     var session = sessions.get(node.id());
     var role = AgentMessage.Role.of(node);
     if (session != null
@@ -463,14 +478,13 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     }
   }
 
-  private void entrust(NodeSession session) {
-    TrustUpdate.of(store.state(), session.description()).ifPresent(session.link()::send);
+  private void sendTrust(NodeSession session) {
+    messages.trust(session.description()).ifPresent(session.link()::send);
   }
 
-  private void newSettings(ClusterState before) {
-    if (!heartbeat(before).equals(heartbeat())
-        || !metricsAddress(before).equals(metricsAddress(store.state()))) {
-      var welcome = welcome();
+  private void sendSettingsIfChanged(ClusterState before) {
+    if (messages.hasNewSettings(before)) {
+      var welcome = messages.welcome();
       for (var session : sessions.values()) {
         session.link().allowSilence(liveness.linkSilence());
         session.link().send(welcome);
@@ -478,7 +492,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     }
   }
 
-  private void removed(String nodeId) {
+  private void closeRemovedNode(String nodeId) {
     var session = sessions.remove(nodeId);
     tables.closed(nodeId);
     if (session != null) {
@@ -487,7 +501,8 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     }
   }
 
-  /// The name of a project's container depends on more than the labels.
+  /// Returns whether a change of `service` leaves its tasks the same for their agents. Usually only
+  /// the labels matter, but the container names of a Compose project depend on more of the spec.
   private static boolean looksSameToNodes(ClusterState before, Service service) {
     return before.service(service.id()).stream()
         .allMatch(
@@ -504,25 +519,27 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     }
   }
 
+  /// Marks a task as possibly changed, so that the next flush compares it with what the agent has.
   private void touch(String nodeId, String taskId) {
     var session = sessions.get(nodeId);
     if (session != null) {
       session.touch(taskId);
-      planFlush();
+      scheduleFlush();
     }
   }
 
-  /// Sends all changes of one turn of the loop to a node in one message.
-  private void planFlush() {
-    if (!isFlushPlanned) {
-      isFlushPlanned = true;
+  /// Schedules the sending of all pending changes, unless that is already scheduled. Changes that
+  /// arrive together thus reach each node in one message.
+  private void scheduleFlush() {
+    if (!isFlushScheduled) {
+      isFlushScheduled = true;
       loop.execute(
           () -> {
-            isFlushPlanned = false;
+            isFlushScheduled = false;
             tables.flush();
-            var shown = shown();
+            var agentView = agentView();
             sessions.forEach(
-                (id, session) -> session.sendChanges(store.state().tasksOfNode(id), shown));
+                (id, session) -> session.sendChanges(store.state().tasksOfNode(id), agentView));
             if (areJobsChanged) {
               areJobsChanged = false;
               sessions.forEach((id, session) -> session.sendJobs(CopyJobs.of(store.state(), id)));
@@ -536,16 +553,17 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       return;
     }
     if (leader.isReady()) {
-      downSilentNodes();
+      checkNodes();
     }
-    check = loop.schedule(CHECK_EVERY, this::checkLiveness);
+    livenessTimer = loop.schedule(CHECK_EVERY, this::checkLiveness);
   }
 
-  private void downSilentNodes() {
+  /// Marks as Down the nodes whose agent or Docker Engine has been missing for too long.
+  private void checkNodes() {
     long now = liveness.now();
 
     for (var node : store.state().nodes().values()) {
-      sayAgain(node);
+      repeatLostReports(node);
       hosts
           .goneCopies(store.state(), node, now)
           .forEach(address -> leader.hostCopySeen(node.id(), address, false));
@@ -557,38 +575,40 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
       long limit = liveness.silenceLimit(node.id());
       if (session == null) {
         if (liveness.isOverdue(node)) {
-          down(node);
+          markDown(node);
         } else if (node.status().state() == NodeState.READY && liveness.isLate(node)) {
           leader.nodeSeen(
               node.id(), NodeState.DISCONNECTED, "it has not connected to the new leader", "");
         }
       } else if (session.silentNanos(now) >= limit) {
-        down(node);
+        markDown(node);
         session.link().close();
       } else if (session.isEngineGoneFor(limit, now) && !session.isCalledDown()) {
         session.callDown();
-        leader.nodeSeen(node.id(), NodeState.DOWN, withoutEngine(session), "");
+        leader.nodeSeen(node.id(), NodeState.DOWN, engineDownMessage(session), "");
       }
     }
   }
 
-  private static String withoutEngine(NodeSession session) {
+  private static String engineDownMessage(NodeSession session) {
     return session.description().engineOutage().equals(Optional.of(EngineOutage.STOPPED))
         ? NodeAbility.ENGINE_STOPPED.reason()
         : "the node's container engine does not answer";
   }
 
-  /// Repeats reports to the leader loop, which may have been lost with a batch that was not
-  /// committed. So a connected node does not stay Down, or without its description.
-  private void sayAgain(Node node) {
+  /// Reports to the leader loop again whatever the store lacks about a connected node. The first
+  /// report may have been lost with a batch that was not committed, and the node would otherwise
+  /// stay Down, or without its description or volumes.
+  private void repeatLostReports(Node node) {
     var session = sessions.get(node.id());
     if (session == null) {
       return;
     }
     if (node.status().state() != NodeState.READY && !session.isCalledDown()) {
       leader.nodeSeen(node.id(), NodeState.READY, "", session.link().peerAddress());
-    } else if (session.isCalledDown() && !node.status().message().equals(withoutEngine(session))) {
-      leader.nodeSeen(node.id(), NodeState.DOWN, withoutEngine(session), "");
+    } else if (session.isCalledDown()
+        && !node.status().message().equals(engineDownMessage(session))) {
+      leader.nodeSeen(node.id(), NodeState.DOWN, engineDownMessage(session), "");
     }
     if (!session.description().equals(node.description())) {
       leader.nodeDescribed(node.id(), session.description());
@@ -603,7 +623,7 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
             list -> leader.volumesSeen(node.id(), list.copies(), list.engineId(), list.rounds()));
   }
 
-  private void down(Node node) {
+  private void markDown(Node node) {
     LOG.log(Level.INFO, () -> "node " + node.id() + " (" + node.hostname() + ") is down");
     sessions.remove(node.id());
     tables.closed(node.id());
@@ -611,71 +631,12 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     contacts.record(node);
   }
 
-  private void sendOn(SessionLink link) {
-    link.send(new AgentMessage.NotLeader(leaderAddress(), managers()));
+  private void redirect(SessionLink link) {
+    link.send(messages.notLeader());
     link.close();
   }
 
   private Duration heartbeat() {
-    return heartbeat(store.state());
-  }
-
-  private static Duration heartbeat(ClusterState state) {
-    return state
-        .cluster()
-        .map(Cluster::spec)
-        .map(spec -> spec.dispatcher().heartbeat())
-        .orElse(DispatcherConfig.DEFAULT_HEARTBEAT);
-  }
-
-  private static String metricsAddress(ClusterState state) {
-    return state.cluster().flatMap(cluster -> cluster.spec().metricsAddress()).orElse("");
-  }
-
-  private List<String> managers() {
-    return managerStatuses().stream().map(ManagerStatus::addr).toList();
-  }
-
-  private Optional<String> leaderAddress() {
-    return store
-        .group()
-        .leader()
-        .flatMap(
-            id ->
-                managerStatuses().stream()
-                    .filter(manager -> manager.raftId().equals(id))
-                    .map(ManagerStatus::addr)
-                    .findFirst());
-  }
-
-  private List<ManagerStatus> managerStatuses() {
-    return store.state().nodes().values().stream()
-        .flatMap(node -> node.managerStatus().stream())
-        .toList();
-  }
-
-  /// The trust update for a node: compares its reported roots with what they should be. Empty if
-  /// they are right and no node was removed.
-  static final class TrustUpdate {
-    private TrustUpdate() {}
-
-    static Optional<Trust> of(ClusterState state, NodeDescription description) {
-      var key = state.rootKey();
-      var wanted = state.cluster().flatMap(cluster -> cluster.tlsInfo());
-      if (key.isEmpty() || wanted.isEmpty()) {
-        return Optional.empty();
-      }
-      var removed = List.copyOf(key.get().removedNodes().keySet());
-      var issuer = wanted.get().certIssuerPublicKey();
-      boolean isRight =
-          description.tlsInfo().map(has -> isRight(has, key.get().rootsPem(), issuer)).orElse(true);
-      return isRight && removed.isEmpty()
-          ? Optional.empty()
-          : Optional.of(new Trust(key.get().rootsPem(), issuer, removed));
-    }
-
-    private static boolean isRight(TlsInfo has, String rootsPem, String issuer) {
-      return has.trustRoot().equals(rootsPem) && has.certIssuerPublicKey().equals(issuer);
-    }
+    return SwarmMessages.heartbeat(store.state());
   }
 }

@@ -12,60 +12,86 @@ import skep.model.Node;
 import skep.model.Node.NodeState;
 import skep.view.GroupView;
 
-/// Decides when a node is overdue, during one term of leadership.
+/// Decides how long a node may be silent or absent before the leader marks it Down.
 ///
-/// A daemon on a slow host needs more than a minute to start, and pauses for seconds while it loads
-/// classes. So timeouts are long wherever a daemon is known to be starting, and short otherwise.
-/// They are counted in heartbeat periods. Runs on the dispatcher's loop.
+/// The [Dispatcher] reports sessions and heartbeats to this class. Four times a second, the
+/// dispatcher checks each node with a session against [#silenceLimit], and each node without a
+/// session against [#isOverdue]. This class only computes timeouts; the dispatcher acts on them.
+///
+/// - Timeouts are counted in heartbeat periods. A period is one second by default.
+/// - A node whose session falls silent is Down after 5 periods. A node whose connection was closed
+///   is Down after 15 periods.
+/// - Timeouts are longer while a daemon is known to be starting. On a slow host, a daemon needs
+///   more than a minute to start, and then pauses for seconds while it loads classes.
+/// - Timeouts are also longer while many nodes connect at once, as after an election.
+/// - Time in which the leader itself was stalled does not count against any node; see [#now].
+/// - An instance serves one term of leadership, and is used only on the dispatcher's event loop.
 final class Liveness {
+  /// The usual timeout for a node whose session is open but silent, as when its host has died.
   private static final int SILENT_PERIODS = 5;
 
-  /// A dead host closes nothing, so its containers still run, and its daemon may be restarting.
+  /// The timeout for a node whose connection was closed. A dead host cannot close a connection, so
+  /// this host is alive: its containers still run, and its daemon may only be restarting.
   private static final int CLOSED_PERIODS = 15;
 
+  /// The longest timeout for a node that is warming up, which means that its daemon has just
+  /// started.
   private static final int WARM_UP_PERIODS = 30;
+
+  /// The number of heartbeats after which a restarted node has finished warming up.
   private static final int WARM_UP_HEARTBEATS = 10;
 
-  /// From a manager's first Raft message until it can take part in sessions.
+  /// How long a starting manager may need from its first Raft message until its agent connects.
   private static final int MANAGER_START_PERIODS = 90;
 
-  /// Each new session costs the leader a TLS handshake and the node's assignments, and heartbeats
-  /// wait behind them. A slow leader opens this many sessions in a period.
+  /// How many sessions a slow leader can open in one period. Each new session costs a TLS handshake
+  /// and the sending of the node's tasks, and the heartbeats of other nodes wait behind that work.
   private static final int SESSIONS_PER_PERIOD = 4;
 
-  /// A longer gap between two checks means that the leader stalled and could not hear anybody.
+  /// The most that [#now] advances between two calls. A longer gap means that the leader was
+  /// stalled and could not receive heartbeats.
   private static final Duration MAX_CLOCK_STEP = Duration.ofSeconds(1);
 
   private final EventLoop loop;
   private final Store store;
   private final Supplier<Duration> heartbeat;
 
-  /// Nodes that have had a session in this term.
-  private final TreeSet<String> arrived = new TreeSet<>();
+  /// The ids of the nodes that have had a session with this leader.
+  private final TreeSet<String> connectedInTerm = new TreeSet<>();
 
+  /// The time since which each node has had no session, by node id.
   private final TreeMap<String, Long> missingSince = new TreeMap<>();
+
+  /// When each manager without a session was first given extra time to start, by node id.
   private final TreeMap<String, Long> startingSince = new TreeMap<>();
 
-  /// When sessions were opened in the last {@link #WARM_UP_PERIODS}, by node id.
+  /// When each node opened its session, by node id. Entries expire after [#WARM_UP_PERIODS].
   private final TreeMap<String, Long> recentlyOpened = new TreeMap<>();
 
-  /// Nodes that have just come back from a restart.
+  /// The nodes that are warming up after a restart, by node id.
   private final TreeMap<String, WarmUp> warmUp = new TreeMap<>();
 
-  /// The ends of announced restarts, until the node's warm-up is over. The store forgets them when
-  /// a node reconnects, but on a slow host that may still be the daemon that is about to stop.
+  /// The deadline of each node's announced restart, kept until the node has warmed up. The store
+  /// forgets the deadline when the node reconnects. On a slow host, however, the daemon that
+  /// reconnects may be the old one, which has yet to stop.
   private final TreeMap<String, Instant> announcedUntil = new TreeMap<>();
 
   private final boolean isColdStart;
-  private long lastArrival;
+  private long lastFirstConnection;
   private long lastNanoTime;
   private long elapsed;
 
-  /// @param heartbeatsLeft until the short timeouts apply again
-  /// @param timeoutNanos as long as the node was away, so a fast host gets no more than usual
+  /// The longer timeout of a node whose daemon has just restarted.
+  ///
+  /// @param heartbeatsLeft how many more heartbeats the node must send before the usual timeout
+  ///   applies
+  /// @param timeoutNanos as long as the restart took, so that only slow hosts get extra time
   private record WarmUp(int heartbeatsLeft, long timeoutNanos) {}
 
-  /// @param isColdStart whether this is the first leader since this manager started
+  /// Starts the clock for a new term of leadership.
+  ///
+  /// @param isColdStart whether this manager has seen no other leader since it started. The whole
+  ///   swarm may then be starting, as after a power cut.
   Liveness(EventLoop loop, Store store, Supplier<Duration> heartbeat, boolean isColdStart) {
     this.loop = loop;
     this.store = store;
@@ -74,7 +100,7 @@ final class Liveness {
     this.lastNanoTime = loop.nanoTime();
   }
 
-  /// Nanoseconds since the election, without the time in which the leader stalled.
+  /// Returns the nanoseconds since the election, not counting time in which the leader was stalled.
   long now() {
     long nanoTime = loop.nanoTime();
     elapsed += Math.min(nanoTime - lastNanoTime, MAX_CLOCK_STEP.toNanos());
@@ -82,6 +108,8 @@ final class Liveness {
     return elapsed;
   }
 
+  /// Records that `node` has opened a session, and begins its warm-up if the node has just
+  /// restarted.
   void opened(Node node) {
     if (node.status().isAwaited(loop.now())) {
       announcedUntil.put(node.id(), node.status().awaitedUntil().orElseThrow());
@@ -89,19 +117,20 @@ final class Liveness {
     if (isExpectedAfterColdStart(node)
         || node.status().isAwaited(loop.now())
         || startingSince.containsKey(node.id())) {
-      long since = arrived.contains(node.id()) ? missingSince.getOrDefault(node.id(), now()) : 0;
+      long since =
+          connectedInTerm.contains(node.id()) ? missingSince.getOrDefault(node.id(), now()) : 0;
       long away = Math.min(now() - since, nanos(WARM_UP_PERIODS));
       warmUp.put(node.id(), new WarmUp(WARM_UP_HEARTBEATS, Math.max(away, warmUpLimit(node.id()))));
     }
     recentlyOpened.put(node.id(), now());
-    if (arrived.add(node.id())) {
-      lastArrival = now();
+    if (connectedInTerm.add(node.id())) {
+      lastFirstConnection = now();
     }
     missingSince.remove(node.id());
     startingSince.remove(node.id());
   }
 
-  /// The node has sent a heartbeat, and its engine is up.
+  /// Records a heartbeat from a node whose Docker Engine is up. Such heartbeats end the warm-up.
   void healthy(String nodeId) {
     warmUp.computeIfPresent(
         nodeId,
@@ -118,15 +147,17 @@ final class Liveness {
     missingSince.put(nodeId, now());
   }
 
-  /// How long a node with a session may be silent, or without its engine; nanoseconds.
+  /// Returns for how many nanoseconds a node with a session may be silent, or without its Docker
+  /// Engine, before it is Down.
   long silenceLimit(String nodeId) {
     long oldest = elapsed - nanos(WARM_UP_PERIODS);
     recentlyOpened.values().removeIf(at -> at < oldest);
     return Math.max(nanos(periodsToOpen(recentlyOpened.size())), warmUpLimit(nodeId));
   }
 
-  /// Longer than any {@link #silenceLimit}. A link that closed earlier would make a dead host look
-  /// like a restarting daemon, which has more time.
+  /// Returns how long the transport must keep a silent connection open, which is longer than any
+  /// [#silenceLimit]. If the transport closed the connection first, a dead host would look like a
+  /// restarting daemon and get the longer timeout.
   Duration linkSilence() {
     return heartbeat.get().multipliedBy(2L * WARM_UP_PERIODS);
   }
@@ -136,11 +167,14 @@ final class Liveness {
     return state == null ? 0 : state.timeoutNanos();
   }
 
+  /// Returns the periods that a slow leader needs to open `sessions` sessions, within the bounds of
+  /// the usual and the longest timeout.
   private static int periodsToOpen(int sessions) {
     return Math.clamp(sessions / SESSIONS_PER_PERIOD, SILENT_PERIODS, WARM_UP_PERIODS);
   }
 
-  /// Whether a node without a session is to be marked Down.
+  /// Returns whether a node without a session has been absent long enough to be marked Down. The
+  /// first call for a node starts its timeout, unless [#closed] has already started it.
   boolean isOverdue(Node node) {
     long now = now();
     long since = missingSince.computeIfAbsent(node.id(), _ -> now);
@@ -151,7 +185,8 @@ final class Liveness {
         || now - startingSince.computeIfAbsent(node.id(), _ -> now) >= nanos(MANAGER_START_PERIODS);
   }
 
-  /// Whether a node without a session has had the time that nodes usually need to find a leader.
+  /// Returns whether a node without a session has been absent for longer than nodes usually need to
+  /// find a new leader. The dispatcher then marks the node Disconnected.
   boolean isLate(Node node) {
     long missing = now() - missingSince.getOrDefault(node.id(), now());
     return missing >= nanos(periodsToOpen(store.state().nodes().size()));
@@ -163,38 +198,45 @@ final class Liveness {
         || node.status().withAwaitedUntil(remembered).isAwaited(loop.now());
   }
 
+  /// Returns the time at which a node that has had no session since `since` is overdue, unless it
+  /// is known to be restarting.
   private long deadline(Node node, long since) {
-    if (arrived.contains(node.id())) {
+    if (connectedInTerm.contains(node.id())) {
       return since + Math.max(nanos(CLOSED_PERIODS), silenceLimit(node.id()));
     }
     boolean isCold = isExpectedAfterColdStart(node);
     if (!isCold && node.managerStatus().isPresent()) {
-      return since + nanos(SILENT_PERIODS); // Raft reports whether a manager is alive.
+      // A short timeout suffices, because isOverdue extends it for a manager that Raft still hears.
+      return since + nanos(SILENT_PERIODS);
     }
-    if (arrived.isEmpty()) {
-      return since + nanos(MANAGER_START_PERIODS); // Not even the leader's own agent got through.
+    if (connectedInTerm.isEmpty()) {
+      // Not even the leader's own agent has connected, so the leader itself is still starting.
+      return since + nanos(MANAGER_START_PERIODS);
     }
-    // While nodes keep arriving, the leader is still working through their handshakes.
-    return Math.max(since, lastArrival)
+    // Count from the latest arrival: while nodes keep connecting, the leader is still working
+    // through their handshakes.
+    return Math.max(since, lastFirstConnection)
         + nanos(
             isCold || isAnyManagerRestarting()
                 ? WARM_UP_PERIODS
                 : periodsToOpen(store.state().nodes().size()));
   }
 
-  /// Excludes nodes that are Unknown: they have just joined, or may have been lost before a
-  /// recovery.
+  /// Returns whether `node` was up before a cold start and has yet to connect, so that it is
+  /// probably starting too. A node in state Unknown is not expected, because it has only just
+  /// joined or may have been lost before a recovery.
   private boolean isExpectedAfterColdStart(Node node) {
     var state = node.status().state();
     return isColdStart
-        && !arrived.contains(node.id())
+        && !connectedInTerm.contains(node.id())
         && (state == NodeState.READY || state == NodeState.DISCONNECTED);
   }
 
-  /// A manager takes part in Raft long before its agent connects.
+  /// Returns whether `node` is a manager whose daemon appears to be starting. A starting manager
+  /// takes part in Raft long before its agent connects.
   private boolean isStartingManager(Node node) {
     boolean mayBeStarting =
-        !arrived.contains(node.id()) || node.status().awaitedUntil().isPresent();
+        !connectedInTerm.contains(node.id()) || node.status().awaitedUntil().isPresent();
     return mayBeStarting && store.group().member(node).filter(this::hasRecentContact).isPresent();
   }
 
