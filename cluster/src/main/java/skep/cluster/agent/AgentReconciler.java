@@ -21,13 +21,21 @@ import skep.text.GoDuration;
 import skep.view.OomText;
 import skep.view.TaskHealth;
 
-/// Chooses the next step for one task. Pure and level-triggered: the step depends on the current
-/// state, not on past events. A second call without a change gives the same step, and a restarted
-/// agent continues where it stopped.
+/// Chooses the next step that a node's agent takes for one task: report a status, call the Docker
+/// Engine, or wait.
 ///
-/// States of a task, as in Swarm: ACCEPTED, PREPARING (image, then container), READY (until RUNNING
-/// is desired), STARTING, RUNNING (once healthy, if it has a health check), and then COMPLETE,
-/// SHUTDOWN, FAILED, or REJECTED if it failed before STARTING. The state never moves back.
+/// [AssignedTask] calls [#next] with the task as the leader sent it and with the agent's
+/// [Observation] of its container, unless a more specific rule such as [ComposeSteps] has chosen a
+/// step. [TaskRunner] carries out the step, updates the observation, and asks again.
+///
+/// - The functions are pure and level-triggered: the step depends on the current state, not on past
+///   events. A restarted agent therefore continues where it stopped.
+/// - A task passes through Docker Swarm's states, and never moves back: ACCEPTED, PREPARING (pull
+///   the image, create the container), READY (wait until the leader wants the task to run),
+///   STARTING, and RUNNING (once healthy, if the task has a health check).
+/// - A task ends as COMPLETE, SHUTDOWN or FAILED, or as REJECTED if it failed before STARTING.
+/// - A task has at most one Engine call in progress.
+/// - The container of an ended task is kept for its log, until the leader removes the task.
 public final class AgentReconciler {
   private static final TaskReason GONE =
       TaskReason.of(CauseKind.OTHER, "container was removed by someone else");
@@ -36,20 +44,22 @@ public final class AgentReconciler {
 
   private AgentReconciler() {}
 
-  /// The next step for an assigned task.
+  /// Returns the next step for a task that is assigned to this node.
   ///
-  /// @param now timestamp of a status to report
+  /// @param orders the leader's additional instructions for the task
+  /// @param seen what the agent knows about the task and its container
+  /// @param now the timestamp for a status that the step reports
   public static TaskStep next(Task task, TaskOrders orders, Observation seen, Instant now) {
     var state = seen.status().state();
     if (seen.running().isPresent()) {
-      return whileRunning(task, seen, now);
+      return duringEngineCall(task, seen, now);
     }
     boolean hasFailed = seen.failure().isPresent() && !state.isTerminal();
     if (hasFailed && !wantsStop(task)) {
-      return failed(seen, seen.failure().get(), now);
+      return afterFailedCall(seen, seen.failure().get(), now);
     }
     if (!seen.isEngineReachable()) {
-      return isUnseen(state) && !wantsStop(task)
+      return isBeforeAccepted(state) && !wantsStop(task)
           ? to(TaskState.ACCEPTED, "accepted", seen, now)
           : TaskStep.WAIT;
     }
@@ -63,21 +73,23 @@ public final class AgentReconciler {
         (state == TaskState.PREPARING || state == TaskState.STARTING)
             && !FirstHealth.isReportedIn(seen.status());
     if (isBeforeStart && !seen.status().err().equals(seen.volumeProblem().text())) {
+      // Report that a check before the start, such as that of the volumes, now fails or passes.
       return end(state, seen.status().message(), seen.volumeProblem(), seen, now);
     }
     return switch (state) {
       case NEW, PENDING, ASSIGNED -> to(TaskState.ACCEPTED, "accepted", seen, now);
       case ACCEPTED -> to(TaskState.PREPARING, "preparing", seen, now);
       case PREPARING -> prepare(task, seen, now);
-      case READY -> ready(task, seen, now);
-      case STARTING, RUNNING -> run(task, orders, seen, now);
+      case READY -> awaitStart(task, seen, now);
+      case STARTING, RUNNING -> supervise(task, orders, seen, now);
       case COMPLETE, SHUTDOWN, FAILED, REJECTED, REMOVE, ORPHANED -> TaskStep.WAIT;
     };
   }
 
-  /// The next step for a container whose task is not assigned to this node.
+  /// Returns the next step for a container whose task is not assigned to this node: first stop the
+  /// container, then remove it.
   ///
-  /// @param grace between the stop signal and SIGKILL
+  /// @param grace the time between the stop signal and SIGKILL
   public static TaskStep clear(Observation seen, Duration grace) {
     if (seen.running().isPresent() || !seen.isEngineReachable()) {
       return TaskStep.WAIT;
@@ -91,17 +103,19 @@ public final class AgentReconciler {
         .orElse(TaskStep.WAIT);
   }
 
-  private static boolean isUnseen(TaskState state) {
+  private static boolean isBeforeAccepted(TaskState state) {
     return state.compareTo(TaskState.ACCEPTED) < 0;
   }
 
+  /// Returns whether the leader wants the task to stop.
   static boolean wantsStop(Task task) {
-    // Desired state COMPLETE belongs to a job, which runs until it ends by itself.
+    // The desired state COMPLETE is not a stop: it lets a job run until the job ends by itself.
     return task.desiredState().compareTo(TaskState.COMPLETE) > 0;
   }
 
-  /// Only a pull is interrupted: no container exists yet, so the result does not matter.
-  private static TaskStep whileRunning(Task task, Observation seen, Instant now) {
+  /// Returns the step while an Engine call is in progress, which is usually to wait. During a pull,
+  /// the task reports progress and may shut down at once, because it has no container yet.
+  private static TaskStep duringEngineCall(Task task, Observation seen, Instant now) {
     boolean isPull = seen.running().orElseThrow() instanceof EngineOperation.Pull;
     var status = seen.status();
     if (!isPull || status.state().isTerminal()) {
@@ -117,7 +131,8 @@ public final class AgentReconciler {
     return to(TaskState.PREPARING, message, seen, now);
   }
 
-  /// Keeps the container of an ended task, for its log, until the task is deleted.
+  /// Returns the step for a task that has ended. Its container is stopped, but is kept for its log
+  /// until the leader removes the task.
   private static TaskStep afterEnd(Task task, Observation seen) {
     if (seen.container().isEmpty()) {
       return TaskStep.WAIT;
@@ -135,7 +150,7 @@ public final class AgentReconciler {
     var container = seen.container().filter(found -> found.phase() == Phase.RUNNING);
     if (container.isPresent()) {
       return stop(task, container.get());
-    } else if (!hasOutlastedGrace(task, seen)) {
+    } else if (!wasKilledAfterGrace(task, seen)) {
       return to(TaskState.SHUTDOWN, "shutdown", seen, now);
     }
     var grace = GoDuration.format(task.stopGrace());
@@ -143,9 +158,10 @@ public final class AgentReconciler {
     return end(TaskState.SHUTDOWN, StatusTexts.KILLED + grace, killed, seen, now);
   }
 
-  /// Whether the engine has killed the container at the end of its grace period, which it counts in
-  /// whole seconds. An earlier SIGKILL came from a user, from `stop_signal` or from the kernel.
-  private static boolean hasOutlastedGrace(Task task, Observation seen) {
+  /// Returns whether the Engine killed the container because its stop grace period had run out. The
+  /// Engine counts that period in whole seconds. An earlier SIGKILL came from a user, from
+  /// `stop_signal` or from the kernel.
+  private static boolean wasKilledAfterGrace(Task task, Observation seen) {
     long seconds = task.stopGrace().toSeconds();
     var deadline = seen.stopSentAt().map(sent -> sent.plusSeconds(seconds));
     return seconds > 0
@@ -157,7 +173,10 @@ public final class AgentReconciler {
             .isPresent();
   }
 
-  private static TaskStep failed(Observation seen, Observation.Failure failure, Instant now) {
+  /// Returns the step after an Engine call has failed. Only a failed pull, create or start ends the
+  /// task.
+  private static TaskStep afterFailedCall(
+      Observation seen, Observation.Failure failure, Instant now) {
     var kind = StatusTexts.ofEngine(failure.error());
     return switch (failure.operation()) {
       case EngineOperation.Start _ ->
@@ -186,7 +205,7 @@ public final class AgentReconciler {
         seen.isImagePresent() ? new EngineOperation.Create(task) : new EngineOperation.Pull(task));
   }
 
-  private static TaskStep ready(Task task, Observation seen, Instant now) {
+  private static TaskStep awaitStart(Task task, Observation seen, Instant now) {
     if (seen.container().isEmpty()) {
       return end(TaskState.REJECTED, "prepared", GONE, seen, now);
     }
@@ -195,15 +214,16 @@ public final class AgentReconciler {
         : to(TaskState.STARTING, "starting", seen, now);
   }
 
-  private static TaskStep run(Task task, TaskOrders orders, Observation seen, Instant now) {
+  /// Returns the step for a STARTING or RUNNING task, from the phase and health of its container.
+  private static TaskStep supervise(Task task, TaskOrders orders, Observation seen, Instant now) {
     boolean isStarting = seen.status().state() == TaskState.STARTING;
     if (seen.container().isEmpty()) {
       return end(TaskState.FAILED, isStarting ? "starting" : "started", GONE, seen, now);
     }
     var container = seen.container().get();
-    var withKills = OomRules.report(seen, now).filter(_ -> container.phase() == Phase.RUNNING);
-    if (withKills.isPresent()) {
-      return TaskStep.report(withKills.get());
+    var oomReport = OomRules.report(seen, now).filter(_ -> container.phase() == Phase.RUNNING);
+    if (oomReport.isPresent()) {
+      return TaskStep.report(oomReport.get());
     }
     if (FirstHealth.isAwaited(task, seen.status())) {
       var step = beforeFirstHealth(task, orders, seen, container, now);
@@ -212,8 +232,8 @@ public final class AgentReconciler {
       }
     }
     return switch (container.phase()) {
-      // A container that has run is CREATED again if a power cut lost the Engine's record of its
-      // start.
+      // A container that has already run is CREATED again if a power cut made the Engine lose the
+      // record of its start.
       case CREATED ->
           isStarting
               ? start(container, seen, now)
@@ -221,15 +241,16 @@ public final class AgentReconciler {
       case RUNNING ->
           switch (container.health()) {
             case UNHEALTHY -> stop(task, container);
-            case STARTING -> isStarting ? checked(container, seen, now) : TaskStep.WAIT;
+            case STARTING -> isStarting ? reportFailedCheck(container, seen, now) : TaskStep.WAIT;
             case NONE, HEALTHY ->
-                isStarting ? started(orders, container, seen, now) : TaskStep.WAIT;
+                isStarting ? reportRunning(orders, container, seen, now) : TaskStep.WAIT;
           };
-      case EXITED -> exited(task, seen, container, now);
+      case EXITED -> reportExit(task, seen, container, now);
     };
   }
 
-  /// The step of a task of `skep up` that has never been healthy; empty if it is the usual one.
+  /// Returns the step for a task of `skep up` that has not been healthy yet. Failed health checks
+  /// do not stop such a task before its start timeout. Returns empty if the usual rules apply.
   private static Optional<TaskStep> beforeFirstHealth(
       Task task, TaskOrders orders, Observation seen, TaskContainer container, Instant now) {
     var status = seen.status();
@@ -241,19 +262,21 @@ public final class AgentReconciler {
               : end(TaskState.FAILED, "starting", reason, seen, now));
     }
     if (container.phase() == Phase.EXITED) {
-      // It was not stopped for its health, so its exit code counts.
-      return Optional.of(exited(task, seen.withIsUnhealthy(false), container, now));
+      // The agent did not stop the container for being unhealthy, so judge it by its exit code.
+      return Optional.of(reportExit(task, seen.withIsUnhealthy(false), container, now));
     }
     if (!container.awaitsHealth()) {
       return Optional.empty();
     }
-    // The timestamp stays, so that it tells for how long the task has been starting.
+    // Keep the status's timestamp, so that it shows how long the task has been starting.
     return Optional.of(
         FirstHealth.report(task, orders, seen, container, now)
             .map(reason -> end(TaskState.STARTING, "starting", reason, seen, status.timestamp()))
             .orElse(TaskStep.WAIT));
   }
 
+  /// Starts the container, unless an earlier task still holds a mount or host port that it needs.
+  /// In that case, reports what the task is waiting for.
   private static TaskStep start(TaskContainer container, Observation seen, Instant now) {
     var message =
         seen.busyMount()
@@ -274,8 +297,9 @@ public final class AgentReconciler {
         : to(TaskState.STARTING, message.get(), seen, now);
   }
 
-  /// [ProbeRunner] reports when a task without a health check begins to listen.
-  private static TaskStep started(
+  /// Reports the task as RUNNING. If the task has no health check and is expected to open a port,
+  /// it is marked as not listening until [ProbeRunner] finds the port open.
+  private static TaskStep reportRunning(
       TaskOrders orders, TaskContainer container, Observation seen, Instant now) {
     if (container.health() != Health.NONE || orders.connectionPorts().isEmpty()) {
       return to(TaskState.RUNNING, "started", seen, now);
@@ -284,20 +308,23 @@ public final class AgentReconciler {
     return end(TaskState.RUNNING, StatusTexts.NOT_LISTENING, reason, seen, now);
   }
 
-  /// Says why a starting task is not healthy yet.
-  private static TaskStep checked(TaskContainer container, Observation seen, Instant now) {
+  /// Reports the failed health check of a starting task, unless the status already shows that text.
+  private static TaskStep reportFailedCheck(
+      TaskContainer container, Observation seen, Instant now) {
     var message = "starting: " + container.failedCheck();
     return container.failedCheck().isEmpty() || seen.status().message().equals(message)
         ? TaskStep.WAIT
         : to(TaskState.STARTING, message, seen, now);
   }
 
-  private static String unhealthy(TaskContainer container) {
+  private static String unhealthyText(TaskContainer container) {
     var check = container.failedCheck();
     return "dockerexec: unhealthy container" + (check.isEmpty() ? "" : ": " + check);
   }
 
-  private static TaskStep exited(
+  /// Reports the end of a task whose container has exited: COMPLETE after a clean exit, or else
+  /// FAILED with the most specific known cause.
+  private static TaskStep reportExit(
       Task task, Observation seen, TaskContainer container, Instant now) {
     boolean hasOtherCause = seen.isUnhealthy() || !container.error().isEmpty();
     boolean isOom = !hasOtherCause && OomRules.isFatal(seen, container);
@@ -310,7 +337,7 @@ public final class AgentReconciler {
         isOom
             ? OomText.cause(task)
             : seen.isUnhealthy()
-                ? unhealthy(container)
+                ? unhealthyText(container)
                 : OomRules.errorOrSuspicion(task, container);
     var error =
         "task: non-zero exit (%d)%s"
@@ -337,7 +364,9 @@ public final class AgentReconciler {
     return TaskStep.run(new EngineOperation.Stop(container.containerId(), task.stopGrace()));
   }
 
-  /// The ingress may use host-mode ports too: one target port can be published both ways.
+  /// Returns the container's host-mode ports and, while it runs, the address at which proxies reach
+  /// it. The proxies are given the host-mode ports too, because one target port can be published
+  /// both in host mode and through the ingress.
   private static PortStatus portStatus(TaskContainer container) {
     var ports = container.ports();
     boolean isInIngress = ports.stream().anyMatch(port -> !port.isHostMode());
@@ -348,10 +377,13 @@ public final class AgentReconciler {
             : Optional.empty());
   }
 
+  /// Returns a step that reports `state` without an error.
   static TaskStep to(TaskState state, String message, Observation seen, Instant now) {
     return end(state, message, TaskReason.NONE, seen, now);
   }
 
+  /// Returns a step that reports `state` with `reason` and the container's details. Despite the
+  /// method's name, the state need not be a final one.
   static TaskStep end(
       TaskState state, String message, TaskReason reason, Observation seen, Instant now) {
     var container =
@@ -370,8 +402,8 @@ public final class AgentReconciler {
     return TaskStep.report(reason.in(new TaskStatus(now, state, message, "", container, ports)));
   }
 
-  /// The next action for one task: report a status, call the engine, or wait (both empty). Never
-  /// both, so a status is sent before the engine call that it announces.
+  /// The next action for one task: report a status, call the Engine, or wait if both are empty. A
+  /// step never does both, so a status is always reported before the Engine call that it announces.
   public record TaskStep(Optional<TaskStatus> report, Optional<EngineOperation> operation) {
 
     static final TaskStep WAIT = new TaskStep(Optional.empty(), Optional.empty());
