@@ -17,13 +17,25 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.spec.DataMounts;
 
-/// Effect of a node's state on its tasks. A node that is UNKNOWN or DISCONNECTED keeps its tasks;
-/// only a node that is Down, drained or removed loses them; {@link LostContact} and [Relocation]
-/// have the exceptions.
+/// Decides whether a task may stay on its node, and whether a node accepts new tasks.
+///
+/// [SlotKeeper] calls [#evictionReason] for the current task of a slot, and stops or replaces the
+/// task if there is a reason. Other reconcilers use the predicates to count running tasks and
+/// usable nodes.
+///
+/// - A node that is Unknown or Disconnected keeps its tasks, but gets no new ones.
+/// - A node that is Down loses its tasks, except those that [LostContact] keeps, mainly because no
+///   other node could run them.
+/// - A removed or drained node loses all its tasks. A rebooting node loses the tasks that can run
+///   elsewhere.
+/// - A task also leaves a working node that no longer meets the task's constraints, or lacks the
+///   task's data. [#followedReason] lists the remaining cases.
+/// - All functions are pure.
 final class NodeFitness {
   private NodeFitness() {}
 
-  /// Why `task` must leave its node; empty if it may stay or has no node yet.
+  /// Returns why `task` must leave its node, as text for the log; empty if the task may stay or has
+  /// no node yet.
   static Optional<String> evictionReason(ClusterState state, Task task) {
     if (task.nodeId().isEmpty()) {
       return Optional.empty();
@@ -41,17 +53,23 @@ final class NodeFitness {
     }
     return ConstraintEnforcer.evicts(node, task)
         ? Optional.of(ConstraintEnforcer.REASON)
-        : awayFromData(state, task, node).or(() -> followedReason(state, task));
+        : volumeReason(state, task, node).or(() -> followedReason(state, task));
   }
 
-  /// Whether the operator has asked `task` to leave `node`, by a drain or for a reboot.
+  /// Returns whether the operator has asked `task` to leave `node`, by draining or rebooting the
+  /// node.
   static boolean isDrainedOf(ClusterState state, Task task, Node node) {
     return node.spec().availability() == Availability.DRAIN
         || NodeReboots.evicts(state, task, node);
   }
 
-  /// Why `task` has to follow a service that it is tied to, has to start on another node, or runs
-  /// on data that went back in time. It is then replaced whatever its restart policy says.
+  /// Returns a reason to replace `task` that overrides its restart policy; empty if there is none.
+  /// The reasons are:
+  ///
+  /// - The task shares the network of another task, which has ended.
+  /// - The task must run beside a service whose volume is moving to another node.
+  /// - The task cannot start, because the Docker Engine of its node does not respond.
+  /// - The task's volume went back in time, and a newer copy of the data exists.
   static Optional<String> followedReason(ClusterState state, Task task) {
     return NetworkOwners.hasLostOwner(state, task)
         ? Optional.of("the task whose network it uses has ended")
@@ -59,10 +77,10 @@ final class NodeFitness {
             .holdOfTied(task)
             .map(move -> VolumeTexts.moving(move).text())
             .or(() -> Relocation.fromStalledNode(state, task))
-            .or(() -> onOlderData(new VolumeFacts(state), task));
+            .or(() -> olderDataReason(new VolumeFacts(state), task));
   }
 
-  private static Optional<String> onOlderData(VolumeFacts facts, Task task) {
+  private static Optional<String> olderDataReason(VolumeFacts facts, Task task) {
     return facts.needs(task).stream()
         .filter(
             user ->
@@ -74,16 +92,19 @@ final class NodeFitness {
         .map(user -> "volume %s went back in time".formatted(user.volume()));
   }
 
-  /// A task without a stored home was assigned by an earlier version, or as one of several
-  /// replicas. It stays only if it has started.
-  private static Optional<String> awayFromData(ClusterState state, Task task, Node node) {
+  /// Returns why the volumes of `task` do not let it stay on `node`: a volume is being moved, or
+  /// its *home* (the node that has its data) is another node.
+  ///
+  /// A volume may have no stored home if the task was assigned by an earlier version of skep, or as
+  /// one of several replicas. The task then stays only if it has already started.
+  private static Optional<String> volumeReason(ClusterState state, Task task, Node node) {
     if (!DataMounts.hasVolumes(task.spec())) {
       return Optional.empty();
     }
     var facts = new VolumeFacts(state);
     var move = new CopyFacts(facts).hold(task);
     if (move.isPresent()) {
-      return move.map(held -> VolumeTexts.moving(held).text());
+      return move.map(volumeMove -> VolumeTexts.moving(volumeMove).text());
     }
     for (var user : facts.needs(task)) {
       var home = facts.homeOf(user);
@@ -97,18 +118,19 @@ final class NodeFitness {
     return Optional.empty();
   }
 
-  /// Whether `task` runs and should, on a node that is not Down.
+  /// Returns whether `task` is running, is meant to keep running, and is on a node that is not
+  /// Down.
   static boolean isRunning(ClusterState state, Task task) {
     return task.isLive() && task.containerState() == TaskState.RUNNING && mayBeRunning(state, task);
   }
 
-  /// The same, if it has not turned unhealthy.
+  /// Returns whether `task` [#isRunning] and has not turned unhealthy.
   static boolean isHealthy(ClusterState state, Task task) {
     return isRunning(state, task) && task.unhealthy().isEmpty();
   }
 
-  /// Whether a container of `task` may run, now or later: the task was assigned, has not ended, and
-  /// its node can still report.
+  /// Returns whether a container of `task` may be running now or may start later: the task is
+  /// assigned, has not ended, and its node is neither Down nor removed.
   static boolean mayBeRunning(ClusterState state, Task task) {
     return !task.state().isTerminal()
         && task.state().compareTo(TaskState.ASSIGNED) >= 0
@@ -118,15 +140,18 @@ final class NodeFitness {
             .isPresent();
   }
 
-  /// Whether `node` accepts new tasks.
+  /// Returns whether `node` accepts new tasks: it is Ready, its Docker Engine responds, and it is
+  /// neither paused nor drained.
   static boolean isOpen(Node node) {
     return NodeAbility.of(node).takesWork() && node.spec().availability() == Availability.ACTIVE;
   }
 
-  /// Whether `node` accepts new tasks of `service`, by its state and the constraints.
+  /// Returns whether `node` meets the placement constraints of `service` and accepts its new tasks.
+  /// A global service needs a task on every node, so an active or rebooting node only has to be
+  /// Ready.
   static boolean isEligible(Service service, Node node) {
-    boolean isOwnTask = service.spec().mode().global().isPresent() && node.takesOwnTasks();
-    return (isOwnTask ? VolumeFacts.isReady(node) : isOpen(node))
+    boolean needsThisNode = service.spec().mode().global().isPresent() && node.takesOwnTasks();
+    return (needsThisNode ? VolumeFacts.isReady(node) : isOpen(node))
         && meetsConstraints(service, node);
   }
 

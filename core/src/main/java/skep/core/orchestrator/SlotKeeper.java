@@ -21,13 +21,27 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 
-/// Keeps the slots of one service filled: replaces tasks that ended, moves tasks that lost their
-/// node, and starts tasks whose delay is over. A replacement stays at desired state READY until its
-/// predecessor has stopped (stop-first), so a slot never runs twice on nodes that answer. In a
-/// start-first update, the predecessor runs until its replacement does. Services of `skep up`
-/// replace a running task by a {@link Handover}, in an update and in a drain.
+/// Decides, slot by slot, which tasks of one service are created, started and stopped.
+///
+/// A *slot* is a service's place for one replica. A task never changes its node, so restarting or
+/// moving a task means creating a *successor* in the same slot. The reconcilers for replicated
+/// services, global services and jobs choose the slots, mostly through [Rollout], and call [#keep],
+/// [#replace], [#fill] or [#remove]. This class adds its decisions to the plan, and the scheduler
+/// assigns the new tasks to nodes later in the same pass.
+///
+/// - A task that ended by itself is replaced after a delay, if its restart policy allows
+///   ([Restarts]).
+/// - A task that must leave its node ([NodeFitness]) is replaced without a new delay.
+/// - By default, a successor waits at desired state READY until its predecessor has stopped or is
+///   overdue. The successor does not wait for a predecessor on a Down node.
+/// - In a start-first update, the predecessor runs until its successor is running. Services of
+///   `skep up` replace a running task by the steps of a [Handover], both in updates and in drains.
+/// - A member of a database cluster ([ServiceCluster]) is not stopped while its cluster needs it.
+/// - An instance serves one service in one pass. It reads only its inputs, and changes only the
+///   plan.
 final class SlotKeeper {
-  /// How long a replacement waits for its predecessor beyond the stop grace period.
+  /// How long a successor waits for its predecessor to stop, in addition to the time for the
+  /// predecessor's stop hooks and grace period.
   static final Duration STOP_MARGIN = Duration.ofMinutes(1);
 
   private final Inputs inputs;
@@ -50,8 +64,8 @@ final class SlotKeeper {
     this.stopOrder = new StopOrder(inputs.state(), inputs.now());
   }
 
-  /// Restarts, moves or starts the slot's task if needed; does not update its template. For slots
-  /// that are not free.
+  /// Restarts, moves or starts the task of an occupied slot, as needed. Updating a running task to
+  /// a new spec is the job of [#replace].
   ///
   /// @return the task that now represents the slot
   Task keep(Slot slot) {
@@ -63,11 +77,12 @@ final class SlotKeeper {
     if (task.ignoresCluster().isPresent()
         && task.isLive()
         && !MemberStops.isDue(inputs.state(), task)) {
+      // The operator's `--ignore-clusters` applied to a stop that is no longer planned.
       put(task.withIgnoresCluster(Optional.empty()), "protected", "nothing is to stop it any more");
       return task;
     }
     if (task.desiredState().compareTo(TaskState.RUNNING) > 0) {
-      return lacksSuccessor(slot, task) ? succeed(slot, task) : task;
+      return lacksSuccessor(slot, task) ? createSuccessor(slot, task) : task;
     }
     if (task.state() == TaskState.ORPHANED) {
       return move(slot, task, "its node was removed");
@@ -77,7 +92,7 @@ final class SlotKeeper {
     }
     var reason = NodeFitness.evictionReason(inputs.state(), task);
     if (reason.isEmpty()) {
-      return promote(slot, task);
+      return startIfDue(slot, task);
     }
     if (mayOutlast(slot, task) && getsSuccessor(slot, task)) {
       return createElsewhere(slot, task, reason.get());
@@ -85,8 +100,10 @@ final class SlotKeeper {
     return stopOrder.holds(task, plan) ? task : move(slot, task, reason.get());
   }
 
-  /// Creates a task from the current template that replaces the one in the slot. A running task is
-  /// stopped first, or in a start-first update after the new one runs.
+  /// Replaces the slot's task with a task of the service's current spec. The old task is stopped
+  /// now, unless it may run beside its successor, as in a start-first update.
+  ///
+  /// @return the new task, or the old task if it cannot be replaced in this pass
   Task replace(Slot slot, String cause) {
     if (isPassFull()) {
       return slot.newest().orElseThrow();
@@ -98,8 +115,9 @@ final class SlotKeeper {
     return create(slot, Optional.empty(), new Start(Optional.empty(), 0), cause);
   }
 
-  /// Stops a canary that has lost its old task, and starts the old version again. Alone, the canary
-  /// could not be judged, and would have to take all requests.
+  /// Stops a canary whose slot has lost its task of the old version, and starts the old version
+  /// again. Without an old task, the canary could not be compared with anything, and would have to
+  /// take all requests.
   void restore(Slot slot, Blueprint old) {
     if (isPassFull()) {
       return;
@@ -118,25 +136,27 @@ final class SlotKeeper {
     create(slot, Optional.of(old), new Start(Optional.empty(), failures), cause);
   }
 
-  /// Whether a comparison may still take the service's version back.
+  /// Returns whether the old version's tasks must keep running, because the comparison of the old
+  /// and the new version may still lead to a rollback.
   boolean keepsOldTasks() {
     return Trials.keepsOldTasks(Trials.of(inputs.state(), service).comparison(), inputs.now());
   }
 
-  /// Creates the first task of a free slot.
+  /// Creates a task in a free slot.
   void fill(Slot slot, String cause) {
     if (!isPassFull()) {
-      var kept = new ServingVersion(inputs.state(), service, slot).ofFreeSlot();
-      create(slot, kept, new Start(Optional.empty(), 0), cause);
+      var earlierVersion = new ServingVersion(inputs.state(), service, slot).ofFreeSlot();
+      create(slot, earlierVersion, new Start(Optional.empty(), 0), cause);
     }
   }
 
-  /// The rest of the service is left to the next pass.
+  /// Returns whether the plan has reached its size limit. If so, the rest of the service is
+  /// scheduled for the next pass.
   boolean isPassFull() {
     return plan.isFull(service.id(), inputs.now());
   }
 
-  /// Removes all tasks of the slot, its history included.
+  /// Marks all tasks of the slot for removal, including the tasks that have ended.
   void remove(Slot slot, String cause) {
     for (var task : slot.tasks()) {
       if (task.desiredState() != TaskState.REMOVE && !isPassFull()) {
@@ -145,16 +165,17 @@ final class SlotKeeper {
     }
   }
 
-  /// The same for a service without replicas. A task may have to wait, see [StopOrder].
+  /// Removes the slot like [#remove], for a service that is scaled to zero. A task is left running
+  /// while the services that depend on it have yet to stop; see [StopOrder].
   void removeInOrder(Slot slot, String cause) {
-    var free = slot.tasks().stream().filter(task -> !stopOrder.holds(task, plan)).toList();
-    remove(new Slot(slot.number(), slot.nodeId(), free), cause);
+    var removable = slot.tasks().stream().filter(task -> !stopOrder.holds(task, plan)).toList();
+    remove(new Slot(slot.number(), slot.nodeId(), removable), cause);
   }
 
-  /// Shuts down the slot's task without replacing it. Every stop for an update, a drain or a move
-  /// passes here, so this is where a member of a cluster is protected.
+  /// Tells `task` to shut down, without creating a successor. Every stop for an update, a drain or
+  /// a move goes through this method, so the members of database clusters are protected here.
   ///
-  /// @return false if the task has to keep running for its cluster
+  /// @return false if the task must keep running because its cluster needs it
   boolean stop(Task task, String cause) {
     if (isNeededByCluster(task)) {
       return false;
@@ -165,7 +186,8 @@ final class SlotKeeper {
     return true;
   }
 
-  /// The service's cluster, with the stops that this pass has decided so far.
+  /// Returns the database cluster to which the service belongs, if any. The result reflects the
+  /// stops that this pass has already decided.
   Optional<ServiceCluster> cluster() {
     return ServiceCluster.of(inputs.state(), service, plan::latest);
   }
@@ -176,15 +198,16 @@ final class SlotKeeper {
         .isPresent();
   }
 
-  /// Whether `task` would be a member's second container, because its cluster still needs the
-  /// first.
+  /// Returns whether the slot belongs to a database cluster and another of its tasks still runs.
+  /// Starting `task` would then give one member of the cluster two containers.
   private boolean followsRunningMember(Slot slot, Task task) {
     return ServiceCluster.isMember(service)
         && slot.tasks().stream()
             .anyMatch(other -> !other.id().equals(task.id()) && Member.runs(plan.latest(other)));
   }
 
-  /// Shuts down the tasks that `newest` replaces.
+  /// Shuts down the slot's tasks other than `newest`, except those that must serve until their
+  /// successor is ready.
   void stopOlder(Slot slot, Task newest) {
     for (var task : slot.tasks()) {
       if (task.id().equals(newest.id()) || task.desiredState().compareTo(TaskState.SHUTDOWN) >= 0) {
@@ -194,7 +217,7 @@ final class SlotKeeper {
         if (!awaitsMove(slot, task) && !stopOrder.holds(task, plan)) {
           stop(task, NodeFitness.evictionReason(inputs.state(), task).orElseThrow());
         }
-      } else if (!(mayOutlast(slot, task) && isNeededBeside(slot, newest))) {
+      } else if (!(mayOutlast(slot, task) && needsOldTask(slot, newest))) {
         stop(
             task,
             task.createdAt().isAfter(newest.createdAt())
@@ -204,7 +227,8 @@ final class SlotKeeper {
     }
   }
 
-  /// Whether `task` serves on the node that it has to leave, until its successor does.
+  /// Returns whether `task`, which has to leave its node, should keep serving while its successor
+  /// starts elsewhere. If so, schedules a check for the end of that wait.
   private boolean awaitsMove(Slot slot, Task task) {
     var end =
         Handover.of(inputs.state(), service, slot)
@@ -215,13 +239,14 @@ final class SlotKeeper {
     return end.isPresent();
   }
 
-  /// Whether the slot still needs its old task.
-  private boolean isNeededBeside(Slot slot, Task newest) {
+  /// Returns whether the slot's old task must keep running beside its successor `newest`.
+  private boolean needsOldTask(Slot slot, Task newest) {
     var handover = Handover.of(inputs.state(), service, slot);
     if (handover.isEmpty()) {
       return newest.state() != TaskState.RUNNING;
     }
-    // An outdated successor is about to be replaced itself.
+    // Keep the old task while a canary is undecided. Also keep it if the successor is outdated,
+    // because that successor is about to be replaced as well.
     if (hasCanary() || service.isOutdated(newest, inputs.state()::node)) {
       return true;
     }
@@ -238,10 +263,11 @@ final class SlotKeeper {
     return Trials.of(inputs.state(), service).canary().isPresent();
   }
 
-  /// Whether `task` may run beside its replacement: in a start-first update, or in a handover.
+  /// Returns whether `task` may keep running after its successor is created, as in a start-first
+  /// update or a [Handover].
   private boolean mayOutlast(Slot slot, Task task) {
     if (Handover.appliesTo(service)) {
-      return outlasting(slot).anyMatch(old -> old.id().equals(task.id()));
+      return tasksHandingOver(slot).anyMatch(old -> old.id().equals(task.id()));
     }
     return task.isLive()
         && task.state() == TaskState.RUNNING
@@ -250,43 +276,50 @@ final class SlotKeeper {
         && NodeFitness.evictionReason(inputs.state(), task).isEmpty();
   }
 
-  /// The tasks that hand over to a new task of the slot.
-  private Stream<Task> outlasting(Slot slot) {
+  /// Returns the slot's tasks that serve until a successor takes over, in an update or in a drain.
+  private Stream<Task> tasksHandingOver(Slot slot) {
     return Stream.concat(
         Handover.serving(inputs.state(), service, slot).stream(),
         Handover.moving(inputs.state(), service, slot).stream());
   }
 
+  /// Handles a task that has ended, and creates its successor if the restart policy allows one or
+  /// the node was at fault.
   private Task restart(Slot slot, Task ended) {
     var notBefore = Restarts.startAfter(ended, inputs.now());
     if (notBefore.isAfter(inputs.now())) {
-      // The predecessor failed while this task waited to start, so it would fail as quickly: one
-      // attempt per delay.
+      // The task failed during its own restart delay, for example while pulling its image. Its
+      // successor would fail just as quickly, so wait: each delay allows only one attempt.
       plan.wakeAt(service.id(), notBefore);
       return ended;
     }
-    var end = ended.status().err().isEmpty() ? ended.state().wire() : ended.status().err();
-    stop(ended, end);
+    var cause = ended.status().err().isEmpty() ? ended.state().wire() : ended.status().err();
+    stop(ended, cause);
     if (!Restarts.allows(service, ended, slot.tasks(), inputs.now())
-        && !isTurnedAway(slot, ended)) {
+        && !failedBecauseOfNode(slot, ended)) {
       return ended.withDesiredState(TaskState.SHUTDOWN);
     }
-    return succeed(slot, ended);
+    return createSuccessor(slot, ended);
   }
 
-  /// Whether the slot's task was shut down but not replaced, because the leader was lost between
-  /// the two. With a limit of attempts, a task that ended by itself is not replaced here: its
-  /// window may have passed.
+  /// Returns whether a task that was told to shut down still needs a successor, as when the leader
+  /// was lost between writing the stop and writing the new task.
+  ///
+  /// A task that ended by itself is excluded if its restart policy limits the attempts. The earlier
+  /// attempts may have left the policy's time window by now, and a refused restart must stay
+  /// refused.
   private boolean lacksSuccessor(Slot slot, Task task) {
-    boolean isCounted =
+    boolean countsAsAttempt =
         Restarts.endedByItself(task) && task.spec().restartPolicy().maxAttempts() > 0;
     boolean isOpen =
         slot.nodeId().isEmpty()
             || slot.nodeId().flatMap(inputs.state()::node).filter(NodeFitness::isOpen).isPresent();
-    return (isOpen && !isCounted && getsSuccessor(slot, task))
-        || (!Relocation.isRunOnce(service) && isTurnedAway(slot, task));
+    return (isOpen && !countsAsAttempt && getsSuccessor(slot, task))
+        || (!Relocation.isRunOnce(service) && failedBecauseOfNode(slot, task));
   }
 
+  /// Returns whether the restart policy, or a planned reboot of its node, entitles `task` to a
+  /// successor.
   private boolean getsSuccessor(Slot slot, Task task) {
     return Restarts.allows(service, task, slot.tasks(), inputs.now())
         || task.nodeId()
@@ -295,32 +328,35 @@ final class SlotKeeper {
             .isPresent();
   }
 
-  private boolean isTurnedAway(Slot slot, Task task) {
+  private boolean failedBecauseOfNode(Slot slot, Task task) {
     return Relocation.isTurnedAway(inputs.state(), service, slot, task);
   }
 
-  private Task succeed(Slot slot, Task before) {
-    if (isTurnedAway(slot, before)) {
-      return create(slot, new Start(Optional.empty(), before.attempt() + 1), "its node is full");
+  /// Creates the successor of a task that has ended or was shut down. A new restart delay applies
+  /// only if the task has really ended and its node was not to blame.
+  private Task createSuccessor(Slot slot, Task previous) {
+    if (failedBecauseOfNode(slot, previous)) {
+      return create(slot, new Start(Optional.empty(), previous.attempt() + 1), "its node is full");
     }
-    if (LostContact.hasEndedWithNode(before)) {
+    if (LostContact.hasEndedWithNode(previous)) {
       return create(slot, new Start(Optional.empty(), 0), "its node is back");
     }
-    if (before.isToStart()) {
+    if (previous.isToStart()) {
       return create(slot, new Start(Optional.empty(), 0), "its container cannot start again");
     }
-    if (!Restarts.endedByItself(before) && before.state() != TaskState.SHUTDOWN) {
-      var failures = Restarts.failuresBefore(before, inputs.now());
-      return create(slot, new Start(before.startAfter(), failures), "its place is empty");
+    if (!Restarts.endedByItself(previous) && previous.state() != TaskState.SHUTDOWN) {
+      var failures = Restarts.failuresBefore(previous, inputs.now());
+      return create(slot, new Start(previous.startAfter(), failures), "its place is empty");
     }
     int nodes = slot.nodeId().isPresent() ? 1 : eligibleNodes();
-    var delay = Restarts.delay(before, nodes, inputs.now());
+    var delay = Restarts.delay(previous, nodes, inputs.now());
     var start =
-        new Start(Optional.of(inputs.now().plus(delay)), Restarts.failures(before, inputs.now()));
+        new Start(Optional.of(inputs.now().plus(delay)), Restarts.failures(previous, inputs.now()));
     return create(slot, start, "restart in " + delay.toSeconds() + " s");
   }
 
-  /// Counted once per pass, and only for services with failures.
+  /// Returns how many nodes accept tasks of the service. The count scans all nodes, so it is
+  /// computed on first use and then cached.
   private int eligibleNodes() {
     if (eligibleNodes.isEmpty()) {
       int count = 0;
@@ -332,13 +368,15 @@ final class SlotKeeper {
     return eligibleNodes.getAsInt();
   }
 
-  /// Moves a task at once, without the restart delay, because the task did not fail. Swarm waits
-  /// for the delay when a node is Down, and skips it only when a node is drained.
+  /// Stops a task that must leave its node, and creates a successor if the task is entitled to one.
+  /// The successor gets no new restart delay, because the task did not fail. (Docker Swarm skips
+  /// the delay only for a drained node, and applies it for a Down node.)
   private Task move(Slot slot, Task task, String cause) {
     if (!stop(task, cause)) {
       return task;
     }
-    // A move of its volumes gives a service back as it found it, whatever the restart policy.
+    // A task that stops for the move of a volume is replaced whatever its restart policy says, so
+    // that the service runs after the move as it did before.
     boolean isAllowed =
         getsSuccessor(slot, task)
             || NodeFitness.followedReason(inputs.state(), task).isPresent()
@@ -355,7 +393,10 @@ final class SlotKeeper {
     return create(slot, start, cause);
   }
 
-  private Task promote(Slot slot, Task task) {
+  /// Raises the desired state of a waiting task from READY to RUNNING once nothing holds it back.
+  /// In a stop-first handover, this method first stops the old task, and a later pass starts
+  /// `task`.
+  private Task startIfDue(Slot slot, Task task) {
     if (task.desiredState() != TaskState.READY || CreatedServices.holds(service, task)) {
       return task;
     }
@@ -365,9 +406,9 @@ final class SlotKeeper {
             || (wave.waiting().contains(task.id()) && !handover.get().isMove()))) {
       return task;
     }
-    var next = startTime(slot, task);
-    if (next.isAfter(inputs.now())) {
-      plan.wakeAt(service.id(), next);
+    var startAt = startTime(slot, task);
+    if (startAt.isAfter(inputs.now())) {
+      plan.wakeAt(service.id(), startAt);
       return task;
     }
     var stopFirst = handover.map(Handover::order).filter(order -> !order.isStartFirst());
@@ -385,11 +426,14 @@ final class SlotKeeper {
     return started;
   }
 
-  /// @param notBefore end of the restart delay; empty: now
-  /// @param failures number of consecutive failures before this task
+  /// The restart delay and the failure count that a new task begins with.
+  ///
+  /// @param notBefore the end of the restart delay; empty if there is no delay
+  /// @param failures the number of consecutive failures in the slot before this task
   private record Start(Optional<Instant> notBefore, int failures) {}
 
-  /// Computed once, because it reads the labels of all services.
+  /// Returns the template for new tasks of the service. The template is cached, because computing
+  /// it reads the labels of all services.
   private Blueprint blueprint() {
     if (blueprint.isEmpty()) {
       blueprint = Optional.of(Blueprint.released(inputs.state(), service));
@@ -398,13 +442,16 @@ final class SlotKeeper {
   }
 
   private Task create(Slot slot, Start start, String cause) {
-    var kept = new ServingVersion(inputs.state(), service, slot).ofSuccessor();
-    return create(slot, kept, start, cause);
+    var earlierVersion = new ServingVersion(inputs.state(), service, slot).ofSuccessor();
+    return create(slot, earlierVersion, start, cause);
   }
 
-  /// @param kept an earlier version, in place of the service's own
-  private Task create(Slot slot, Optional<Blueprint> kept, Start start, String cause) {
-    var made = kept.orElseGet(this::blueprint);
+  /// Adds a new task to the slot. Its desired state is RUNNING if it may start at once, or else
+  /// READY.
+  ///
+  /// @param earlierVersion the template to use; empty means the service's current template
+  private Task create(Slot slot, Optional<Blueprint> earlierVersion, Start start, String cause) {
+    var template = earlierVersion.orElseGet(this::blueprint);
     var now = inputs.now();
     var task =
         new Task(
@@ -416,17 +463,17 @@ final class SlotKeeper {
             service.spec().name(),
             slot.number(),
             slot.nodeId(),
-            made.spec(),
-            made.endpoint(),
-            made.version(),
+            template.spec(),
+            template.endpoint(),
+            template.version(),
             TaskStatus.of(now, TaskState.NEW, "created"),
             TaskState.READY,
             start.notBefore().filter(now::isBefore),
             start.failures());
-    var next = startTime(slot, task);
-    if (next.isAfter(now)) {
-      plan.wakeAt(service.id(), next);
-    } else if (outlasting(slot).findAny().isEmpty()
+    var startAt = startTime(slot, task);
+    if (startAt.isAfter(now)) {
+      plan.wakeAt(service.id(), startAt);
+    } else if (tasksHandingOver(slot).findAny().isEmpty()
         && !followsRunningMember(slot, task)
         && !CreatedServices.holds(service, task)) {
       task = task.withDesiredState(TaskState.RUNNING);
@@ -435,8 +482,9 @@ final class SlotKeeper {
     return task;
   }
 
-  /// Later than all other tasks of the slot, even if a leader with a slower clock took over,
-  /// because the newest task counts.
+  /// Returns a creation time that is later than that of every other task in the slot, even if the
+  /// previous leader's clock was ahead. The order matters, because the newest task represents the
+  /// slot.
   private Instant createdAt(Slot slot) {
     return slot.tasks().stream()
         .map(Task::createdAt)
@@ -446,7 +494,9 @@ final class SlotKeeper {
         .orElse(inputs.now());
   }
 
-  /// Latest time at which `task` gets desired state RUNNING; in the past means now.
+  /// Returns the time until which `task` must wait to start; a time in the past means that it may
+  /// start now. The task waits first for its restart delay, and then for the slot's other tasks to
+  /// stop. For that second wait the result is a deadline, and the wait ends earlier if they stop.
   private Instant startTime(Slot slot, Task task) {
     var time = Restarts.startAfter(task, inputs.now());
     if (time.isAfter(inputs.now())) {
@@ -460,11 +510,12 @@ final class SlotKeeper {
               && !mayStartBeside(slot, task, other);
       if (!other.id().equals(task.id()) && isWaitedFor) {
         var timeout = STOP_MARGIN.plus(other.stopLimit());
-        // Tasks created with a clock that was days ahead move the creation times of later ones into
-        // the future.
-        boolean isMadeLater = task.createdAt().isAfter(inputs.now());
-        var since = isMadeLater ? task.updatedAt() : task.createdAt();
-        // In a handover the old task is stopped only after the pull, which may take long.
+        // If an earlier leader's clock was days ahead, the slot's later tasks also get creation
+        // times in the future (see createdAt). Such a time must not extend the wait.
+        boolean isCreatedInFuture = task.createdAt().isAfter(inputs.now());
+        var since = isCreatedInFuture ? task.updatedAt() : task.createdAt();
+        // In a handover, the old task is told to stop only after its successor has pulled the
+        // image, which may take long. The timeout therefore counts from the old task's last change.
         boolean isStoppedLater = Handover.appliesTo(service) && other.updatedAt().isAfter(since);
         var deadline = (isStoppedLater ? other.updatedAt() : since).plus(timeout);
         time = deadline.isAfter(time) ? deadline : time;
@@ -473,8 +524,9 @@ final class SlotKeeper {
     return time;
   }
 
-  /// Whether `task` of a start-first service starts while `leaving` finishes its work. Not if that
-  /// was stopped to make room for it, or has a port of the host.
+  /// Returns whether `task` of a start-first service may start while the task `leaving` is still
+  /// shutting down. It may not if `leaving` holds a host port, or was stopped to make room for
+  /// `task`.
   private boolean mayStartBeside(Slot slot, Task task, Task leaving) {
     if (leaving.desiredState().compareTo(TaskState.SHUTDOWN) < 0
         || leaving.endpoint().ports().stream().anyMatch(PortConfig::isHostMode)
@@ -485,6 +537,7 @@ final class SlotKeeper {
         || slot.tasks().stream().anyMatch(other -> mayOutlast(slot, other));
   }
 
+  /// Returns whether the successor of `old` starts before `old` is stopped.
   private boolean startsFirst(Task old) {
     if (Handover.appliesTo(service)) {
       return !ComposeOrder.of(service.spec()).isOneShot()
@@ -495,7 +548,7 @@ final class SlotKeeper {
         && !UpdateRoom.isLacking(new VolumeFacts(inputs.state()), service, old);
   }
 
-  private void put(Task task, String what, String cause) {
-    plan.put(task.name() + " -> " + what + "   " + cause, task.withUpdatedAt(inputs.now()));
+  private void put(Task task, String action, String cause) {
+    plan.put(task.name() + " -> " + action + "   " + cause, task.withUpdatedAt(inputs.now()));
   }
 }

@@ -44,19 +44,33 @@ import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
 import skep.model.Trial;
 
-/// Computes the backends of published ports: every task that is running and healthy, should
-/// continue to run, and is on a node that is not Down. Pure: everything is in the state, so every
-/// leader computes the same.
+/// Computes where the nodes' proxies send traffic: the *backends* (tasks) of each published port
+/// and each HTTP route.
+///
+/// After a commit, the leader's `IngressFeed` calls [#routes] for the affected services and
+/// [#httpRoutes] for the whole swarm, and the dispatcher sends the differences to every node. The
+/// API calls [#table] to show the same routes to users.
+///
+/// - A task gets traffic while it is running, healthy, meant to keep running, and on a node that is
+///   not Down ([#isServing]). A task on a node that is only Disconnected keeps its traffic.
+/// - If no task qualifies, traffic goes to the tasks on Down nodes that another manager still
+///   reaches. If there are none either, a published port, but not an HTTP route, uses unhealthy
+///   tasks.
+/// - A task that does not listen yet gets no traffic while another task listens.
+/// - A canary gets a share of the requests of HTTP routes, and nothing from published ports.
+/// - All functions are pure and read only the replicated state, so every leader computes the same
+///   routes.
 public final class IngressRouter {
-  /// Node label with more source addresses of the node, separated by commas: those that only a NAT
-  /// knows.
+  /// The node label that lists further source addresses of a node, separated by commas. It is meant
+  /// for addresses that the node cannot detect, such as those of a NAT gateway.
   public static final String ADDRESS_LABEL = Node.ADDRESS_LABEL;
 
   private IngressRouter() {}
 
-  /// Source addresses of the swarm's nodes: their own, the one that the leader sees, and those in
-  /// {@link #ADDRESS_LABEL}. A node that joins has only the address that it advertised until it has
-  /// reported its own. Empty, which means unknown, until any node has.
+  /// Returns the addresses from which the swarm's nodes may connect: the addresses that each node
+  /// reports or advertises, the address that the leader sees, and those in [#ADDRESS_LABEL]. A node
+  /// that is joining has only its advertised address. Until some node has reported its addresses,
+  /// the result is empty, which means unknown.
   public static SortedSet<String> nodeAddresses(ClusterState state) {
     var addresses = new TreeSet<String>();
     if (state.nodes().values().stream()
@@ -78,14 +92,16 @@ public final class IngressRouter {
     return addresses;
   }
 
-  /// Nodes report Docker's bridges like this. With IPv6, a host may have a subnet's first address.
+  /// Returns whether `address` names an IPv4 subnet rather than a host; nodes report Docker's
+  /// bridges in that form. IPv6 is excluded, because there a host may have a subnet's first
+  /// address.
   private static boolean isSubnet(String address) {
     return IpRange.parse(address)
         .filter(range -> range.isV4() && range.size() > 2 && range.toString().equals(address))
         .isPresent();
   }
 
-  /// All routes of the swarm.
+  /// Returns the complete ingress table, with all published ports and HTTP routes of the swarm.
   public static IngressTable table(ClusterState state, long version) {
     var routes = new ArrayList<PortRoute>();
     state.services().keySet().forEach(id -> routes.addAll(routes(state, id)));
@@ -94,8 +110,9 @@ public final class IngressRouter {
         version, routes, httpPorts(state), http, PageConfigs.contents(state, http));
   }
 
-  /// The ports of HTTP routes, with the proxies that are trusted there and the nodes that load
-  /// balancers should avoid, which are the drained and the rebooting ones.
+  /// Returns the settings of the ports that serve HTTP routes. The settings name the trusted
+  /// upstream proxies, and the drained or rebooting nodes, which external load balancers should
+  /// avoid.
   public static HttpPorts httpPorts(ClusterState state) {
     var config = state.cluster().flatMap(cluster -> cluster.spec().ingress());
     var drained =
@@ -108,26 +125,27 @@ public final class IngressRouter {
         .withDrained(drained);
   }
 
-  /// All HTTP routes of the swarm. None while a service publishes one of their ports: a proxy of
-  /// the users' own keeps its work.
+  /// Returns the HTTP routes that the swarm serves. The list is empty while a service publishes one
+  /// of the HTTP ports itself, so that a user's own reverse proxy keeps its traffic.
   public static List<HttpRoute> httpRoutes(ClusterState state) {
     var wanted = wantedRoutes(state);
     return wanted.isEmpty() || httpPortOwner(state).isEmpty() ? wanted : List.of();
   }
 
-  /// The service that publishes a port on which the swarm would answer HTTP routes.
+  /// Returns a service that publishes one of the ports on which the swarm would serve HTTP routes.
   public static Optional<Service> httpPortOwner(ClusterState state) {
     return state.services().values().stream()
         .filter(service -> httpPort(service).isPresent())
         .findFirst();
   }
 
-  /// What the labels of a service may refer to: the middlewares of all services and of files.
+  /// Returns the middleware definitions to which the route labels of any service may refer. They
+  /// come from the labels of all services and from stored middlewares.
   public static SortedMap<String, String> sharedLabels(ClusterState state) {
     return sharedLabelsWithout(state, "");
   }
 
-  /// The same as if the service with this name were removed.
+  /// Returns the [#sharedLabels] that would remain if the service called `name` were removed.
   public static SortedMap<String, String> sharedLabelsWithout(ClusterState state, String name) {
     var shared = new TreeMap<String, String>();
     for (var service : state.services().values()) {
@@ -139,23 +157,23 @@ public final class IngressRouter {
     return shared;
   }
 
-  /// The routes that services ask for. Of two services that ask for the same one, the older has it,
-  /// unless both have routers of Traefik and the younger has the higher priority. An open route
-  /// never replaces one that protects.
+  /// Returns the HTTP routes that the services' labels request, whether or not the swarm can serve
+  /// them. If two services request the same route, the older service gets it, unless the younger
+  /// service's route [#outranks] it.
   public static List<HttpRoute> wantedRoutes(ClusterState state) {
-    var asking = new ArrayList<Service>();
+    var routedServices = new ArrayList<Service>();
     for (var service : state.services().values()) {
       if (RouteLabels.areIn(service.reachedSpec().labels())) {
-        asking.add(service);
+        routedServices.add(service);
       }
     }
-    if (asking.isEmpty()) {
+    if (routedServices.isEmpty()) {
       return List.of();
     }
     var shared = sharedLabels(state);
-    asking.sort(Comparator.comparing(Service::createdAt).thenComparing(Service::id));
+    routedServices.sort(Comparator.comparing(Service::createdAt).thenComparing(Service::id));
     var routes = new TreeMap<Match, HttpRoute>();
-    for (var service : asking) {
+    for (var service : routedServices) {
       for (var spec : RouteLabels.read(service.reachedSpec().labels(), shared).routes()) {
         var older = routes.get(spec.match());
         if (older == null || outranks(spec, older.spec())) {
@@ -166,6 +184,9 @@ public final class IngressRouter {
     return List.copyOf(routes.values());
   }
 
+  /// Returns whether the younger of two conflicting routes wins. Both must be Traefik routers with
+  /// the same need for TLS, and the younger must have the higher priority. A route that is open to
+  /// everyone never replaces a route that restricts access.
   private static boolean outranks(RouteSpec younger, RouteSpec older) {
     return older.priority() > 0
         && younger.priority() > older.priority()
@@ -173,13 +194,15 @@ public final class IngressRouter {
         && (younger.protects() || !older.protects());
   }
 
-  /// The service's port on which the swarm would answer HTTP routes. A freed port counts, or the
-  /// swarm would take it for the labels of a proxy that is only stopped.
+  /// Returns the port of `service` that the swarm would need for HTTP routes, if any. A port that
+  /// the service has released while it is stopped counts too. Otherwise, whenever a user's own
+  /// reverse proxy was stopped, the swarm would take over its port and serve the routes meant for
+  /// that proxy.
   public static Optional<PortConfig> httpPort(Service service) {
     return httpPort(service.ports()).or(() -> httpPort(service.freedPorts()));
   }
 
-  /// The one of these ports on which the swarm answers HTTP routes.
+  /// Returns the first of `ports` that publishes a TCP port on which the swarm serves HTTP routes.
   public static Optional<PortConfig> httpPort(List<PortConfig> ports) {
     return ports.stream()
         .filter(port -> port.protocol().equals("tcp"))
@@ -187,12 +210,13 @@ public final class IngressRouter {
         .findFirst();
   }
 
-  /// A route whose auth server cannot be identified is closed.
+  /// Builds one HTTP route with its backends. If the route's authentication server cannot be
+  /// identified, the route is closed to all clients.
   private static HttpRoute httpRoute(
-      ClusterState state, Service service, RouteSpec asked, SortedMap<String, String> shared) {
-    var spec = asked;
+      ClusterState state, Service service, RouteSpec requested, SortedMap<String, String> shared) {
+    var spec = requested;
     var authServices = new ArrayList<AuthService>();
-    for (var auth : asked.guards().forwardAuths()) {
+    for (var auth : requested.guards().forwardAuths()) {
       try {
         var port = AuthServices.port(auth.server());
         AuthServices.of(state, service, auth.server())
@@ -201,26 +225,33 @@ public final class IngressRouter {
                     new AuthService(
                         auth.address(),
                         server.id(),
-                        backends(state, server, trusted(state, server), port, Optional::empty)))
+                        backends(
+                            state, server, regularTasks(state, server), port, Optional::empty)))
             .ifPresent(authServices::add);
       } catch (IllegalArgumentException e) {
         spec = spec.withClosed(String.valueOf(e.getMessage()));
       }
     }
     var port = PortConfig.of("tcp", spec.targetPort(), 0, "ingress");
-    Supplier<Optional<PortConfig>> earlier = () -> MovedPorts.ofRoute(service, asked, shared);
-    var old = backends(state, service, trusted(state, service), port, earlier);
+    Supplier<Optional<PortConfig>> previousPort =
+        () -> MovedPorts.ofRoute(service, requested, shared);
+    var regularBackends =
+        backends(state, service, regularTasks(state, service), port, previousPort);
     var canaries = admitted(state, service, canaries(state, service));
-    var fresh = backends(state, service, canaries, port, earlier);
-    // A new route may lead to a port that only the canary has.
+    var canaryBackends = backends(state, service, canaries, port, previousPort);
+    // A new route may lead to a port that only the canary has. The canary is then the only backend.
     boolean isNewPort =
-        old.isEmpty() && trusted(state, service).stream().anyMatch(task -> isServing(state, task));
-    var backends = isNewPort ? fresh : old;
+        regularBackends.isEmpty()
+            && regularTasks(state, service).stream().anyMatch(task -> isServing(state, task));
+    var backends = isNewPort ? canaryBackends : regularBackends;
     var canary =
         Trials.of(state, service)
             .canary()
-            .filter(_ -> !old.isEmpty() && !fresh.isEmpty())
-            .map(it -> new CanaryRoute(it.specVersion(), it.progress().rule().percent(), fresh));
+            .filter(_ -> !regularBackends.isEmpty() && !canaryBackends.isEmpty())
+            .map(
+                it ->
+                    new CanaryRoute(
+                        it.specVersion(), it.progress().rule().percent(), canaryBackends));
     int holdMillis = PlannedGaps.holdMillis(state, service, backends);
     return new HttpRoute(
         spec,
@@ -234,11 +265,13 @@ public final class IngressRouter {
         PageConfigs.ids(state, service),
         comparedRoute(state, service, backends),
         RunningVersions.of(state, service).stream()
-            .map(tasks -> new VersionTasks(asBackends(state, service, tasks, port, earlier)))
+            .map(tasks -> new VersionTasks(asBackends(state, service, tasks, port, previousPort)))
             .toList());
   }
 
-  /// Present while tasks of the old and of the new version are among `backends`.
+  /// Returns which of `backends` run the new version, so that proxies can count the responses of
+  /// the old and the new version separately. Returns empty unless an update is comparing the
+  /// versions and `backends` contains both.
   private static Optional<ComparedRoute> comparedRoute(
       ClusterState state, Service service, List<Backend> backends) {
     var comparison =
@@ -246,16 +279,17 @@ public final class IngressRouter {
     if (comparison.isEmpty()) {
       return Optional.empty();
     }
-    var old = Trials.oldTasks(state, service).stream().map(Task::id).toList();
-    var fresh = backends.stream().map(Backend::taskId).filter(id -> !old.contains(id)).toList();
-    return fresh.isEmpty() || fresh.size() == backends.size()
+    var oldIds = Trials.oldTasks(state, service).stream().map(Task::id).toList();
+    var newIds = backends.stream().map(Backend::taskId).filter(id -> !oldIds.contains(id)).toList();
+    return newIds.isEmpty() || newIds.size() == backends.size()
         ? Optional.empty()
         : Optional.of(
-            new ComparedRoute(service.specVersion(), comparison.get().followsVisitors(), fresh));
+            new ComparedRoute(service.specVersion(), comparison.get().followsVisitors(), newIds));
   }
 
-  /// The tasks that get a share of the requests of routes, and no other traffic, also while no old
-  /// task serves.
+  /// Returns the tasks of the new version while the service's update is in its canary phase. These
+  /// tasks get a share of the requests of HTTP routes. They get no other traffic, even while no old
+  /// task is serving.
   public static List<Task> canaries(ClusterState state, Service service) {
     return Trials.of(state, service).canary().isEmpty()
         ? List.of()
@@ -264,14 +298,15 @@ public final class IngressRouter {
             .toList();
   }
 
-  /// The service's admitted tasks without its [#canaries].
-  private static List<Task> trusted(ClusterState state, Service service) {
+  /// Returns the tasks of the service that are [#admitted] and are not [#canaries].
+  private static List<Task> regularTasks(ClusterState state, Service service) {
     var tasks = new ArrayList<>(state.tasksOfService(service.id()).values());
     tasks.removeAll(canaries(state, service));
     return admitted(state, service, tasks);
   }
 
-  /// While an old task serves, a new one gets no visitors until the leader admits it.
+  /// Returns `tasks` without the tasks of a new version that the leader has not yet admitted to
+  /// traffic. If no old task is serving, all tasks are admitted.
   private static List<Task> admitted(ClusterState state, Service service, List<Task> tasks) {
     var withheld = Trials.withheld(state, service);
     return withheld.isEmpty()
@@ -280,7 +315,8 @@ public final class IngressRouter {
         : tasks.stream().filter(task -> !withheld.contains(task)).toList();
   }
 
-  /// All tasks that could serve the route, also canaries and those that are not admitted.
+  /// Returns a backend for every task that could serve the HTTP route, including canaries and tasks
+  /// that are not yet admitted to traffic.
   public static List<Backend> candidates(ClusterState state, Service service, RouteSpec route) {
     var tasks = serving(state, List.copyOf(state.tasksOfService(service.id()).values()));
     var port = PortConfig.of("tcp", route.targetPort(), 0, "ingress");
@@ -288,21 +324,25 @@ public final class IngressRouter {
         state, service, tasks, port, () -> MovedPorts.ofRoute(service, route, sharedLabels(state)));
   }
 
-  /// The same for a published port.
+  /// Returns a backend for every running task that could serve the published port, including
+  /// canaries, unhealthy tasks, and tasks that are not yet admitted to traffic.
   public static List<Backend> candidates(ClusterState state, Service service, PortConfig port) {
     var tasks = state.tasksOfService(service.id()).values().stream();
     return route(state, service, port, tasks.filter(task -> staysRunning(state, task)).toList())
         .backends();
   }
 
-  /// @param earlier for tasks that lack `port`
+  /// Returns the backends of an HTTP route among `tasks`, which are the tasks that serve and
+  /// listen.
+  ///
+  /// @param previousPort the route's target port before an update, for old tasks that lack `port`
   private static List<Backend> backends(
       ClusterState state,
       Service service,
       List<Task> tasks,
       PortConfig port,
-      Supplier<Optional<PortConfig>> earlier) {
-    return asBackends(state, service, listening(serving(state, tasks)), port, earlier);
+      Supplier<Optional<PortConfig>> previousPort) {
+    return asBackends(state, service, listening(serving(state, tasks)), port, previousPort);
   }
 
   private static List<Backend> asBackends(
@@ -310,39 +350,41 @@ public final class IngressRouter {
       Service service,
       List<Task> tasks,
       PortConfig port,
-      Supplier<Optional<PortConfig>> earlier) {
+      Supplier<Optional<PortConfig>> previousPort) {
     return tasks.stream()
         .flatMap(
             task ->
                 backend(
                     state,
                     task,
-                    MovedPorts.of(task, port, earlier),
+                    MovedPorts.of(task, port, previousPort),
                     SourceAddresses.ofRoute(service, task))
                     .stream())
         .toList();
   }
 
-  /// Routes of one service, sorted by port; none if the service does not exist.
+  /// Returns the routes of a service's published ports, sorted by port; none if the service does
+  /// not exist.
   public static List<PortRoute> routes(ClusterState state, String serviceId) {
     return state.service(serviceId).map(service -> routes(state, service)).orElse(List.of());
   }
 
-  /// Whether a node's ingress may send connections to `task`: it runs and has published ports,
-  /// whatever its desired state.
+  /// Returns whether a proxy may still be sending connections to `task`. That is so if the task
+  /// runs and has ingress ports, even if it has been told to stop.
   public static boolean isReached(Task task) {
     return task.containerState() == TaskState.RUNNING
         && task.endpoint().ports().stream().anyMatch(port -> !port.isHostMode());
   }
 
-  /// Like a name, a port leads to unhealthy tasks while there is no healthy one: refusing the
-  /// connection helps nobody, and a restore may have to come through it.
+  /// Returns the routes of a service's published ports. While no task is healthy, a port leads to
+  /// the unhealthy tasks, as the service's DNS name does. Refusing the connection would help
+  /// nobody, and an operator may need the port to restore the service's data.
   private static List<PortRoute> routes(ClusterState state, Service service) {
-    var trusted = trusted(state, service);
-    var healthy = listening(serving(state, trusted));
+    var regularTasks = regularTasks(state, service);
+    var healthy = listening(serving(state, regularTasks));
     var tasks =
         healthy.isEmpty()
-            ? trusted.stream().filter(task -> staysRunning(state, task)).toList()
+            ? regularTasks.stream().filter(task -> staysRunning(state, task)).toList()
             : healthy;
     return service.ports().stream()
         .filter(port -> !port.isHostMode() && port.publishedPort() != 0)
@@ -375,24 +417,25 @@ public final class IngressRouter {
   }
 
   private static RouteOptions options(Service service, PortConfig port) {
-    var asked = port.ingress().orElse(IngressOptions.NONE);
+    var requested = port.ingress().orElse(IngressOptions.NONE);
     return new RouteOptions(
-        asked.proxyProtocol().isPresent(),
-        asked.clientAddress().isPresent(),
-        asked.accelerate().isPresent(),
+        requested.proxyProtocol().isPresent(),
+        requested.clientAddress().isPresent(),
+        requested.accelerate().isPresent(),
         port.hostIps(),
         DatabasePorts.isExposed(service.spec(), port),
         service.leavesClosed(port));
   }
 
-  /// Whether new connections may go to `task`: it runs, is healthy and is to stay, on a node that
-  /// is not Down.
+  /// Returns whether new connections may go to `task`: it is running, healthy, meant to keep
+  /// running, and on a node that is not Down.
   public static boolean isServing(ClusterState state, Task task) {
     return staysRunning(state, task) && task.unhealthy().isEmpty();
   }
 
-  /// Those of `tasks` that get new connections. Not every node reaches a task on a node that
-  /// [Node#isCutOff], so such a task counts only while no other serves.
+  /// Returns the tasks among `tasks` that may get new connections. If no task [#isServing], falls
+  /// back to the healthy tasks on nodes that are cut off from the leader ([Node#isCutOff]). Those
+  /// tasks are the last resort, because not every node can reach them.
   public static List<Task> serving(ClusterState state, List<Task> tasks) {
     var serving = tasks.stream().filter(task -> isServing(state, task)).toList();
     return !serving.isEmpty()
@@ -406,14 +449,14 @@ public final class IngressRouter {
             .toList();
   }
 
-  /// Those of the [#serving] tasks that get no connections after all, because they do not listen
-  /// yet and another one does.
+  /// Returns the tasks among `serving` that must get no connections because they do not listen yet.
+  /// If none of the tasks listens, no task is withheld.
   public static List<Task> withheld(List<Task> serving) {
-    var silent =
+    var notListening =
         serving.stream()
             .filter(it -> it.status().cause().kind() == CauseKind.NOT_LISTENING)
             .toList();
-    return silent.size() < serving.size() ? silent : List.of();
+    return notListening.size() < serving.size() ? notListening : List.of();
   }
 
   private static List<Task> listening(List<Task> serving) {
@@ -421,7 +464,8 @@ public final class IngressRouter {
     return serving.stream().filter(task -> !withheld.contains(task)).toList();
   }
 
-  /// Whether `task` stays on a node that [Node#isCutOff], because no other node can take it.
+  /// Returns whether `task` is still meant to run on a node that is cut off from the leader
+  /// ([Node#isCutOff]). The leader keeps a task there when no other node can take it.
   public static boolean isKept(ClusterState state, Task task) {
     return task.isLive() && task.nodeId().flatMap(state::node).filter(Node::isCutOff).isPresent();
   }
@@ -430,7 +474,8 @@ public final class IngressRouter {
     return task.isLive() && isRunning(state, task);
   }
 
-  /// Whether the container of `task` runs on a node that is not Down, whatever its desired state.
+  /// Returns whether the container of `task` runs on a node that is not Down, whatever the task's
+  /// desired state.
   static boolean isRunning(ClusterState state, Task task) {
     return task.containerState() == TaskState.RUNNING
         && task.nodeId()
@@ -439,36 +484,37 @@ public final class IngressRouter {
             .isPresent();
   }
 
-  /// Where other nodes reach the tasks of `node`; empty: unknown, or only unencrypted although the
-  /// swarm encrypts.
-  private static String dialled(ClusterState state, Node node) {
+  /// Returns the address at which other nodes reach the tasks of `node`. The result is empty if the
+  /// address is unknown, or if the swarm encrypts this traffic and the node has no working tunnel.
+  private static String dialAddress(ClusterState state, Node node) {
     if (!state.encryptsPorts()) {
       return node.address();
     }
     return node.description().tunnelObstacle().isEmpty() ? node.tunnelAddress().orElse("") : "";
   }
 
-  /// Empty while the task's node has not assigned the port, or nobody reaches the node.
+  /// Returns the backend through which proxies reach `port` of `task`. Returns empty until the
+  /// task's agent has reported the port, and while the task's node has no usable address.
   private static Optional<Backend> backend(
       ClusterState state, Task task, PortConfig port, ClientAddress source) {
-    var found = task.status().portStatus().flatMap(PortStatus::ingress);
+    var reported = task.status().portStatus().flatMap(PortStatus::ingress);
     var node = task.nodeId().flatMap(state::node);
-    var dialled = node.map(on -> dialled(state, on)).orElse("");
-    if (found.isEmpty() || node.isEmpty() || dialled.isEmpty()) {
+    var dialAddress = node.map(taskNode -> dialAddress(state, taskNode)).orElse("");
+    if (reported.isEmpty() || node.isEmpty() || dialAddress.isEmpty()) {
       return Optional.empty();
     }
-    IngressAddress at = found.get();
-    return at.ports().stream()
-        .filter(given -> given.target().equals(port.target()))
+    IngressAddress ingress = reported.get();
+    return ingress.ports().stream()
+        .filter(mapping -> mapping.target().equals(port.target()))
         .findFirst()
         .map(
-            given ->
+            mapping ->
                 new Backend(
                     task.id(),
                     node.get().id(),
-                    dialled,
-                    given.publishedPort(),
-                    at.address(),
+                    dialAddress,
+                    mapping.publishedPort(),
+                    ingress.address(),
                     port.targetPort(),
                     source));
   }

@@ -27,11 +27,25 @@ import skep.model.TaskCause.CauseKind;
 import skep.model.TaskSpec.PlacementPreference;
 import skep.model.TaskSpec.ResourceLimits;
 
-/// Assigns pending tasks to nodes, or writes into their status why no node is suitable. Tasks of
-/// one service and spec version are equal, except in slots that keep failing, so each node is
-/// filtered once for all of them.
+/// Assigns pending tasks to nodes. If no node is suitable, the task stays PENDING and its status
+/// says why.
 ///
-/// Handles the waiting tasks of dirty services; if any node is dirty, all waiting tasks.
+/// Each pass of the leader calls [#reconcile] after the tasks have been created and have got their
+/// ports and addresses. Once the assignments are committed, the dispatcher sends the tasks to their
+/// agents.
+///
+/// - A pass considers the waiting tasks of the services that have changed. If any node has changed,
+///   the pass considers all waiting tasks.
+/// - Tasks that were created for a particular node, as for a global service, are confirmed first.
+///   [DataPlacement] then places the tasks whose data or project determines their node. All other
+///   tasks follow.
+/// - A node must pass every [NodeFilter]. Among such nodes, the scheduler prefers the fewest recent
+///   failures, then the service's spread preferences, then the fewest tasks of the service, and
+///   then the fewest tasks in total.
+/// - Tasks of one service and spec version are interchangeable, so the nodes are filtered and
+///   ranked once for the whole group. Slots that keep failing form their own groups ([Retry]).
+/// - The scheduler never moves or stops a task that is already assigned.
+/// - The scheduler is pure and deterministic: the same inputs give the same plan.
 public final class Scheduler implements Reconciler {
   static final String ASSIGNED = "scheduler assigned task to node";
   static final String CONFIRMED = "scheduler confirmed task can run on preassigned node";
@@ -43,7 +57,7 @@ public final class Scheduler implements Reconciler {
 
   static Plan place(Inputs inputs, ProjectTally tally) {
     var plan = new PlanBuilder();
-    var confirmed = confirmBound(inputs, plan);
+    var confirmed = confirmPreassigned(inputs, plan);
     var groups = waitingGroups(inputs);
     var withMounts = DataPlacement.candidates(inputs);
     if (!groups.isEmpty() || !withMounts.isEmpty()) {
@@ -55,10 +69,12 @@ public final class Scheduler implements Reconciler {
               .flatMap(byVersion -> byVersion.values().stream())
               .flatMap(List::stream)
               .toList();
-      for (boolean isFollower : List.of(false, true)) {
-        Predicate<Task> isDue = task -> DataPlacement.joinsNetwork(task) == isFollower;
-        data.place(withMounts.stream().filter(isDue).toList());
-        data.placeWithProject(pending.stream().filter(isDue).toList());
+      // A task that shares the network of another task needs that task's node, so it is placed in a
+      // second round.
+      for (boolean sharesNetwork : List.of(false, true)) {
+        Predicate<Task> isInRound = task -> DataPlacement.joinsNetwork(task) == sharesNetwork;
+        data.place(withMounts.stream().filter(isInRound).toList());
+        data.placeWithProject(pending.stream().filter(isInRound).toList());
       }
       groups.forEach(
           (service, byVersion) -> {
@@ -74,7 +90,8 @@ public final class Scheduler implements Reconciler {
     return plan.plan();
   }
 
-  /// See {@link skep.core.orchestrator.Room}.
+  /// Returns whether the node of `old` would accept `waiting` once `old` is stopped. Rolling
+  /// updates call this method through [skep.core.orchestrator.Room].
   public static boolean fitsInPlaceOf(ClusterState state, Task waiting, Task old) {
     var node = old.nodeId().flatMap(state::node);
     if (node.isEmpty()) {
@@ -94,7 +111,8 @@ public final class Scheduler implements Reconciler {
     return NodeFilter.of(state, waiting).stream().allMatch(filter -> filter.check(load));
   }
 
-  /// Why `node` would not take all of these tasks, which are on other nodes now.
+  /// Returns why `node` could not take all of `tasks`, which are now on other nodes; empty if it
+  /// could take them all.
   public static Optional<String> refusal(ClusterState state, List<Task> tasks, Node node) {
     var table = new SchedulerNodes(state);
     var load = table.load(node.id()).orElseThrow();
@@ -111,20 +129,21 @@ public final class Scheduler implements Reconciler {
     return Optional.empty();
   }
 
-  /// Why none of the nodes that are not Down takes a task like this one.
+  /// Explains why no node accepts a task like `task`. Nodes that are Down are left out.
   public static String refusal(ClusterState state, Task task) {
-    return askLiveNodes(state, task).reason().text();
+    return checkLiveNodes(state, task).reason().text();
   }
 
-  /// Whether a node that is not Down refuses a task like this one for its resources or ports.
+  /// Returns whether some node that is not Down refuses a task like `task` for lack of resources or
+  /// of free host ports.
   public static boolean lacksRoom(ClusterState state, Task task) {
-    return askLiveNodes(state, task).refusals().stream()
+    return checkLiveNodes(state, task).refusals().stream()
         .map(Explanation.Refusal::filter)
         .anyMatch(
             by -> by instanceof NodeFilter.Reservations || by instanceof NodeFilter.HostPorts);
   }
 
-  private static Explanation askLiveNodes(ClusterState state, Task task) {
+  private static Explanation checkLiveNodes(ClusterState state, Task task) {
     var table = new SchedulerNodes(state);
     table.count(state.tasksOfService(task.serviceId()).values());
     var explanation = new Explanation(NodeFilter.of(state, task));
@@ -136,7 +155,8 @@ public final class Scheduler implements Reconciler {
     return explanation;
   }
 
-  /// The live tasks without a node that this pass has to consider; those of a service by id.
+  /// Returns the tasks that wait for a node and that this pass must consider. The tasks of each
+  /// service are in id order.
   static Collection<Task> dueTasks(Inputs inputs) {
     var waiting = inputs.state().waiting();
     if (waiting.isEmpty() || !inputs.dirty().nodes().isEmpty()) {
@@ -148,7 +168,8 @@ public final class Scheduler implements Reconciler {
         .toList();
   }
 
-  /// Pending tasks by service, then spec version, in slot order.
+  /// Returns the PENDING tasks to place, grouped by service id and then by spec version. Each group
+  /// is sorted by slot.
   private static SortedMap<String, SortedMap<Long, List<Task>>> waitingGroups(Inputs inputs) {
     var groups = new TreeMap<String, SortedMap<Long, List<Task>>>();
     for (var task : dueTasks(inputs)) {
@@ -172,14 +193,18 @@ public final class Scheduler implements Reconciler {
     var recent = table.recentFaults(history, sample, inputs.now());
     Retry.divide(group, history)
         .forEach(
-            (retry, equal) -> {
+            (retry, tasks) -> {
               var faults = table.penalties(recent, retry.failedNodes());
-              placeEqual(inputs, table, equal, faults, retry.turn(), plan);
+              placeInterchangeable(inputs, table, tasks, faults, retry.turn(), plan);
             });
   }
 
-  /// @param faults by node index
-  private static void placeEqual(
+  /// Assigns each task of `group` to the best remaining node, and writes the reason into the status
+  /// of the tasks that find no node.
+  ///
+  /// @param faults a penalty for each node, by node index, for recent failures or a full disk
+  /// @param turn the number of the attempt if the nodes are tried in rotation; see [Retry]
+  private static void placeInterchangeable(
       Inputs inputs,
       SchedulerNodes table,
       List<Task> group,
@@ -210,11 +235,11 @@ public final class Scheduler implements Reconciler {
     }
   }
 
-  /// The nodes that pass the filters, best first.
+  /// Returns the nodes that pass the filters, arranged so that the best node comes first.
   static SpreadTree candidates(
       SchedulerNodes table, Task sample, List<NodeFilter> filters, int[] faults, OptionalInt turn) {
-    // A preferred branch may have more broken nodes than the history keeps, so all nodes take
-    // turns.
+    // `turn` is present when a slot has failed more often than the task history records. The
+    // preferred nodes may then all be broken, so ignore the preferences and try every node in turn.
     var preferences =
         turn.isPresent() ? List.<PlacementPreference>of() : sample.spec().placement().preferences();
     var tree = new SpreadTree(preferences, () -> new Candidates(table, filters, faults, turn));
@@ -225,7 +250,7 @@ public final class Scheduler implements Reconciler {
     return tree;
   }
 
-  /// Why no node passes the filters.
+  /// Returns the reason why no node passes the filters, for the status of a waiting task.
   static TaskReason explanation(SchedulerNodes table, List<NodeFilter> filters) {
     var explanation = new Explanation(filters);
     for (int index = 0; index < table.size(); index++) {
@@ -234,45 +259,47 @@ public final class Scheduler implements Reconciler {
     return explanation.reason();
   }
 
-  /// Tasks that were created for a node (global services) only have to pass its filters.
+  /// Assigns the tasks that were created for a particular node, such as those of global services.
+  /// Such a task needs no choice of node, but its node must still pass the filters.
   ///
-  /// @return those that did, by id
-  private static SortedMap<String, Task> confirmBound(Inputs inputs, PlanBuilder plan) {
-    var bound = new TreeMap<String, Task>();
+  /// @return the tasks that were assigned, by task id
+  private static SortedMap<String, Task> confirmPreassigned(Inputs inputs, PlanBuilder plan) {
+    var preassigned = new TreeMap<String, Task>();
     for (var service : inputs.dirty().services()) {
-      addBound(inputs.state().tasksOfService(service).values(), bound);
+      addPreassigned(inputs.state().tasksOfService(service).values(), preassigned);
     }
     for (var node : inputs.dirty().nodes()) {
-      addBound(inputs.state().tasksOfNode(node).values(), bound);
+      addPreassigned(inputs.state().tasksOfNode(node).values(), preassigned);
     }
     var confirmed = new TreeMap<String, Task>();
-    for (var task : bound.values()) {
+    for (var task : preassigned.values()) {
       var node = task.nodeId().flatMap(inputs.state()::node);
       if (node.isPresent() && !plan.isFull(task.serviceId(), inputs.now())) {
-        var load = new NodeLoad(node.get(), others(task, confirmed, inputs));
+        var load = new NodeLoad(node.get(), reservedByOthers(task, confirmed, inputs));
         confirm(task, load, inputs, plan).ifPresent(each -> confirmed.put(each.id(), each));
       }
     }
     return confirmed;
   }
 
-  private static void addBound(Iterable<Task> tasks, SortedMap<String, Task> bound) {
+  private static void addPreassigned(Iterable<Task> tasks, SortedMap<String, Task> preassigned) {
     for (var task : tasks) {
       if (task.state() == TaskState.PENDING && task.isLive() && task.nodeId().isPresent()) {
-        bound.put(task.id(), task);
+        preassigned.put(task.id(), task);
       }
     }
   }
 
-  /// Resources that the confirmed tasks use on the node of `task`. The stored usage includes every
-  /// task bound to the node, also `task` and others that still wait.
-  private static NodeReservations others(
+  /// Returns what the assigned tasks reserve on the node of `task`, including the tasks that this
+  /// pass has confirmed. The node's stored total cannot be used, because it also includes `task`
+  /// itself and the other tasks that still wait for this node.
+  private static NodeReservations reservedByOthers(
       Task task, SortedMap<String, Task> confirmed, Inputs inputs) {
     var others = NodeReservations.NONE;
-    boolean isModest =
+    boolean reservesNothing =
         task.endpoint().ports().isEmpty()
             && task.spec().resources().reservations().equals(ResourceLimits.NONE);
-    if (isModest || task.nodeId().isEmpty()) {
+    if (reservesNothing || task.nodeId().isEmpty()) {
       return others;
     }
     for (var stored : inputs.state().tasksOfNode(task.nodeId().get()).values()) {
@@ -305,6 +332,8 @@ public final class Scheduler implements Reconciler {
         .withUpdatedAt(now);
   }
 
+  /// Writes into the status of a pending task why it has no node, unless the status already says
+  /// so.
   static void explain(Task task, TaskReason reason, Inputs inputs, PlanBuilder plan) {
     if (!task.status().err().equals(reason.text())) {
       var pending = TaskStatus.of(inputs.now(), TaskState.PENDING, task.status().message());
@@ -314,8 +343,8 @@ public final class Scheduler implements Reconciler {
     }
   }
 
-  /// Explains why no node is suitable, in Swarm's words. Each node counts for the first filter that
-  /// refused it; the most frequent reason comes first.
+  /// Explains why no node is suitable, in Docker Swarm's wording. Each node is counted under the
+  /// first filter that refuses it, and the most frequent reason is listed first.
   static final class Explanation {
     private final List<NodeFilter> filters;
     private final int[] refused;
@@ -325,9 +354,7 @@ public final class Scheduler implements Reconciler {
       this.refused = new int[filters.size()];
     }
 
-    /// Applies the filters to one node.
-    ///
-    /// @return whether the node passes
+    /// Applies the filters to one node and counts a refusal. Returns whether the node passes.
     boolean ask(NodeLoad load) {
       for (int i = 0; i < refused.length; i++) {
         if (!filters.get(i).check(load)) {
@@ -362,9 +389,13 @@ public final class Scheduler implements Reconciler {
     }
   }
 
-  /// Tree of nodes by the values of the preferred labels, with one level for each preference. Each
-  /// task goes to the branch that has the fewest tasks of the service and a free node. A branch
-  /// whose nodes all have faults is used last; nodes without the label form a branch of their own.
+  /// Spreads a service's tasks over the values of node labels, such as zones or racks, as its
+  /// placement preferences ask.
+  ///
+  /// Each preference is one level of the tree, with a branch for each value of its label and a
+  /// branch for the nodes without the label. A task goes to the branch with the fewest tasks of the
+  /// service, among the branches that have a suitable node. A branch whose nodes all have recent
+  /// failures is used last.
   static final class SpreadTree {
     private static final String NODE_LABEL = "node.labels.";
     private static final String ENGINE_LABEL = "engine.labels.";
@@ -375,14 +406,15 @@ public final class Scheduler implements Reconciler {
     private final Candidates leaf;
     private int serviceTasks;
 
-    /// @param preferences one for each level below this one
+    /// Creates an empty tree with one level of branches for each of `preferences`.
     SpreadTree(List<PlacementPreference> preferences, Supplier<Candidates> newLeaf) {
       this.preferences = preferences;
       this.newLeaf = newLeaf;
       this.leaf = newLeaf.get();
     }
 
-    /// Adds the node to its branch. Its tasks count there even if it is full.
+    /// Adds a node to its branch. The service's tasks on that node count for the branch even if the
+    /// node cannot take another task.
     void add(int index, NodeLoad load) {
       serviceTasks += load.serviceTasks();
       if (preferences.isEmpty()) {
@@ -397,7 +429,7 @@ public final class Scheduler implements Reconciler {
           .add(index, load);
     }
 
-    /// Call after the last node was added.
+    /// Ranks the nodes. Call this once, after the last node has been added.
     void order() {
       leaf.order();
       branches.values().forEach(SpreadTree::order);
@@ -407,23 +439,23 @@ public final class Scheduler implements Reconciler {
       return leaf.isEmpty() && branches.values().stream().allMatch(SpreadTree::isEmpty);
     }
 
-    /// Index of the node for the next task. Must not be empty.
+    /// Returns the index of the node that should get the next task. The tree must not be empty.
     int best() {
       return preferences.isEmpty() ? leaf.best() : bestBranch().best();
     }
 
-    /// The best node got a task.
+    /// Updates the counts and the ranking after the node returned by [#best] has got a task.
     void bestWasUsed() {
       serviceTasks++;
       if (preferences.isEmpty()) {
         leaf.bestWasUsed();
       } else {
-        // The counts are unchanged since best(), so this is the same branch.
+        // The branches' counts have not changed since best(), so this finds the same branch.
         bestBranch().bestWasUsed();
       }
     }
 
-    /// Faults of the best node.
+    /// Returns the penalty of the node that [#best] would return.
     private int bestFaults() {
       return preferences.isEmpty() ? leaf.bestFaults() : bestBranch().bestFaults();
     }
