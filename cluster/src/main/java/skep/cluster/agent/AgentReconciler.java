@@ -8,15 +8,16 @@ import skep.cluster.engine.TaskContainer.Health;
 import skep.cluster.engine.TaskContainer.Phase;
 import skep.core.orchestrator.TaskOrders;
 import skep.core.store.TaskReason;
+import skep.model.ContainerStatusBuilder;
 import skep.model.PortConfig;
 import skep.model.PortConfig.IngressAddress;
 import skep.model.StatusTexts;
 import skep.model.Task;
-import skep.model.Task.ContainerStatus;
 import skep.model.Task.PortStatus;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.TaskCause.CauseKind;
+import skep.model.TaskStatusBuilder;
 import skep.text.GoDuration;
 import skep.view.OomText;
 import skep.view.TaskHealth;
@@ -390,16 +391,24 @@ public final class AgentReconciler {
         seen.container()
             .map(
                 found ->
-                    new ContainerStatus(
-                        found.containerId(),
-                        found.pid(),
-                        found.exitCode(),
-                        found.image(),
-                        Optional.empty(),
-                        OomRules.kills(seen)));
+                    ContainerStatusBuilder.builder()
+                        .containerId(found.containerId())
+                        .pid(found.pid())
+                        .exitCode(found.exitCode())
+                        .image(found.image())
+                        .oomKills(OomRules.kills(seen))
+                        .build());
     Optional<PortStatus> ports =
         seen.container().filter(found -> !found.ports().isEmpty()).map(AgentReconciler::portStatus);
-    return TaskStep.report(reason.in(new TaskStatus(now, state, message, "", container, ports)));
+    return TaskStep.report(
+        reason.in(
+            TaskStatusBuilder.builder()
+                .timestamp(now)
+                .state(state)
+                .message(message)
+                .containerStatus(container)
+                .portStatus(ports)
+                .build()));
   }
 
   /// The next action for one task: report a status, call the Engine, or wait if both are empty. A

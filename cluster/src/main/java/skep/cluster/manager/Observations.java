@@ -199,7 +199,7 @@ final class Observations {
     return reported.image().isEmpty()
             || draft.state().managersWithout(Feature.TASK_IMAGES).isEmpty()
         ? reported
-        : new ContainerStatus(reported.containerId(), reported.pid(), reported.exitCode());
+        : ContainerStatus.of(reported.containerId(), reported.pid(), reported.exitCode());
   }
 
   /// Returns the shortened text of a container's exit without the output of health checks and

@@ -75,7 +75,7 @@ final class RequestApplier {
       // This request has already begun a deployment, but its stored result has expired.
       var warning =
           "the first response was lost, so the changes are not listed; see `skep changes`";
-      var changes = new StackChanges(List.of(), 0, List.of(warning));
+      var changes = StackChanges.of(List.of(), 0, List.of(warning));
       return () -> reply.complete(ModelJson.write(changes.withDeployment(deployed.get().id())));
     }
     try {

@@ -13,13 +13,13 @@ import skep.core.orchestrator.Reconciler.Inputs;
 import skep.core.volumes.CopyFacts;
 import skep.core.volumes.UpdateRoom;
 import skep.core.volumes.VolumeFacts;
-import skep.model.ClusterObject.Version;
 import skep.model.ComposeOrder;
 import skep.model.PortConfig;
 import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
+import skep.model.TaskBuilder;
 
 /// Decides, slot by slot, which tasks of one service are created, started and stopped.
 ///
@@ -454,22 +454,22 @@ final class SlotKeeper {
     var template = earlierVersion.orElseGet(this::blueprint);
     var now = inputs.now();
     var task =
-        new Task(
-            inputs.ids().get(),
-            Version.NONE,
-            createdAt(slot),
-            now,
-            service.id(),
-            service.spec().name(),
-            slot.number(),
-            slot.nodeId(),
-            template.spec(),
-            template.endpoint(),
-            template.version(),
-            TaskStatus.of(now, TaskState.NEW, "created"),
-            TaskState.READY,
-            start.notBefore().filter(now::isBefore),
-            start.failures());
+        TaskBuilder.builder()
+            .id(inputs.ids().get())
+            .createdAt(createdAt(slot))
+            .updatedAt(now)
+            .serviceId(service.id())
+            .serviceName(service.spec().name())
+            .slot(slot.number())
+            .nodeId(slot.nodeId())
+            .spec(template.spec())
+            .endpoint(template.endpoint())
+            .specVersion(template.version())
+            .status(TaskStatus.of(now, TaskState.NEW, "created"))
+            .desiredState(TaskState.READY)
+            .startAfter(start.notBefore().filter(now::isBefore))
+            .attempt(start.failures())
+            .build();
     var startAt = startTime(slot, task);
     if (startAt.isAfter(now)) {
       plan.wakeAt(service.id(), startAt);

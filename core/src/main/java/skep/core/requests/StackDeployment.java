@@ -151,7 +151,7 @@ final class StackDeployment {
         .limit(1)
         .flatMap(any -> BadReleases.newMark(before, draft.state(), any).stream())
         .forEach(warnings::add);
-    var result = new StackChanges(changes, unchanged, warnings);
+    var result = StackChanges.of(changes, unchanged, warnings);
     requireOneEntry(draft, result);
     return result;
   }

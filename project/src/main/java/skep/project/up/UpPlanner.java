@@ -461,7 +461,7 @@ final class UpPlanner {
     var changes = new ArrayList<>(plan.changes());
     changes.removeIf(
         change -> change.action().equals(StackChange.REMOVE) && !change.kind().equals("service"));
-    return new StackChanges(changes, plan.unchanged(), plan.warnings());
+    return StackChanges.of(changes, plan.unchanged(), plan.warnings());
   }
 
   /// Returns the request for a preview of the deployment.
