@@ -57,7 +57,8 @@ class DocumentedCommandsTest {
 
   private static final Pattern SPAN = Pattern.compile("`([^`]+)`");
   private static final Pattern OURS =
-      Pattern.compile("(sudo )?(skep|\\./skep|\\./mvnw|lab/[a-z-]+|shell/target/skep|-pl)( .*)?");
+      Pattern.compile(
+          "(sudo )?(skep|\\./skep|\\./mvnw|\\./test|lab/[a-z-]+|shell/target/skep)( .*)?");
 
   /// An indented command without redirection or continuation.
   private static final Pattern EXAMPLE = Pattern.compile(" {4}skep [a-z][^<>|\\\\]*");
@@ -261,8 +262,11 @@ var e = "`skep %s ls --wrong` and `skep compose -p %s down -x`";
     if (first.equals("sudo") || (first.equals("ssh") && rest.size() > 1)) {
       return fault(rest.subList(first.equals("ssh") ? 1 : 0, rest.size()), isMention);
     }
-    if (first.equals("./mvnw") || first.equals("-pl")) {
-      return build(words, first.equals("-pl"));
+    if (first.equals("./mvnw")) {
+      return build(words);
+    }
+    if (first.equals("./test")) {
+      return test(rest);
     }
     if (first.equals("skep") || first.equals("./skep") || first.equals("shell/target/skep")) {
       return skep(rest, isMention);
@@ -308,10 +312,20 @@ var e = "`skep %s ls --wrong` and `skep compose -p %s down -x`";
     }
   }
 
+  private static List<String> test(List<String> words) {
+    var faults = new ArrayList<>(build(words));
+    for (var word : words) {
+      var name = word.replaceFirst("#.*", "");
+      if (name.matches("[A-Z]\\w+Test")
+          && MainSource.modules().noneMatch(module -> hasTest(module, name))) {
+        faults.add("no test " + name);
+      }
+    }
+    return faults;
+  }
+
   /// A module alone cannot be built in a fresh clone, and a test class is in one module only.
-  ///
-  /// @param isPart whether the words are added to a command that stands elsewhere
-  private static List<String> build(List<String> words, boolean isPart) {
+  private static List<String> build(List<String> words) {
     var faults = new ArrayList<String>();
     int at = words.indexOf("-pl");
     var modules = at < 0 ? List.<String>of() : List.of(words.get(at + 1).split(","));
@@ -320,7 +334,7 @@ var e = "`skep %s ls --wrong` and `skep compose -p %s down -x`";
         faults.add("no module " + module);
       }
     }
-    if (!isPart && !modules.isEmpty() && !words.contains("-am")) {
+    if (!modules.isEmpty() && !words.contains("-am")) {
       faults.add("-pl needs -am in a fresh clone");
     }
     for (var word : words) {
@@ -329,7 +343,7 @@ var e = "`skep %s ls --wrong` and `skep compose -p %s down -x`";
         if (modules.stream().noneMatch(module -> hasTest(module, name))) {
           faults.add("no test " + name + " in " + modules);
         }
-        if (!isPart && !words.contains("-Dsurefire.failIfNoSpecifiedTests=false")) {
+        if (!words.contains("-Dsurefire.failIfNoSpecifiedTests=false")) {
           faults.add("other modules have no such test: -Dsurefire.failIfNoSpecifiedTests=false");
         }
       }

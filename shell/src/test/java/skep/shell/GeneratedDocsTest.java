@@ -16,9 +16,7 @@ import skep.shell.docs.GeneratedDocs;
 class GeneratedDocsTest {
   private static final List<String> DIRECTORIES = List.of("completions", "man");
 
-  private static final String REWRITE =
-      "./mvnw -pl shell -am test -Dtest=GeneratedDocsTest -Dskep.rewrite=true"
-          + " -Dsurefire.failIfNoSpecifiedTests=false";
+  private static final String REWRITE = "./test GeneratedDocsTest -Dskep.rewrite=true";
 
   /// Surefire runs tests in their module's directory.
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
