@@ -1,1 +1,1 @@
-ssh-bootstrap/src/main/sh/launch.sh
+ssh-bootstrap/src/main/resources/skep/bootstrap/launch.sh

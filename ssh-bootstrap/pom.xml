@@ -65,6 +65,15 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+        <excludes>
+          <!-- The execution `launcher` below writes this file. -->
+          <exclude>skep/bootstrap/launch.sh</exclude>
+        </excludes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -102,10 +111,10 @@
                 </loadfile>
                 <!-- An unchanged launcher keeps its time, so that later modules are not built again. -->
                 <dependset>
-                  <srcfileset dir="${project.basedir}" includes="pom.xml src/main/perl/* src/main/sh/*" />
+                  <srcfileset dir="${project.basedir}" includes="pom.xml src/main/perl/* src/main/resources/**/launch.sh" />
                   <targetfileset file="${launcher}" />
                 </dependset>
-                <copy file="${project.basedir}/src/main/sh/launch.sh" tofile="${launcher}">
+                <copy file="${project.basedir}/src/main/resources/skep/bootstrap/launch.sh" tofile="${launcher}">
                   <filterchain>
                     <replacestring from="daemon_client=''" to="daemon_client='${client}'" />
                   </filterchain>

@@ -20,11 +20,6 @@ public record MainSource(String module, String packageName, String name, String 
     return ALL.stream().filter(source -> Stream.of(texts).anyMatch(source.text::contains));
   }
 
-  /// The names of the modules' directories, with `lab`, which has only tests.
-  public static Stream<String> modules() {
-    return Stream.concat(ALL.stream().map(MainSource::module).distinct(), Stream.of("lab"));
-  }
-
   private static List<MainSource> read() {
     var found = new ArrayList<MainSource>();
     // Walking the whole checkout would meet files in `target`, which come and go while tests run.

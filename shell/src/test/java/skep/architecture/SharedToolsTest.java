@@ -122,10 +122,7 @@ final class SharedToolsTest {
     var plain = "(?m)(^ *|&& |; |\\|\\| )sync [\"%$/]";
     assertThat(sourcesWith(plain, "sync ")).isEmpty();
     try (var scripts = Files.list(Path.of("../ssh-bootstrap/src/main/resources/skep/bootstrap"))) {
-      assertThat(
-              Stream.concat(
-                  scripts.filter(Files::isRegularFile),
-                  Stream.of(Path.of("../ssh-bootstrap/src/main/sh/launch.sh"))))
+      assertThat(scripts.filter(Files::isRegularFile))
           .allSatisfy(script -> assertThat(script).content().doesNotContainPattern(plain));
     }
   }

@@ -55,6 +55,9 @@ class DocumentedCommandsTest {
   /// Texts of the code that only look like commands.
   private static final List<String> PROSE = List.of("skep node key", "skep swarm from now on");
 
+  private static final List<String> MODULES_WITH_TESTS =
+      List.of("base api ingress core cluster project ssh-bootstrap tui shell lab".split(" "));
+
   private static final Pattern SPAN = Pattern.compile("`([^`]+)`");
   private static final Pattern OURS =
       Pattern.compile(
@@ -317,7 +320,7 @@ var e = "`skep %s ls --wrong` and `skep compose -p %s down -x`";
     for (var word : words) {
       var name = word.replaceFirst("#.*", "");
       if (name.matches("[A-Z]\\w+Test")
-          && MainSource.modules().noneMatch(module -> hasTest(module, name))) {
+          && MODULES_WITH_TESTS.stream().noneMatch(module -> hasTest(module, name))) {
         faults.add("no test " + name);
       }
     }

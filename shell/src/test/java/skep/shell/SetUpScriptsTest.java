@@ -282,7 +282,7 @@ final class SetUpScriptsTest {
 
   @Test
   void a_clone_without_symbolic_links_starts() throws Exception {
-    var launcher = "ssh-bootstrap/src/main/sh/launch.sh";
+    var launcher = "ssh-bootstrap/src/main/resources/skep/bootstrap/launch.sh";
     for (var file : List.of("skep", ".mvn/jdk25.sh")) {
       script(file, Files.readString(ROOT.resolve(file)));
     }
