@@ -17,6 +17,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.soabase.record-builder</groupId>
+      <artifactId>record-builder-core</artifactId>
+    </dependency>
+    <dependency>
       <groupId>skep</groupId>
       <artifactId>skep-base</artifactId>
     </dependency>
@@ -123,7 +127,6 @@
               <artifactId>avaje-jsonb-generator</artifactId>
               <version>${avaje.jsonb.version}</version>
             </path>
-            <!-- takes the options that the parent gives to the compiler -->
             <path>
               <groupId>io.soabase.record-builder</groupId>
               <artifactId>record-builder-processor</artifactId>

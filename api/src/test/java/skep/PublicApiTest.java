@@ -152,9 +152,9 @@ class PublicApiTest {
                     prefix(method, method.getGenericReturnType())
                         + list(method.getGenericParameterTypes())));
     if (type.isEnum()) {
-      for (var each : type.getEnumConstants()) {
-        var constant = (Enum<?>) each;
-        lines.add("ordinal " + constant.ordinal() + " " + constant.name());
+      var constants = type.getEnumConstants();
+      for (int i = 0; i < constants.length; i++) {
+        lines.add("ordinal " + i + " " + ((Enum<?>) constants[i]).name());
       }
     }
     // Every object has these, whether its class declares them or not.

@@ -69,6 +69,8 @@ public record ServiceRevision(
     return withUntrusted(mark);
   }
 
+  /// Returns this revision with another spec, and with the size of that spec.
+  @Override
   public ServiceRevision withSpec(ServiceSpec other) {
     var next = of(serviceId, number, stackNumber, createdAt, other).withSource(source);
     return (isBad() ? next.asBad() : next).withTrust(isTrusted());
