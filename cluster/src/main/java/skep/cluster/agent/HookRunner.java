@@ -30,7 +30,7 @@ record HookRunner(EventLoop loop, Engine engine, Consumer<String> changed) {
             .thenAccept(error -> loop.execute(() -> ended(task, call, error, false)))
             .exceptionally(
                 error -> {
-                  var cause = TaskRunner.EngineCalls.cause(error);
+                  var cause = EngineCalls.cause(error);
                   var text = Optional.of("hook could not run: " + cause.getMessage());
                   boolean isUnknown = cause.kind() == EngineException.Kind.UNREACHABLE;
                   loop.execute(() -> ended(task, call, text, isUnknown));

@@ -12,98 +12,121 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.random.RandomGenerator;
-import skep.base.Failures;
 import skep.cluster.engine.Engine;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.TaskContainer;
-import skep.cluster.engine.TaskNetworks;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.overlay.Overlay;
 import skep.core.store.TaskReason;
 import skep.ingress.table.IngressTable.PublishedPort;
 import skep.ingress.table.TaskSocket;
-import skep.model.ComposeLabels;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.EngineOutage;
 import skep.model.StoredFile.FileSpec;
 import skep.model.Task;
 import skep.model.Task.TaskStatus;
-import skep.model.TaskCause.CauseKind;
 import skep.model.TaskProbe;
 
-/// Carries out the steps that {@link AgentReconciler} chooses, with one engine call per task at a
-/// time and a limit for all tasks. Everything except the engine's callbacks runs on the loop.
+/// Drives the containers of one node towards the tasks that the leader has assigned to the node.
+///
+/// [Agent] calls [#assign] with each assignment from the leader. For each task, [#advance] asks
+/// [AssignedTask#next] for the next step, which [AgentReconciler] chooses in the ordinary case. A
+/// step either reports a new status or needs an engine operation, such as pulling an image or
+/// starting a container. Statuses go back to the agent through [Outcome], and operations go to
+/// [OperationRunner]. When an operation finishes, the task is advanced again.
+///
+/// - All state belongs to the agent's event loop, and every method must be called on that loop.
+///   Callbacks from the engine are passed to the loop before they touch any state.
+/// - A step depends on the task's current state, not on the event that woke the task. Assignments,
+///   engine events and timers only update that state and call [#advance], so an extra call is
+///   harmless.
+/// - A task has at most one engine operation in progress. Its hooks and probes run alongside that
+///   operation.
+/// - No operation begins until the engine's containers have been listed once, so a restarted agent
+///   adopts its containers instead of creating duplicates.
+/// - No container is removed until the first assignment has arrived. From then on, a container
+///   whose task is not assigned is stopped and removed.
+/// - The reported state of a task never moves backwards. The only exception is [#leaderLost], which
+///   may withdraw an exit that no leader has acted on.
 final class TaskRunner {
   private static final System.Logger LOG = System.getLogger(Agent.class.getName());
 
-  /// How often all containers are listed, in case an event was lost.
+  /// How often all containers are listed, in case an event from the engine was lost.
   private static final Duration LIST_PERIOD = Duration.ofSeconds(20);
 
-  /// How often tasks that await their first health are inspected: a failed check is no event.
-  private static final Duration HEALTH_PERIOD = Duration.ofSeconds(3);
+  /// How often a container is inspected until it first becomes healthy. Polling is needed because
+  /// the engine sends no event for a single failed health check.
+  private static final Duration HEALTH_POLL_PERIOD = Duration.ofSeconds(3);
 
   private static final Duration LIST_RETRY = Duration.ofSeconds(1);
-  private static final Duration PROGRESS_PERIOD = Duration.ofSeconds(2);
 
-  /// Steps without an engine call that a task may take in a row; more would be a bug.
+  /// The limit on the steps that one task may take in a single call of [#advance]. Reaching the
+  /// limit means that a bug keeps the task reporting statuses in a loop.
   private static final int MAX_STEPS = 10;
 
   private final EventLoop loop;
-  private final EngineCalls calls;
   private final Engine engine;
-  private final VolumeTracker volumes;
-  private final MountPreparer files;
-  private final LogKeeper logs;
+  private final OperationRunner operations;
   private final ProbeRunner probes;
   private final EarlyCheckRunner earlyChecks;
   private final HookRunner hooks;
-  private final UnhealthyWatch unhealthy;
-  private final ForeignGuard foreign;
+  private final UnhealthyWatch unhealthyWatch;
+  private final ForeignGuard foreignGuard;
   private final RandomGenerator random;
   private final Outcome outcome;
+
+  /// The node's tasks by id, including unassigned tasks that still have a container.
   private final TreeMap<String, AssignedTask> tasks = new TreeMap<>();
-  private final CallLimit pulls = new CallLimit(CallLimit.MAX_PULLS);
-  private final CallLimit stops = new CallLimit(CallLimit.MAX_STOPS);
-  private final CallLimit removals = new CallLimit(CallLimit.MAX_REMOVALS);
-  private final CallLimit others = new CallLimit(CallLimit.MAX_OTHERS);
+
   private final TaskTally tally = new TaskTally();
-  private int starts;
-  private boolean isListed;
+
+  /// Whether the engine's containers have been listed at least once.
+  private boolean hasListed;
+
   private boolean isListing;
   private boolean isEngineReachable = true;
   private Optional<EngineOutage> outage = Optional.empty();
-  private boolean isAssigned;
+
+  /// Whether at least one assignment has arrived since the agent started.
+  private boolean hasAssignment;
+
+  /// Whether the node is leaving the swarm and is still removing its containers.
   private boolean isClearing;
+
+  /// Whether all containers must stay stopped until the next assignment.
   private boolean isHalted;
+
   private boolean isStopped;
-  private boolean isHealthCheckPlanned;
+  private boolean isHealthPollScheduled;
   private Optional<EventLoop.Timer> listTimer = Optional.empty();
   private Optional<AutoCloseable> watch = Optional.empty();
 
-  /// Receives the results of running tasks.
+  /// Receives the task statuses and other changes that the runner observes. All methods are called
+  /// on the event loop.
   interface Outcome {
+    /// Receives a new status of a task, which is to be reported to the leader.
     void observed(String taskId, TaskStatus status);
 
-    /// Host ports that lead to this node's tasks, except ports published in host mode. Called after
-    /// containers were inspected, whether or not the ports changed.
+    /// Receives the host ports that lead to this node's containers, except for ports published in
+    /// host mode. The runner calls this method even if the ports have not changed.
     void taskPorts(SortedSet<PublishedPort> ports);
 
-    /// See {@link MaskedSockets}. Called whether or not they changed.
+    /// Receives the task sockets that must not see their subnet's gateway as the client address
+    /// (see [MaskedSockets]). The runner calls this method even if the sockets have not changed.
     void maskedSockets(List<TaskSocket> sockets);
 
-    /// Called whether or not they changed.
+    /// Receives the corrections that the leader's ingress table needs for this node's own tasks.
+    /// The runner calls this method even if the corrections have not changed.
     void ownBackends(OwnBackends backends);
 
+    /// Signals that the engine is reachable again.
     void engineReturned();
 
-    /// The result of [TaskRunner#outage] has changed.
+    /// Signals that the result of [TaskRunner#outage] has changed.
     void outageChanged();
 
-    /// No container of this swarm is left; called only after {@link #assignNothing}.
+    /// Signals that [TaskRunner#assignNothing] has removed the last of the swarm's containers.
     void cleared();
   }
 
@@ -118,20 +141,27 @@ final class TaskRunner {
       Outcome outcome) {
     this.loop = loop;
     this.engine = engine;
-    this.calls =
-        new EngineCalls(engine, overlay, files, task -> NetworkOwner.container(task, tasks));
-    this.files = files;
-    this.logs = logs;
-    this.volumes = volumes;
-    this.probes = new ProbeRunner(loop, engine, this::probed);
+    this.operations =
+        new OperationRunner(
+            loop,
+            engine,
+            overlay,
+            volumes,
+            files,
+            logs,
+            tasks,
+            this::advance,
+            this::onOperationFinished);
+    this.probes = new ProbeRunner(loop, engine, this::onProbeResult);
     this.earlyChecks = new EarlyCheckRunner(loop, engine, this::advance);
-    this.hooks = new HookRunner(loop, engine, this::changedInEngine);
-    this.unhealthy = new UnhealthyWatch(loop, engine, this::advance);
-    this.foreign = new ForeignGuard(loop, engine);
+    this.hooks = new HookRunner(loop, engine, this::onContainerChanged);
+    this.unhealthyWatch = new UnhealthyWatch(loop, engine, this::advance);
+    this.foreignGuard = new ForeignGuard(loop, engine);
     this.random = random;
     this.outcome = outcome;
   }
 
+  /// Subscribes to the engine's events, and lists the containers that already exist.
   void start() {
     watch =
         Optional.of(
@@ -139,25 +169,25 @@ final class TaskRunner {
                 new Engine.EngineListener() {
                   @Override
                   public void changed(String taskId) {
-                    loop.execute(() -> changedInEngine(taskId));
+                    loop.execute(() -> onContainerChanged(taskId));
                   }
 
                   @Override
                   public void oomKilled(String taskId) {
-                    loop.execute(() -> countOomKill(taskId));
+                    loop.execute(() -> onOomKill(taskId));
                   }
 
                   @Override
                   public void reachable(boolean reachable) {
-                    loop.execute(() -> engineReachable(reachable, Optional.empty()));
+                    loop.execute(() -> updateReachability(reachable, Optional.empty()));
                   }
 
                   @Override
                   public void outage(EngineOutage cause) {
-                    loop.execute(() -> engineReachable(false, Optional.of(cause)));
+                    loop.execute(() -> updateReachability(false, Optional.of(cause)));
                   }
                 }));
-    list();
+    listContainers();
   }
 
   /// Stops the runner and leaves the containers running.
@@ -171,29 +201,34 @@ final class TaskRunner {
   static void close(AutoCloseable watch) {
     try {
       watch.close();
-    } catch (Exception e) { // what AutoCloseable declares; there is nothing left to do about it
+    } catch (Exception e) { // AutoCloseable declares Exception. A failed close can only be logged.
       LOG.log(Level.WARNING, "engine watch did not close", e);
     }
   }
 
-  /// The most advanced known status of a task; empty if the task is unknown.
+  /// Returns the latest known status of a task, or empty if the task is unknown on this node.
   Optional<TaskStatus> status(String taskId) {
     return Optional.ofNullable(tasks.get(taskId)).map(task -> task.seen().status());
   }
 
-  /// @param isWhole whether tasks that are not in `assigned` are no longer assigned
-  /// @param fileData data of secrets and configs that new tasks need, by version id
-  /// @param node for the templates of mounts
+  /// Applies an assignment from the leader, and advances the tasks that the assignment affects.
+  ///
+  /// @param isFullSet whether `assigned` lists all of the node's tasks, so that every other task
+  ///   becomes unassigned
+  /// @param assigned the tasks that are new or have changed
+  /// @param removed the ids of the tasks that are no longer assigned
+  /// @param fileData the contents of the secrets and configs that new tasks need, by version id
+  /// @param node this node's description, which is used to expand templates in the tasks' mounts
   void assign(
-      boolean isWhole,
+      boolean isFullSet,
       List<Task> assigned,
       List<String> removed,
       SortedMap<String, FileSpec> fileData,
       NodeDescription node) {
-    isAssigned = true;
+    hasAssignment = true;
     isHalted = false;
     var gone = new TreeSet<>(removed);
-    if (isWhole) {
+    if (isFullSet) {
       gone.addAll(tasks.keySet());
       assigned.forEach(task -> gone.remove(task.id()));
     }
@@ -210,25 +245,26 @@ final class TaskRunner {
         changed.add(entry);
       }
     }
-    tellPorts();
+    notifyIngress();
     changed.forEach(this::advance);
-    advanceWaitingWriters();
+    advanceBlockedTasks();
   }
 
-  /// Stops all containers, and neither starts nor removes one until the next assignment.
+  /// Stops all containers. No container is started or removed until the next assignment arrives.
   void halt() {
     isHalted = true;
     advanceAll();
   }
 
-  /// Stops and removes everything of this swarm, then calls {@link Outcome#cleared}.
+  /// Stops and removes all of the swarm's containers on this node, and then calls
+  /// [Outcome#cleared].
   void assignNothing() {
     isClearing = true;
     assign(true, List.of(), List.of(), new TreeMap<>(), NodeDescription.UNKNOWN);
-    tellIfCleared();
+    notifyIfCleared();
   }
 
-  private void list() {
+  private void listContainers() {
     if (isListing || isStopped) {
       return;
     }
@@ -237,32 +273,34 @@ final class TaskRunner {
     var _ =
         engine
             .containers()
-            .thenAccept(found -> loop.execute(() -> listed(found)))
+            .thenAccept(found -> loop.execute(() -> onListed(found)))
             .exceptionally(
                 error -> {
-                  loop.execute(() -> notListed(EngineCalls.cause(error)));
+                  loop.execute(() -> onListFailed(EngineCalls.cause(error)));
                   return null;
                 });
   }
 
-  private void notListed(EngineException error) {
+  private void onListFailed(EngineException error) {
     isListing = false;
     if (!isStopped) {
       LOG.log(Level.DEBUG, () -> "containers not listed: " + error.getMessage());
-      listTimer = Optional.of(loop.schedule(LIST_RETRY, this::list));
+      listTimer = Optional.of(loop.schedule(LIST_RETRY, this::listContainers));
     }
   }
 
-  private void listed(List<TaskContainer> found) {
+  /// Compares a listing of the engine's containers with the known tasks, and advances all tasks. A
+  /// known container that is missing from the listing is inspected again.
+  private void onListed(List<TaskContainer> found) {
     isListing = false;
     if (isStopped) {
       return;
     }
-    listTimer = Optional.of(loop.schedule(LIST_PERIOD, this::list));
+    listTimer = Optional.of(loop.schedule(LIST_PERIOD, this::listContainers));
     if (!isEngineReachable && outage.isEmpty()) {
-      engineReachable(true, outage);
+      updateReachability(true, outage);
     }
-    isListed = true;
+    hasListed = true;
     var present = new HashSet<String>();
     for (var container : found) {
       present.add(container.containerId());
@@ -271,18 +309,21 @@ final class TaskRunner {
     }
     for (var task : tasks.values()) {
       task.retryName();
-      foreign.watch(task, () -> advance(task));
+      foreignGuard.watch(task, () -> advance(task));
       if (task.seen().container().filter(c -> !present.contains(c.containerId())).isPresent()) {
         task.markStale();
       }
     }
-    tellPorts();
+    notifyIngress();
     advanceAll();
   }
 
-  private void tellPorts() {
-    if (!isListed) {
-      return; // Containers that are not known yet may have ports.
+  /// Passes the current ports and addresses of the tasks to the agent, for the node's proxy and
+  /// firewall.
+  private void notifyIngress() {
+    if (!hasListed) {
+      // Before the first listing, the ports of existing containers would be missing.
+      return;
     }
     var ports = new TreeSet<PublishedPort>();
     for (var task : tasks.values()) {
@@ -293,12 +334,14 @@ final class TaskRunner {
     }
     outcome.taskPorts(ports);
     outcome.ownBackends(OwnBackends.of(tasks.values()));
-    if (isAssigned) {
+    if (hasAssignment) {
       outcome.maskedSockets(MaskedSockets.of(tasks.values()));
     }
   }
 
-  /// A listing may be older than the last inspection, so it never replaces one.
+  /// Records a listed container for a task that has no container yet. A listing never overwrites a
+  /// known container, because the listing may be older than the last inspection. If the two differ,
+  /// the container is inspected again.
   private void adopt(AssignedTask task, TaskContainer container) {
     var known = task.seen().container();
     if (known.isPresent() && !known.get().equals(container)) {
@@ -308,7 +351,8 @@ final class TaskRunner {
     }
   }
 
-  private void changedInEngine(String taskId) {
+  /// Marks the task's container as possibly changed, so that the task's next step is to inspect it.
+  private void onContainerChanged(String taskId) {
     var task = tasks.get(taskId);
     if (task != null && !isStopped) {
       task.markStale();
@@ -316,24 +360,30 @@ final class TaskRunner {
     }
   }
 
-  private void countOomKill(String taskId) {
+  /// Counts an out-of-memory kill. [OomRules] delays the report of a kill, so the task is advanced
+  /// again when each of those delays ends.
+  private void onOomKill(String taskId) {
     var task = tasks.get(taskId);
     if (task != null && !isStopped) {
       task.see(task.seen().withOomKill(loop.now()));
-      changedInEngine(taskId);
+      onContainerChanged(taskId);
       var _ = loop.schedule(OomRules.SETTLE, () -> advance(task));
       var _ = loop.schedule(OomRules.REPORT_PERIOD, () -> advance(task));
     }
   }
 
+  /// Tells all tasks that the node has lost its leader, so that the node may restart crashed
+  /// containers itself. A task whose exit no leader has acted on may return to the running state
+  /// for that restart.
   void leaderLost() {
     for (var task : tasks.values()) {
       task.leaderLost().ifPresent(status -> outcome.observed(task.id(), status));
     }
-    tellPorts();
+    notifyIngress();
     advanceAll();
   }
 
+  /// Returns the current tasks, with the restarts and out-of-memory kills since the previous call.
   TaskTally.TallyReading takeTally() {
     return tally.take(tasks.values());
   }
@@ -342,7 +392,8 @@ final class TaskRunner {
     return tasks.values().stream().flatMap(task -> task.container().stream()).toList();
   }
 
-  /// The stopped containers of tasks that have ended, which stay only for their logs.
+  /// Returns the stopped containers of tasks that have ended. These containers are kept only for
+  /// their logs.
   List<TaskContainer> endedContainers() {
     return tasks.values().stream()
         .filter(task -> task.seen().status().state().isTerminal() && !task.mayBeRunning())
@@ -350,21 +401,25 @@ final class TaskRunner {
         .toList();
   }
 
-  /// Whether the engine is starting a container now.
+  /// Returns whether the engine is currently starting a container.
   boolean isStarting() {
-    return starts > 0;
+    return operations.isStarting();
   }
 
-  /// Whether the engine's containers can be running. Those of a silent engine are.
+  /// Returns whether the engine's containers can be running. An engine that hangs counts as up,
+  /// because its containers keep running.
   boolean isEngineUp() {
     return isEngineReachable || outage.equals(Optional.of(EngineOutage.SILENT));
   }
 
+  /// Returns why the engine does not respond, or empty if it responds or the cause is unknown.
   Optional<EngineOutage> outage() {
     return outage;
   }
 
-  private void engineReachable(boolean reachable, Optional<EngineOutage> cause) {
+  /// Records whether the engine responds. When the engine comes back, all containers are inspected
+  /// again, because events may have been missed.
+  private void updateReachability(boolean reachable, Optional<EngineOutage> cause) {
     if (!outage.equals(cause)) {
       outage = cause;
       outcome.outageChanged();
@@ -382,7 +437,7 @@ final class TaskRunner {
         task.engineReturned();
       }
       outcome.engineReturned();
-      list();
+      listContainers();
       advanceAll();
     }
   }
@@ -391,13 +446,16 @@ final class TaskRunner {
     List.copyOf(tasks.values()).forEach(this::advance);
   }
 
-  private void advanceWaitingWriters() {
+  /// Advances the tasks that wait for another container to release a mount or a host port.
+  private void advanceBlockedTasks() {
     tasks.values().stream()
         .filter(task -> task.seen().busyMount().isPresent() || task.seen().busyPort().isPresent())
         .toList()
         .forEach(this::advance);
   }
 
+  /// Advances the tasks that wait to share the network namespace of `owner`, if the container of
+  /// `owner` is now running.
   private void advanceNetworkUsers(AssignedTask owner) {
     for (var task : List.copyOf(tasks.values())) {
       if (NetworkOwner.isAwaited(owner, task, tasks)) {
@@ -407,14 +465,16 @@ final class TaskRunner {
     }
   }
 
-  /// Takes all steps that are possible now.
+  /// Takes every step that the task can take now. Reports new statuses until the task needs an
+  /// engine operation or has to wait. Then begins that operation, and any hooks, probes and health
+  /// checks that are due.
   private void advance(AssignedTask task) {
     if (isStopped || !task.equals(tasks.get(task.id()))) {
       return;
     }
-    task.see(task.seen().withIsEngineReachable(isEngineReachable && isListed));
+    task.see(task.seen().withIsEngineReachable(isEngineReachable && hasListed));
     if (isHalted) {
-      task.halt().ifPresent(operation -> begin(task, operation));
+      task.halt().ifPresent(operation -> operations.begin(task, operation, isClearing));
       return;
     }
     for (int taken = 0; taken < MAX_STEPS; taken++) {
@@ -428,39 +488,41 @@ final class TaskRunner {
                   task.isAboutToStart() ? task.busyPort(tasks.values()) : Optional.empty()));
       var step =
           task.hooks()
-              .instead(task.next(loop.now(), isAssigned, tasks.values()), task.seen(), loop.now());
+              .instead(
+                  task.next(loop.now(), hasAssignment, tasks.values()), task.seen(), loop.now());
       if (step.report().isPresent()) {
         report(task, task.described(step.report().get()));
       } else {
-        step.operation().ifPresent(operation -> begin(task, operation));
-        planHealthCheck(task);
+        step.operation().ifPresent(operation -> operations.begin(task, operation, isClearing));
+        scheduleHealthPoll(task);
         task.awaitRestart(loop, () -> advance(task));
         hooks.check(task);
         probes.check(task);
         earlyChecks.check(task);
-        unhealthy.check(task);
-        forget(task);
+        unhealthyWatch.check(task);
+        forgetIfGone(task);
         return;
       }
     }
     throw new IllegalStateException("task " + task.title() + " does not settle: " + task.seen());
   }
 
-  private void planHealthCheck(AssignedTask task) {
-    if (!isHealthCheckPlanned && task.awaitsFirstHealth()) {
-      isHealthCheckPlanned = true;
-      var _ = loop.schedule(HEALTH_PERIOD, this::checkHealth);
+  private void scheduleHealthPoll(AssignedTask task) {
+    if (!isHealthPollScheduled && task.awaitsFirstHealth()) {
+      isHealthPollScheduled = true;
+      var _ = loop.schedule(HEALTH_POLL_PERIOD, this::pollHealth);
     }
   }
 
-  private void checkHealth() {
-    isHealthCheckPlanned = false;
+  private void pollHealth() {
+    isHealthPollScheduled = false;
     tasks.values().stream()
         .filter(AssignedTask::awaitsFirstHealth)
         .toList()
-        .forEach(task -> changedInEngine(task.id()));
+        .forEach(task -> onContainerChanged(task.id()));
   }
 
+  /// Records a task's new status and passes the status to the agent.
   private void report(AssignedTask task, TaskStatus status) {
     var from = task.seen().status().state();
     if (status.state().compareTo(from) < 0) {
@@ -472,6 +534,7 @@ final class TaskRunner {
           status.err().isEmpty() ? Level.DEBUG : Level.INFO,
           () -> "task %s %s -> %s %s".formatted(task.title(), from, status.state(), status.err()));
     }
+    // A container that a user started by hand has missed the setup that `Engine.start` performs.
     if (status.manual().since().isAfter(task.seen().status().manual().since())) {
       task.seen()
           .container()
@@ -482,11 +545,11 @@ final class TaskRunner {
     task.see(task.seen().withStatus(status).withReportedAt(loop.now()));
     outcome.observed(task.id(), status);
     if (status.restarts().count() > 0) {
-      tellPorts();
+      notifyIngress();
     }
   }
 
-  private void probed(AssignedTask task, TaskProbe probe) {
+  private void onProbeResult(AssignedTask task, TaskProbe probe) {
     task.see(task.seen().withListening(probe.ports()));
     ProbeRunner.report(task.orders(), task.seen(), probe, loop.now())
         .filter(_ -> !isStopped)
@@ -494,114 +557,31 @@ final class TaskRunner {
     advance(task);
   }
 
-  private void forget(AssignedTask task) {
-    if (task.isForgettable() && isListed) {
+  /// Drops a task that is no longer assigned and has neither a container nor an operation in
+  /// progress.
+  private void forgetIfGone(AssignedTask task) {
+    if (task.isForgettable() && hasListed) {
       task.retryNow();
       tasks.remove(task.id());
-      tellIfCleared();
+      notifyIfCleared();
     }
   }
 
-  private void tellIfCleared() {
-    if (isClearing && tasks.isEmpty() && isListed) {
+  private void notifyIfCleared() {
+    if (isClearing && tasks.isEmpty() && hasListed) {
       isClearing = false;
       outcome.cleared();
     }
   }
 
-  private CallLimit laneOf(EngineOperation operation) {
-    return switch (operation) {
-      case EngineOperation.Pull _ -> pulls;
-      case EngineOperation.Stop _ -> stops;
-      case EngineOperation.Remove _ -> removals;
-      case EngineOperation.Create _,
-          EngineOperation.Start _,
-          EngineOperation.Rename _,
-          EngineOperation.Find _,
-          EngineOperation.Inspect _ ->
-          others;
-    };
-  }
-
-  private void begin(AssignedTask task, EngineOperation operation) {
-    var lane = laneOf(operation);
-    if (task.isWaitingToRetry() || !lane.enter(task)) {
-      return;
-    }
-    if (operation instanceof EngineOperation.Inspect || operation instanceof EngineOperation.Find) {
-      task.markFresh();
-    } else if (operation instanceof EngineOperation.Start) {
-      starts++;
-    } else if (operation instanceof EngineOperation.Stop
-        && task.assigned().filter(AgentReconciler::wantsStop).isPresent()) {
-      task.see(task.seen().withStopSentAt(Optional.of(loop.now())));
-    }
-    task.see(task.seen().withRunning(Optional.of(operation)).withProgress(""));
-    var _ =
-        call(task, operation)
-            .exceptionally(error -> known -> failed(known, operation, EngineCalls.cause(error)))
-            .thenAccept(change -> loop.execute(() -> ended(task, operation, change)));
-  }
-
-  /// Volumes are checked before a create too, because the engine would create a missing one, empty.
-  private CompletableFuture<EngineCalls.Change> call(AssignedTask task, EngineOperation operation) {
-    if (operation instanceof EngineOperation.Remove && !isClearing) {
-      return logs.save(task.container().orElseThrow())
-          .thenCompose(_ -> calls.call(operation, Collections.emptySortedMap(), _ -> {}));
-    }
-    if (!(operation instanceof EngineOperation.Create
-        || operation instanceof EngineOperation.Start)) {
-      return calls.call(operation, task.fileData(), progressOf(task, operation));
-    }
-    return volumes
-        .check(task.mounts())
-        .thenCompose(
-            problem ->
-                problem.isEmpty()
-                    ? prepareFiles(task, operation)
-                    : CompletableFuture.completedFuture(problem))
-        .thenCompose(
-            problem ->
-                problem.isEmpty()
-                    ? foreign.check(task)
-                    : CompletableFuture.completedFuture(problem))
-        .thenCompose(
-            ofData -> {
-              var problem = ofData.or(() -> NetworkOwner.problem(task, tasks));
-              task.see(task.seen().withVolumeProblem(problem.orElse(TaskReason.NONE)));
-              return problem.isEmpty() && !task.isLeaving()
-                  ? calls.call(operation, task.fileData(), _ -> {})
-                  : CompletableFuture.completedFuture(
-                      known -> known.retryLater(loop, () -> advance(known)));
-            });
-  }
-
-  /// Completes on the loop.
-  private CompletableFuture<Optional<TaskReason>> prepareFiles(
-      AssignedTask task, EngineOperation operation) {
-    var prepared =
-        task.assigned()
-            .filter(_ -> !task.isLeaving())
-            .map(assigned -> files.prepare(assigned, mayStart(assigned, operation)))
-            .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
-    var onLoop = prepared.isDone() ? prepared : prepared.thenApplyAsync(problem -> problem, loop);
-    return onLoop.thenApply(
-        problem -> problem.map(text -> TaskReason.of(CauseKind.DATA_PENDING, text)));
-  }
-
-  /// Somebody may start the container of a created service by hand.
-  private static boolean mayStart(Task task, EngineOperation operation) {
-    return operation instanceof EngineOperation.Start
-        || ComposeLabels.isCreated(task.serviceLabels());
-  }
-
-  /// Whether a container may be running that writes one of these volumes.
+  /// Returns whether any container that writes to one of the named volumes may be running.
   boolean mayWrite(Collection<String> names) {
     return tasks.values().stream()
         .anyMatch(task -> task.mayBeRunning() && names.stream().anyMatch(task::writes));
   }
 
-  /// Checks again the tasks that wait for one of these volumes.
+  /// Retries the tasks that mount one of the named volumes and failed their last check before
+  /// starting, without waiting for their back-off.
   void retryWaitingFor(List<String> names) {
     for (var task : List.copyOf(tasks.values())) {
       if (!task.seen().volumeProblem().equals(TaskReason.NONE)
@@ -612,178 +592,22 @@ final class TaskRunner {
     }
   }
 
-  private Consumer<String> progressOf(AssignedTask task, EngineOperation operation) {
-    var nextNanos = new long[] {loop.nanoTime() + PROGRESS_PERIOD.toNanos()};
-    return text ->
-        loop.execute(
-            () -> {
-              boolean isDue = loop.nanoTime() - nextNanos[0] >= 0;
-              if (isDue && task.seen().running().equals(Optional.of(operation))) {
-                nextNanos[0] = loop.nanoTime() + PROGRESS_PERIOD.toNanos();
-                task.see(task.seen().withProgress(text));
-                advance(task);
-              }
-            });
-  }
-
-  private void ended(AssignedTask task, EngineOperation operation, EngineCalls.Change change) {
-    if (operation instanceof EngineOperation.Start) {
-      starts--;
-    }
-    var lane = laneOf(operation);
-    lane.leave();
-    task.see(task.seen().withRunning(Optional.empty()).withProgress(""));
+  /// Applies the result of an engine operation and advances its task. Then advances the other tasks
+  /// that the result may have unblocked, such as those that wait for a container name, a mount, a
+  /// port or a network namespace.
+  private void onOperationFinished(
+      AssignedTask task, EngineOperation operation, EngineCalls.Change change) {
     boolean wasNamed = task.isNamed();
     change.apply(task);
-    tellPorts();
+    notifyIngress();
     advance(task);
     if (operation instanceof EngineOperation.Rename rename) {
-      rename.holder().ifPresent(holder -> changedInEngine(holder.taskId()));
+      rename.holder().ifPresent(holder -> onContainerChanged(holder.taskId()));
     } else if (wasNamed && !task.mayBeRunning()) {
       tasks.values().stream().filter(AssignedTask::retryName).toList().forEach(this::advance);
     }
-    advanceWaitingWriters();
+    advanceBlockedTasks();
     advanceNetworkUsers(task);
     tasks.values().stream().filter(EndedSteps::isLeft).toList().forEach(this::advance);
-    while (lane.hasRoomForWaiting()) {
-      advance(lane.nextWaiting());
-    }
-  }
-
-  private void failed(AssignedTask task, EngineOperation operation, EngineException error) {
-    boolean isOnce =
-        operation instanceof EngineOperation.Pull
-            || operation instanceof EngineOperation.Create
-            || operation instanceof EngineOperation.Start;
-    switch (error.kind()) {
-      case UNREACHABLE -> retry(task, operation, error);
-      case NOT_FOUND, REFUSED -> {
-        var missing = UpdaterImage.missing(task, tasks.values());
-        if (missing.isPresent()
-            && operation instanceof EngineOperation.Pull
-            && error.kind() == EngineException.Kind.NOT_FOUND) {
-          task.see(task.seen().withVolumeProblem(missing.get()));
-          retry(task, operation, error);
-        } else if (isOnce) {
-          var words = DroppedDigest.explained(operation, String.valueOf(error.getMessage()));
-          task.see(task.seen().withFailure(Optional.of(new Observation.Failure(operation, words))));
-        } else if (error.kind() == EngineException.Kind.NOT_FOUND) {
-          task.vanished();
-        } else if (operation instanceof EngineOperation.Rename rename) {
-          if (task.renamed(Optional.of(rename.name()))) {
-            LOG.log(
-                Level.INFO,
-                "task %s keeps its name: %s".formatted(task.title(), error.getMessage()));
-          }
-        } else {
-          retry(task, operation, error);
-        }
-      }
-    }
-  }
-
-  private void retry(AssignedTask task, EngineOperation operation, EngineException error) {
-    LOG.log(
-        Level.DEBUG,
-        () -> "task %s: %s: %s".formatted(task.title(), operation, error.getMessage()));
-    if (task.seen().container().isPresent() || operation instanceof EngineOperation.Find) {
-      task.markStale();
-    }
-    task.retryLater(loop, () -> advance(task));
-  }
-
-  /// Makes the engine call for each {@link EngineOperation} and records its result.
-  static final class EngineCalls {
-    private final Engine engine;
-    private final Overlay overlay;
-    private final MountPreparer files;
-    private final Function<Task, Optional<String>> networkOwner;
-
-    EngineCalls(
-        Engine engine,
-        Overlay overlay,
-        MountPreparer files,
-        Function<Task, Optional<String>> networkOwner) {
-      this.networkOwner = networkOwner;
-      this.files = files;
-      this.engine = engine;
-      this.overlay = overlay;
-    }
-
-    /// The result of an engine call, to be applied to the observation on the loop.
-    interface Change {
-      void apply(AssignedTask task);
-    }
-
-    /// @param fileData data of the task's secrets and configs, by version id
-    CompletableFuture<Change> call(
-        EngineOperation operation,
-        SortedMap<String, FileSpec> fileData,
-        Consumer<String> progress) {
-      return success(operation, fileData, progress)
-          .thenApply(
-              change ->
-                  task -> {
-                    task.succeeded();
-                    change.apply(task);
-                  });
-    }
-
-    private CompletableFuture<Change> success(
-        EngineOperation operation,
-        SortedMap<String, FileSpec> fileData,
-        Consumer<String> progress) {
-      return switch (operation) {
-        case EngineOperation.Pull(var task) ->
-            engine
-                .pull(task, progress)
-                .thenCompose(_ -> files.prefetch(task, progress))
-                .thenApply(_ -> known -> known.see(known.seen().withIsImagePresent(true)));
-        case EngineOperation.Create(var task) ->
-            networkOwner
-                .apply(task)
-                .map(owner -> CompletableFuture.completedFuture(TaskNetworks.of(owner)))
-                .orElseGet(() -> overlay.join(task))
-                .thenCompose(networks -> engine.create(files.localized(task), networks, fileData))
-                .thenApply(made -> known -> known.see(known.seen().withContainer(made)));
-        case EngineOperation.Start(var id) ->
-            engine.start(id).thenApply(_ -> AssignedTask::started);
-        case EngineOperation.Rename(var id, var name, var holder) ->
-            holder
-                // If the holder keeps the name, the second call fails and says so.
-                .map(
-                    old ->
-                        engine.rename(old.containerId(), Optional.empty()).exceptionally(_ -> null))
-                .orElseGet(() -> CompletableFuture.completedFuture(null))
-                .thenCompose(_ -> engine.rename(id, Optional.of(name)))
-                .thenApply(
-                    _ ->
-                        known -> {
-                          known.renamed(Optional.empty());
-                          var own =
-                              known.seen().container().map(it -> it.withName(Optional.of(name)));
-                          known.see(known.seen().withContainer(own));
-                        });
-        case EngineOperation.Stop(var id, var grace) ->
-            engine.stop(id, grace).thenApply(_ -> AssignedTask::markStale);
-        case EngineOperation.Remove(var id) ->
-            engine
-                .remove(id)
-                .thenApply(_ -> known -> known.see(known.seen().withContainer(Optional.empty())));
-        case EngineOperation.Find(var id) ->
-            engine.containerOf(id).thenApply(found -> known -> found.ifPresent(known::inspected));
-        case EngineOperation.Inspect(var id) ->
-            engine.inspect(id).thenApply(found -> known -> known.inspected(found));
-      };
-    }
-
-    /// The engine's own exception. Any other failure counts as a refusal, so a bug in an adapter
-    /// costs one task and not the agent.
-    static EngineException cause(Throwable error) {
-      var cause = Failures.unwrap(error);
-      return cause instanceof EngineException known
-          ? known
-          : EngineException.refused(Failures.message(cause));
-    }
   }
 }

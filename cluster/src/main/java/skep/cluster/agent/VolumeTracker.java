@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import skep.base.Failures;
-import skep.cluster.agent.TaskRunner.EngineCalls;
 import skep.cluster.engine.Engine.EngineException;
 import skep.cluster.engine.EngineVolumes;
 import skep.cluster.engine.TaskMounts;
