@@ -2,17 +2,14 @@ package skep.cluster.agent;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import skep.cluster.agent.AgentSession.SessionState;
 import skep.cluster.engine.Engine;
@@ -20,8 +17,6 @@ import skep.cluster.engine.TaskContainer;
 import skep.cluster.loop.EventLoop;
 import skep.cluster.overlay.Overlay;
 import skep.cluster.session.AgentMessage;
-import skep.cluster.session.AgentMessage.Observed;
-import skep.cluster.session.AgentMessage.Report;
 import skep.cluster.session.SessionLink.SessionConnector;
 import skep.core.overlay.table.OverlayChange;
 import skep.ingress.table.IngressTable.PublishedPort;
@@ -32,33 +27,37 @@ import skep.model.Feature;
 import skep.model.NodeDescription;
 import skep.model.NodeDescription.TlsInfo;
 import skep.model.StoredFile.FileSpec;
-import skep.model.Task.TaskState;
 import skep.model.Task.TaskStatus;
 import skep.model.VolumeClaim;
 
-/// The agent of one node: runs the tasks that a manager assigns and reports their states. Without a
-/// manager it keeps its tasks running; after a restart it finds its containers again.
+/// Runs the tasks that the leader assigns to one node, and reports their states back.
 ///
-/// The event loop owns all state; any thread may call the methods.
+/// The daemon's `AgentRuntime` creates and starts the agent. The agent receives the leader's
+/// messages from [AgentSession] and passes each message to the part that handles it: [TaskRunner],
+/// [IngressSubscriber], [OverlaySubscriber], [VolumeTracker] or [CopyRunner]. Task statuses return
+/// to the leader through [StatusReporter]. The agent itself maintains the node's description.
+///
+/// - All state belongs to one event loop, which the agent shares with its parts. Any thread may
+///   call the public methods, except [#sessionNumber].
+/// - The session starts only after the engine has described itself, has failed to do so, or is
+///   known to have an outage.
+/// - Containers keep running when the agent loses its leader or is stopped, and a restarted agent
+///   finds them again.
+/// - All containers are stopped, but kept, if the leader says that this host is a clone of the
+///   node's real host. The same happens if the leader yields to a newer epoch and no new session
+///   begins within [#YIELD_TIMEOUT].
+/// - All containers are removed when the node leaves the swarm or is removed from it.
 public final class Agent {
   private static final System.Logger LOG = System.getLogger(Agent.class.getName());
 
   /// How often the node's description is checked for changes.
   private static final Duration DESCRIBE_PERIOD = Duration.ofSeconds(20);
 
-  /// Statuses observed within this time are sent in one report.
-  private static final Duration REPORT_PERIOD = Duration.ofMillis(100);
-
-  /// The same for statuses that nobody waits for. Each report is an entry in the managers' log.
-  private static final Duration STEP_PERIOD = Duration.ofMillis(500);
-
-  /// How long a report may stay unconfirmed before it is sent again.
-  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(5);
-
   /// How long a removed node tries to remove its containers before it gives up.
   private static final Duration CLEAR_TIMEOUT = Duration.ofSeconds(30);
 
-  /// How long a node whose leader has yielded keeps its containers running without a new leader.
+  /// How long containers keep running without a new session after the leader has yielded to a newer
+  /// epoch of the swarm.
   private static final Duration YIELD_TIMEOUT = Duration.ofSeconds(15);
 
   private final EventLoop loop;
@@ -72,20 +71,17 @@ public final class Agent {
   private final OverlaySubscriber overlay;
   private final VolumeTracker volumes;
   private final CopyRunner copies;
-  private final Reports reports = new Reports();
+  private final StatusReporter reports;
 
-  /// Data of secrets and configs for the next assignments, by id.
+  /// The contents of secrets and configs by id, which arrive ahead of the assignment that needs
+  /// them.
   private final TreeMap<String, FileSpec> fileData = new TreeMap<>();
 
   private NodeDescription description;
   private boolean isManagerOutdated;
   private Optional<TlsInfo> tlsInfo;
   private Optional<EventLoop.Timer> describeTimer = Optional.empty();
-  private Optional<EventLoop.Timer> reportTimer = Optional.empty();
-  private Optional<EventLoop.Timer> repeatTimer = Optional.empty();
   private Optional<Runnable> whenCleared = Optional.empty();
-  private long reportedNanos;
-  private long reportDueNanos;
   private boolean isSearching;
   private boolean isStarted;
   private boolean isStopped;
@@ -96,13 +92,14 @@ public final class Agent {
 
   /// The manager of the latest session.
   ///
-  /// @param level its feature level
+  /// @param level the manager's feature level
   public record LastManager(String address, int level) {}
 
-  /// The agent's ports to the engine, the managers, the ingress and the overlay networks.
+  /// The interfaces through which the agent reaches the engine, the managers and the rest of the
+  /// node.
   ///
-  /// @param calls takes what a manager asks this node, with the manager's address, where the
-  ///   response is to go; not to be answered on the agent's loop
+  /// @param calls receives each request that a manager sends to this node, with the address for the
+  ///   response. The request must not be processed on the agent's loop
   public record Ports(
       Engine engine,
       SessionConnector connector,
@@ -113,7 +110,9 @@ public final class Agent {
       CopyWorker copies,
       LogKeeper logs) {}
 
-  /// @param random for back-off delays and the choice of the first manager
+  /// Creates an agent, which does nothing until [#start] is called.
+  ///
+  /// @param random chooses the back-off delays and the first manager to try
   public Agent(
       EventLoop loop,
       Ports ports,
@@ -148,36 +147,38 @@ public final class Agent {
             random,
             new FromRunner());
     this.copies = new CopyRunner(loop, ports.copies(), volumes, runner::mayWrite, session::send);
-    this.description = withoutEngine(config);
+    this.description = initialDescription(config);
     this.tlsInfo = config.tlsInfo();
-    this.reportedNanos = loop.nanoTime() - REPORT_PERIOD.toNanos();
+    this.reports = new StatusReporter(loop, session, runner::isStarting);
   }
 
-  /// Finds existing containers, then connects to a manager. Call once.
+  /// Begins to look for existing containers and to connect to a manager. Call this method only
+  /// once.
   public void start() {
     loop.execute(
         () -> {
           runner.start();
           volumes.start();
           ingress.start();
-          overlay.onDataPath(this::describeAgain);
+          overlay.onDataPath(this::refreshDescription);
           describe();
         });
   }
 
-  /// Reports that the swarm has begun a later epoch without this node's manager.
+  /// Tells the leader that this node's manager is outdated, because the swarm has begun a later
+  /// epoch without that manager.
   public void managerOutdated() {
     loop.execute(
         () -> {
           isManagerOutdated = true;
-          describeAgain();
+          refreshDescription();
         });
   }
 
-  /// A manager says that it has removed this node.
+  /// Handles a manager's claim that this node was removed from the swarm.
   ///
-  /// @param epoch of that manager; empty below feature level 48
-  /// @param leave runs on the loop, if this node obeys that manager
+  /// @param epoch the manager's epoch, or empty if its feature level is below 48
+  /// @param leave runs on the loop, unless this node does not follow managers of that epoch
   public void removedIn(Optional<Epoch> epoch, Runnable leave) {
     loop.execute(
         () -> {
@@ -187,55 +188,57 @@ public final class Agent {
         });
   }
 
-  /// Reports the node's new certificate.
+  /// Adds the node's new certificate to the description that the leader receives.
   public void certified(TlsInfo info) {
     loop.execute(
         () -> {
           tlsInfo = Optional.of(info);
-          describeAgain();
+          refreshDescription();
         });
   }
 
-  /// Lists the engine's volumes now; completes when any change was sent to the leader.
+  /// Lists the engine's volumes now. The future completes once any change has been sent to the
+  /// leader.
   public CompletableFuture<?> reportVolumes() {
     loop.execute(volumes::readCopyStore);
     return CompletableFuture.completedFuture(volumes).thenComposeAsync(VolumeTracker::scan, loop);
   }
 
-  /// The node's tasks, and what has happened to them since the last call.
+  /// Returns the node's tasks, with their restarts and out-of-memory kills since the previous call.
   public CompletableFuture<TaskTally.TallyReading> takeTally() {
     return CompletableFuture.supplyAsync(runner::takeTally, loop);
   }
 
-  /// Counts the sessions. Call it on the agent's loop.
+  /// Returns how many sessions the agent has established. Must be called on the agent's loop.
   public long sessionNumber() {
     return sessionNumber;
   }
 
-  /// Empty before the first session.
+  /// Returns the manager of the latest session, or empty before the first session.
   public Optional<LastManager> lastManager() {
     return lastManager;
   }
 
-  /// Present from the leader's refusal of this host until a session.
+  /// Returns the leader's refusal of this host, if there has been no session since that refusal.
   public Optional<AgentMessage.HostRefused> refusal() {
     return refusal;
   }
 
-  /// The swarm's containers on this node, as last inspected.
+  /// Returns the swarm's containers on this node, as they were last inspected.
   public CompletableFuture<List<TaskContainer>> containers() {
     return CompletableFuture.supplyAsync(runner::containers, loop);
   }
 
-  /// Those of [#containers] that have stopped, and whose tasks have ended.
+  /// Returns the stopped containers of tasks that have ended.
   public CompletableFuture<List<TaskContainer>> endedContainers() {
     return CompletableFuture.supplyAsync(runner::endedContainers, loop);
   }
 
-  /// What the node itself adds to the engine's description has changed.
-  private void describeAgain() {
+  /// Updates the fields that the agent adds to the engine's description of the node, and sends the
+  /// description to the leader if it has changed.
+  private void refreshDescription() {
     var before = description;
-    description = withOwnParts(description);
+    description = withAgentFields(description);
     if (isStarted && !isStopped && !description.equals(before)) {
       session.send(new AgentMessage.Described(description));
     }
@@ -247,15 +250,16 @@ public final class Agent {
     loop.execute(this::stopNow);
   }
 
-  /// Before {@link #stop}, when the host ends, too: the node is Down at once.
+  /// Tells the leader to mark this node as Down at once. Call this method before [#stop] when the
+  /// host is shutting down.
   public void sayGoodbye() {
     loop.execute(() -> session.send(new AgentMessage.Goodbye()));
   }
 
-  /// Stops and removes all of the swarm's containers on this node, then stops the agent. For a node
-  /// that leaves the swarm.
+  /// Takes this node out of the swarm: stops and removes all of the swarm's containers, and then
+  /// stops the agent.
   ///
-  /// @param whenDone called on the loop when the containers are gone, or after 30 s
+  /// @param whenDone runs on the loop when the containers are gone, or after [#CLEAR_TIMEOUT]
   public void leave(Runnable whenDone) {
     loop.execute(() -> clear(whenDone));
   }
@@ -267,8 +271,8 @@ public final class Agent {
     volumes.stop();
     copies.stop();
     ingress.stop();
-    List.of(describeTimer, reportTimer, repeatTimer)
-        .forEach(timer -> timer.ifPresent(EventLoop.Timer::cancel));
+    describeTimer.ifPresent(EventLoop.Timer::cancel);
+    reports.stop();
   }
 
   private void clear(Runnable whenDone) {
@@ -280,7 +284,7 @@ public final class Agent {
       return;
     }
     if (whenCleared.isPresent()) {
-      // The operator leaves while the swarm removes this node.
+      // An operator's request to leave can overlap with the node's removal. Notify both callers.
       var first = whenCleared.get();
       whenCleared =
           Optional.of(
@@ -308,7 +312,7 @@ public final class Agent {
     }
   }
 
-  private static NodeDescription withoutEngine(AgentConfig config) {
+  private static NodeDescription initialDescription(AgentConfig config) {
     return NodeDescription.ofLevel(Feature.LEVEL)
         .withHostname(config.hostname())
         .withHeapBytes(config.heapBytes())
@@ -325,15 +329,15 @@ public final class Agent {
             .describe()
             .thenApply(Optional::of)
             .exceptionally(_ -> Optional.empty())
-            .thenAccept(result -> loop.execute(() -> described(result)));
+            .thenAccept(result -> loop.execute(() -> onDescribed(result)));
   }
 
-  private void described(Optional<NodeDescription> result) {
+  private void onDescribed(Optional<NodeDescription> result) {
     if (isStopped) {
       return;
     }
     var before = description;
-    description = result.map(this::withOwnParts).orElse(description);
+    description = result.map(this::withAgentFields).orElse(description);
     if (!isStarted) {
       isStarted = true;
       session.start();
@@ -342,9 +346,12 @@ public final class Agent {
     }
   }
 
-  /// An outage lasts until the Engine has described itself once. Until then the node has no
-  /// platform and no Engine labels, and would seem to violate the constraints of its tasks.
-  private NodeDescription withOwnParts(NodeDescription given) {
+  /// Adds the fields that only the agent knows to a description of the node.
+  ///
+  /// An engine outage stays in the description until the engine has described itself once. Before
+  /// that, the node has no platform and no engine labels, and would seem to violate the placement
+  /// constraints of its tasks.
+  private NodeDescription withAgentFields(NodeDescription given) {
     boolean isDescribed = !given.engine().engineVersion().isEmpty();
     return given
         .withHostname(given.hostname().isEmpty() ? config.hostname() : given.hostname())
@@ -357,49 +364,6 @@ public final class Agent {
         .withBootId(config.bootId())
         .withHealthCheckSeconds(ingress.healthCheckSeconds())
         .withLevel(Feature.LEVEL);
-  }
-
-  /// Sends a report now, or as soon as the period of its statuses has passed since the last one.
-  private void reportSoon() {
-    if (!session.isEstablished() || !reports.hasUnsent()) {
-      return;
-    }
-    var period = reports.isAwaited(runner.isStarting()) ? REPORT_PERIOD : STEP_PERIOD;
-    long due = reportedNanos + period.toNanos();
-    if (reportTimer.isPresent() && reportDueNanos - due <= 0) {
-      return;
-    }
-    reportTimer.ifPresent(EventLoop.Timer::cancel);
-    reportDueNanos = due;
-    var delay = Duration.ofNanos(Math.max(0, due - loop.nanoTime()));
-    reportTimer = Optional.of(loop.schedule(delay, this::reportNow));
-  }
-
-  private void reportNow() {
-    reportTimer = Optional.empty();
-    if (!session.isEstablished()) {
-      return;
-    }
-    reportedNanos = loop.nanoTime();
-    reports
-        .flush(lastManager.map(LastManager::level).orElse(0), session::send)
-        .ifPresent(this::repeatUnlessTaken);
-  }
-
-  private void repeatUnlessTaken(long number) {
-    if (repeatTimer.isEmpty()) {
-      repeatTimer = Optional.of(loop.schedule(REPORT_TIMEOUT, () -> repeatIfWaiting(number)));
-    }
-  }
-
-  private void repeatIfWaiting(long number) {
-    repeatTimer = Optional.empty();
-    if (reports.isWaitingFor(number)) {
-      reports.repeatAll();
-      reportSoon();
-    } else if (reports.isWaitingFor(reports.lastNumber())) {
-      repeatUnlessTaken(reports.lastNumber());
-    }
   }
 
   /// Handles events of the session.
@@ -421,11 +385,11 @@ public final class Agent {
       sessionNumber++;
       lastManager = Optional.of(new LastManager(address, level));
       fileData.clear();
-      reports.restart();
+      reports.connected(level);
       ingress.connected();
       overlay.connected();
       volumes.connected(level);
-      reportSoon();
+      reports.reportSoon();
       listener.session(new SessionState.Connected(address, managerId, loop.now()));
     }
 
@@ -452,11 +416,11 @@ public final class Agent {
           assignments.whole(), assignments.tasks(), assignments.removed(), fileData, description);
       fileData.clear();
       if (assignments.whole()) {
-        reportWhatTheManagerDoesNotKnow(assignments);
+        reportNewerStatuses(assignments);
       }
     }
 
-    private void reportWhatTheManagerDoesNotKnow(AgentMessage.Assignments assignments) {
+    private void reportNewerStatuses(AgentMessage.Assignments assignments) {
       var assigned = new HashSet<String>();
       for (var task : assignments.tasks()) {
         assigned.add(task.id());
@@ -466,7 +430,7 @@ public final class Agent {
             .ifPresent(status -> reports.add(task.id(), status));
       }
       reports.retain(assigned);
-      reportSoon();
+      reports.reportSoon();
     }
 
     @Override
@@ -502,7 +466,7 @@ public final class Agent {
 
     @Override
     public void reportTaken(long number) {
-      reports.taken(number);
+      reports.confirmed(number);
     }
 
     @Override
@@ -546,7 +510,7 @@ public final class Agent {
     @Override
     public void observed(String taskId, TaskStatus status) {
       reports.add(taskId, status);
-      reportSoon();
+      reports.reportSoon();
     }
 
     @Override
@@ -571,9 +535,10 @@ public final class Agent {
 
     @Override
     public void outageChanged() {
-      describeAgain();
+      refreshDescription();
       if (!isStarted && runner.outage().isPresent()) {
-        described(Optional.empty()); // The session does not wait for a silent engine.
+        // Start the session without waiting for an engine that does not respond.
+        onDescribed(Optional.empty());
       }
     }
 
@@ -583,15 +548,15 @@ public final class Agent {
     }
   }
 
-  /// Identity of the agent, and the managers it starts with.
+  /// The identity of the agent, and the managers that it tries first.
   ///
-  /// @param nodeId of this node, as in its certificate
-  /// @param hostname reported until the engine has answered
-  /// @param managers `host:port` of known managers, at least one
-  /// @param epoch newest epoch that this node has seen
+  /// @param nodeId the id of this node, as in its certificate
+  /// @param hostname the name that is reported until the engine has responded
+  /// @param managers the `host:port` of each known manager; must not be empty
+  /// @param epoch the newest epoch that this node has seen
   /// @param tlsInfo the node's certificate issuer and trusted roots, for its description
-  /// @param heapBytes heap limit of this process
-  /// @param bootId of the host's kernel; empty on other systems than Linux
+  /// @param heapBytes the heap limit of this process
+  /// @param bootId the boot id of the host's kernel; empty on systems other than Linux
   public record AgentConfig(
       String nodeId,
       String hostname,
@@ -608,109 +573,6 @@ public final class Agent {
       if (managers.isEmpty()) {
         throw new IllegalArgumentException("agent of node " + nodeId + " knows no manager");
       }
-    }
-  }
-
-  /// Outbox of task statuses. A status stays here until a manager confirms it, so a lost
-  /// connection, leader or message causes a repetition but never a lost status.
-  static final class Reports {
-    /// Keeps one report well below the size limit of a log entry.
-    static final int MAX_STATUSES = 500;
-
-    private static final long UNSENT = 0;
-
-    private final TreeMap<String, Entry> entries = new TreeMap<>();
-    private long number;
-
-    /// @param sentIn number of the report that contains it; {@link #UNSENT}: none yet
-    private record Entry(TaskStatus status, long sentIn) {}
-
-    void add(String taskId, TaskStatus status) {
-      entries.put(taskId, new Entry(status, UNSENT));
-    }
-
-    /// Forgets the status of a task that no longer exists.
-    void drop(String taskId) {
-      entries.remove(taskId);
-    }
-
-    /// Drops all but these tasks.
-    void retain(Set<String> taskIds) {
-      entries.keySet().retainAll(taskIds);
-    }
-
-    boolean hasUnsent() {
-      return entries.values().stream().anyMatch(entry -> entry.sentIn == UNSENT);
-    }
-
-    /// Whether anything unsent says more than which step of its start a task has reached.
-    ///
-    /// @param areMoreStarting then running tasks wait for them, so that the tables of all nodes
-    ///   change once for many tasks
-    boolean isAwaited(boolean areMoreStarting) {
-      return entries.values().stream()
-          .filter(entry -> entry.sentIn == UNSENT)
-          .map(entry -> entry.status.state())
-          .filter(state -> state != TaskState.RUNNING || !areMoreStarting)
-          .anyMatch(state -> state != TaskState.PREPARING && state != TaskState.STARTING);
-    }
-
-    /// Begins a new session: report numbers start at 1 again, and nothing counts as sent.
-    void restart() {
-      number = 0;
-      repeatAll();
-    }
-
-    /// Marks everything as unsent, because reports may be lost.
-    void repeatAll() {
-      entries.replaceAll((_, entry) -> new Entry(entry.status, UNSENT));
-    }
-
-    /// Sends everything that is unsent.
-    ///
-    /// @param level the manager's feature level
-    /// @return the number of the last report sent; empty if there was nothing to send
-    Optional<Long> flush(int level, Consumer<Report> sender) {
-      boolean isAny = false;
-      List<Observed> batch = new ArrayList<>();
-      for (var entry : entries.entrySet()) {
-        if (entry.getValue().sentIn == UNSENT) {
-          if (batch.isEmpty()) {
-            number++;
-          }
-          var status = entry.getValue().status;
-          var feature = status.cause().feature();
-          boolean isUnknown = !feature.equals(Feature.TASK_CAUSES) && level < feature.level();
-          batch.add(new Observed(entry.getKey(), isUnknown ? status.withoutCause() : status));
-          entry.setValue(new Entry(entry.getValue().status, number));
-        }
-        if (batch.size() == MAX_STATUSES) {
-          sender.accept(new Report(number, batch));
-          batch.clear();
-          isAny = true;
-        }
-      }
-      if (!batch.isEmpty()) {
-        sender.accept(new Report(number, batch));
-        isAny = true;
-      }
-      return isAny ? Optional.of(number) : Optional.empty();
-    }
-
-    /// Number of the last report in this session; 0: none.
-    long lastNumber() {
-      return number;
-    }
-
-    /// Removes the statuses of a report that is now in the log.
-    void taken(long takenNumber) {
-      entries.values().removeIf(entry -> entry.sentIn == takenNumber);
-    }
-
-    /// Whether anything sent in report `sentNumber` or earlier is unconfirmed.
-    boolean isWaitingFor(long sentNumber) {
-      return entries.values().stream()
-          .anyMatch(entry -> entry.sentIn != UNSENT && entry.sentIn <= sentNumber);
     }
   }
 }
