@@ -65,7 +65,7 @@ final class SharedToolsTest {
   void messages_of_foreign_exceptions_are_read_by_failures() {
     var others =
         except(
-            "Failures|ForwardClient|Joining|LeaderLoop|LinuxOverlay|ManagerReports|OutgoingHttp"
+            "Failures|ForwardClient|HostCommands|Joining|LeaderLoop|ManagerReports|OutgoingHttp"
                 + "|TransferStream");
 
     assertThat(

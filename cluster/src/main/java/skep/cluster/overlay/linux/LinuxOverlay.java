@@ -8,24 +8,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import skep.base.AtomicFile;
-import skep.base.Failures;
-import skep.base.ProcessResult;
-import skep.base.Subprocess;
 import skep.cluster.engine.Engine;
 import skep.cluster.engine.Engine.Connection;
 import skep.cluster.engine.Engine.EngineException;
@@ -36,27 +27,32 @@ import skep.cluster.loop.EventLoop;
 import skep.cluster.loop.ThreadLoop;
 import skep.cluster.overlay.Overlay;
 import skep.cluster.overlay.OwnAddress;
-import skep.core.overlay.plan.BridgeNetwork;
-import skep.core.overlay.plan.NodeNetworks;
-import skep.core.overlay.plan.OverlayPlan;
-import skep.core.overlay.plan.OverlayPlan.NetworkSteps;
-import skep.core.overlay.plan.Tunnel;
-import skep.core.overlay.plan.Underlay;
 import skep.core.overlay.table.OverlayTable;
-import skep.core.overlay.table.OverlayTable.OverlayNode;
 import skep.core.overlay.table.PathPing;
-import skep.model.HostRouting;
 import skep.model.ModelJson;
 import skep.model.NodeDescription;
 import skep.model.Task;
 
-/// The overlay networks of a Linux host, built with `ip`, `bridge`, `nft` and the container engine.
-/// They stay when the daemon ends. Needs root.
+/// Provides the overlay networks of a Linux host. The daemon must run as root.
+///
+/// The agent calls [#serve] with each overlay table from the leader, and [#join] before it creates
+/// a task's container. This class has [OverlayBuilder] set up the devices, and then passes the
+/// table to [NetworkServices] for DNS and virtual addresses, and to [PlainContainers] for
+/// containers that are not tasks.
+///
+/// - Tables and joins are processed on the overlay's own event loop. Any thread may call the public
+///   methods.
+/// - If several tables arrive while the loop is busy, only the latest table is applied.
+/// - The applied table is saved to a file, so a node restores its networks even if it starts while
+///   the swarm has no leader.
+/// - The networks are checked and repaired every [#REPAIR_INTERVAL].
+/// - The networks stay in the kernel when the daemon exits.
 public final class LinuxOverlay implements Overlay, AutoCloseable {
-  /// Created by the service `skep-netns`, or here when systemd does not run the daemon.
+  /// skep's network namespace. The systemd service `skep-netns` creates the namespace, or
+  /// [OverlayBuilder] creates it if the daemon does not run under systemd.
   public static final Path NAMESPACE = Path.of("/run/netns/skep");
 
-  /// Name of the file in the state directory.
+  /// The name of the file in the state directory that holds the last overlay table.
   public static final String FILE = "overlay.json";
 
   static final String CLIENTS_FILE = "overlay-clients.json";
@@ -66,21 +62,18 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   /// How often the networks are checked for parts that were removed.
   private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(10);
 
-  /// A table usually arrives before the tasks that need it. This is the wait for one that is late.
+  /// How long a task waits for a table that contains its networks. The table usually arrives before
+  /// the task.
   private static final Duration TABLE_TIMEOUT = Duration.ofSeconds(10);
-
-  private static final Duration PART = Duration.ofSeconds(3);
-  private static final int ENGINE_SECONDS = 15;
 
   private final Engine engine;
   private final String nodeId;
-  private final Path kept;
+  private final Path tableFile;
   private final Runnable ensureStandby;
   private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
   private final ThreadLoop loop = new ThreadLoop("skep-overlay", bug -> failed.complete(bug));
   private final NetworkServices services;
-  private final WireGuard wireGuard = new WireGuard();
-  private final PortTunnel portTunnel = new PortTunnel();
+  private final OverlayBuilder builder;
   private final PlainContainers plain;
   private final List<PeerPings> pings;
   private volatile BiConsumer<List<PathPing>, Boolean> whenPinged = (_, _) -> {};
@@ -89,76 +82,63 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
   private volatile boolean hasLeader;
 
   private volatile Runnable whenDataPathChanges = () -> {};
-  private volatile List<String> underlayAddresses = List.of();
-  private volatile Underlay underlay = Underlay.UNKNOWN;
 
-  /// See {@link HostRouting#bridgeMtus}.
-  private volatile SortedMap<String, Integer> bridgeMtus = new TreeMap<>();
-
-  /// See {@link HostRouting#subnets}.
-  private volatile List<String> subnets = List.of();
-
-  /// Tables that arrived while another was applied. Only the last is applied, for all of them.
+  /// The futures of all [#serve] calls that the loop has not handled yet. Applying the latest table
+  /// completes all of these futures. This list is also the lock for [#next].
   private final List<CompletableFuture<SortedMap<String, String>>> pendingResults =
       new ArrayList<>();
 
   private Optional<OverlayTable> next = Optional.empty();
 
-  // On the loop only.
+  // The tables, problems, waiting tasks and timer below are used only on the loop.
   private final List<Waiting> waiting = new ArrayList<>();
   private OverlayTable table = OverlayTable.EMPTY;
-  private SortedMap<String, String> problems = new TreeMap<>();
 
-  /// Faults in the services of existing networks, as returned by {@link NetworkServices#serve}.
-  private SortedMap<String, String> unserved = new TreeMap<>();
+  /// The DNS and load-balancing problems of existing networks, as returned by
+  /// [NetworkServices#serve].
+  private SortedMap<String, String> serviceProblems = new TreeMap<>();
 
   /// All problems as last reported.
   private SortedMap<String, String> reportedProblems = new TreeMap<>();
 
   private volatile Consumer<SortedMap<String, String>> whenProblemsChange = _ -> {};
   private Optional<EventLoop.Timer> repairTimer = Optional.empty();
-  private boolean hasChecked;
-  private boolean isPrepared;
-
-  /// Whether the kernel has taken the standby resolver's rules; empty: not tried yet.
-  private Optional<Boolean> hasStandbyRules = Optional.empty();
-
-  /// Whether the node has no networks and no remains of any.
-  private boolean isClean;
-
-  /// Whether something may remain: a network that must be removed still has containers.
-  private boolean isRemoving;
 
   /// A task whose networks are not in the table yet.
   private record Waiting(Task task, CompletableFuture<TaskNetworks> result) {}
 
-  /// @param kept file of the last table, so that a node has its networks even if it starts while
-  ///   the swarm has no leader
-  /// @param ensureStandby starts the process of the {@link StandbyResolver} unless it runs
-  public LinuxOverlay(Engine engine, String nodeId, Path kept, Runnable ensureStandby) {
+  /// Creates the overlay, and begins to restore the networks of the saved table if there is one.
+  ///
+  /// @param tableFile the file in which the last table is saved
+  /// @param ensureStandby starts the [StandbyResolver] process unless that process is already
+  ///   running
+  public LinuxOverlay(Engine engine, String nodeId, Path tableFile, Runnable ensureStandby) {
     this.ensureStandby = ensureStandby;
     this.engine = engine;
     this.nodeId = nodeId;
-    this.kept = kept;
+    this.tableFile = tableFile;
     this.services =
-        new NetworkServices(nodeId, NAMESPACE, kept.resolveSibling(CLIENTS_FILE), loop::fail);
+        new NetworkServices(nodeId, NAMESPACE, tableFile.resolveSibling(CLIENTS_FILE), loop::fail);
+    this.builder =
+        new OverlayBuilder(
+            engine, nodeId, loop, () -> table, services::rebuilt, () -> whenDataPathChanges.run());
     this.plain = new PlainContainers(engine, nodeId, loop, () -> whenDataPathChanges.run());
     Function<String, Optional<Boolean>> answers =
         ip -> OverlayProbes.answers(NAMESPACE, ip, PeerPings.TIMEOUT);
     this.pings =
         List.of(new PeerPings(nodeId, false, answers), new PeerPings(nodeId, true, answers));
-    var last = kept();
+    var last = loadTable();
     last.ifPresent(plain::resume);
     loop.execute(() -> last.ifPresent(this::resume));
   }
 
-  /// The last table of the previous daemon.
-  private Optional<OverlayTable> kept() {
-    if (Files.exists(kept)) {
+  /// Reads the table that the previous daemon saved.
+  private Optional<OverlayTable> loadTable() {
+    if (Files.exists(tableFile)) {
       try {
-        return Optional.of(ModelJson.read(OverlayTable.class, Files.readAllBytes(kept)));
+        return Optional.of(ModelJson.read(OverlayTable.class, Files.readAllBytes(tableFile)));
       } catch (IOException | IllegalArgumentException damaged) {
-        LOG.log(Level.WARNING, "networks wait for a manager: " + kept, damaged);
+        LOG.log(Level.WARNING, "networks wait for a manager: " + tableFile, damaged);
       }
     }
     return Optional.empty();
@@ -169,87 +149,28 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     serve(last, () -> {});
   }
 
-  /// Not forced to disk, because the managers have the same data.
-  private void keep() {
+  /// Saves the current table. The file is not synced to disk, because the managers have the same
+  /// data.
+  private void saveTable() {
     try {
       if (table.isEmpty()) {
-        Files.deleteIfExists(kept);
+        Files.deleteIfExists(tableFile);
         return;
       }
-      AtomicFile.at(kept).permissionsByUmask().unsynced().write(ModelJson.bytes(table));
+      AtomicFile.at(tableFile).permissionsByUmask().unsynced().write(ModelJson.bytes(table));
     } catch (IOException e) {
       LOG.log(Level.WARNING, "the table of networks could not be saved: " + e);
     }
   }
 
-  /// Checks the host at each call, because a new unit or package changes the result.
   @Override
   public Optional<NodeDescription.DataPath> dataPath() {
-    boolean hasNamespace = Files.exists(NAMESPACE) || !isUnderSystemd();
-    boolean hasTools =
-        Stream.of("ip", "bridge", "nft", "nsenter", "sysctl").allMatch(LinuxOverlay::isInstalled);
-    return hasNamespace && hasTools
-        ? Optional.of(
-            new NodeDescription.DataPath(
-                "",
-                underlay.mtu(),
-                wireGuard.publicKey(),
-                plain.attached(),
-                wireGuard.isInKernel(),
-                portTunnel.isUp(),
-                Optional.of(
-                    new HostRouting(underlay.routes(), underlay.sources(), bridgeMtus, subnets))))
-        : Optional.empty();
-  }
-
-  static boolean isUnderSystemd() {
-    return System.getenv("INVOCATION_ID") != null;
-  }
-
-  static boolean isInstalled(String program) {
-    return Stream.of("/usr/sbin", "/sbin", "/usr/bin", "/bin")
-        .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
+    return builder.dataPath(plain::attached);
   }
 
   @Override
   public void underlayAddresses(List<String> addresses) {
-    underlayAddresses = List.copyOf(addresses);
-    // The node's first description has its routes: a network may be created right after it joins.
-    if (underlay.mtu() == 0) {
-      underlay = UnderlayReader.read(addresses);
-    }
-  }
-
-  private void readUnderlay() {
-    var addresses = new ArrayList<>(underlayAddresses);
-    table.nodes().forEach(node -> addresses.add(node.address()));
-    var now = UnderlayReader.read(addresses);
-    if (!now.equals(underlay)) {
-      underlay = now;
-      whenDataPathChanges.run();
-    }
-  }
-
-  /// Reports the subnets of the table's networks and of these.
-  private void reportSubnets(Collection<BridgeNetwork> inEngine) {
-    var now = new TreeSet<String>();
-    table.networks().forEach(it -> it.settings().subnets().forEach(own -> now.add(own.subnet())));
-    inEngine.forEach(it -> it.subnets().forEach(own -> now.add(own.subnet())));
-    if (!List.copyOf(now).equals(subnets)) {
-      subnets = List.copyOf(now);
-      whenDataPathChanges.run();
-    }
-  }
-
-  private void reportBridgeMtus(NodeNetworks has) {
-    var now = new TreeMap<String, Integer>();
-    table.networks().stream()
-        .filter(network -> !network.settings().isMtuStored())
-        .forEach(network -> now.put(network.id(), has.mtu(network)));
-    if (!now.equals(bridgeMtus)) {
-      bridgeMtus = now;
-      whenDataPathChanges.run();
-    }
+    builder.underlayAddresses(addresses);
   }
 
   @Override
@@ -278,38 +199,29 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
             serve(
                 latest,
                 () -> {
-                  keep();
+                  saveTable();
                   reportedProblems = allProblems();
                   waitingForIt.forEach(result -> result.complete(reportedProblems));
                 }));
   }
 
   private SortedMap<String, String> allProblems() {
-    var all = new TreeMap<>(unserved);
-    all.putAll(problems);
+    var all = new TreeMap<>(serviceProblems);
+    all.putAll(builder.problems());
     return all;
   }
 
-  /// Call after the table has been saved: the standby resolver serves that file.
-  private void keepStandby() {
-    if (table.networks().isEmpty() || !isPrepared) {
-      return;
-    }
-    if (hasStandbyRules.isEmpty()) {
-      var loaded = StandbyResolver.loadRules();
-      hasStandbyRules = Optional.of(loaded.isOk());
-      if (!loaded.isOk()) {
-        LOG.log(Level.WARNING, "lookups will wait while this daemon restarts: " + loaded.why());
-      }
-    }
-    if (hasStandbyRules.get() && Files.exists(kept)) {
+  /// Starts the standby resolver if the node has networks. Call this method after the table has
+  /// been saved, because the standby resolver reads the saved file.
+  private void ensureStandbyResolver() {
+    if (!table.networks().isEmpty() && builder.ensureStandbyRules() && Files.exists(tableFile)) {
       ensureStandby.run();
     }
   }
 
   private void checkAndRepair() {
-    keepStandby();
-    unserved = services.repair(hasLeader);
+    ensureStandbyResolver();
+    serviceProblems = services.repair(hasLeader);
     Thread.ofVirtual().name("skep-pings").start(pingRound(table));
     plain.scan(table);
     var now = allProblems();
@@ -339,26 +251,26 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     table = given.of(nodeId);
     Runnable served =
         () -> {
-          unserved = services.serve(table);
+          serviceProblems = services.serve(table);
           plain.follow(table);
           whenDone.run();
           var ready = waiting.stream().filter(each -> isKnown(each.task())).toList();
           waiting.removeAll(ready);
-          ready.forEach(each -> result(each.task(), each.result()));
+          ready.forEach(each -> completeJoin(each.task(), each.result()));
         };
-    // Changes of tasks alone need no change of the devices or of the standby resolver.
-    if (hasChecked && problems.isEmpty() && !isRemoving && isBuiltAlike(before, table)) {
+    // If only tasks have changed, the devices and the standby resolver can stay as they are.
+    if (builder.isBuilt() && !builder.isRemoving() && needsSameDevices(before, table)) {
       served.run();
     } else {
       build(
           () -> {
             served.run();
-            keepStandby();
+            ensureStandbyResolver();
           });
     }
   }
 
-  private static boolean isBuiltAlike(OverlayTable one, OverlayTable other) {
+  private static boolean needsSameDevices(OverlayTable one, OverlayTable other) {
     return one.nodes().equals(other.nodes())
         && one.networks().size() == other.networks().size()
         && one.networks().stream()
@@ -380,14 +292,14 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     loop.execute(
         () -> {
           if (isKnown(task) && isBuilt(task)) {
-            result(task, result);
+            completeJoin(task, result);
             return;
           }
           if (isKnown(task)) {
             build(
                 () -> {
-                  unserved = services.serve(table);
-                  result(task, result);
+                  serviceProblems = services.serve(table);
+                  completeJoin(task, result);
                 });
             return;
           }
@@ -398,18 +310,17 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
                   TABLE_TIMEOUT,
                   () -> {
                     if (waiting.remove(late)) {
-                      result(task, result);
+                      completeJoin(task, result);
                     }
                   });
         });
     return result;
   }
 
-  /// Whether the task's networks are there as far as one scan of the host's interfaces shows: a
-  /// network that somebody pruned has lost its bridge. The rest is checked every 10 s.
+  /// Returns whether the task's networks appear to exist. Only their bridges are checked, which
+  /// detects a network that a user has pruned. The periodic repair checks everything else.
   private boolean isBuilt(Task task) {
-    return hasChecked
-        && problems.isEmpty()
+    return builder.isBuilt()
         && task.networks().stream()
             .flatMap(each -> table.network(each.network().id()).stream())
             .allMatch(network -> hasInterface(network.settings().bridge()));
@@ -428,16 +339,20 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
         .allMatch(each -> table.network(each.network().id()).isPresent());
   }
 
-  private void result(Task task, CompletableFuture<TaskNetworks> result) {
+  /// Completes `result` with the task's network attachments, or fails `result` if one of the
+  /// networks is unknown or has a problem.
+  private void completeJoin(Task task, CompletableFuture<TaskNetworks> result) {
+    var problems = builder.problems();
     var attachments = new ArrayList<NetworkAddress>();
     var servers = new ArrayList<String>();
     for (var attachment : task.networks()) {
       var id = attachment.network().id();
       var network = table.network(id);
-      if (network.isEmpty() || problems.containsKey(id) || unserved.containsKey(id)) {
+      if (network.isEmpty() || problems.containsKey(id) || serviceProblems.containsKey(id)) {
         var unknown = "network " + id + " is not known on this node";
         result.completeExceptionally(
-            EngineException.refused(problems.getOrDefault(id, unserved.getOrDefault(id, unknown))));
+            EngineException.refused(
+                problems.getOrDefault(id, serviceProblems.getOrDefault(id, unknown))));
         return;
       }
       attachments.add(
@@ -509,233 +424,21 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     plain.close();
   }
 
-  /// Compares the networks with the table and repairs them. Without networks, one check is enough.
+  /// Builds the networks of the current table, restarts the repair timer, and then runs `whenDone`.
   private void build(Runnable whenDone) {
-    readUnderlay();
-    if (table.isEmpty() && isClean) {
-      repair();
-      whenDone.run();
-    } else {
-      build(new TreeMap<>(), whenDone);
-    }
-  }
-
-  /// Works in parts, because a hundred networks take longer than one task of the loop may.
-  ///
-  /// @param found problems of the networks that were tried so far, by id
-  private void build(Map<String, String> found, Runnable whenDone) {
-    long begun = System.nanoTime();
-    isRemoving = false;
-    try {
-      var has = scan();
-      reportBridgeMtus(has);
-      reportSubnets(has.bridges().values());
-      hasChecked = true;
-      var tunnel =
-          wireGuard.publicKey().isEmpty() ? Optional.<Tunnel>empty() : Tunnel.of(table, nodeId);
-      if (!table.networks().isEmpty() || tunnel.isPresent()) {
-        prepareNamespace();
-      }
-      var plan = OverlayPlan.of(table, nodeId, has, underlay);
-      if (!plan.networks().isEmpty()) {
-        services.rebuilt();
-      }
-      if (!plan.networks().isEmpty() || plan.rules().isPresent()) {
-        LOG.log(Level.DEBUG, () -> "networks:\n" + plan);
-      }
-      // Before the devices, so that no packet of another host gets in.
-      plan.rules()
-          .ifPresent(rules -> done(Subprocess.system("nft", "-f", "-").input(rules.text()).run()));
-      wireGuard.serve(tunnel, has.legs().containsKey(WireGuard.DEVICE));
-      servePorts(tunnel);
-      for (var steps : plan.networks()) {
-        if (found.containsKey(steps.networkId())) {
-          continue;
-        }
-        if (System.nanoTime() - begun > PART.toNanos()) {
-          loop.execute(() -> build(found, whenDone));
-          return;
-        }
-        carryOut(steps).ifPresent(why -> found.put(steps.networkId(), why));
-      }
-    } catch (CannotException e) {
-      table.networks().forEach(network -> found.put(network.id(), e.getMessage()));
-      if (table.networks().isEmpty()) {
-        LOG.log(Level.WARNING, "the tunnel for published ports: " + e.getMessage());
-      }
-      isRemoving = true;
-    }
-    found.forEach(
-        (id, why) -> {
-          if (!why.equals(problems.get(id))) {
-            LOG.log(Level.WARNING, "network %s: %s".formatted(name(id), why));
-          }
+    builder.build(
+        () -> {
+          scheduleRepair();
+          whenDone.run();
         });
-    problems = new TreeMap<>(found);
-    if (table.networks().isEmpty()) {
-      BridgedPackets.acceptNoMore();
-    } else {
-      BridgedPackets.accept();
-    }
-    if (!isRemoving) {
-      reportSubnets(List.of());
-    }
-    isClean = table.isEmpty() && found.isEmpty() && !isRemoving;
-    repair();
-    whenDone.run();
   }
 
-  private void servePorts(Optional<Tunnel> tunnel) {
-    boolean wasUp = portTunnel.isUp();
-    portTunnel.serve(table.node(nodeId).filter(OverlayNode::hasPortTunnel).isPresent(), tunnel);
-    if (portTunnel.isUp() != wasUp) {
-      whenDataPathChanges.run();
-    }
-  }
-
-  private String name(String id) {
-    return table.network(id).map(network -> network.name()).orElse(id);
-  }
-
-  private void repair() {
+  private void scheduleRepair() {
     repairTimer.ifPresent(EventLoop.Timer::cancel);
-    // Without networks, this only reads the routes.
+    // On a node without networks, the periodic build only reads the host's routes.
     repairTimer =
         Optional.of(
-            loop.schedule(REPAIR_INTERVAL, () -> build(isClean ? () -> {} : this::checkAndRepair)));
-  }
-
-  private NodeNetworks scan() {
-    // Answers while the programs run.
-    var bridges = engine.networks();
-    var host =
-        Subprocess.system("ip", "-o", "-d", "-batch", "-").input("link show\naddr show\n").run();
-    if (!isInstalled("ip") && table.networks().isEmpty()) {
-      // Without iproute2, nothing was ever built.
-      return NodeNetworks.parse(ask(bridges), "", "", "", "");
-    }
-    var fdb = done(Subprocess.system("bridge", "fdb", "show").run());
-    deleteStaleEntries(fdb);
-    return NodeNetworks.parse(
-        ask(bridges),
-        done(host),
-        fdb,
-        Files.exists(NAMESPACE) ? done(inside("", "ip", "-o", "addr", "show")) : "",
-        OverlayPlan.Rules.versionOf(nftTable("bridge skep"), nftTable("inet skep_vxlan")));
-  }
-
-  /// Empty if it does not exist. One table at a time: nft 1.0.6 finds only the last of several.
-  private static String nftTable(String name) {
-    return Subprocess.system("nft", "list table " + name).run().stdout();
-  }
-
-  /// A failure is not a problem: an entry may have expired or been learned again meanwhile.
-  private void deleteStaleEntries(String fdb) {
-    var lines = OverlayPlan.staleEntries(table, fdb);
-    if (!lines.isEmpty()) {
-      Subprocess.system("bridge", "-force", "-batch", "-")
-          .input(String.join("\n", lines) + "\n")
-          .run();
-    }
-  }
-
-  private void prepareNamespace() {
-    if (Files.exists(NAMESPACE) && isPrepared) {
-      return;
-    }
-    if (!Files.exists(NAMESPACE) && isUnderSystemd()) {
-      throw new CannotException(
-          "this host's systemd unit is from a skep without networks:"
-              + " run `skep bootstrap apply`, or here `sudo skep install --service`");
-    }
-    if (!Files.exists(NAMESPACE)) {
-      done(Subprocess.system("ip", "netns", "add", "skep").run());
-    }
-    done(inside("link set lo up\n", "ip", "-batch", "-"));
-    done(NodeNamespace.configure(NAMESPACE));
-    isPrepared = true;
-    hasStandbyRules = Optional.empty();
-  }
-
-  /// @return the reason if a step failed
-  private Optional<String> carryOut(NetworkSteps steps) {
-    if (!steps.problem().isEmpty()) {
-      return Optional.of(steps.problem());
-    }
-    try {
-      if (steps.remove().isPresent() && !isRemoved(steps.remove().get())) {
-        return Optional.empty();
-      }
-      steps.create().ifPresent(network -> ask(engine.createNetwork(network)));
-      batch(steps.host(), input -> Subprocess.system("ip", "-batch", "-").input(input).run());
-      batch(steps.peers(), input -> Subprocess.system("bridge", "-batch", "-").input(input).run());
-      batch(steps.inside(), input -> inside(input, "ip", "-batch", "-"));
-      return Optional.empty();
-    } catch (CannotException e) {
-      return Optional.of(e.getMessage());
-    }
-  }
-
-  /// Removes a network; one with containers is retried later.
-  private boolean isRemoved(BridgeNetwork network) {
-    try {
-      ask(engine.removeNetwork(network));
-      return true;
-    } catch (CannotException inUse) {
-      LOG.log(Level.DEBUG, () -> "network " + network.name() + " stays: " + inUse.getMessage());
-      isRemoving = true;
-      return false;
-    }
-  }
-
-  private interface Batch {
-    ProcessResult run(String input);
-  }
-
-  private static void batch(List<String> lines, Batch batch) {
-    if (!lines.isEmpty()) {
-      done(batch.run(String.join("\n", lines) + "\n"));
-    }
-  }
-
-  /// Runs a command in the network namespace.
-  static ProcessResult inside(String input, String... words) {
-    var command = new ArrayList<>(List.of("nsenter", "--net=" + NAMESPACE));
-    command.addAll(List.of(words));
-    return Subprocess.system(command).input(input).run();
-  }
-
-  /// @return the output of the command
-  static String done(ProcessResult result) {
-    if (!result.isOk()) {
-      throw new CannotException(result.why());
-    }
-    return result.stdout();
-  }
-
-  private static <T> T ask(CompletableFuture<T> call) {
-    try {
-      return call.copy().orTimeout(ENGINE_SECONDS, TimeUnit.SECONDS).join();
-    } catch (CompletionException e) {
-      var cause = e.getCause() == null ? e : e.getCause();
-      throw new CannotException(
-          cause.getMessage() == null
-              ? "the container engine does not answer"
-              : Failures.message(cause));
-    }
-  }
-
-  /// A command or the engine failed; the message is its own.
-  private static final class CannotException extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
-    CannotException(String why) {
-      super(why);
-    }
-
-    @Override
-    public String getMessage() {
-      return String.valueOf(super.getMessage());
-    }
+            loop.schedule(
+                REPAIR_INTERVAL, () -> build(builder.isClean() ? () -> {} : this::checkAndRepair)));
   }
 }

@@ -51,7 +51,8 @@ final class PortTunnel {
       // Fails on a kernel without IPv6, where there is nothing to turn off.
       Subprocess.system("ip", "link", "set", ON_HOST, "addrgenmode", "none").run();
     }
-    LinuxOverlay.done(LinuxOverlay.inside(rules(tunnel.port()), "nft", "-f", "-"));
+    HostCommands.requireSuccess(
+        HostCommands.runInNamespace(rules(tunnel.port()), "nft", "-f", "-"));
     inNamespace(
         "link set %1$s mtu %2$d up\naddr replace %3$s/30 dev %1$s\n"
             .formatted(TO_HOST, tunnel.portsMtu(), NAMESPACE_IP));
@@ -69,11 +70,11 @@ final class PortTunnel {
   }
 
   private static void onHost(String lines) {
-    LinuxOverlay.done(Subprocess.system("ip", "-batch", "-").input(lines).run());
+    HostCommands.requireSuccess(Subprocess.system("ip", "-batch", "-").input(lines).run());
   }
 
   private static void inNamespace(String lines) {
-    LinuxOverlay.done(LinuxOverlay.inside(lines, "ip", "-batch", "-"));
+    HostCommands.requireSuccess(HostCommands.runInNamespace(lines, "ip", "-batch", "-"));
   }
 
   /// @param vxlan port of the packets of encrypted networks, which stay in the namespace

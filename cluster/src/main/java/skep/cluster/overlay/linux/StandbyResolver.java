@@ -79,7 +79,7 @@ public final class StandbyResolver {
 
   /// Loads the rules into the namespace of the overlay networks.
   static ProcessResult loadRules() {
-    return LinuxOverlay.inside(RULES, "nft", "-f", "-");
+    return HostCommands.runInNamespace(RULES, "nft", "-f", "-");
   }
 
   /// Returns when the node has had no networks for a while, or `isWanted` says no.

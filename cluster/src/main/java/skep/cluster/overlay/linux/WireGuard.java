@@ -29,7 +29,7 @@ final class WireGuard {
 
   /// The node's public key; empty if the host has no WireGuard. Any thread may call it.
   String publicKey() {
-    if (publicKey.isEmpty() && LinuxOverlay.isInstalled("wg")) {
+    if (publicKey.isEmpty() && HostCommands.isInstalled("wg")) {
       readKeys();
     }
     return publicKey;
@@ -42,11 +42,11 @@ final class WireGuard {
 
   private synchronized void readKeys() {
     if (publicKey.isEmpty() && isSupported()) {
-      if (!isInKernel && LinuxOverlay.isUnderSystemd()) {
+      if (!isInKernel && HostCommands.isUnderSystemd()) {
         orderEarlierProgram();
       }
       privateKey =
-          output(LinuxOverlay.inside("", "wg", "show", DEVICE, "private-key"))
+          output(HostCommands.runInNamespace("", "wg", "show", DEVICE, "private-key"))
               .filter(key -> key.endsWith("="))
               .or(() -> output(Subprocess.system("wg", "genkey").run()));
       publicKey =
@@ -61,7 +61,7 @@ final class WireGuard {
     if (isInKernel) {
       Subprocess.system("ip", "link", "del", PROBE).run();
     }
-    return isInKernel || LinuxOverlay.isInstalled("wireguard-go");
+    return isInKernel || HostCommands.isInstalled("wireguard-go");
   }
 
   private static Optional<String> output(ProcessResult result) {
@@ -74,7 +74,7 @@ final class WireGuard {
   synchronized void serve(Optional<Tunnel> wanted, boolean exists) {
     if (wanted.isEmpty()) {
       if (exists) {
-        LinuxOverlay.done(LinuxOverlay.inside("", "ip", "link", "del", DEVICE));
+        HostCommands.requireSuccess(HostCommands.runInNamespace("", "ip", "link", "del", DEVICE));
       }
       return;
     }
@@ -82,18 +82,19 @@ final class WireGuard {
       return; // Its networks have the reason.
     }
     var tunnel = wanted.get();
-    LinuxOverlay.done(LinuxOverlay.inside(guard(tunnel.port()), "nft", "-f", "-"));
+    HostCommands.requireSuccess(
+        HostCommands.runInNamespace(guard(tunnel.port()), "nft", "-f", "-"));
     if (!exists) {
       create();
     }
     var interfacePart =
         "[Interface]\nPrivateKey = %s\nListenPort = %d\n"
             .formatted(privateKey.orElseThrow(), Tunnel.PORT);
-    LinuxOverlay.done(
-        LinuxOverlay.inside(
+    HostCommands.requireSuccess(
+        HostCommands.runInNamespace(
             interfacePart + tunnel.configuration(), "wg", "syncconf", DEVICE, "/dev/stdin"));
-    LinuxOverlay.done(
-        LinuxOverlay.inside(
+    HostCommands.requireSuccess(
+        HostCommands.runInNamespace(
             "addr replace %s dev %s\nlink set %s mtu %d up\n"
                 .formatted(tunnel.address(), DEVICE, DEVICE, tunnel.mtu()),
             "ip",
@@ -119,12 +120,13 @@ final class WireGuard {
   private void create() {
     // One may be left from an attempt that was cut short.
     Subprocess.system("ip", "link", "del", DEVICE).run();
-    LinuxOverlay.inside("", "ip", "link", "del", DEVICE);
-    LinuxOverlay.done(
+    HostCommands.runInNamespace("", "ip", "link", "del", DEVICE);
+    HostCommands.requireSuccess(
         isInKernel
             ? Subprocess.system("ip", "link", "add", DEVICE, "type", "wireguard").run()
             : startProgram());
-    LinuxOverlay.done(Subprocess.system("ip", "link", "set", DEVICE, "netns", "skep").run());
+    HostCommands.requireSuccess(
+        Subprocess.system("ip", "link", "set", DEVICE, "netns", "skep").run());
   }
 
   /// The program outlives an upgrade, and earlier releases did not order its unit. A running unit
@@ -156,7 +158,7 @@ final class WireGuard {
   /// Under systemd as a unit of its own: what runs in the daemon's unit ends with it, and encrypted
   /// networks must not.
   private static ProcessResult startProgram() {
-    return LinuxOverlay.isUnderSystemd()
+    return HostCommands.isUnderSystemd()
         ? Subprocess.system(
                 "systemd-run",
                 "--quiet",
