@@ -373,8 +373,8 @@ final class TaskRunner {
   }
 
   /// Tells all tasks that the node has lost its leader, so that the node may restart crashed
-  /// containers itself. A task whose exit no leader has acted on may return to the running state
-  /// for that restart.
+  /// containers itself. If a container has exited and the leader has not reacted yet, its task may
+  /// go back to the running state, so that the node can restart that container too.
   void leaderLost() {
     for (var task : tasks.values()) {
       task.leaderLost().ifPresent(status -> outcome.observed(task.id(), status));
