@@ -238,11 +238,13 @@ public final class ServedRoute {
   }
 
   private static PortRoute asPort(HttpRoute route) {
-    return route
-        .with()
-        .published(PublishedPort.tcp(route.spec().targetPort()))
-        .targetPort(route.spec().targetPort())
-        .options(RouteOptions.NONE)
-        .build();
+    return new PortRoute(
+        PublishedPort.tcp(route.spec().targetPort()),
+        route.serviceId(),
+        route.serviceName(),
+        route.spec().targetPort(),
+        RouteOptions.NONE,
+        route.backends(),
+        route.holdMillis());
   }
 }
