@@ -249,7 +249,6 @@ public record IngressFacts(
   /// @param bytesIn from clients to tasks
   /// @param bytesOut from tasks to clients
   @Json
-  @RecordBuilder
   public record PortCounters(
       @Json.Property("Port") PublishedPort port,
       @Json.Property("Accepted") long accepted,
@@ -257,8 +256,7 @@ public record IngressFacts(
       @Json.Property("Refused") long refused,
       @Json.Property("BytesIn") long bytesIn,
       @Json.Property("BytesOut") long bytesOut,
-      @Json.Property("Backends") List<BackendCounters> backends)
-      implements PortCountersBuilder.With {
+      @Json.Property("Backends") List<BackendCounters> backends) {
 
     public PortCounters {
       port = Fields.need(port, "Port");

@@ -459,7 +459,13 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   }
 
   private static PortCounters counters(PortTraffic port) {
-    return port.withBackends(
+    return new PortCounters(
+        port.port(),
+        port.accepted(),
+        port.active(),
+        port.refused(),
+        port.bytesIn(),
+        port.bytesOut(),
         port.backends().stream()
             .map(
                 each ->
