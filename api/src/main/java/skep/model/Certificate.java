@@ -78,27 +78,13 @@ public record Certificate(
 
   /// One that holds nothing yet.
   public static Certificate of(String id, Instant now, String name, CertificateSource source) {
-    return new Certificate(
-        id,
-        Version.NONE,
-        now,
-        now,
-        name,
-        source,
-        List.of(),
-        "",
-        "",
-        "",
-        Optional.empty(),
-        "",
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        "",
-        0,
-        Optional.empty());
+    return CertificateBuilder.builder()
+        .id(id)
+        .createdAt(now)
+        .updatedAt(now)
+        .name(name)
+        .source(source)
+        .build();
   }
 
   /// Whether clients accept it for `host` at this time, if they trust its issuer.

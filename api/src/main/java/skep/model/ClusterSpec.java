@@ -61,21 +61,7 @@ public record ClusterSpec(
   }
 
   public static ClusterSpec defaults() {
-    return new ClusterSpec(
-        "default",
-        new TreeMap<>(),
-        new OrchestrationConfig(Optional.empty()),
-        RaftConfig.DEFAULT,
-        new DispatcherConfig(Optional.empty()),
-        CaConfig.defaults(),
-        new EncryptionConfig(false),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+    return ClusterSpecBuilder.builder().build();
   }
 
   /// The same settings with defaults filled in, for people to read.

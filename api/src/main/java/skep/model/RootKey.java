@@ -51,16 +51,13 @@ public record RootKey(
 
   /// The keys of a new swarm.
   public static RootKey first(Instant now, String certificatePem, String keyPem, String unlockKey) {
-    return new RootKey(
-        "root",
-        Version.NONE,
-        now,
-        certificatePem,
-        keyPem,
-        Optional.empty(),
-        new TreeMap<>(),
-        Instant.EPOCH,
-        unlockKey);
+    return RootKeyBuilder.builder()
+        .id("root")
+        .updatedAt(now)
+        .certificatePem(certificatePem)
+        .keyPem(keyPem)
+        .unlockKey(unlockKey)
+        .build();
   }
 
   /// PEM of the certificates that nodes trust now: the root, and during a rotation the next root

@@ -36,14 +36,7 @@ public record TaskSpec(
   }
 
   public static TaskSpec of(ContainerSpec containerSpec) {
-    return new TaskSpec(
-        containerSpec,
-        ResourceRequirements.NONE,
-        RestartPolicy.DEFAULT,
-        Placement.ANYWHERE,
-        Optional.empty(),
-        0,
-        List.of());
+    return TaskSpecBuilder.builder().containerSpec(containerSpec).build();
   }
 
   /// Ids of the swarm's networks that the tasks are in.

@@ -16,6 +16,7 @@ import skep.ingress.ServedTrial.TrialDraw;
 import skep.ingress.ServedTrial.Visitor;
 import skep.ingress.http.ErrorPages;
 import skep.ingress.table.CanaryReport;
+import skep.ingress.table.HttpRouteBuilder;
 import skep.ingress.table.IngressFacts.RouteCounters;
 import skep.ingress.table.IngressTable.AuthService;
 import skep.ingress.table.IngressTable.HttpRoute;
@@ -110,18 +111,14 @@ public final class ServedRoute {
   /// Gives it no new requests.
   void leave() {
     update(
-        new HttpRoute(
-            route.spec(),
-            route.serviceId(),
-            route.serviceName(),
-            List.of(),
-            route.authServices(),
-            0,
-            Optional.empty(),
-            Optional.empty(),
-            new TreeMap<>(),
-            Optional.empty(),
-            List.of()));
+        HttpRouteBuilder.builder()
+            .spec(route.spec())
+            .serviceId(route.serviceId())
+            .serviceName(route.serviceName())
+            .backends(List.of())
+            .authServices(route.authServices())
+            .versions(List.of())
+            .build());
   }
 
   /// Ids of tasks that are no longer in the table and have not answered all requests yet.

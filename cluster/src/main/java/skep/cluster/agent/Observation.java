@@ -53,22 +53,14 @@ public record Observation(
 
   /// An observation with nothing but a status.
   public static Observation of(TaskStatus status) {
-    return new Observation(
-        status,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        "",
-        false,
-        false,
-        true,
-        Optional.empty(),
-        Optional.empty(),
-        List.of(),
-        TaskReason.NONE,
-        Instant.EPOCH,
-        Optional.empty(),
-        Optional.empty());
+    return ObservationBuilder.builder()
+        .status(status)
+        .progress("")
+        .isEngineReachable(true)
+        .listening(List.of())
+        .volumeProblem(TaskReason.NONE)
+        .reportedAt(Instant.EPOCH)
+        .build();
   }
 
   /// With one more kill for lack of memory.

@@ -74,28 +74,19 @@ public record TaskContainer(
 
   /// A new container.
   public static TaskContainer created(String containerId, String taskId) {
-    return new TaskContainer(
-        containerId,
-        taskId,
-        Phase.CREATED,
-        Health.NONE,
-        0,
-        0,
-        "",
-        Instant.EPOCH,
-        List.of(),
-        "",
-        List.of(),
-        "",
-        Optional.empty(),
-        false,
-        false,
-        false,
-        LogOwner.ofTask(taskId),
-        Optional.empty(),
-        false,
-        false,
-        false);
+    return TaskContainerBuilder.builder()
+        .containerId(containerId)
+        .taskId(taskId)
+        .phase(Phase.CREATED)
+        .health(Health.NONE)
+        .error("")
+        .changedAt(Instant.EPOCH)
+        .ports(List.of())
+        .address("")
+        .written(List.of())
+        .failedCheck("")
+        .owner(LogOwner.ofTask(taskId))
+        .build();
   }
 
   /// State of a container.

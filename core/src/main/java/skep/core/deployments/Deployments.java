@@ -27,6 +27,7 @@ import skep.model.Deployment.DeploymentVerdict;
 import skep.model.Deployment.PriorState;
 import skep.model.Deployment.RolloutPhase;
 import skep.model.Deployment.ServiceRollout;
+import skep.model.DeploymentBuilder;
 import skep.model.Feature;
 import skep.model.HistoryEntry.Author;
 import skep.model.RevisionSource;
@@ -154,24 +155,18 @@ public final class Deployments {
     }
     removeOld(before, draft, request.stack(), now);
     var deployment =
-        new Deployment(
-            "%s.%019d".formatted(request.stack(), draft.nextVersion().index()),
-            Version.NONE,
-            request.stack(),
-            0,
-            revision(before, request.stack()),
-            now,
-            Optional.empty(),
-            request.cause(),
-            !changed.isEmpty(),
-            request.source(),
-            Optional.empty(),
-            awaited,
-            DeploymentVerdict.RUNNING,
-            "",
-            0,
-            Optional.empty(),
-            urlCheck(state, request.stack(), covered, request.visitors()));
+        DeploymentBuilder.builder()
+            .id("%s.%019d".formatted(request.stack(), draft.nextVersion().index()))
+            .stack(request.stack())
+            .plannedOn(revision(before, request.stack()))
+            .startedAt(now)
+            .cause(request.cause())
+            .changesServices(!changed.isEmpty())
+            .source(request.source())
+            .services(awaited)
+            .verdict(DeploymentVerdict.RUNNING)
+            .urlCheck(urlCheck(state, request.stack(), covered, request.visitors()))
+            .build();
     draft.put(deployment);
     return Optional.of(deployment.id());
   }

@@ -17,13 +17,13 @@ import skep.core.store.Draft;
 import skep.core.volumes.CopyFacts;
 import skep.core.volumes.StandbyLabels;
 import skep.core.volumes.StandbyNodes;
-import skep.model.ClusterObject.Version;
 import skep.model.CopyLocation;
 import skep.model.Feature;
 import skep.model.Node;
 import skep.model.RetiredCopy;
 import skep.model.Standby;
 import skep.model.Standby.StandbyCopy;
+import skep.model.StandbyBuilder;
 import skep.model.StandbyPolicy;
 import skep.model.Task.TaskState;
 import skep.model.Volume.Home;
@@ -108,19 +108,14 @@ public final class StandbyReconciler implements Reconciler {
       var group = markedGroup(name, home);
       if (group.entrySet().stream().noneMatch(each -> isCovered(each.getKey(), each.getValue()))) {
         var standby =
-            new Standby(
-                inputs.ids().get(),
-                Version.NONE,
-                now,
-                now,
-                CopyFacts.markers(group),
-                home.nodeId(),
-                new StandbyLabels(facts).policy(group).orElseThrow(),
-                Optional.empty(),
-                Optional.empty(),
-                "",
-                Instant.EPOCH,
-                "");
+            StandbyBuilder.builder()
+                .id(inputs.ids().get())
+                .createdAt(now)
+                .updatedAt(now)
+                .volumes(CopyFacts.markers(group))
+                .homeId(home.nodeId())
+                .policy(new StandbyLabels(facts).policy(group).orElseThrow())
+                .build();
         put(standby, "created");
         keep(standby);
       }

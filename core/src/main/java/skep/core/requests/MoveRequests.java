@@ -20,7 +20,6 @@ import skep.core.volumes.MoveRules;
 import skep.core.volumes.SupersededCopies;
 import skep.core.volumes.UnnamedCopies;
 import skep.core.volumes.VolumeFacts;
-import skep.model.ClusterObject.Version;
 import skep.model.CopyLocation;
 import skep.model.Limits;
 import skep.model.Node;
@@ -34,6 +33,7 @@ import skep.model.Volume.Marker;
 import skep.model.VolumeMove;
 import skep.model.VolumeMove.MoveCause;
 import skep.model.VolumeMove.MovePhase;
+import skep.model.VolumeMoveBuilder;
 
 /// Begins and cancels moves. Each request returns the id of its move, and a request that is
 /// repeated while its move runs returns the same id.
@@ -340,22 +340,17 @@ final class MoveRequests {
   }
 
   private VolumeMove created(MoveCause cause, SortedMap<String, Marker> markers, CopyLocation to) {
-    return new VolumeMove(
-        ids.get(),
-        Version.NONE,
-        now,
-        now,
-        cause,
-        markers,
-        "",
-        "",
-        to,
-        MovePhase.WAITING,
-        now,
-        1,
-        Optional.empty(),
-        "",
-        false);
+    return VolumeMoveBuilder.builder()
+        .id(ids.get())
+        .createdAt(now)
+        .updatedAt(now)
+        .cause(cause)
+        .volumes(markers)
+        .target(to)
+        .phase(MovePhase.WAITING)
+        .since(now)
+        .round(1)
+        .build();
   }
 
   private String begin(VolumeMove move) {

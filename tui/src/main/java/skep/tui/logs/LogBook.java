@@ -48,21 +48,15 @@ public record LogBook(
   public static final int TASKS_ON_PAGE = 20;
 
   public static final LogBook CLOSED =
-      new LogBook(
-          Optional.empty(),
-          LogFilter.NONE,
-          LogWindow.UNKNOWN,
-          Collections.emptyNavigableMap(),
-          false,
-          LogPosition.START,
-          Optional.empty(),
-          Optional.empty(),
-          0,
-          0,
-          LineId.FIRST,
-          0,
-          List.of(),
-          "");
+      LogBookBuilder.builder()
+          .filter(LogFilter.NONE)
+          .window(LogWindow.UNKNOWN)
+          .marks(Collections.emptyNavigableMap())
+          .position(LogPosition.START)
+          .newest(LineId.FIRST)
+          .services(List.of())
+          .state("")
+          .build();
 
   /// The first guess of how far back a page reaches comes from this many lines.
   private static final int SAMPLED = LogScanner.PAGE_LINES / 5;

@@ -110,32 +110,29 @@ public record DashModel(
 
   /// Before the first response.
   public static DashModel start(Size size, KeyMap keys, Settings settings, Instant now) {
-    return new DashModel(
-        SwarmView.UNKNOWN,
-        Optional.empty(),
-        Trail.START,
-        Popup.NONE,
-        Echo.NOTHING,
-        Runs.NONE,
-        Optional.empty(),
-        DashUser.OPERATOR,
-        LogBook.CLOSED,
-        Collections.emptySortedMap(),
-        settings,
-        List.of(),
-        keys,
-        size,
-        ShownTime.NOW,
-        now,
-        Fetched.NOTHING,
-        LocalProjects.NONE,
-        LocalSetup.OF_SWARM,
-        now,
-        false,
-        CommandLines.UNKNOWN,
-        Collections.emptySortedMap(),
-        Optional.empty(),
-        LoginProgress.NONE);
+    return DashModelBuilder.builder()
+        .swarm(SwarmView.UNKNOWN)
+        .trail(Trail.START)
+        .popup(Popup.NONE)
+        .echo(Echo.NOTHING)
+        .runs(Runs.NONE)
+        .user(DashUser.OPERATOR)
+        .logs(LogBook.CLOSED)
+        .lastWords(Collections.emptySortedMap())
+        .settings(settings)
+        .history(List.of())
+        .keys(keys)
+        .size(size)
+        .time(ShownTime.NOW)
+        .now(now)
+        .fetched(Fetched.NOTHING)
+        .projects(LocalProjects.NONE)
+        .setup(LocalSetup.OF_SWARM)
+        .echoedAt(now)
+        .lines(CommandLines.UNKNOWN)
+        .streams(Collections.emptySortedMap())
+        .login(LoginProgress.NONE)
+        .build();
   }
 
   /// Keeps only what belongs to the user: the settings and the commands.

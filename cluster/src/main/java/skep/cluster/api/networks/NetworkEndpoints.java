@@ -1,6 +1,5 @@
 package skep.cluster.api.networks;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,12 +44,12 @@ import skep.core.requests.ControlRequest;
 import skep.core.requests.Lookup;
 import skep.core.store.ClusterState;
 import skep.model.ClusterObject;
-import skep.model.ClusterObject.Version;
 import skep.model.Network;
 import skep.model.Network.IpamConfig;
 import skep.model.Network.IpamOptions;
 import skep.model.Network.NetworkDriver;
 import skep.model.Network.NetworkSpec;
+import skep.model.NetworkBuilder;
 import skep.model.Task;
 import skep.model.TaskSpec.NetworkTarget;
 
@@ -282,16 +281,7 @@ public final class NetworkEndpoints {
     var none = new TreeMap<String, String>();
     var spec =
         new NetworkSpec(name, none, driver, false, false, false, false, IpamOptions.NONE, "swarm");
-    return new Network(
-        name,
-        Version.NONE,
-        Instant.EPOCH,
-        Instant.EPOCH,
-        spec,
-        driver,
-        IpamOptions.NONE,
-        new TreeMap<>(),
-        false);
+    return NetworkBuilder.builder().id(name).spec(spec).driver(driver).build();
   }
 
   private static NetworkResource shown(ClusterState state, Network network, boolean isVerbose) {
