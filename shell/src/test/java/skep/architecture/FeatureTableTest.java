@@ -59,7 +59,7 @@ final class FeatureTableTest {
   private static Optional<Entry> closest(List<Entry> entries, String packageName) {
     return entries.stream()
         .filter(entry -> contains(entry, packageName))
-        .max(Comparator.comparing(entry -> entry.packageName().length()));
+        .max(Comparator.comparingInt(entry -> entry.packageName().length()));
   }
 
   private static boolean contains(Entry entry, String packageName) {
