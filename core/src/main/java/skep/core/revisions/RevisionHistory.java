@@ -151,7 +151,7 @@ public record RevisionHistory(
   private boolean isAlike(ServiceSpec one, ServiceSpec other) {
     return isStack
         ? Revisions.isSameVersion(state, one, other)
-        : Revisions.difference(state, one, other).isEmpty();
+        : Revisions.isAlike(state, one, other);
   }
 
   private List<RevisionSource> sources(long number) {

@@ -100,7 +100,15 @@ public final class Revisions {
   /// Whether a stack's rollback from one spec to the other would change nothing.
   static boolean isSameVersion(ClusterState state, ServiceSpec one, ServiceSpec other) {
     var returned = KeptBackups.rolledBack(withReplicasOf(one, other), other);
-    return difference(state, returned, other).isEmpty();
+    return isAlike(state, returned, other);
+  }
+
+  /// Whether the [#difference] is empty. Each status of the swarm asks this for many revisions, and
+  /// most of them have another image, which spares the comparison as JSON.
+  static boolean isAlike(ClusterState state, ServiceSpec one, ServiceSpec other) {
+    var image = one.taskTemplate().containerSpec().image();
+    return image.equals(other.taskTemplate().containerSpec().image())
+        && difference(state, one, other).isEmpty();
   }
 
   /// The version of `spec` with the replicas of `current`, which are the operator's setting.
@@ -157,9 +165,11 @@ public final class Revisions {
 
   /// What differs, for people.
   public static List<String> difference(ClusterState state, ServiceSpec before, ServiceSpec after) {
-    return SpecDifference.of(
-        kept(before),
-        kept(after),
-        id -> state.object(Network.KIND, id).map(Network::name).orElse(id));
+    var old = kept(before);
+    var next = kept(after);
+    return old.equals(next)
+        ? List.of()
+        : SpecDifference.of(
+            old, next, id -> state.object(Network.KIND, id).map(Network::name).orElse(id));
   }
 }
