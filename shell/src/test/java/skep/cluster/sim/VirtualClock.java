@@ -5,6 +5,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -104,7 +105,10 @@ public final class VirtualClock implements InstantSource, AutoCloseable {
   }
 
   /// The same port, whose unfinished futures hold the clock.
-  public <T> T holding(Class<T> port, T target) {
+  ///
+  /// @param waiting the names of the methods that do no real work, but wait for the clock or a test
+  public <T> T holding(Class<T> port, T target, String... waiting) {
+    var exempt = List.of(waiting);
     return port.cast(
         Proxy.newProxyInstance(
             port.getClassLoader(),
@@ -112,7 +116,9 @@ public final class VirtualClock implements InstantSource, AutoCloseable {
             (_, method, arguments) -> {
               try {
                 var result = method.invoke(target, arguments);
-                if (result instanceof CompletableFuture<?> work && !work.isDone()) {
+                if (result instanceof CompletableFuture<?> work
+                    && !work.isDone()
+                    && !exempt.contains(method.getName())) {
                   holdUntil(work);
                 }
                 return result;

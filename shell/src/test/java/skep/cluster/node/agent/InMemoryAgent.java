@@ -89,7 +89,7 @@ public final class InMemoryAgent implements AutoCloseable {
         };
     var ports =
         new Agent.Ports(
-            clock.holding(Engine.class, means.engine()),
+            clock.holding(Engine.class, means.engine(), "stop"),
             links.sessions(),
             means.ingress(),
             means.overlay(),
