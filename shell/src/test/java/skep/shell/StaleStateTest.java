@@ -25,7 +25,8 @@ final class StaleStateTest {
   private static final Map<String, String> STRICT =
       Map.of("HOME", "/nowhere", "SKEP_REQUIRE_QUORUM", "1");
 
-  @AutoClose private final VirtualSwarm swarm = new VirtualSwarm("manager", "manager", "worker");
+  @AutoClose
+  private final VirtualSwarm swarm = VirtualSwarm.withImpatient(1, "manager", "manager", "worker");
 
   private final String rowsWithQuorum;
 

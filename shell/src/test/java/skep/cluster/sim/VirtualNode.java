@@ -3,6 +3,7 @@ package skep.cluster.sim;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,8 +21,8 @@ import skep.cluster.api.NodeControl;
 import skep.cluster.api.NodeControl.NodeInfo;
 import skep.cluster.api.http.UnixApiServer;
 import skep.cluster.api.local.NodeApi;
+import skep.cluster.api.server.Endpoints;
 import skep.cluster.api.server.SwarmApi;
-import skep.cluster.api.users.UserEndpoints.LoginAccount;
 import skep.cluster.engine.EngineDialer;
 import skep.cluster.engine.embedded.EmbeddedEngine;
 import skep.cluster.node.agent.AgentRuntime.Means;
@@ -66,12 +67,14 @@ final class VirtualNode implements NodeControl, AutoCloseable {
       Optional<DaemonDialer> copier) {}
 
   /// @param managers their addresses
+  /// @param electionTimeout how long a request waits for an election, in real time
   VirtualNode(
       VirtualClock clock,
       VirtualNetwork network,
       String address,
       List<String> managers,
-      Machine machine) {
+      Machine machine,
+      Duration electionTimeout) {
     this.clock = clock;
     this.network = network;
     this.address = address;
@@ -80,13 +83,8 @@ final class VirtualNode implements NodeControl, AutoCloseable {
     this.engine = machine.engine();
     var role = managers.contains(address) ? NodeRole.MANAGER : NodeRole.WORKER;
     this.api =
-        new SwarmApi(
-            this,
-            network.peersOf(id(), role),
-            clock,
-            Thread::startVirtualThread,
-            "test",
-            LoginAccount.NONE);
+        Endpoints.among(
+            network.peersOf(id(), role), this, clock, Thread::startVirtualThread, electionTimeout);
   }
 
   String id() {

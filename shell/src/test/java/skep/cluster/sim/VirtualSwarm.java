@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
@@ -21,6 +22,7 @@ import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.SwarmRequests.InitRequest;
 import skep.cluster.agent.Ingress;
+import skep.cluster.api.RequestLimits;
 import skep.cluster.engine.EngineDialer;
 import skep.cluster.engine.embedded.EmbeddedEngine;
 import skep.cluster.engine.embedded.EmbeddedEngine.Timing;
@@ -55,16 +57,24 @@ public final class VirtualSwarm extends ScriptedSwarm {
   ///
   /// @param roles `manager` or `worker`, for `node2` and the following nodes
   public VirtualSwarm(String... roles) throws IOException {
-    this(true, List.of(roles));
+    this(true, List.of(roles), Set.of());
+  }
+
+  /// The same for a test that asks a manager which is cut off from the leader for good. That node
+  /// refuses at once a request that needs the leader. Any other node waits for an election in real
+  /// time, because simulated managers always count as reachable.
+  public static VirtualSwarm withImpatient(int node, String... roles) throws IOException {
+    return new VirtualSwarm(true, List.of(roles), Set.of(node));
   }
 
   /// The nodes of `skep demo`: three managers and two workers with plain [EmbeddedEngine]s and no
   /// registry. The first one takes the commands.
   public static VirtualSwarm likeDemo() throws IOException {
-    return new VirtualSwarm(false, List.of("manager", "manager", "worker", "worker"));
+    return new VirtualSwarm(false, List.of("manager", "manager", "worker", "worker"), Set.of());
   }
 
-  private VirtualSwarm(boolean isScripted, List<String> roles) throws IOException {
+  private VirtualSwarm(boolean isScripted, List<String> roles, Set<Integer> impatient)
+      throws IOException {
     var world = clock.world();
     var addresses =
         IntStream.rangeClosed(1, roles.size() + 1).mapToObj(VirtualSwarm::address).toList();
@@ -89,7 +99,9 @@ public final class VirtualSwarm extends ScriptedSwarm {
                   EngineDialer.NONE,
                   Ingress.NONE,
                   Optional.empty());
-      nodes.add(new VirtualNode(clock, network, address, managers, machine));
+      var electionTimeout =
+          impatient.contains(nodes.size() + 1) ? Duration.ZERO : RequestLimits.RETRIES;
+      nodes.add(new VirtualNode(clock, network, address, managers, machine, electionTimeout));
     }
     var init =
         new InitRequest(address(1), address(1), false, false, Optional.empty(), Optional.empty());

@@ -38,7 +38,7 @@ final class BrokenLinkTest {
 
   private void databaseOn(int node) throws IOException {
     InProcessCopier.requirePrograms();
-    swarm = new VirtualSwarm("manager", "manager", "worker");
+    swarm = VirtualSwarm.withImpatient(3, "manager", "manager", "worker");
     shop = new ObeyedSwarm(directory, swarm);
     shop.skep("volume create --node node%d shop_data".formatted(node)).exits(0);
     shop.project.compose(

@@ -198,7 +198,7 @@ final class JsonResultsTest {
 
   @Test
   void without_a_quorum_nothing_is_deployed_and_nothing_is_healthy() throws IOException {
-    try (var three = new VirtualSwarm("manager", "manager")) {
+    try (var three = VirtualSwarm.withImpatient(1, "manager", "manager")) {
       three.skep(routed("lost", "200 v1").line("up")).exits(0);
       var line = routed("lost", "200 v2").line("up --timeout 20s --format json");
       var spy =

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import skep.cluster.api.FakeNode;
 import skep.cluster.api.NodeControl;
 import skep.cluster.api.PeerCalls;
@@ -28,8 +29,17 @@ public final class Endpoints {
 
   /// The same with other managers, whose responses must come at once.
   public static SwarmApi among(PeerCalls peers, NodeControl node, InstantSource clock) {
-    return new SwarmApi(
-        node, peers, clock, Runnable::run, "test", LoginAccount.NONE, Duration.ZERO);
+    return among(peers, node, clock, Runnable::run, Duration.ZERO);
+  }
+
+  /// @param electionTimeout how long a request waits for an election, in real time
+  public static SwarmApi among(
+      PeerCalls peers,
+      NodeControl node,
+      InstantSource clock,
+      Executor executor,
+      Duration electionTimeout) {
+    return new SwarmApi(node, peers, clock, executor, "test", LoginAccount.NONE, electionTimeout);
   }
 
   static String name(Route route) {
