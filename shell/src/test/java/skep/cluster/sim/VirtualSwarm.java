@@ -3,6 +3,7 @@ package skep.cluster.sim;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import skep.client.ApiException;
 import skep.client.SwarmRequests.InitRequest;
 import skep.cluster.agent.Ingress;
 import skep.cluster.api.RequestLimits;
+import skep.cluster.ca.RandomIds;
 import skep.cluster.engine.EngineDialer;
 import skep.cluster.engine.embedded.EmbeddedEngine;
 import skep.cluster.engine.embedded.EmbeddedEngine.Timing;
@@ -30,6 +32,7 @@ import skep.cluster.node.ScriptedSwarm;
 import skep.cluster.node.address.Addresses;
 import skep.cluster.node.join.Founding;
 import skep.common.Api;
+import skep.core.requests.ControlRequest.InitCluster;
 import skep.core.store.ClusterState;
 import skep.model.ClusterSpec.CaConfig;
 import skep.model.Node.NodeState;
@@ -46,6 +49,16 @@ public final class VirtualSwarm extends ScriptedSwarm {
 
   /// A wait that takes longer than this goes on in real time, for work of real threads.
   private static final Duration SKIPPED_MAX = Duration.ofMinutes(10);
+
+  /// All swarms share the keys of this entry, because making them costs more than the rest of a
+  /// swarm's start. Each has an id of its own.
+  private static final InitCluster FIRST =
+      Founding.of(
+              new InitRequest(
+                  address(1), address(1), false, false, Optional.empty(), Optional.empty()),
+              Addresses.ofThisHost(),
+              CaConfig.MIN_EXPIRY)
+          .firstEntry();
 
   private final VirtualClock clock = new VirtualClock();
   private final VirtualClock.Actor test = clock.actor();
@@ -103,17 +116,21 @@ public final class VirtualSwarm extends ScriptedSwarm {
           impatient.contains(nodes.size() + 1) ? Duration.ZERO : RequestLimits.RETRIES;
       nodes.add(new VirtualNode(clock, network, address, managers, machine, electionTimeout));
     }
-    var init =
-        new InitRequest(address(1), address(1), false, false, Optional.empty(), Optional.empty());
-    var first = Founding.of(init, Addresses.ofThisHost(), CaConfig.MIN_EXPIRY).firstEntry();
+    var now = world.now();
+    var founded =
+        FIRST
+            .cluster()
+            .withId(new RandomIds(new SecureRandom()).get())
+            .withCreatedAt(now)
+            .withUpdatedAt(now);
     cluster =
         new SimCluster(
             world,
             addresses,
             managers,
-            first.cluster(),
-            first.rootKey(),
-            first.firstManager().description());
+            founded,
+            FIRST.rootKey(),
+            FIRST.firstManager().description());
     cluster.network().delayNoMessages();
     cluster.network().repeatNoMessages();
     cluster.group().loseNoResponses();
@@ -121,7 +138,7 @@ public final class VirtualSwarm extends ScriptedSwarm {
     world.runFor(Duration.ofSeconds(2));
     cluster.runAgents(
         (host, loop, sessions) ->
-            nodes.get(addresses.indexOf(host.name)).start(first.cluster(), host, loop, sessions));
+            nodes.get(addresses.indexOf(host.name)).start(founded, host, loop, sessions));
     clock.start();
     await(
         "all nodes are ready",
