@@ -28,8 +28,9 @@ import skep.shell.waits.SystemPacer;
 /// Real daemons in real time, with Raft, TLS and the proxy: the leader `node1`, the worker `node2`,
 /// and the manager `node3`, which takes the commands and serves the published ports.
 ///
-/// All tests of a JVM share one, which they get from [Shared]. Each uses names of its own, and
-/// leaves the swarm as it found it.
+/// All tests of a class share one, which they get from [Shared]. Each uses names of its own, and
+/// leaves the swarm as it found it. The swarm ends with the class, because idle daemons would use
+/// more CPU time during the other classes than a new swarm needs.
 public final class RealSwarm extends ScriptedSwarm {
   private final List<NodeSettings> settings = new ArrayList<>();
 
@@ -45,7 +46,11 @@ public final class RealSwarm extends ScriptedSwarm {
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-      var store = context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL);
+      var ofClass = context;
+      while (ofClass.getTestMethod().isPresent()) {
+        ofClass = ofClass.getParent().orElseThrow();
+      }
+      var store = ofClass.getStore(ExtensionContext.Namespace.GLOBAL);
       if (store.get(RealSwarm.class) == null) {
         try {
           store.put(RealSwarm.class, new RealSwarm());
