@@ -431,14 +431,26 @@ class NodeBackupsTest {
   }
 
   @Test
-  void a_verification_reads_no_directory_from_the_cache() throws Exception {
+  void a_verification_reads_no_directory_from_the_cache() {
+    assertVerificationFailsAfter("chmod u+w $file; shred -n 0 -z -x $file");
+  }
+
+  /// restic tries for a minute and a half to read a file that is missing.
+  @Test
+  @Tag("slow")
+  void a_verification_misses_a_directory_that_is_only_in_the_cache() {
+    assertVerificationFailsAfter("rm $file");
+  }
+
+  /// @param damage a script that gets the `$file` with the snapshot's root directory
+  private void assertVerificationFailsAfter(String damage) {
     run(order("first", "swarm", Map.of()));
     assertThat(verify("good", "swarm").error()).isEmpty();
     var pack =
         "tree=$(%1$s cat snapshot $(ls repo/snapshots) | grep -oP '\"tree\": \"\\K\\w+'); %1$s find --tree $tree --show-pack-id | grep -oP 'pack \\K\\w{64}' | sort -u"
             .formatted("RESTIC_PASSWORD=hush restic -q -r repo --no-cache");
 
-    sh(directory, "rm repo/data/*/" + sh(directory, pack).strip());
+    sh(directory, "file=$(echo repo/data/*/%s); %s".formatted(sh(directory, pack).strip(), damage));
 
     assertThat(verify("damaged", "swarm").error()).contains("cannot restore");
   }
