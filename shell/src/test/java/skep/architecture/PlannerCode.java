@@ -14,8 +14,10 @@ import java.lang.constant.DirectMethodHandleDesc;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
@@ -37,6 +39,8 @@ public final class PlannerCode {
           + "|client.(ApiClient|TransferStream))(\\$.*)?";
 
   private final Set<MemberUse> visited = new HashSet<>();
+  private final Map<String, ClassModel> parsed = new HashMap<>();
+  private final Map<Class<?>, List<String>> subtypes = new HashMap<>();
   private final SortedSet<String> calls = new TreeSet<>();
   private final SortedSet<String> refusals = new TreeSet<>();
 
@@ -65,7 +69,7 @@ public final class PlannerCode {
     if (!owner.startsWith("skep.") || owner.matches(EDGES) || !visited.add(target)) {
       return;
     }
-    var type = parse(owner);
+    var type = parsed.computeIfAbsent(owner, PlannerCode::parse);
     var declared =
         type.methods().stream()
             .filter(it -> it.methodName().equalsString(target.name()))
@@ -81,7 +85,8 @@ public final class PlannerCode {
           .forEach(method -> visit(new MemberUse(owner, method.getName(), descriptor(method))));
     } else if (!target.name().equals("<clinit>")) {
       var inherited = declared.isEmpty() ? supertypes(loaded) : Stream.<Class<?>>empty();
-      Stream.concat(inherited.map(Class::getName), subtypes(loaded))
+      var overriding = subtypes.computeIfAbsent(loaded, it -> subtypes(it).toList());
+      Stream.concat(inherited.map(Class::getName), overriding.stream())
           .forEach(other -> visit(new MemberUse(other, target.name(), target.descriptor())));
     }
   }
