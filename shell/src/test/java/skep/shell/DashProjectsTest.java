@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,7 +62,7 @@ final class DashProjectsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"80,24", "120,36"})
+  @CsvSource({"80,24"})
   void a_bad_release_is_found_and_rolled_back(int width, int height) throws IOException {
     dash.handle(new DashEvent.Resized(new Size(width, height)));
     var commit =
@@ -106,8 +107,15 @@ final class DashProjectsTest {
     assertThat(dash.screen()).containsPattern(" 3 +yes .*succeeded");
   }
 
+  @Tag("slow")
   @ParameterizedTest
-  @CsvSource({"80,24", "120,36"})
+  @CsvSource({"120,36"})
+  void a_bad_release_is_rolled_back_on_a_larger_screen(int width, int height) throws IOException {
+    a_bad_release_is_found_and_rolled_back(width, height);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"80,24"})
   void a_dead_database_host_is_repaired(int width, int height) throws IOException {
     dash.handle(new DashEvent.Resized(new Size(width, height)));
     swarm.skep("volume create --node node4 --label skep.standby=1h data").exits(0);
@@ -131,6 +139,14 @@ final class DashProjectsTest {
     operator.press("4node4\n");
     swarm.skep("service wait shop_db").exits(0);
     operator.awaitScreen("HEALTHY");
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"120,36"})
+  void a_dead_database_host_is_repaired_on_a_larger_screen(int width, int height)
+      throws IOException {
+    a_dead_database_host_is_repaired(width, height);
   }
 
   @Test

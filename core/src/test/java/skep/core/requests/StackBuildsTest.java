@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -43,7 +44,11 @@ class StackBuildsTest extends DeployerFixture {
       List.of("shop", "jobs", "db", "blog", "old", "new", "");
 
   static IntStream seeds() {
-    return IntStream.range(0, 30);
+    return IntStream.range(0, 4);
+  }
+
+  static IntStream moreSeeds() {
+    return IntStream.range(4, 30);
   }
 
   private static PushImage build(String stack, String name, char digit) {
@@ -166,6 +171,13 @@ class StackBuildsTest extends DeployerFixture {
       assertThat(ofOthers(hasAllImages)).as("step %d: %s", step, request).isEqualTo(before);
     }
     assertThat(accepted).isGreaterThan(20);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @MethodSource("moreSeeds")
+  void more_seeds(int seed) {
+    no_key_for_previews_changes_which_image_another_project_runs(seed);
   }
 
   @Test

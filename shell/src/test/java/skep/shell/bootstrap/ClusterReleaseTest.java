@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,16 +89,7 @@ final class ClusterReleaseTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "CHAINED, CRASHES",
-    "CHAINED, NEVER_READY",
-    "NAMED, CRASHES",
-    "NAMED, ENDS",
-    "REPLICAS, ENDS",
-    "REPLICAS, CRASHES",
-    "REPLICAS, NEVER_READY",
-    "GLOBAL, NEVER_READY"
-  })
+  @CsvSource({"CHAINED, CRASHES", "NAMED, ENDS", "REPLICAS, CRASHES", "GLOBAL, NEVER_READY"})
   void a_bad_release_costs_one_member_however_often_it_is_tried_and_a_fix_gets_through(
       Shape shape, Build build) throws IOException {
     start(shape);
@@ -117,6 +109,13 @@ final class ClusterReleaseTest {
     db.write(3, Build.GOOD, text -> text);
     db.skep("up").exits(0);
     assertThat(db.versions()).containsExactly("3", "3", "3");
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"CHAINED, NEVER_READY", "NAMED, CRASHES", "REPLICAS, ENDS", "REPLICAS, NEVER_READY"})
+  void other_bad_releases_cost_one_member(Shape shape, Build build) throws IOException {
+    a_bad_release_costs_one_member_however_often_it_is_tried_and_a_fix_gets_through(shape, build);
   }
 
   @Test
@@ -156,7 +155,7 @@ final class ClusterReleaseTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"NAMED", "REPLICAS"})
+  @EnumSource(names = "NAMED")
   void a_failed_release_does_not_stay_armed_and_a_rollback_gets_through(Shape shape)
       throws IOException {
     start(shape);
@@ -173,6 +172,13 @@ final class ClusterReleaseTest {
     replication.heal();
     db.skep("rollback --yes").exits(0);
     assertThat(db.versions()).containsExactly("1", "1", "1");
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource(names = "REPLICAS")
+  void a_failed_release_does_not_stay_armed_in_other_shapes(Shape shape) throws IOException {
+    a_failed_release_does_not_stay_armed_and_a_rollback_gets_through(shape);
   }
 
   @Test
@@ -211,7 +217,7 @@ final class ClusterReleaseTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"NAMED", "REPLICAS"})
+  @EnumSource(names = "REPLICAS")
   void a_member_that_crashes_while_another_is_on_trial_restarts_with_its_version(Shape shape)
       throws IOException {
     start(shape);
@@ -225,8 +231,15 @@ final class ClusterReleaseTest {
     assertThat(withVersion(1)).hasSize(2);
   }
 
+  @Tag("slow")
   @ParameterizedTest
-  @EnumSource(names = {"NAMED", "REPLICAS", "GLOBAL"})
+  @EnumSource(names = "NAMED")
+  void a_member_restarts_with_its_version_in_other_shapes(Shape shape) throws IOException {
+    a_member_that_crashes_while_another_is_on_trial_restarts_with_its_version(shape);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NAMED", "GLOBAL"})
   void a_member_whose_host_loses_its_power_meanwhile_returns_with_its_version(Shape shape)
       throws IOException {
     start(shape);
@@ -241,6 +254,13 @@ final class ClusterReleaseTest {
     pass(20);
 
     assertThat(withVersion(1)).hasSize(2);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource(names = "REPLICAS")
+  void a_member_returns_with_its_version_in_other_shapes(Shape shape) throws IOException {
+    a_member_whose_host_loses_its_power_meanwhile_returns_with_its_version(shape);
   }
 
   @Test
@@ -259,7 +279,7 @@ final class ClusterReleaseTest {
 
   /// The primary comes second, so the replica that was replaced first turns unhealthy.
   @ParameterizedTest
-  @EnumSource(names = {"NAMED", "REPLICAS"})
+  @EnumSource(names = "REPLICAS")
   void a_good_release_succeeds_although_replicas_miss_their_primary(Shape shape)
       throws IOException {
     start(shape);
@@ -269,6 +289,13 @@ final class ClusterReleaseTest {
     db.skep("up").exits(0);
 
     assertThat(db.versions()).containsExactly("2", "2", "2");
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource(names = "NAMED")
+  void a_good_release_succeeds_in_other_shapes(Shape shape) throws IOException {
+    a_good_release_succeeds_although_replicas_miss_their_primary(shape);
   }
 
   @Test
@@ -318,7 +345,7 @@ final class ClusterReleaseTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"NAMED, false", "NAMED, true", "REPLICAS, false", "REPLICAS, true"})
+  @CsvSource({"NAMED, true", "REPLICAS, false"})
   void the_flag_replaces_members_that_the_release_has_made_unhealthy(Shape shape, boolean hasFailed)
       throws IOException {
     start(shape);
@@ -334,6 +361,13 @@ final class ClusterReleaseTest {
 
     assertThat(withVersion(2)).hasSize(3);
     db.violations.clear();
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"NAMED, false", "REPLICAS, true"})
+  void the_flag_replaces_members_in_other_cases(Shape shape, boolean hasFailed) throws IOException {
+    the_flag_replaces_members_that_the_release_has_made_unhealthy(shape, hasFailed);
   }
 
   /// Leaves version 2 on all members, one of them unhealthy, and version 3 in the file.
@@ -445,7 +479,7 @@ final class ClusterReleaseTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"NAMED", "REPLICAS"})
+  @EnumSource(names = "NAMED")
   void the_flag_completes_a_version_that_gets_healthy_only_among_its_own(Shape shape)
       throws IOException {
     db = new ClusterSwarm(directory, shape, 3);
@@ -470,8 +504,15 @@ final class ClusterReleaseTest {
     db.violations.clear();
   }
 
+  @Tag("slow")
   @ParameterizedTest
-  @EnumSource(names = {"NAMED", "REPLICAS"})
+  @EnumSource(names = "REPLICAS")
+  void the_flag_completes_a_version_in_other_shapes(Shape shape) throws IOException {
+    the_flag_completes_a_version_that_gets_healthy_only_among_its_own(shape);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "REPLICAS")
   void the_flag_ends_when_the_release_fails_on_another_member(Shape shape) throws IOException {
     db = new ClusterSwarm(directory, shape, 3);
     var label = "skep.cluster: pg, skep.compose.start-timeout: 30s";
@@ -485,6 +526,13 @@ final class ClusterReleaseTest {
 
     assertThat(withVersion(1)).hasSize(1);
     db.violations.clear();
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource(names = "NAMED")
+  void the_flag_ends_in_other_shapes(Shape shape) throws IOException {
+    the_flag_ends_when_the_release_fails_on_another_member(shape);
   }
 
   @ParameterizedTest
@@ -527,7 +575,7 @@ final class ClusterReleaseTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"NAMED", "REPLICAS"})
+  @EnumSource(names = "NAMED")
   void a_release_of_another_service_succeeds_while_the_cluster_has_a_majority(Shape shape)
       throws IOException {
     start(shape, text -> text.replace("services:\n", WEB.formatted(1)));
@@ -542,5 +590,12 @@ final class ClusterReleaseTest {
     pass(60);
     db.write(1, Build.GOOD, text -> text.replace("services:\n", WEB.formatted(3)));
     db.skep("up --timeout 50s").exits(5);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource(names = "REPLICAS")
+  void a_release_of_another_service_succeeds_in_other_shapes(Shape shape) throws IOException {
+    a_release_of_another_service_succeeds_while_the_cluster_has_a_majority(shape);
   }
 }

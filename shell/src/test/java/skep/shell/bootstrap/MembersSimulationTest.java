@@ -42,9 +42,10 @@ final class MembersSimulationTest {
   /// The node that is being rebooted; 0 for none.
   private int rebooting;
 
+  /// By default each shape has one seed, and health follows a primary in two of them.
   static IntStream seeds() {
-    int first = Integer.getInteger("skep.first", 1);
-    return IntStream.range(first, first + Integer.getInteger("skep.seeds", 8));
+    int first = Integer.getInteger("skep.first", 2);
+    return IntStream.range(first, first + Integer.getInteger("skep.seeds", 4));
   }
 
   static IntStream moreSeeds() {
@@ -56,6 +57,13 @@ final class MembersSimulationTest {
   @ParameterizedTest
   @MethodSource("moreSeeds")
   void more_seeds(int seed) throws Exception {
+    no_healthy_member_is_stopped_while_another_is_unwell(seed);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(ints = {1, 6, 7, 8})
+  void each_shape_with_the_other_kind_of_health(int seed) throws Exception {
     no_healthy_member_is_stopped_while_another_is_unwell(seed);
   }
 

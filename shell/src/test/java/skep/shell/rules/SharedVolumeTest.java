@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -126,13 +127,7 @@ final class SharedVolumeTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "1, exit 1,         up",
-    "1, http 80 500 no, up",
-    "2, exit 1,         rollback",
-    "2, http 80 500 no, up",
-    "1, http 80 500 no, rollback"
-  })
+  @CsvSource({"1, http 80 500 no, up", "2, exit 1, rollback"})
   void the_old_tasks_serve_on_after_a_failed_release(int count, String bad, String wayOut)
       throws IOException {
     replicas = count;
@@ -149,6 +144,14 @@ final class SharedVolumeTest {
     assertThat(settled()).containsExactlyInAnyOrderElementsOf(old);
     assertThat(old).noneMatch(ScriptedContainer::isToldToStop);
     leave(wayOut);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"1, exit 1, up", "2, http 80 500 no, up", "1, http 80 500 no, rollback"})
+  void the_old_tasks_serve_on_in_other_cases(int count, String bad, String wayOut)
+      throws IOException {
+    the_old_tasks_serve_on_after_a_failed_release(count, bad, wayOut);
   }
 
   private void leave(String wayOut) throws IOException {
@@ -185,7 +188,7 @@ final class SharedVolumeTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, up", "1, rollback", "2, up", "2, rollback"})
+  @CsvSource({"1, rollback", "2, up"})
   void the_version_that_has_served_on_outlasts_a_crash(int count, String wayOut)
       throws IOException {
     replicas = count;
@@ -196,6 +199,13 @@ final class SharedVolumeTest {
 
     assertThat(versions()).hasSize(count).containsOnly("1");
     leave(wayOut);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"1, up", "2, rollback"})
+  void the_version_outlasts_a_crash_in_other_cases(int count, String wayOut) throws IOException {
+    the_version_that_has_served_on_outlasts_a_crash(count, wayOut);
   }
 
   @Test
