@@ -3,6 +3,7 @@ package skep.cluster.sim;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
@@ -21,6 +23,8 @@ import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.SwarmRequests.InitRequest;
 import skep.cluster.agent.Ingress;
+import skep.cluster.api.RequestLimits;
+import skep.cluster.ca.RandomIds;
 import skep.cluster.engine.EngineDialer;
 import skep.cluster.engine.embedded.EmbeddedEngine;
 import skep.cluster.engine.embedded.EmbeddedEngine.Timing;
@@ -28,6 +32,7 @@ import skep.cluster.node.ScriptedSwarm;
 import skep.cluster.node.address.Addresses;
 import skep.cluster.node.join.Founding;
 import skep.common.Api;
+import skep.core.requests.ControlRequest.InitCluster;
 import skep.core.store.ClusterState;
 import skep.model.ClusterSpec.CaConfig;
 import skep.model.Node.NodeState;
@@ -45,6 +50,16 @@ public final class VirtualSwarm extends ScriptedSwarm {
   /// A wait that takes longer than this goes on in real time, for work of real threads.
   private static final Duration SKIPPED_MAX = Duration.ofMinutes(10);
 
+  /// All swarms share the keys of this entry, because making them costs more than the rest of a
+  /// swarm's start. Each has an id of its own.
+  private static final InitCluster FIRST =
+      Founding.of(
+              new InitRequest(
+                  address(1), address(1), false, false, Optional.empty(), Optional.empty()),
+              Addresses.ofThisHost(),
+              CaConfig.MIN_EXPIRY)
+          .firstEntry();
+
   private final VirtualClock clock = new VirtualClock();
   private final VirtualClock.Actor test = clock.actor();
   private final List<VirtualNode> nodes = new ArrayList<>();
@@ -55,16 +70,24 @@ public final class VirtualSwarm extends ScriptedSwarm {
   ///
   /// @param roles `manager` or `worker`, for `node2` and the following nodes
   public VirtualSwarm(String... roles) throws IOException {
-    this(true, List.of(roles));
+    this(true, List.of(roles), Set.of());
+  }
+
+  /// The same for a test that asks a manager which is cut off from the leader for good. That node
+  /// refuses at once a request that needs the leader. Any other node waits for an election in real
+  /// time, because simulated managers always count as reachable.
+  public static VirtualSwarm withImpatient(int node, String... roles) throws IOException {
+    return new VirtualSwarm(true, List.of(roles), Set.of(node));
   }
 
   /// The nodes of `skep demo`: three managers and two workers with plain [EmbeddedEngine]s and no
   /// registry. The first one takes the commands.
   public static VirtualSwarm likeDemo() throws IOException {
-    return new VirtualSwarm(false, List.of("manager", "manager", "worker", "worker"));
+    return new VirtualSwarm(false, List.of("manager", "manager", "worker", "worker"), Set.of());
   }
 
-  private VirtualSwarm(boolean isScripted, List<String> roles) throws IOException {
+  private VirtualSwarm(boolean isScripted, List<String> roles, Set<Integer> impatient)
+      throws IOException {
     var world = clock.world();
     var addresses =
         IntStream.rangeClosed(1, roles.size() + 1).mapToObj(VirtualSwarm::address).toList();
@@ -89,19 +112,25 @@ public final class VirtualSwarm extends ScriptedSwarm {
                   EngineDialer.NONE,
                   Ingress.NONE,
                   Optional.empty());
-      nodes.add(new VirtualNode(clock, network, address, managers, machine));
+      var electionTimeout =
+          impatient.contains(nodes.size() + 1) ? Duration.ZERO : RequestLimits.RETRIES;
+      nodes.add(new VirtualNode(clock, network, address, managers, machine, electionTimeout));
     }
-    var init =
-        new InitRequest(address(1), address(1), false, false, Optional.empty(), Optional.empty());
-    var first = Founding.of(init, Addresses.ofThisHost(), CaConfig.MIN_EXPIRY).firstEntry();
+    var now = world.now();
+    var founded =
+        FIRST
+            .cluster()
+            .withId(new RandomIds(new SecureRandom()).get())
+            .withCreatedAt(now)
+            .withUpdatedAt(now);
     cluster =
         new SimCluster(
             world,
             addresses,
             managers,
-            first.cluster(),
-            first.rootKey(),
-            first.firstManager().description());
+            founded,
+            FIRST.rootKey(),
+            FIRST.firstManager().description());
     cluster.network().delayNoMessages();
     cluster.network().repeatNoMessages();
     cluster.group().loseNoResponses();
@@ -109,7 +138,7 @@ public final class VirtualSwarm extends ScriptedSwarm {
     world.runFor(Duration.ofSeconds(2));
     cluster.runAgents(
         (host, loop, sessions) ->
-            nodes.get(addresses.indexOf(host.name)).start(first.cluster(), host, loop, sessions));
+            nodes.get(addresses.indexOf(host.name)).start(founded, host, loop, sessions));
     clock.start();
     await(
         "all nodes are ready",
