@@ -84,7 +84,7 @@ final class CanonicalSpec {
   }
 
   /// The last value of each variable, by name.
-  private static List<String> environment(List<String> variables) {
+  static List<String> environment(List<String> variables) {
     var byName = new TreeMap<String, String>();
     variables.forEach(variable -> byName.put(variable.split("=", 2)[0], variable));
     return List.copyOf(byName.values());

@@ -72,10 +72,12 @@ public record TaskSpec(
   /// Whether both ask for the same container, even if one spells out defaults, has lists in another
   /// order, or has other standby settings on its volumes.
   public boolean isEquivalent(TaskSpec other) {
-    // Most templates that differ have different images, and the canonical form is costly.
+    // Most templates that differ have another image or environment, and the whole canonical
+    // form is costly.
     return containerSpec.image().equals(other.containerSpec.image())
         && (equals(other)
-            || withoutStandby().canonical().equals(other.withoutStandby().canonical()));
+            || (environment().equals(other.environment())
+                && withoutStandby().canonical().equals(other.withoutStandby().canonical())));
   }
 
   /// Whether both have the same mounts, apart from their standby settings.
@@ -84,6 +86,10 @@ public record TaskSpec(
         .containerSpec
         .mounts()
         .equals(other.withoutStandby().containerSpec.mounts());
+  }
+
+  private List<String> environment() {
+    return CanonicalSpec.environment(containerSpec.env());
   }
 
   private TaskSpec withoutStandby() {

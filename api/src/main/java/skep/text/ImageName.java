@@ -18,6 +18,10 @@ public final class ImageName {
           "(?<name>(?:%s)?%s(?:/%s)*)(?::\\w[\\w.-]{0,127})?(?:@[a-zA-Z0-9+._-]+:[0-9a-fA-F]{32,})?"
               .formatted(DOMAIN, PART, PART));
 
+  /// What Docker leaves out: its own registry, and there the namespace of official images.
+  private static final Pattern DEFAULT_PREFIX =
+      Pattern.compile("^(?:(?:index\\.)?docker\\.io/)?(?:library/(?=[^/]+$))?");
+
   private ImageName() {}
 
   public static boolean isValid(String image) {
@@ -31,11 +35,7 @@ public final class ImageName {
     if (!reference.matches()) {
       return image;
     }
-    var name =
-        reference
-            .group("name")
-            .replaceFirst("^(?:index\\.)?docker\\.io/", "")
-            .replaceFirst("^library/(?=[^/]+$)", "");
+    var name = DEFAULT_PREFIX.matcher(reference.group("name")).replaceFirst("");
     var rest = image.substring(reference.end("name"));
     return name + (rest.isEmpty() ? ":latest" : rest);
   }
