@@ -114,8 +114,7 @@ class ClusterSimulationTest {
         cause = cause.getCause();
       }
       var text =
-          ("seed %d: %s%n  replay: ./mvnw -q -Pslow -pl cluster -am test -Dtest=ClusterSimulationTest"
-                  + " -Dsurefire.failIfNoSpecifiedTests=false -Dskep.seed=%d")
+          "seed %d: %s%n  replay: ./test ClusterSimulationTest -Pslow -Dskep.seed=%d"
               .formatted(
                   seed, e.getMessage() + " / " + cause + " at " + cause.getStackTrace()[0], seed);
       synchronized (failures) {

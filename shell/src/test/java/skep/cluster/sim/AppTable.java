@@ -50,8 +50,7 @@ final class AppTable {
       return """
           %s: %s
             the application: %s
-            replay: ./mvnw -q -pl shell -am test -Pslow -Dtest='WholeApplicationTableTest#every*' \
-          -Dsurefire.failIfNoSpecifiedTests=false \
+            replay: ./test 'WholeApplicationTableTest#every*' -Pslow \
           -Dskep.row=%s -Dskep.shape=%s -Dskep.cell=%s -Dskep.seed=%d
           %s"""
           .formatted(

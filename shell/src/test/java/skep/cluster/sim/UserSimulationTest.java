@@ -124,8 +124,7 @@ class UserSimulationTest {
     return """
         seed %d: %s
           at %s
-          replay: ./mvnw -q -pl shell -am test -Dtest='UserSimulationTest#overlapping*' \
-        -Dsurefire.failIfNoSpecifiedTests=false -Dskep.seed=%d -Dskep.verbose=true
+          replay: ./test 'UserSimulationTest#overlapping*' -Dskep.seed=%d -Dskep.verbose=true
         %s"""
         .formatted(
             seed, cause, List.of(cause.getStackTrace()).stream().limit(4).toList(), seed, script);
