@@ -500,12 +500,12 @@ final class ProblemsEverywhereTest {
     for (var error : List.of(EXIT_255, TaskHealth.INTERRUPTED)) {
       var model = dashboard(new FaultySwarm().task(TaskState.FAILED, error).view());
 
-      assertThat(model.sight().problemList())
+      assertThat(model.dashRows().problemList())
           .singleElement()
           .satisfies(
               problem -> {
                 assertThat(problem.cause()).contains("host", "restart");
-                assertThat(Repairs.of(model.sight(), problem).advice())
+                assertThat(Repairs.of(model.dashRows(), problem).advice())
                     .contains("restart of its host");
               });
     }

@@ -251,7 +251,7 @@ final class RepairOffersTest {
   @MethodSource("faults")
   void the_line_offers_a_key_or_says_what_to_do(Map.Entry<String, Supplier<SwarmView>> fault) {
     var dash = new DashDriver(NOW).handle(new DashEvent.SwarmChanged(fault.getValue().get()));
-    var rows = TroubleTable.of(dash.model().sight()).items();
+    var rows = TroubleTable.of(dash.model().dashRows()).items();
     assertThat(rows).as(fault.getKey()).hasSize(1);
     var row = rows.getFirst();
     var offered = dash.model().keys().key(row.help());

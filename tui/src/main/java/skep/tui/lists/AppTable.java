@@ -35,11 +35,11 @@ import skep.watch.ReleaseText;
 public final class AppTable {
   private static final Cell NONE = Cell.of("");
 
-  private final DashRows sight;
+  private final DashRows dashRows;
   private Optional<List<String>> broken = Optional.empty();
 
-  private AppTable(DashRows sight) {
-    this.sight = sight;
+  private AppTable(DashRows dashRows) {
+    this.dashRows = dashRows;
   }
 
   /// A project or a service.
@@ -60,20 +60,20 @@ public final class AppTable {
     }
   }
 
-  public static Table<AppRow> of(DashRows sight) {
-    return of(sight, _ -> true);
+  public static Table<AppRow> of(DashRows dashRows) {
+    return of(dashRows, _ -> true);
   }
 
-  public static Table<AppRow> ofStack(DashRows sight, String stack) {
-    return of(sight, row -> !row.isProject() && row.stack().equals(stack));
+  public static Table<AppRow> ofStack(DashRows dashRows, String stack) {
+    return of(dashRows, row -> !row.isProject() && row.stack().equals(stack));
   }
 
-  public static Table<AppRow> of(DashRows sight, Predicate<AppRow> isWanted) {
-    var table = new AppTable(sight);
+  public static Table<AppRow> of(DashRows dashRows, Predicate<AppRow> isWanted) {
+    var table = new AppTable(dashRows);
     var rows = table.rows().stream().filter(isWanted).toList();
     return Table.of(table.columns(rows.stream().anyMatch(AppRow::isProject)), rows, table::ref)
         .labelled(AppTable::labels)
-        .whenEmpty(sight.whenEmpty());
+        .whenEmpty(dashRows.whenEmpty());
   }
 
   private Ref ref(AppRow row) {
@@ -81,7 +81,7 @@ public final class AppTable {
       return Ref.stack(row.name());
     }
     return row.live().isEmpty()
-        ? sight.current(Ref.service(row.name()))
+        ? dashRows.current(Ref.service(row.name()))
         : Ref.of(row.live().getFirst());
   }
 
@@ -93,12 +93,12 @@ public final class AppTable {
 
   private List<AppRow> rows() {
     var services =
-        sight.time().isPast()
-            ? sight.time().state().stream()
+        dashRows.time().isPast()
+            ? dashRows.time().state().stream()
                 .flatMap(minute -> minute.services().stream())
                 .sorted(Comparator.comparing(PastService::name, NaturalOrder.ORDER))
                 .map(AppTable::row)
-            : sight.services().stream().map(AppTable::row);
+            : dashRows.services().stream().map(AppTable::row);
     var stacks = new TreeMap<String, List<AppRow>>(NaturalOrder.ORDER);
     services.forEach(row -> stacks.computeIfAbsent(row.stack(), _ -> new ArrayList<>()).add(row));
     var loose = stacks.getOrDefault("", List.of());
@@ -168,9 +168,13 @@ public final class AppTable {
     columns.add(Column.text("STATE", 8, 0, this::state));
     columns.add(Column.text("RELEASE", 7, 3, this::release));
     boolean hasRequests =
-        (!sight.time().isPast() && !sight.swarm().routes().isEmpty())
-            || sight.time().numbers(SeriesKind.SWARM, "").flatMap(StatsPoint::requests).isPresent();
-    if (hasRequests || (!sight.time().isPast() && !sight.swarm().ports().isEmpty())) {
+        (!dashRows.time().isPast() && !dashRows.swarm().routes().isEmpty())
+            || dashRows
+                .time()
+                .numbers(SeriesKind.SWARM, "")
+                .flatMap(StatsPoint::requests)
+                .isPresent();
+    if (hasRequests || (!dashRows.time().isPast() && !dashRows.swarm().ports().isEmpty())) {
       columns.add(
           Column.number(
               "TRAFFIC",
@@ -204,7 +208,7 @@ public final class AppTable {
               row -> figures(row).p95Millis().orElse(-1.0)));
     }
     columns.add(
-        sight.time().isPast()
+        dashRows.time().isPast()
             ? Column.wide("USAGE", 18, 0, this::usage)
             : Column.wide("ADDRESS/DATA", 22, 0, this::note));
     return columns;
@@ -227,8 +231,8 @@ public final class AppTable {
       return row.state();
     }
     var names =
-        sight.time().isPast()
-            ? sight.time().state().stream()
+        dashRows.time().isPast()
+            ? dashRows.time().state().stream()
                 .flatMap(minute -> minute.services().stream())
                 .filter(one -> (row.isProject() ? one.stack() : one.name()).equals(row.name()))
                 .map(PastService::name)
@@ -244,7 +248,7 @@ public final class AppTable {
     if (broken.isEmpty()) {
       broken =
           Optional.of(
-              sight.problemList().stream()
+              dashRows.problemList().stream()
                   .filter(problem -> problem.isError())
                   .flatMap(problem -> problem.services().stream())
                   .toList());
@@ -257,8 +261,8 @@ public final class AppTable {
     if (!row.isProject()) {
       return Cell.dim(row.image().replaceAll("\\S*/", ""));
     }
-    var time = sight.time().shown().map(minute -> minute.plusSeconds(60));
-    var revisions = sight.time().data().revisions().getOrDefault(row.name(), List.of());
+    var time = dashRows.time().shown().map(minute -> minute.plusSeconds(60));
+    var revisions = dashRows.time().data().revisions().getOrDefault(row.name(), List.of());
     return revisions.reversed().stream()
         .filter(revision -> time.filter(revision.createdAt()::isAfter).isEmpty())
         .findFirst()
@@ -271,21 +275,21 @@ public final class AppTable {
   private Cell release(RevisionInfo revision, List<RevisionInfo> all) {
     var serving = all.reversed().stream().filter(it -> !it.serving().isEmpty()).findFirst();
     var named =
-        sight.time().isPast() || revision.hasSucceeded() ? revision : serving.orElse(revision);
+        dashRows.time().isPast() || revision.hasSucceeded() ? revision : serving.orElse(revision);
     // The past shows no verdict, so it names the commit that ran after a release was taken back.
     var commit =
-        sight.time().isPast() && named.source().isRollback()
+        dashRows.time().isPast() && named.source().isRollback()
             ? named.source().shortCommit()
-            : ReleaseText.of(named, all, sight.now()).commit();
+            : ReleaseText.of(named, all, dashRows.now()).commit();
     var name = commit.isEmpty() ? "no. " + named.number() : commit;
-    if (sight.time().isPast()) {
+    if (dashRows.time().isPast()) {
       return Cell.of(name);
     }
     var next = named.equals(revision) ? ", " : ", next ";
     var verdict =
         revision.deployment().map(Deployment::verdict).orElse(DeploymentVerdict.SUCCEEDED);
     return switch (verdict) {
-      case SUCCEEDED -> Cell.of(name + ", " + sight.age(revision.createdAt()) + " ago");
+      case SUCCEEDED -> Cell.of(name + ", " + dashRows.age(revision.createdAt()) + " ago");
       case RUNNING -> {
         boolean isCanary = revision.deployment().filter(Deployment::isInCanary).isPresent();
         yield new Cell(
@@ -297,7 +301,7 @@ public final class AppTable {
   }
 
   private Figures figures(AppRow row) {
-    return new Figures(sight, row.kind(), row.name(), row.live());
+    return new Figures(dashRows, row.kind(), row.name(), row.live());
   }
 
   private Cell usage(AppRow row) {
@@ -325,7 +329,7 @@ public final class AppTable {
     var urls = urls(row.live());
     var address = urls.isEmpty() ? "" : urls.getFirst();
     address += urls.size() > 1 ? " +" + (urls.size() - 1) : "";
-    boolean isInMaintenance = ServiceFacts.isInMaintenance(sight, row.live());
+    boolean isInMaintenance = ServiceFacts.isInMaintenance(dashRows, row.live());
     address = isInMaintenance ? "maintenance: " + address : address;
     if (row.isProject()) {
       return new Cell(address, isInMaintenance ? Style.WARN : Style.ACCENT);
@@ -336,7 +340,8 @@ public final class AppTable {
       return new Cell(progress.get(), Style.WARN);
     }
     // The project's row has its only URL.
-    boolean isAbove = !row.stack().isEmpty() && urls(sight.servicesOfStack(row.stack())).size() < 2;
+    boolean isAbove =
+        !row.stack().isEmpty() && urls(dashRows.servicesOfStack(row.stack())).size() < 2;
     var data = data(service);
     var text =
         List.of(isAbove ? "" : address, service.ports(), data.text(), nextRun(service)).stream()
@@ -353,18 +358,18 @@ public final class AppTable {
             status ->
                 status
                     .nextRun()
-                    .map(time -> "next run " + sight.relative(time))
+                    .map(time -> "next run " + dashRows.relative(time))
                     .orElse("schedule stopped"))
         .orElse("");
   }
 
   private List<String> urls(List<ServiceHealth> services) {
-    return services.stream().flatMap(one -> ServiceFacts.urls(sight, one).stream()).toList();
+    return services.stream().flatMap(one -> ServiceFacts.urls(dashRows, one).stream()).toList();
   }
 
   /// Where the data is and how it is protected; of several volumes, the worst off.
   private Cell data(ServiceHealth service) {
-    return sight.swarm().data().volumesOf(service.name()).stream()
+    return dashRows.swarm().data().volumesOf(service.name()).stream()
         .filter(volume -> volume.type() != VolumeType.SCRATCH)
         .max(
             Comparator.comparing((VolumeInfo volume) -> data(volume).style() == Style.BAD)
@@ -381,11 +386,11 @@ public final class AppTable {
       parts.add(new Cell(VolumeText.shownState(volume), Style.of(tone)));
     }
     if (volume.standby().isPresent()) {
-      var standby = SharedCells.standby(volume, sight);
-      parts.add(new Cell(VolumeText.standbyAge(volume, sight.now()), standby.style()));
+      var standby = SharedCells.standby(volume, dashRows);
+      parts.add(new Cell(VolumeText.standbyAge(volume, dashRows.now()), standby.style()));
     }
-    var backup = SharedCells.backup(volume, sight);
-    parts.add(new Cell(VolumeText.backupAge(volume, sight.now()), backup.style()));
+    var backup = SharedCells.backup(volume, dashRows);
+    parts.add(new Cell(VolumeText.backupAge(volume, dashRows.now()), backup.style()));
     // Last, because a narrow column cuts the end.
     parts.add(Cell.of("data " + VolumeText.location(volume)));
     boolean isWarning = parts.stream().anyMatch(part -> part.style() == Style.WARN);

@@ -25,22 +25,22 @@ public final class OperationTable {
 
   private OperationTable() {}
 
-  public static Table<Operation> of(DashRows sight) {
+  public static Table<Operation> of(DashRows dashRows) {
     return Table.of(
         List.of(
             Column.text("OPERATION", 10, 0, operation -> Cell.of(operation.what())),
             Column.text("OBJECT", 8, 0, operation -> Cell.of(operation.name())),
             Column.text("PROGRESS", 22, 0, OperationTable::progress),
             Column.wide("NOTE", 10, 1, operation -> new Cell(operation.note(), Style.WARN))),
-        operations(sight),
+        operations(dashRows),
         Operation::about);
   }
 
   /// Operations under way, by kind and name.
-  public static List<Operation> operations(DashRows sight) {
+  public static List<Operation> operations(DashRows dashRows) {
     var operations = new ArrayList<Operation>();
-    sight.services().forEach(row -> service(row, operations));
-    sight.nodes().forEach(row -> node(row, operations));
+    dashRows.services().forEach(row -> service(row, operations));
+    dashRows.nodes().forEach(row -> node(row, operations));
     return operations;
   }
 

@@ -149,7 +149,8 @@ public record Table<T>(
   ///
   /// @param title as shown
   /// @param width it takes at least, so that it stays where it is while rows change
-  /// @param rank columns of a higher rank go first when there is no room for all; 0: stays
+  /// @param rank when the screen is too narrow, the column of the highest rank is dropped first. A
+  ///   column of rank 0 is never dropped
   /// @param isWide whether it takes the room that is left
   /// @param isNumber whether it is set to the right
   /// @param order what sorting by it means

@@ -24,7 +24,7 @@ final class Cursor {
         || (list.cursor().isPresent() && hasSameRows(before, model))) {
       return model;
     }
-    var table = Panes.table(model.sight(), here);
+    var table = Panes.table(model.dashRows(), here);
     var rows = new LinkedHashSet<Ref>();
     IntStream.range(0, table.size()).forEach(row -> rows.add(table.refAt(row)));
     var marks = new TreeSet<Ref>();
@@ -61,8 +61,8 @@ final class Cursor {
     if (rows.contains(ref)) {
       return Optional.of(ref);
     }
-    var health = model.sight().health();
-    return before.sight().health().task(ref.id()).stream()
+    var health = model.dashRows().health();
+    return before.dashRows().health().task(ref.id()).stream()
         .flatMap(
             old ->
                 health.tasksOfService(old.task().serviceId()).stream()

@@ -149,7 +149,7 @@ public record DashModel(
   }
 
   /// What the screen shows of the swarm.
-  public DashRows sight() {
+  public DashRows dashRows() {
     return new DashRows(
         held.orElse(swarm),
         new DashRows.Clock(now, settings.zone(), settings.isAbsolute()),

@@ -112,7 +112,8 @@ public final class DashUpdate {
     boolean isDue =
         now.getEpochSecond() / ERROR_LINE_SECONDS
             != model.now().getEpochSecond() / ERROR_LINE_SECONDS;
-    var services = isDue ? TroubleTable.servicesOfFailingRoutes(model.sight()) : List.<String>of();
+    var services =
+        isDue ? TroubleTable.servicesOfFailingRoutes(model.dashRows()) : List.<String>of();
     return new DashStep(
         model.at(now), services.stream().<DashCall>map(DashCall.ReadErrorLine::new).toList());
   }
@@ -139,8 +140,8 @@ public final class DashUpdate {
   /// Asks once for the last words of each task that keeps a service from running, and for the error
   /// line of each failing route.
   private static DashStep withLastWords(DashModel model) {
-    var services = TroubleTable.servicesOfFailingRoutes(model.sight());
-    var failed = new ArrayList<>(TroubleTable.failedTasks(model.sight()));
+    var services = TroubleTable.servicesOfFailingRoutes(model.dashRows());
+    var failed = new ArrayList<>(TroubleTable.failedTasks(model.dashRows()));
     failed.addAll(services);
     var known = model.lastWords();
     if (known.keySet().equals(Set.copyOf(failed))) {
@@ -211,7 +212,7 @@ public final class DashUpdate {
     }
     var calls = new ArrayList<>(step.calls());
     // Each refused request would be recorded in the swarm's history.
-    var refusal = request.map(step.model().sight().rights()::toFetch).orElse("");
+    var refusal = request.map(step.model().dashRows().rights()::toFetch).orElse("");
     if (!refusal.isEmpty()) {
       calls.add(new DashCall.Poll(Optional.empty()));
       return new DashStep(
@@ -256,7 +257,7 @@ public final class DashUpdate {
       return DashStep.of(model);
     }
     var place = here.focused(target.pane());
-    var table = Panes.table(model.sight(), place);
+    var table = Panes.table(model.dashRows(), place);
     for (int row = 0; row < table.size(); row++) {
       var ref = table.refAt(row);
       if (ref.text().equals(target.row())) {

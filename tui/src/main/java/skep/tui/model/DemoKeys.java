@@ -52,7 +52,7 @@ public final class DemoKeys {
   /// The node under the cursor or of the page. Else one whose loss the swarm can repair: without
   /// data, a worker if there is one, and with many tasks.
   private static Optional<NodeHealth> victim(DashModel model) {
-    var rows = model.sight();
+    var rows = model.dashRows();
     var source = rows.swarm().status().map(SwarmStatus::source).orElse("");
     return Stream.concat(Panes.chosen(rows, model.here()).stream(), model.here().about().stream())
         .flatMap(ref -> rows.health().node(Resource.of(ref).inspected(rows, ref).id()).stream())

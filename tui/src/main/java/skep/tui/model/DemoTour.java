@@ -84,9 +84,9 @@ public final class DemoTour {
   }
 
   private static boolean isOver(Step step, DashModel model) {
-    var sight = model.sight();
+    var dashRows = model.dashRows();
     var rollout =
-        sight.services().stream()
+        dashRows.services().stream()
             .filter(row -> row.name().equals(SERVICE))
             .map(row -> row.service().rollout());
     boolean hasQuorum = !model.swarm().isWithoutQuorum();
@@ -94,15 +94,15 @@ public final class DemoTour {
       case FOUNDING, JOINING, DEPLOYING, HOSTS -> false;
       // The first step shows the map, which needs the load of each node.
       case STARTING ->
-          !sight.services().isEmpty()
-              && sight.services().stream().noneMatch(row -> row.state() == ServiceState.STARTING)
-              && sight.swarm().usage().nodes().size()
-                  >= sight.nodes().stream().filter(NodeHealth::isReady).count();
+          !dashRows.services().isEmpty()
+              && dashRows.services().stream().noneMatch(row -> row.state() == ServiceState.STARTING)
+              && dashRows.swarm().usage().nodes().size()
+                  >= dashRows.nodes().stream().filter(NodeHealth::isReady).count();
       case KILL ->
-          sight.nodes().stream().anyMatch(row -> row.node().status().state() != NodeState.READY);
+          dashRows.nodes().stream().anyMatch(row -> row.node().status().state() != NodeState.READY);
       case MOVING ->
-          sight.nodes().stream().anyMatch(row -> row.node().status().state() == NodeState.DOWN)
-              && sight.services().stream().allMatch(row -> row.state().isSettled());
+          dashRows.nodes().stream().anyMatch(row -> row.node().status().state() == NodeState.DOWN)
+              && dashRows.services().stream().allMatch(row -> row.state().isSettled());
       case RELEASE -> rollout.anyMatch(it -> it.isUpdating() || it.isRollback());
       case RELEASING -> rollout.anyMatch(it -> it.isRollback() && !it.isUpdating());
       case QUORUM, LOSING -> !hasQuorum;

@@ -24,7 +24,7 @@ final class Keys {
     }
     var way = way(model, key);
     if (way.isPresent()) {
-      var forbidden = model.sight().rights().toAdminister();
+      var forbidden = model.dashRows().rights().toAdminister();
       if (!forbidden.isEmpty() && !way.get().command().isEmpty()) {
         return DashStep.of(model.saying("not possible: " + forbidden, Style.BAD));
       }
@@ -45,12 +45,12 @@ final class Keys {
     return switch (action) {
       case Action.Move move -> DashStep.of(Movement.moved(model, move));
       case Action.Go.OPEN ->
-          Panes.chosen(model.sight(), model.here())
+          Panes.chosen(model.dashRows(), model.here())
               .map(row -> Navigation.open(model, row))
               .orElse(DashStep.of(model));
       case Action.Go go -> DashStep.of(navigate(model, go));
       case Action.Inspect inspect ->
-          Navigation.inspect(model, Panes.chosen(model.sight(), model.here()), inspect);
+          Navigation.inspect(model, Panes.chosen(model.dashRows(), model.here()), inspect);
       case Action.Time time -> DashStep.of(TimeKeys.act(model, time));
       case Action.ListAct act -> list(model, act);
       case Action.Log _ -> DashStep.of(model.saying("this key is for an open log", Style.DIM));
@@ -172,7 +172,7 @@ final class Keys {
       boolean isOn = here.list().filter().isTroubles();
       return model.with(here.with(here.list().withFilter(isOn ? Filter.ALL : Filter.TROUBLES)));
     }
-    if (TroubleTable.isEmpty(model.sight())) {
+    if (TroubleTable.isEmpty(model.dashRows())) {
       return model.saying(
           model.time().isPast() ? "no problem is recorded" : "nothing is wrong",
           model.time().isPast() ? Style.DIM : Style.GOOD);
@@ -183,7 +183,7 @@ final class Keys {
 
   private static DashModel marked(DashModel model) {
     var here = model.here();
-    return Panes.chosen(model.sight(), here)
+    return Panes.chosen(model.dashRows(), here)
         .map(
             ref -> {
               var marks = new TreeSet<>(here.list().marks());
@@ -199,7 +199,7 @@ final class Keys {
   /// From the nearest marked row above, or the top, to the cursor.
   private static DashModel markedRange(DashModel model) {
     var here = model.here();
-    var table = Panes.table(model.sight(), here);
+    var table = Panes.table(model.dashRows(), here);
     int last = table.position(here.list());
     var marks = new TreeSet<>(here.list().marks());
     for (int row = last; row >= 0; row--) {
@@ -212,7 +212,7 @@ final class Keys {
   }
 
   private static DashModel sortMenu(DashModel model) {
-    var columns = titles(Panes.table(model.sight(), model.here()));
+    var columns = titles(Panes.table(model.dashRows(), model.here()));
     return columns.isEmpty() ? model : model.withPopup(new Popup.SortMenu(columns, 0));
   }
 
@@ -227,7 +227,7 @@ final class Keys {
       return Optional.empty();
     }
     var columns =
-        titles(Panes.table(model.sight(), model.here())).stream()
+        titles(Panes.table(model.dashRows(), model.here())).stream()
             .filter(title -> title.startsWith(key.name()))
             .toList();
     if (columns.isEmpty()) {

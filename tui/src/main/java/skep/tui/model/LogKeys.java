@@ -364,7 +364,7 @@ final class LogKeys {
               var source =
                   entry.isWritten() ? " of %s on %s".formatted(entry.task(), entry.node()) : "";
               var title =
-                  "line%s at %s".formatted(source, model.sight().timeOfDay(entry.id().time()));
+                  "line%s at %s".formatted(source, model.dashRows().timeOfDay(entry.id().time()));
               var place = Place.of(View.LINE, new Place.Text(title, LogText.whole(entry)));
               return model.withTrail(model.trail().down(place));
             })

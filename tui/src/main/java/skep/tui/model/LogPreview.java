@@ -26,7 +26,7 @@ public final class LogPreview {
         && !here.isZoomed()
         && !model.time().isPast()
         && !model.swarm().isWithoutQuorum()
-        && !model.sight().services().isEmpty();
+        && !model.dashRows().services().isEmpty();
   }
 
   /// Empty for a row that has no log, or too many tasks to follow without being asked.
@@ -34,18 +34,18 @@ public final class LogPreview {
     if (!hasPane(model)) {
       return Optional.empty();
     }
-    var sight = model.sight();
-    var task = Panes.chosen(sight, model.here()).filter(ref -> ref.kind() == Ref.Kind.TASK);
+    var dashRows = model.dashRows();
+    var task = Panes.chosen(dashRows, model.here()).filter(ref -> ref.kind() == Ref.Kind.TASK);
     if (task.isPresent()) {
       return task;
     }
-    return Panes.subject(sight, model.here())
+    return Panes.subject(dashRows, model.here())
         .filter(
             about -> {
               var services =
                   about.kind() == Ref.Kind.STACK
-                      ? sight.servicesOfStack(about.id())
-                      : sight.health().service(about.id()).stream().toList();
+                      ? dashRows.servicesOfStack(about.id())
+                      : dashRows.health().service(about.id()).stream().toList();
               long tasks = services.stream().mapToLong(ServiceHealth::desired).sum();
               return !services.isEmpty() && tasks <= LogBook.TASKS_ON_PAGE;
             });

@@ -45,7 +45,8 @@ public final class LogUpdate {
       book = opened(model, wanted.get(), Optional.empty());
     } else if (hasOtherMarks(before, model)) {
       book =
-          book.withMarks(LogMarks.of(model.sight(), book.subject().orElseThrow(), book.filter()));
+          book.withMarks(
+              LogMarks.of(model.dashRows(), book.subject().orElseThrow(), book.filter()));
     }
     book = book.settled(height(model), model.held().isPresent());
     var calls = new ArrayList<>(step.calls());
@@ -69,7 +70,7 @@ public final class LogUpdate {
 
   private static Optional<LogSubject> wanted(DashModel model) {
     var here = model.here();
-    var rows = model.sight();
+    var rows = model.dashRows();
     if (here.view() == View.SERVICE) {
       // A service's page shows its log, unless that means following very many tasks.
       return here.about()
@@ -96,11 +97,11 @@ public final class LogUpdate {
   @SuppressWarnings("OptionalUsedAsFieldOrParameterType")
   private static LogBook opened(DashModel model, LogSubject subject, Optional<Instant> minute) {
     var book = model.logs().of(subject);
-    var refusal = model.sight().rights().toRead(subject.about());
+    var refusal = model.dashRows().rights().toRead(subject.about());
     if (!refusal.isEmpty()) {
       return book.withState(refusal);
     }
-    var marked = book.withMarks(LogMarks.of(model.sight(), subject, book.filter()));
+    var marked = book.withMarks(LogMarks.of(model.dashRows(), subject, book.filter()));
     return minute
         .or(subject::minute)
         .map(
@@ -119,7 +120,7 @@ public final class LogUpdate {
 
   /// The log at the time of an incident or of an entry of the history; empty for other rows.
   static Optional<DashModel> openedAt(DashModel model, Ref row, Action.Inspect action) {
-    var rows = model.sight();
+    var rows = model.dashRows();
     boolean isOnPage = model.here().about().isPresent();
     if (action != Action.Inspect.LOGS && (action != Action.Inspect.SERVICE_LOGS || isOnPage)) {
       return Optional.empty();
@@ -140,7 +141,7 @@ public final class LogUpdate {
 
   /// Opens the log of the one service among the names, else of their project, else of all tasks.
   private static DashModel opened(DashModel model, List<String> names, Instant time) {
-    var rows = model.sight();
+    var rows = model.dashRows();
     var services = rows.services().stream().filter(row -> names.contains(row.name())).toList();
     var stacks =
         rows.services().stream()
@@ -212,7 +213,7 @@ public final class LogUpdate {
     var zone = model.settings().zone();
     boolean isToday =
         LocalDate.ofInstant(time, zone).equals(LocalDate.ofInstant(model.now(), zone));
-    return (isToday ? "" : DAY.format(time.atZone(zone))) + model.sight().timeOfDay(time) + " ";
+    return (isToday ? "" : DAY.format(time.atZone(zone))) + model.dashRows().timeOfDay(time) + " ";
   }
 
   /// The command that prints the lines from the top of the screen on, or follows them.

@@ -17,9 +17,9 @@ public final class Menus {
   /// Returns what an action on these targets may depend on.
   public static Selection selection(DashModel model, List<Ref> targets) {
     return new Selection(
-        model.sight(),
+        model.dashRows(),
         targets,
-        () -> Panes.chosen(model.sight(), model.here()),
+        () -> Panes.chosen(model.dashRows(), model.here()),
         model.projects(),
         model.history(),
         model.settings().isReadOnly(),
@@ -44,9 +44,9 @@ public final class Menus {
       case OVERVIEW ->
           here.pane() == Pane.BRIEF_NODES ? hosts : here.pane() == Pane.APPS ? apps : List.of();
       case SERVICES, STACKS -> deploy;
-      case TASKS, VOLUMES -> Panes.chosen(model.sight(), here).isEmpty() ? deploy : List.of();
+      case TASKS, VOLUMES -> Panes.chosen(model.dashRows(), here).isEmpty() ? deploy : List.of();
       case INGRESS, ROUTES ->
-          Panes.chosen(model.sight(), here).isEmpty() ? SwarmResource.publish() : List.of();
+          Panes.chosen(model.dashRows(), here).isEmpty() ? SwarmResource.publish() : List.of();
       default -> List.of();
     };
   }
@@ -54,14 +54,14 @@ public final class Menus {
   /// Opens the menu for the marked rows, or else for the row under the cursor. A task stands for
   /// its service.
   static DashModel open(DashModel model) {
-    var sight = model.sight();
+    var dashRows = model.dashRows();
     var targets =
-        Panes.targets(sight, model.here()).stream()
+        Panes.targets(dashRows, model.here()).stream()
             .filter(ref -> ref.kind() != Ref.Kind.REVISION)
             .toList();
     var able =
         RowKeys.subjects(
-            sight, targets.isEmpty() ? model.here().project().stream().toList() : targets);
+            dashRows, targets.isEmpty() ? model.here().project().stream().toList() : targets);
 
     if (able.stream().anyMatch(ref -> ref.kind() != able.getFirst().kind())) {
       return model.saying("mark things of one kind, such as only services", Style.WARN);

@@ -20,7 +20,7 @@ final class Movement {
     if (action == Action.Move.PANE || action == Action.Move.PANE_BACK) {
       int step = action == Action.Move.PANE ? 1 : -1;
       var next = here.focused(here.focus() + step);
-      boolean isGone = next.pane() == Pane.TROUBLES && TroubleTable.isEmpty(model.sight());
+      boolean isGone = next.pane() == Pane.TROUBLES && TroubleTable.isEmpty(model.dashRows());
       return model.with(isGone ? next.focused(next.focus() + step) : next);
     }
     if (here.view() == View.STREAM) {
@@ -35,7 +35,7 @@ final class Movement {
       int last = Math.max(0, Texts.rows(model).size() - 1);
       return model.with(here.with(at(here, target(model, action, here.list().index(), last))));
     }
-    var table = Panes.table(model.sight(), here);
+    var table = Panes.table(model.dashRows(), here);
     if (table.size() == 0) {
       return model;
     }

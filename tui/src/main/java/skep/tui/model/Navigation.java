@@ -25,7 +25,7 @@ final class Navigation {
         && new WorkingKeys(model, project).has(Action.Do.ROLL_BACK)) {
       return DashStep.of(RowKeys.rollBack(model, project.get(), row.id()));
     }
-    var next = Resource.of(row).open(model.sight(), row).map(step -> take(model, step));
+    var next = Resource.of(row).open(model.dashRows(), row).map(step -> take(model, step));
     return switch (row.kind()) {
       case CONTEXT -> CommandRuns.run(model, List.of("use " + ShellWords.quoted(row.id())));
       case VIEW -> DashStep.of(down(model, Place.of(View.valueOf(row.id()))));
@@ -50,7 +50,7 @@ final class Navigation {
   }
 
   static DashStep inspect(DashModel model, Optional<Ref> cursor, Action.Inspect action) {
-    var sight = model.sight();
+    var dashRows = model.dashRows();
     var chosen = cursor.or(() -> model.here().about());
     var logsThen = chosen.flatMap(row -> LogUpdate.openedAt(model, row, action));
     if (logsThen.isPresent()) {
@@ -62,39 +62,41 @@ final class Navigation {
     if (chosen.isEmpty()) {
       return DashStep.of(model);
     }
-    var current = sight.time().isPast() ? sight.current(chosen.get()) : chosen.get();
-    var ref = Resource.of(current).inspected(sight, current);
+    var current = dashRows.time().isPast() ? dashRows.current(chosen.get()) : chosen.get();
+    var ref = Resource.of(current).inspected(dashRows, current);
     return switch (action) {
       case DESCRIBE -> DashStep.of(down(model, Place.of(View.DESCRIBE, ref)));
       case YAML -> DashStep.of(down(model, Place.of(View.YAML, ref)));
-      case WHY -> why(model, sight, ref);
+      case WHY -> why(model, dashRows, ref);
       case EVENTS_OF -> DashStep.of(down(model, Place.of(View.EVENTS_OF, ref)));
-      case LOGS -> DashStep.of(logs(model, sight, ref, false));
-      case SERVICE_LOGS -> DashStep.of(logs(model, sight, ref, true));
+      case LOGS -> DashStep.of(logs(model, dashRows, ref, false));
+      case SERVICE_LOGS -> DashStep.of(logs(model, dashRows, ref, true));
       case SHELL ->
           model.here().list().marks().isEmpty()
-              ? shell(model, sight, ref)
-              : RowKeys.withOne(model, row -> shell(model, sight, row));
+              ? shell(model, dashRows, ref)
+              : RowKeys.withOne(model, row -> shell(model, dashRows, row));
     };
   }
 
   /// Opens the object's explanation, which is the output of a command if its resource names one.
-  private static DashStep why(DashModel model, DashRows sight, Ref ref) {
+  private static DashStep why(DashModel model, DashRows dashRows, Ref ref) {
     var place = down(model, Place.of(View.WHY, ref));
-    var command = Resource.of(ref).whyCommand(sight, ref);
+    var command = Resource.of(ref).whyCommand(dashRows, ref);
     return command.isEmpty()
         ? DashStep.of(place)
         : DashStep.of(place, new DashCall.Explain(ref, command));
   }
 
   /// @param isWhole whether a task's row opens the log of its whole service
-  private static DashModel logs(DashModel model, DashRows sight, Ref ref, boolean isWhole) {
+  private static DashModel logs(DashModel model, DashRows dashRows, Ref ref, boolean isWhole) {
     if ((ref.kind() == Ref.Kind.CHANGE || ref.kind() == Ref.Kind.REVISION)
         && model.here().about().filter(it -> !it.equals(ref)).isPresent()) {
-      return logs(model, sight, model.here().about().orElseThrow(), true);
+      return logs(model, dashRows, model.here().about().orElseThrow(), true);
     }
     var about =
-        ref.kind() == Ref.Kind.TASK && !isWhole ? ref : Resource.subjectOf(sight, ref).orElse(ref);
+        ref.kind() == Ref.Kind.TASK && !isWhole
+            ? ref
+            : Resource.subjectOf(dashRows, ref).orElse(ref);
     return List.of(Ref.Kind.TASK, Ref.Kind.SERVICE, Ref.Kind.STACK).contains(about.kind())
         ? down(model, Place.of(View.LOGS, about))
         : model.saying("logs are of projects, services and tasks", Style.DIM);
@@ -102,16 +104,16 @@ final class Navigation {
 
   /// Hands the terminal to a shell in the task, or in one of the service's tasks. This does not
   /// change the swarm's state.
-  private static DashStep shell(DashModel model, DashRows sight, Ref ref) {
+  private static DashStep shell(DashModel model, DashRows dashRows, Ref ref) {
     if (model.settings().isReadOnly()) {
       return DashStep.of(model.saying("read-only: no shell", Style.BAD));
     }
-    var forbidden = sight.rights().toChange(ref);
+    var forbidden = dashRows.rights().toChange(ref);
     if (!forbidden.isEmpty()) {
       return DashStep.of(model.saying("no shell: " + forbidden, Style.BAD));
     }
     var resource = Resource.of(ref);
-    var name = resource.title(sight, ref);
+    var name = resource.title(dashRows, ref);
     return resource.keys().contains(Action.Inspect.SHELL) && name.isPresent()
         ? DashStep.of(model, new DashCall.Lend("service exec -it " + name.get() + RowKeys.SHELL))
         : DashStep.of(model.saying("a shell is opened in a task or a service", Style.DIM));

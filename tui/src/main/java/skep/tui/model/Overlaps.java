@@ -41,7 +41,7 @@ public final class Overlaps {
   /// ended.
   public static Optional<String> update(DashModel model, String line) {
     var objects = objects(model, line);
-    return model.sight().services().stream()
+    return model.dashRows().services().stream()
         .filter(
             row ->
                 row.service().rollout().isUpdating() && objects.contains("service " + row.name()))
@@ -58,10 +58,10 @@ public final class Overlaps {
           words.stream()
               .skip(1)
               .flatMap(word -> Stream.of(word, project + "_" + word))
-              .flatMap(name -> named(model.sight(), name).stream())
+              .flatMap(name -> named(model.dashRows(), name).stream())
               .toList();
       boolean isWhole = named.isEmpty() && OF_PROJECT.matcher(words.getFirst()).matches();
-      objects.addAll(isWhole ? named(model.sight(), project) : named);
+      objects.addAll(isWhole ? named(model.dashRows(), project) : named);
       if (words.getFirst().equals("bootstrap")) {
         objects.add("the hosts");
       }

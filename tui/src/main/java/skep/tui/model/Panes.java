@@ -21,42 +21,44 @@ public final class Panes {
   /// The rows of a pane, filtered and sorted as the place says. A text has none.
   ///
   /// @param index of the pane in its view
-  public static Table<?> table(DashRows sight, Place place, int index) {
-    return place.view().panes().get(index).rows(sight, place).as(place.lists().get(index));
+  public static Table<?> table(DashRows dashRows, Place place, int index) {
+    return place.view().panes().get(index).rows(dashRows, place).as(place.lists().get(index));
   }
 
   /// The rows of the pane with the focus.
-  public static Table<?> table(DashRows sight, Place place) {
-    return table(sight, place, place.focus());
+  public static Table<?> table(DashRows dashRows, Place place) {
+    return table(dashRows, place, place.focus());
   }
 
   /// What the cursor is on.
-  public static Optional<Ref> chosen(DashRows sight, Place place) {
-    return table(sight, place).chosen(place.list());
+  public static Optional<Ref> chosen(DashRows dashRows, Place place) {
+    return table(dashRows, place).chosen(place.list());
   }
 
   /// What an action is for: the marked rows, else the row under the cursor.
-  static List<Ref> targets(DashRows sight, Place place) {
+  static List<Ref> targets(DashRows dashRows, Place place) {
     var marks = place.list().marks();
-    return marks.isEmpty() ? chosen(sight, place).stream().toList() : List.copyOf(marks);
+    return marks.isEmpty() ? chosen(dashRows, place).stream().toList() : List.copyOf(marks);
   }
 
   /// What the keys act on: the object under the cursor or of the page; a task's or route's service.
-  public static Optional<Ref> subject(DashRows sight, Place place) {
-    return chosen(sight, place)
-        .flatMap(ref -> Resource.subjectOf(sight, ref))
-        .or(() -> place.about().flatMap(ref -> Resource.subjectOf(sight, ref)));
+  public static Optional<Ref> subject(DashRows dashRows, Place place) {
+    return chosen(dashRows, place)
+        .flatMap(ref -> Resource.subjectOf(dashRows, ref))
+        .or(() -> place.about().flatMap(ref -> Resource.subjectOf(dashRows, ref)));
   }
 
   /// The problems on the screen whose key acts on them: the one of the object under the cursor,
   /// and, wherever the cursor is, one for the rollback key and one for the repair key.
-  public static List<Trouble> offering(DashRows sight, Place place) {
+  public static List<Trouble> offering(DashRows dashRows, Place place) {
     int index = place.view().panes().indexOf(Pane.TROUBLES);
-    if (index < 0 || sight.time().isPast() || (place.isZoomed() && place.pane() != Pane.TROUBLES)) {
+    if (index < 0
+        || dashRows.time().isPast()
+        || (place.isZoomed() && place.pane() != Pane.TROUBLES)) {
       return List.of();
     }
-    var rows = TroubleTable.of(sight).as(place.lists().get(index)).items();
-    var chosen = chosen(sight, place);
+    var rows = TroubleTable.of(dashRows).as(place.lists().get(index)).items();
+    var chosen = chosen(dashRows, place);
     var offering = new ArrayList<Trouble>();
     rows.stream().filter(row -> chosen.equals(Optional.of(row.about()))).forEach(offering::add);
     if (offering.stream().noneMatch(Trouble::offersRollback)) {
@@ -68,12 +70,12 @@ public final class Panes {
               row ->
                   project.isEmpty()
                       || project.equals(
-                          Resource.subjectOf(sight, row.about())
-                              .flatMap(it -> ServiceResource.project(sight, it))))
+                          Resource.subjectOf(dashRows, row.about())
+                              .flatMap(it -> ServiceResource.project(dashRows, it))))
           .findFirst()
           .ifPresent(offering::add);
     }
-    var repaired = toRepair(sight, place);
+    var repaired = toRepair(dashRows, place);
     rows.stream()
         .filter(row -> row.help() == Action.Do.REPAIR && repaired.equals(Optional.of(row.about())))
         .forEach(offering::add);
@@ -81,9 +83,9 @@ public final class Panes {
   }
 
   /// Whose problems the repair key opens: those at the cursor, else the first that offers the key.
-  static Optional<Ref> toRepair(DashRows sight, Place place) {
-    var rows = TroubleTable.of(sight).items();
-    var near = troubleAt(rows, sight, place);
+  static Optional<Ref> toRepair(DashRows dashRows, Place place) {
+    var rows = TroubleTable.of(dashRows).items();
+    var near = troubleAt(rows, dashRows, place);
     // Beside the list, a line with steps must not lose its key to one with advice only.
     boolean isBeside = place.view() == View.OVERVIEW && place.pane() != Pane.TROUBLES;
     return near.filter(row -> !isBeside || row.offersSteps())
@@ -95,19 +97,19 @@ public final class Panes {
   }
 
   /// The problem of the object under the cursor or of the page, else one that affects that service.
-  public static Optional<Trouble> troubleAt(DashRows sight, Place place) {
-    return troubleAt(TroubleTable.of(sight).items(), sight, place);
+  public static Optional<Trouble> troubleAt(DashRows dashRows, Place place) {
+    return troubleAt(TroubleTable.of(dashRows).items(), dashRows, place);
   }
 
-  private static Optional<Trouble> troubleAt(List<Trouble> rows, DashRows sight, Place place) {
+  private static Optional<Trouble> troubleAt(List<Trouble> rows, DashRows dashRows, Place place) {
     if (rows.isEmpty()) {
       return Optional.empty();
     }
-    var near = Stream.concat(chosen(sight, place).stream(), place.about().stream()).toList();
+    var near = Stream.concat(chosen(dashRows, place).stream(), place.about().stream()).toList();
     var services =
         near.stream()
-            .flatMap(ref -> Resource.subjectOf(sight, ref).stream())
-            .flatMap(ref -> sight.health().service(ref.id()).stream())
+            .flatMap(ref -> Resource.subjectOf(dashRows, ref).stream())
+            .flatMap(ref -> dashRows.health().service(ref.id()).stream())
             .map(ServiceHealth::name)
             .toList();
     return Stream.concat(
@@ -118,13 +120,13 @@ public final class Panes {
   }
 
   /// The rows of a pane, neither filtered nor sorted.
-  public static Table<?> all(DashRows sight, Place place, int index) {
-    return place.view().panes().get(index).rows(sight, place);
+  public static Table<?> all(DashRows dashRows, Place place, int index) {
+    return place.view().panes().get(index).rows(dashRows, place);
   }
 
   /// How many rows there are without the filter.
-  public static int count(DashRows sight, Place place, int index) {
-    return all(sight, place, index).size();
+  public static int count(DashRows dashRows, Place place, int index) {
+    return all(dashRows, place, index).size();
   }
 
   /// Follows an object that is well again from the list of what is wrong, which is gone when
@@ -134,7 +136,7 @@ public final class Panes {
     if (here.pane() != Pane.TROUBLES || model.swarm().objects().isEmpty()) {
       return model;
     }
-    var troubles = TroubleTable.of(model.sight()).items();
+    var troubles = TroubleTable.of(model.dashRows()).items();
     var cursor = here.list().cursor();
     boolean isThere =
         cursor.isEmpty() || troubles.stream().anyMatch(row -> row.about().equals(cursor.get()));
@@ -149,6 +151,6 @@ public final class Panes {
     var next = (here.isZoomed() ? here.zoomed() : here).focused(here.view().panes().indexOf(pane));
     boolean isListed = kind == Ref.Kind.SERVICE || kind == Ref.Kind.NODE;
     return model.with(
-        isListed ? next.with(next.list().at(model.sight().current(cursor.get()), 0)) : next);
+        isListed ? next.with(next.list().at(model.dashRows().current(cursor.get()), 0)) : next);
   }
 }

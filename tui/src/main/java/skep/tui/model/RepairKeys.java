@@ -21,7 +21,7 @@ public final class RepairKeys {
   private RepairKeys() {}
 
   public static List<Trouble> troubles(DashModel model, Ref about) {
-    return TroubleTable.of(model.sight()).items().stream()
+    return TroubleTable.of(model.dashRows()).items().stream()
         .filter(row -> row.about().equals(about))
         .toList();
   }
@@ -51,12 +51,12 @@ public final class RepairKeys {
     if (model.settings().demo().isOn() && step.command().startsWith("bootstrap ")) {
       return "not in the demo";
     }
-    var forbidden = model.sight().rights().toTake(step);
+    var forbidden = model.dashRows().rights().toTake(step);
     return forbidden.isEmpty() ? Menus.selection(model, List.of()).refusal() : forbidden;
   }
 
   static DashModel open(DashModel model) {
-    return Panes.toRepair(model.sight(), model.here())
+    return Panes.toRepair(model.dashRows(), model.here())
         .map(about -> showing(model, about, List.of()))
         .orElse(model.saying("nothing is wrong", Style.GOOD));
   }
@@ -100,7 +100,7 @@ public final class RepairKeys {
       // The problem of an unreachable manager becomes that of its node when the node is down.
       var names = troubles(before, about).stream().map(Trouble::name).toList();
       var ended = model.withPopup(Popup.NONE).withRepairing(Optional.empty());
-      return TroubleTable.of(model.sight()).items().stream()
+      return TroubleTable.of(model.dashRows()).items().stream()
           .filter(row -> names.contains(row.name()))
           .findFirst()
           .map(row -> showing(ended, row.about(), offered))

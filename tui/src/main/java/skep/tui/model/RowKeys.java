@@ -27,7 +27,7 @@ final class RowKeys {
 
   /// Ends the forward of the row's service, or else offers to begin one.
   static DashModel forward(DashModel model, Ref row) {
-    var service = Resource.serviceOf(model.sight(), row);
+    var service = Resource.serviceOf(model.dashRows(), row);
     if (service.isEmpty()) {
       return model.saying("only a service's port can be forwarded", Style.DIM);
     }
@@ -46,10 +46,11 @@ final class RowKeys {
   static DashStep copyUrl(DashModel model, Ref row) {
     var services =
         row.kind() == Ref.Kind.STACK
-            ? model.sight().servicesOfStack(row.id()).stream().map(Ref::of)
-            : Resource.serviceOf(model.sight(), row).stream();
+            ? model.dashRows().servicesOfStack(row.id()).stream().map(Ref::of)
+            : Resource.serviceOf(model.dashRows(), row).stream();
     return services
-        .flatMap(it -> new ServicePorts(model.sight(), Texts.nameOf(model, it)).url(row).stream())
+        .flatMap(
+            it -> new ServicePorts(model.dashRows(), Texts.nameOf(model, it)).url(row).stream())
         // A host name comes before an address.
         .min(Comparator.comparing(url -> url.matches("http://[\\d\\[].*")))
         .map(url -> DashStep.of(model.saying("copied " + url, Style.DIM), new DashCall.Copy(url)))
@@ -64,7 +65,7 @@ final class RowKeys {
                 row ->
                     row.kind() == Ref.Kind.TASK
                         ? Texts.nameOf(model, row)
-                        : Resource.nameOf(model.sight(), row))
+                        : Resource.nameOf(model.dashRows(), row))
             .toList();
     boolean needsRow = template.contains(KeyMap.NAME);
     if (needsRow && names.isEmpty()) {
@@ -88,9 +89,9 @@ final class RowKeys {
   /// or of the page, then a problem that offers a rollback, and then the service under the cursor.
   /// A problem in a project is rolled back with its whole release.
   static DashModel rollBack(DashModel model) {
-    var sight = model.sight();
+    var dashRows = model.dashRows();
     var here = model.here();
-    var marked = subjects(sight, List.copyOf(here.list().marks()));
+    var marked = subjects(dashRows, List.copyOf(here.list().marks()));
     if (marked.size() == 1 && marked.getFirst().kind() == Ref.Kind.STACK) {
       return rollBack(model, marked.getFirst(), "");
     }
@@ -100,7 +101,7 @@ final class RowKeys {
           : model.saying("mark one project, or only services", Style.WARN);
     }
     var blamed =
-        Panes.offering(sight, here).stream()
+        Panes.offering(dashRows, here).stream()
             .filter(TroubleTable.Trouble::offersRollback)
             .flatMap(row -> row.repair().steps().getFirst().service().stream())
             .findFirst()
@@ -108,10 +109,10 @@ final class RowKeys {
                 () ->
                     here.pane() == Pane.TROUBLES
                         ? service(model)
-                            .flatMap(it -> sight.health().service(it.id()))
-                            .map(sight::toRollBack)
+                            .flatMap(it -> dashRows.health().service(it.id()))
+                            .map(dashRows::toRollBack)
                         : Optional.empty());
-    return Panes.chosen(sight, here)
+    return Panes.chosen(dashRows, here)
         .filter(ref -> ref.kind() == Ref.Kind.STACK)
         .or(here::project)
         .or(() -> blamed)
@@ -131,13 +132,13 @@ final class RowKeys {
 
   /// Restarts the tasks that are chosen, or else all tasks of the chosen services.
   static DashModel restart(DashModel model) {
-    var sight = model.sight();
+    var dashRows = model.dashRows();
     var rows = targetsOrPage(model);
-    var services = subjects(sight, rows);
+    var services = subjects(dashRows, rows);
     if (!areServices(services)) {
       return model.saying("only tasks and services are restarted", Style.DIM);
     }
-    var tasks = rows.stream().flatMap(ref -> sight.health().task(ref.id()).stream()).toList();
+    var tasks = rows.stream().flatMap(ref -> dashRows.health().task(ref.id()).stream()).toList();
     var chosen = Menus.selection(model, services);
     return tasks.size() == rows.size() && chosen.refusal().isEmpty()
         ? Navigation.take(model, TaskResource.restarted(tasks))
@@ -146,8 +147,8 @@ final class RowKeys {
 
   /// The editor takes the terminal; the command asks before it changes anything.
   static DashStep edit(DashModel model, Ref row) {
-    var service = Resource.serviceOf(model.sight(), row);
-    var forbidden = service.map(model.sight().rights()::toChange).orElse("");
+    var service = Resource.serviceOf(model.dashRows(), row);
+    var forbidden = service.map(model.dashRows().rights()::toChange).orElse("");
     if (!forbidden.isEmpty()) {
       return DashStep.of(Menus.refused(model, forbidden));
     }
@@ -155,7 +156,7 @@ final class RowKeys {
       return DashStep.of(model.saying("not now: nothing can be changed from here", Style.BAD));
     }
     return service
-        .map(ref -> Resource.nameOf(model.sight(), ref))
+        .map(ref -> Resource.nameOf(model.dashRows(), ref))
         .map(name -> lendToEditor(model, "service edit --detach " + name))
         .orElse(DashStep.of(model.saying("only a service can be edited", Style.DIM)));
   }
@@ -170,7 +171,7 @@ final class RowKeys {
   }
 
   static DashStep copyName(DashModel model) {
-    var targets = Panes.targets(model.sight(), model.here());
+    var targets = Panes.targets(model.dashRows(), model.here());
     var names = Menus.selection(model, targets).list();
     return targets.isEmpty()
         ? DashStep.of(model)
@@ -187,19 +188,19 @@ final class RowKeys {
         : DashStep.of(model.saying(refusal, Style.WARN));
   }
 
-  static List<Ref> subjects(DashRows sight, List<Ref> rows) {
+  static List<Ref> subjects(DashRows dashRows, List<Ref> rows) {
     return rows.stream()
-        .flatMap(ref -> Resource.subjectOf(sight, ref).stream())
+        .flatMap(ref -> Resource.subjectOf(dashRows, ref).stream())
         .distinct()
         .toList();
   }
 
   /// The service that the cursor is on, or that the view is of.
   private static Optional<Ref> service(DashModel model) {
-    var sight = model.sight();
-    return Panes.chosen(sight, model.here())
+    var dashRows = model.dashRows();
+    return Panes.chosen(dashRows, model.here())
         .or(() -> model.here().about())
-        .flatMap(ref -> Resource.serviceOf(sight, ref));
+        .flatMap(ref -> Resource.serviceOf(dashRows, ref));
   }
 
   private static boolean areServices(List<Ref> refs) {
@@ -208,7 +209,7 @@ final class RowKeys {
 
   /// The rows that an action is for, or else the object of the page.
   private static List<Ref> targetsOrPage(DashModel model) {
-    var targets = Panes.targets(model.sight(), model.here());
+    var targets = Panes.targets(model.dashRows(), model.here());
     return targets.isEmpty() ? model.here().about().stream().toList() : targets;
   }
 }

@@ -25,12 +25,13 @@ public final class Texts {
   public static List<String> lines(DashModel model) {
     var here = model.here();
     return switch (here.view()) {
-      case DESCRIBE -> here.about().map(ref -> Describe.of(model.sight(), ref)).orElse(List.of());
+      case DESCRIBE ->
+          here.about().map(ref -> Describe.of(model.dashRows(), ref)).orElse(List.of());
       case YAML ->
-          here.about().map(ref -> Resource.of(ref).yaml(model.sight(), ref)).orElse(List.of());
+          here.about().map(ref -> Resource.of(ref).yaml(model.dashRows(), ref)).orElse(List.of());
       case WHY ->
           here.text().lines().isEmpty()
-              ? here.about().map(ref -> Describe.why(model.sight(), ref)).orElse(List.of())
+              ? here.about().map(ref -> Describe.why(model.dashRows(), ref)).orElse(List.of())
               : here.text().lines();
       case OUTPUT, LINE -> here.text().lines();
       case STREAM -> model.streams().getOrDefault(here.about().orElseThrow().id(), List.of());
@@ -82,7 +83,7 @@ public final class Texts {
     if (ref.kind() == Ref.Kind.SEARCH) {
       return "of all tasks" + (ref.id().isEmpty() ? "" : ": " + ref.id());
     }
-    var name = Resource.of(ref).title(model.sight(), ref);
+    var name = Resource.of(ref).title(model.dashRows(), ref);
     return name.orElse(model.time().isPast() ? ref.id() : "gone");
   }
 }

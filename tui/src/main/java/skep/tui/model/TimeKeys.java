@@ -39,7 +39,7 @@ public final class TimeKeys {
 
   /// What has to be read of the record for the screen.
   public static RecordQuery query(DashModel model) {
-    var rights = model.sight().rights();
+    var rights = model.dashRows().rights();
     var stacks = new TreeMap<String, Long>();
     for (var service : model.swarm().objects().services().values()) {
       if (!service.stack().isEmpty() && rights.toRead(Ref.stack(service.stack())).isEmpty()) {
@@ -120,7 +120,7 @@ public final class TimeKeys {
   /// Whether there is an earlier incident or change to go to.
   static boolean hasEarlier(DashModel model) {
     var here = model.time().at().orElse(model.now().truncatedTo(ChronoUnit.MINUTES));
-    var all = TimelineTable.moments(model.sight(), subject(model));
+    var all = TimelineTable.moments(model.dashRows(), subject(model));
     return model.time().data().isSupported()
         && all.stream().anyMatch(it -> it.since().isBefore(here));
   }
@@ -143,21 +143,21 @@ public final class TimeKeys {
           default -> View.PLOTS;
         };
     // A service's tasks are not recorded, so the cursor is on its time line.
-    var place = Place.of(view, model.sight().current(ref)).focused(view == View.SERVICE ? 1 : 0);
+    var place = Place.of(view, model.dashRows().current(ref)).focused(view == View.SERVICE ? 1 : 0);
     return Optional.of(
-        model.sight().kindOfSeries(ref).isEmpty()
+        model.dashRows().kindOfSeries(ref).isEmpty()
             ? model.saying("no more is recorded of it", Style.DIM)
             : withCursor(model.withTrail(model.trail().down(place))));
   }
 
   /// Name of the stack, service or node whose page is shown; empty elsewhere.
   private static String subject(DashModel model) {
-    var sight = model.sight();
+    var dashRows = model.dashRows();
     return model
         .here()
         .about()
-        .filter(ref -> sight.kindOfSeries(ref).isPresent())
-        .map(sight::nameOf)
+        .filter(ref -> dashRows.kindOfSeries(ref).isPresent())
+        .map(dashRows::nameOf)
         .orElse("");
   }
 
@@ -171,7 +171,7 @@ public final class TimeKeys {
 
   /// Goes to the newest incident that began before the last ten minutes.
   static DashModel toLastProblem(DashModel model) {
-    return TimelineTable.moments(model.sight(), "").stream()
+    return TimelineTable.moments(model.dashRows(), "").stream()
         .filter(
             it ->
                 it.tone() == Tone.BAD
@@ -194,7 +194,7 @@ public final class TimeKeys {
   private static DashModel jump(
       DashModel model, Instant here, Comparator<Instant> order, String word) {
     var next =
-        TimelineTable.moments(model.sight(), subject(model)).stream()
+        TimelineTable.moments(model.dashRows(), subject(model)).stream()
             .filter(moment -> order.compare(moment.since(), here) > 0)
             .min(Comparator.comparing(Moment::since, order));
     if (next.isPresent()) {
@@ -214,7 +214,7 @@ public final class TimeKeys {
     var place = model.here();
     var at = model.time().at().orElse(Instant.MAX);
     for (int pane = 0; pane < place.lists().size(); pane++) {
-      var table = Panes.all(model.sight(), place, pane);
+      var table = Panes.all(model.dashRows(), place, pane);
       for (int row = 0; row < table.size() && table.refAt(0).kind() == Ref.Kind.MOMENT; row++) {
         if (!TimelineTable.minuteOf(table.refAt(row)).isAfter(at)) {
           var list =
@@ -234,11 +234,11 @@ public final class TimeKeys {
     if (here.view() == View.PLOTS) {
       return model.withTrail(model.trail().up());
     }
-    var sight = model.sight();
+    var dashRows = model.dashRows();
     var about =
         here.about()
-            .or(() -> Panes.chosen(sight, here).filter(_ -> here.view() != View.OVERVIEW))
-            .filter(ref -> ref.kind() == Ref.Kind.TASK || sight.kindOfSeries(ref).isPresent());
+            .or(() -> Panes.chosen(dashRows, here).filter(_ -> here.view() != View.OVERVIEW))
+            .filter(ref -> ref.kind() == Ref.Kind.TASK || dashRows.kindOfSeries(ref).isPresent());
     var place = about.map(ref -> Place.of(View.PLOTS, ref)).orElse(Place.of(View.PLOTS));
     return model.withTrail(model.trail().down(place));
   }

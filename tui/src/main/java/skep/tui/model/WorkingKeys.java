@@ -53,7 +53,7 @@ public record WorkingKeys(DashModel model, Optional<Ref> row) {
           here.list().marks().isEmpty()
               && project().filter(it -> canChange(List.of(it))).isPresent();
       case REPAIR ->
-          Panes.troubleAt(model.sight(), here).stream()
+          Panes.troubleAt(model.dashRows(), here).stream()
               .flatMap(it -> it.repair().steps().stream())
               .anyMatch(step -> RepairKeys.refusal(model, step).isEmpty());
       case COPY_URL -> withOne(it -> RowKeys.copyUrl(model, it));
@@ -66,24 +66,24 @@ public record WorkingKeys(DashModel model, Optional<Ref> row) {
   public boolean canRecover() {
     return !RecoveryAdvice.of(model.swarm(), model.settings()).isEmpty()
         && !model.settings().isReadOnly()
-        && model.sight().rights().toAdminister().isEmpty();
+        && model.dashRows().rights().toAdminister().isEmpty();
   }
 
   private boolean inspects(Action.Inspect action) {
-    var sight = model.sight();
+    var dashRows = model.dashRows();
     var step = Navigation.inspect(model, row, action);
     var shown = step.model().here().about();
     boolean isLive = model.swarm().connection() instanceof DaemonConnection.Live;
     return leadsOn(step)
         && switch (action) {
-          case LOGS -> isLive && shown.map(sight.rights()::toRead).orElse("").isEmpty();
+          case LOGS -> isLive && shown.map(dashRows.rights()::toRead).orElse("").isEmpty();
           case SHELL -> isLive && row.filter(this::hasContainer).isPresent();
           default -> shown.filter(it -> Resource.of(it).keys().contains(action)).isPresent();
         };
   }
 
   private boolean hasContainer(Ref ref) {
-    var health = model.sight().health();
+    var health = model.dashRows().health();
     return health.task(ref.id()).filter(TaskHealth::hasRunningContainer).isPresent()
         || health.tasksOfService(ref.id()).stream().anyMatch(TaskHealth::hasRunningContainer);
   }

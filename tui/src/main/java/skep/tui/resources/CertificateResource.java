@@ -13,7 +13,7 @@ final class CertificateResource implements Resource {
   }
 
   @Override
-  public List<String> whyCommand(DashRows sight, Ref ref) {
+  public List<String> whyCommand(DashRows dashRows, Ref ref) {
     return List.of("certificate", "inspect", ref.id());
   }
 }

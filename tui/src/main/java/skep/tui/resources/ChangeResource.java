@@ -24,7 +24,7 @@ public final class ChangeResource implements Resource {
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss");
 
   @Override
-  public Optional<String> title(DashRows sight, Ref ref) {
+  public Optional<String> title(DashRows dashRows, Ref ref) {
     return Optional.of("change");
   }
 
@@ -122,17 +122,17 @@ public final class ChangeResource implements Resource {
   }
 
   @Override
-  public void describe(DashRows sight, Ref ref, Describe text) {
-    find(sight, ref.id()).ifPresent(it -> describe(sight, it, text));
+  public void describe(DashRows dashRows, Ref ref, Describe text) {
+    find(dashRows, ref.id()).ifPresent(it -> describe(dashRows, it, text));
   }
 
-  private static void describe(DashRows sight, HistoryEntry entry, Describe text) {
-    text.add("Time", time(sight, entry.time()));
+  private static void describe(DashRows dashRows, HistoryEntry entry, Describe text) {
+    text.add("Time", time(dashRows, entry.time()));
     text.add("Who", entry.who());
     text.add("Action", TimelineTable.action(entry));
     text.add("Object", object(entry));
     text.add("Project", entry.stack());
     text.line("");
-    text.lines(details(sight, entry));
+    text.lines(details(dashRows, entry));
   }
 }

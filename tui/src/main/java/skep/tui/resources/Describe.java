@@ -16,25 +16,25 @@ import skep.view.TaskHealth;
 public final class Describe {
   private static final int LABEL = 16;
 
-  private final DashRows sight;
+  private final DashRows dashRows;
   private final List<String> lines = new ArrayList<>();
 
-  private Describe(DashRows sight) {
-    this.sight = sight;
+  private Describe(DashRows dashRows) {
+    this.dashRows = dashRows;
   }
 
   /// Returns the object's description, or a line that says that it no longer exists.
-  public static List<String> of(DashRows sight, Ref ref) {
+  public static List<String> of(DashRows dashRows, Ref ref) {
 
-    var describe = new Describe(sight);
-    Resource.of(ref).describe(sight, ref, describe);
+    var describe = new Describe(dashRows);
+    Resource.of(ref).describe(dashRows, ref, describe);
     return describe.lines.isEmpty() ? List.of("It no longer exists.") : describe.lines;
   }
 
   /// Returns the reasons that the swarm has given for the object's problems.
-  public static List<String> why(DashRows sight, Ref ref) {
-    var describe = new Describe(sight);
-    Resource.of(ref).why(sight, ref, describe);
+  public static List<String> why(DashRows dashRows, Ref ref) {
+    var describe = new Describe(dashRows);
+    Resource.of(ref).why(dashRows, ref, describe);
     return describe.lines.isEmpty()
         ? List.of("Nothing is wrong with it, as far as the swarm knows.")
         : describe.lines;
@@ -78,7 +78,7 @@ public final class Describe {
             row.word(),
             row.name(),
             row.node().isEmpty() ? "-" : row.node(),
-            sight.age(row.task().status().timestamp()),
+            dashRows.age(row.task().status().timestamp()),
             error.isEmpty() ? "" : "  " + error.replace('\n', ' '));
   }
 
@@ -95,7 +95,7 @@ public final class Describe {
                   row.name(),
                   row.word(),
                   row.node().isEmpty() ? "" : " on " + row.node(),
-                  sight.age(row.task().status().timestamp())));
+                  dashRows.age(row.task().status().timestamp())));
       error.lines().forEach(line -> lines.add("    " + line));
     }
   }

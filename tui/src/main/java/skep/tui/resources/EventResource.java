@@ -17,35 +17,35 @@ import skep.view.ServiceHealth;
 public final class EventResource implements Resource {
 
   @Override
-  public Optional<Ref> subject(DashRows sight, Ref ref) {
-    return object(sight, ref).flatMap(it -> Resource.subjectOf(sight, it));
+  public Optional<Ref> subject(DashRows dashRows, Ref ref) {
+    return object(dashRows, ref).flatMap(it -> Resource.subjectOf(dashRows, it));
   }
 
   @Override
-  public Ref inspected(DashRows sight, Ref ref) {
-    return object(sight, ref).orElse(ref);
+  public Ref inspected(DashRows dashRows, Ref ref) {
+    return object(dashRows, ref).orElse(ref);
   }
 
   @Override
-  public Optional<NextStep> open(DashRows sight, Ref ref) {
-    return object(sight, ref).flatMap(it -> Resource.of(it).open(sight, it));
+  public Optional<NextStep> open(DashRows dashRows, Ref ref) {
+    return object(dashRows, ref).flatMap(it -> Resource.of(it).open(dashRows, it));
   }
 
-  public static Table<EventLine> of(DashRows sight) {
-    return of(sight, sight.swarm().events());
+  public static Table<EventLine> of(DashRows dashRows) {
+    return of(dashRows, dashRows.swarm().events());
   }
 
   /// Only what happened to one thing and to its tasks.
-  public static Table<EventLine> about(DashRows sight, Ref ref) {
-    var swarm = sight.swarm().objects();
+  public static Table<EventLine> about(DashRows dashRows, Ref ref) {
+    var swarm = dashRows.swarm().objects();
     var services =
         ref.kind() == Ref.Kind.STACK
-            ? sight.servicesOfStack(ref.id()).stream().map(ServiceHealth::service).toList()
+            ? dashRows.servicesOfStack(ref.id()).stream().map(ServiceHealth::service).toList()
             : swarm.service(ref.id()).stream().toList();
     var node = ref.kind() == Ref.Kind.NODE ? swarm.nodeName(ref.id()) : "";
     return of(
-        sight,
-        sight.swarm().events().stream()
+        dashRows,
+        dashRows.swarm().events().stream()
             .filter(
                 line ->
                     Ref.of(line).equals(ref)
@@ -58,10 +58,10 @@ public final class EventResource implements Resource {
     return line.id().equals(service.id()) || line.subject().startsWith(service.name() + ".");
   }
 
-  private static Table<EventLine> of(DashRows sight, List<EventLine> lines) {
+  private static Table<EventLine> of(DashRows dashRows, List<EventLine> lines) {
     return Table.of(
         List.of(
-            Column.text("TIME", 8, 0, (EventLine line) -> Cell.dim(time(sight, line)))
+            Column.text("TIME", 8, 0, (EventLine line) -> Cell.dim(time(dashRows, line)))
                 .sortedBy(Comparator.comparingLong(EventLine::number).reversed()),
             Column.text("OBJECT", 10, 0, line -> Cell.of(line.subject())),
             Column.text("NODE", 6, 1, line -> Cell.of(line.node())),
@@ -70,12 +70,14 @@ public final class EventResource implements Resource {
         line -> new Ref(Ref.Kind.EVENT, Long.toString(line.number())));
   }
 
-  private static String time(DashRows sight, EventLine line) {
-    return sight.clock().isAbsolute() ? sight.since(line.time()) : sight.timeOfDay(line.time());
+  private static String time(DashRows dashRows, EventLine line) {
+    return dashRows.clock().isAbsolute()
+        ? dashRows.since(line.time())
+        : dashRows.timeOfDay(line.time());
   }
 
-  private static Optional<Ref> object(DashRows sight, Ref ref) {
-    return sight.swarm().events().stream()
+  private static Optional<Ref> object(DashRows dashRows, Ref ref) {
+    return dashRows.swarm().events().stream()
         .filter(line -> String.valueOf(line.number()).equals(ref.id()))
         .map(Ref::of)
         .findFirst();

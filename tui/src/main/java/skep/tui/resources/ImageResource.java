@@ -35,7 +35,7 @@ public final class ImageResource implements Resource {
       SortedSet<String> nodes) {}
 
   @Override
-  public Optional<String> title(DashRows sight, Ref ref) {
+  public Optional<String> title(DashRows dashRows, Ref ref) {
     return Optional.of(ServiceHealth.image(ref.id()));
   }
 
@@ -166,8 +166,8 @@ public final class ImageResource implements Resource {
   }
 
   @Override
-  public void describe(DashRows sight, Ref ref, Describe text) {
-    find(sight, ref.id()).ifPresent(it -> describe(it, text));
+  public void describe(DashRows dashRows, Ref ref, Describe text) {
+    find(dashRows, ref.id()).ifPresent(it -> describe(it, text));
   }
 
   private static void describe(SwarmImage image, Describe text) {

@@ -20,18 +20,18 @@ import skep.view.QuorumText;
 public final class ManagerResource implements Resource {
 
   @Override
-  public String name(DashRows sight, Ref ref) {
-    return sight.swarm().status().map(status -> status.nameOf(ref.id())).orElse(ref.id());
+  public String name(DashRows dashRows, Ref ref) {
+    return dashRows.swarm().status().map(status -> status.nameOf(ref.id())).orElse(ref.id());
   }
 
   @Override
-  public Ref inspected(DashRows sight, Ref ref) {
-    return node(sight, ref).orElse(ref);
+  public Ref inspected(DashRows dashRows, Ref ref) {
+    return node(dashRows, ref).orElse(ref);
   }
 
   @Override
-  public Optional<NextStep> open(DashRows sight, Ref ref) {
-    return node(sight, ref).map(ResourcePage.NODE::of);
+  public Optional<NextStep> open(DashRows dashRows, Ref ref) {
+    return node(dashRows, ref).map(ResourcePage.NODE::of);
   }
 
   @Override
@@ -41,10 +41,10 @@ public final class ManagerResource implements Resource {
             .refusedIf(ManagerResource::leads, "is the leader"));
   }
 
-  public static Table<Manager> of(DashRows sight) {
-    var status = sight.swarm().status();
+  public static Table<Manager> of(DashRows dashRows) {
+    var status = dashRows.swarm().status();
     var rows = status.map(SwarmStatus::managers).orElse(List.of());
-    var now = status.map(SwarmStatus::now).orElse(sight.now());
+    var now = status.map(SwarmStatus::now).orElse(dashRows.now());
     var self = status.map(SwarmStatus::self).orElse("");
     return Table.of(columns(now, self), rows, manager -> new Ref(Ref.Kind.MANAGER, manager.id()));
   }
@@ -135,13 +135,13 @@ public final class ManagerResource implements Resource {
   }
 
   private static boolean leads(Selection chosen) {
-    var leader = chosen.sight().swarm().status().flatMap(SwarmStatus::leader);
+    var leader = chosen.dashRows().swarm().status().flatMap(SwarmStatus::leader);
     return leader.equals(Optional.of(chosen.first().id()));
   }
 
-  private static Optional<Ref> node(DashRows sight, Ref manager) {
+  private static Optional<Ref> node(DashRows dashRows, Ref manager) {
     var raftId = Optional.of(manager.id());
-    return sight.nodes().stream()
+    return dashRows.nodes().stream()
         .filter(row -> row.node().managerStatus().map(it -> it.raftId()).equals(raftId))
         .map(Ref::of)
         .findFirst();

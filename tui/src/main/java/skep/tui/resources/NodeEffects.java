@@ -17,12 +17,12 @@ final class NodeEffects {
 
   static List<String> drain(Selection chosen) {
     var effects = new ArrayList<String>();
-    var data = chosen.nodes().stream().map(chosen.sight()::dataOn).toList();
+    var data = chosen.nodes().stream().map(chosen.dashRows()::dataOn).toList();
     data.forEach(each -> effects.addAll(each.drainEffects()));
     var held = data.stream().flatMap(each -> each.heldTasks().stream()).toList();
     long moving =
         chosen.targets().stream()
-            .flatMap(node -> chosen.sight().health().tasksOnNode(node.id()).stream())
+            .flatMap(node -> chosen.dashRows().health().tasksOnNode(node.id()).stream())
             .filter(row -> row.isCurrent() && !row.task().state().isTerminal())
             .filter(row -> !held.contains(row.name()))
             .count();
@@ -37,7 +37,7 @@ final class NodeEffects {
       }
     }
     long left =
-        chosen.sight().nodes().stream()
+        chosen.dashRows().nodes().stream()
             .filter(row -> !chosen.targets().contains(Ref.of(row)))
             .filter(row -> row.isReady())
             .count();
@@ -49,14 +49,14 @@ final class NodeEffects {
   }
 
   private static boolean runsOnlyOn(Selection chosen, String service) {
-    return chosen.sight().health().currentTasks().stream()
+    return chosen.dashRows().health().currentTasks().stream()
         .filter(row -> row.hasRunningContainer() && row.task().serviceName().equals(service))
         .allMatch(row -> isOn(chosen, row));
   }
 
   /// Services with tasks on these nodes.
   private static List<String> shortServices(Selection chosen, List<String> heldTasks) {
-    return chosen.sight().health().currentTasks().stream()
+    return chosen.dashRows().health().currentTasks().stream()
         .filter(row -> row.task().isLive() && row.task().number() > 0)
         .filter(row -> !heldTasks.contains(row.name()) && isOn(chosen, row))
         .map(row -> row.task().serviceName())
@@ -99,13 +99,13 @@ final class NodeEffects {
   }
 
   private static Quorum quorum(Selection chosen) {
-    var known = chosen.sight().swarm().status();
+    var known = chosen.dashRows().swarm().status();
     return known.map(it -> new Quorum(it.voters(), it.reachable())).orElse(new Quorum(0, 0));
   }
 
   private static boolean isAnswering(Selection chosen, NodeHealth row) {
     var id = row.node().managerStatus().map(manager -> manager.raftId()).orElse("");
-    return chosen.sight().swarm().status().stream()
+    return chosen.dashRows().swarm().status().stream()
         .flatMap(status -> status.managers().stream())
         .anyMatch(manager -> manager.id().equals(id) && manager.reachable());
   }
@@ -116,7 +116,7 @@ final class NodeEffects {
       boolean isDown = row.node().status().state() == NodeState.DOWN;
       var tasks = ServiceEffects.tasks(row.running());
       effects.add("%s is %s, %s, %s".formatted(row.name(), row.role(), row.word(), tasks));
-      effects.addAll(chosen.sight().dataOn(row).removalEffects());
+      effects.addAll(chosen.dashRows().dataOn(row).removalEffects());
       if (!isDown) {
         effects.add("it is not down: its certificate is refused from then on (--force)");
       }

@@ -33,20 +33,20 @@ public final class NodeResource implements Resource {
   private static final double FULL = 100;
 
   @Override
-  public Optional<String> title(DashRows sight, Ref ref) {
-    return Optional.of(sight.swarm().objects().nodeName(ref.id()));
+  public Optional<String> title(DashRows dashRows, Ref ref) {
+    return Optional.of(dashRows.swarm().objects().nodeName(ref.id()));
   }
 
   /// Returns the node's host name, or its id if that name is not unique.
   @Override
-  public String name(DashRows sight, Ref ref) {
-    var name = sight.swarm().objects().node(ref.id()).map(Node::hostname).orElse(ref.id());
-    long same = sight.nodes().stream().filter(row -> row.node().hostname().equals(name)).count();
+  public String name(DashRows dashRows, Ref ref) {
+    var name = dashRows.swarm().objects().node(ref.id()).map(Node::hostname).orElse(ref.id());
+    long same = dashRows.nodes().stream().filter(row -> row.node().hostname().equals(name)).count();
     return same == 1 ? name : ref.id();
   }
 
   @Override
-  public Optional<NextStep> open(DashRows sight, Ref ref) {
+  public Optional<NextStep> open(DashRows dashRows, Ref ref) {
     return Optional.of(ResourcePage.NODE.of(ref));
   }
 
@@ -85,28 +85,28 @@ public final class NodeResource implements Resource {
         MenuAction.of('r', "remove from the swarm", NodeResource::remove));
   }
 
-  public static Table<NodeHealth> of(DashRows sight) {
-    return Table.of(columns(sight), sight.nodes(), Ref::of)
+  public static Table<NodeHealth> of(DashRows dashRows) {
+    return Table.of(columns(dashRows), dashRows.nodes(), Ref::of)
         .labelled(row -> row.node().spec().labels());
   }
 
   /// Returns the table with only the columns that fit beside the applications.
-  public static Table<NodeHealth> brief(DashRows sight) {
-    var columns = new ArrayList<>(columns(sight).subList(0, 6));
+  public static Table<NodeHealth> brief(DashRows dashRows) {
+    var columns = new ArrayList<>(columns(dashRows).subList(0, 6));
     columns.set(0, Column.text("NAME", 4, 0, row -> Cell.of(row.name())));
     columns.set(3, Column.number("TASKS", 5, 4, NodeResource::tasks, row -> row.running()));
-    return Table.of(columns, sight.nodes(), Ref::of).labelled(row -> row.node().spec().labels());
+    return Table.of(columns, dashRows.nodes(), Ref::of).labelled(row -> row.node().spec().labels());
   }
 
-  private static List<Column<NodeHealth>> columns(DashRows sight) {
+  private static List<Column<NodeHealth>> columns(DashRows dashRows) {
     return List.of(
         Column.text("NAME", 8, 0, row -> Cell.of(row.name())),
         Column.text("ROLE", 7, 1, row -> role(row.role())),
         Column.text("STATE", 7, 0, row -> new Cell(row.word(), Style.of(row.tone()))),
         Column.number("TASKS", 5, 0, NodeResource::tasks, row -> row.running()),
-        Column.amount("CPU", 4, 1, row -> cpu(row, sight), Amounts::percent),
-        Column.amount("MEM", 4, 1, row -> memory(row, sight), Amounts::percent),
-        Column.text("LOAD", 8, 4, row -> Cell.dim(spark(row, sight))),
+        Column.amount("CPU", 4, 1, row -> cpu(row, dashRows), Amounts::percent),
+        Column.amount("MEM", 4, 1, row -> memory(row, dashRows), Amounts::percent),
+        Column.text("LOAD", 8, 4, row -> Cell.dim(spark(row, dashRows))),
         Column.number("CPUS", 4, 4, NodeResource::cpus, NodeResource::nanoCpus),
         Column.number("MEMORY", 7, 4, NodeResource::size, NodeResource::memoryBytes),
         Column.text("ADDRESS", 10, 2, row -> Cell.of(row.node().status().addr())),
@@ -128,24 +128,24 @@ public final class NodeResource implements Resource {
         : new Cell(row.running() + "+" + row.others(), Style.WARN);
   }
 
-  private static Optional<NodeUsage> usage(NodeHealth row, DashRows sight) {
-    return sight.swarm().usage().node(row.node().id());
+  private static Optional<NodeUsage> usage(NodeHealth row, DashRows dashRows) {
+    return dashRows.swarm().usage().node(row.node().id());
   }
 
-  private static double cpu(NodeHealth row, DashRows sight) {
-    return usage(row, sight).map(NodeUsage::cpuPercent).orElse(-1.0);
+  private static double cpu(NodeHealth row, DashRows dashRows) {
+    return usage(row, dashRows).map(NodeUsage::cpuPercent).orElse(-1.0);
   }
 
   /// Used memory in per cent; negative if unknown.
-  private static double memory(NodeHealth row, DashRows sight) {
-    return usage(row, sight)
+  private static double memory(NodeHealth row, DashRows dashRows) {
+    return usage(row, dashRows)
         .filter(usage -> usage.memoryTotalBytes() > 0 && usage.memoryBytes() > 0)
         .map(usage -> 100.0 * usage.memoryBytes() / usage.memoryTotalBytes())
         .orElse(-1.0);
   }
 
-  private static String spark(NodeHealth row, DashRows sight) {
-    var history = sight.swarm().usage().history(row.node().id()).cpu();
+  private static String spark(NodeHealth row, DashRows dashRows) {
+    var history = dashRows.swarm().usage().history(row.node().id()).cpu();
     return Amounts.spark(
         history.subList(Math.max(0, history.size() - SPARK), history.size()), FULL);
   }
@@ -183,12 +183,12 @@ public final class NodeResource implements Resource {
   }
 
   @Override
-  public void describe(DashRows sight, Ref ref, Describe text) {
-    sight.swarm().objects().node(ref.id()).ifPresent(it -> describe(sight, it, text));
+  public void describe(DashRows dashRows, Ref ref, Describe text) {
+    dashRows.swarm().objects().node(ref.id()).ifPresent(it -> describe(dashRows, it, text));
   }
 
-  private static void describe(DashRows sight, Node node, Describe text) {
-    var row = sight.health().node(node.id());
+  private static void describe(DashRows dashRows, Node node, Describe text) {
+    var row = dashRows.health().node(node.id());
     text.add("Name", node.name());
     text.add("ID", node.id());
     text.add("Role", row.map(NodeHealth::role).orElse(""));
@@ -209,23 +209,23 @@ public final class NodeResource implements Resource {
     text.add("Memory", Amounts.bytes(description.resources().memoryBytes()));
     text.labels("Labels", node.spec().labels());
     text.labels("Engine labels", description.engine().labels());
-    for (var volume : sight.swarm().data().volumes()) {
+    for (var volume : dashRows.swarm().data().volumes()) {
       volume
           .copyOn(node.id())
           .ifPresent(copy -> text.add("Volume", volume.name() + ", " + copy.role().wire()));
     }
-    text.add("In the swarm", "for " + sight.age(node.createdAt()));
-    text.tasks(sight.health().tasksOnNode(node.id()));
+    text.add("In the swarm", "for " + dashRows.age(node.createdAt()));
+    text.tasks(dashRows.health().tasksOnNode(node.id()));
   }
 
   @Override
-  public void why(DashRows sight, Ref ref, Describe text) {
-    var node = sight.swarm().objects().node(ref.id());
+  public void why(DashRows dashRows, Ref ref, Describe text) {
+    var node = dashRows.swarm().objects().node(ref.id());
     node.ifPresent(it -> text.add("State", NodeHealth.stateWord(it)));
     node.ifPresent(it -> text.add("Reason", it.status().message()));
     node.flatMap(Node::managerStatus).ifPresent(it -> text.add("No vote because", it.message()));
-    var name = sight.swarm().objects().nodeName(ref.id());
-    for (var problem : sight.problemList()) {
+    var name = dashRows.swarm().objects().nodeName(ref.id());
+    for (var problem : dashRows.problemList()) {
       if (TroubleTable.ref(problem).equals(ref)
           || (problem.subject() == Problem.Subject.MANAGER && problem.name().equals(name))) {
         text.add("Problem", problem.text());
@@ -244,9 +244,9 @@ public final class NodeResource implements Resource {
 
   /// Whether volumes hold tasks on these nodes, while another node could take them.
   private static boolean hasDataToMove(Selection chosen) {
-    var sight = chosen.sight();
-    return chosen.nodes().stream().anyMatch(row -> !sight.dataOn(row).heldTasks().isEmpty())
-        && sight.nodes().stream()
+    var dashRows = chosen.dashRows();
+    return chosen.nodes().stream().anyMatch(row -> !dashRows.dataOn(row).heldTasks().isEmpty())
+        && dashRows.nodes().stream()
             .anyMatch(row -> row.isReady() && !chosen.targets().contains(Ref.of(row)));
   }
 
@@ -259,7 +259,7 @@ public final class NodeResource implements Resource {
 
   private static ProposedAction moveAndDrain(Selection chosen) {
     var effects = new ArrayList<String>();
-    for (var data : chosen.nodes().stream().map(chosen.sight()::dataOn).toList()) {
+    for (var data : chosen.nodes().stream().map(chosen.dashRows()::dataOn).toList()) {
       if (!data.heldTasks().isEmpty()) {
         effects.add(
             "volume %s moves to another node, and %s stops until its last changes are copied"
@@ -305,7 +305,7 @@ public final class NodeResource implements Resource {
     var commands = new ArrayList<String>();
     for (var row : chosen.nodes()) {
       boolean isDown = row.node().status().state() == NodeState.DOWN;
-      var name = Resource.nameOf(chosen.sight(), Ref.of(row));
+      var name = Resource.nameOf(chosen.dashRows(), Ref.of(row));
       commands.add("node rm " + (isDown ? "" : "--force ") + name);
     }
     return chosen.removal(NodeEffects.remove(chosen), commands);

@@ -67,7 +67,7 @@ public final class OldCopyResource implements Resource {
 
   /// Each remedy is confirmed, also one whose command asks, so that its loss is shown first.
   private static MenuAction action(char key, String label, Function<OldCopy, Optional<Remedy>> of) {
-    Function<Selection, Optional<OldCopy>> copy = it -> find(it.sight(), it.first());
+    Function<Selection, Optional<OldCopy>> copy = it -> find(it.dashRows(), it.first());
     Function<Selection, Optional<RepairStep>> step =
         it -> copy.apply(it).flatMap(of).map(remedy -> RepairStep.of(remedy, Optional.empty()));
     return MenuAction.of(

@@ -19,9 +19,9 @@ import skep.view.NodeHealth;
 public final class PastNodeTable {
   private PastNodeTable() {}
 
-  public static Table<PastNode> of(DashRows sight) {
+  public static Table<PastNode> of(DashRows dashRows) {
     var nodes =
-        sight.time().state().stream()
+        dashRows.time().state().stream()
             .flatMap(minute -> minute.nodes().stream())
             .sorted(Comparator.comparing(PastNode::name, NaturalOrder.ORDER))
             .toList();
@@ -31,10 +31,10 @@ public final class PastNodeTable {
             Column.text("ROLE", 7, 1, node -> NodeResource.role(node.role())),
             Column.text("STATE", 5, 0, PastNodeTable::state),
             Column.count("TASKS", 5, 4, node -> node.tasks()),
-            Column.amount("CPU", 4, 1, node -> cpu(sight, node), Amounts::percent),
-            Column.amount("MEM", 4, 1, node -> memory(sight, node), Amounts::percent));
-    return Table.of(columns, nodes, node -> sight.current(Ref.node(node.name())))
-        .whenEmpty(sight.whenEmpty());
+            Column.amount("CPU", 4, 1, node -> cpu(dashRows, node), Amounts::percent),
+            Column.amount("MEM", 4, 1, node -> memory(dashRows, node), Amounts::percent));
+    return Table.of(columns, nodes, node -> dashRows.current(Ref.node(node.name())))
+        .whenEmpty(dashRows.whenEmpty());
   }
 
   private static Cell state(PastNode node) {
@@ -45,16 +45,16 @@ public final class PastNodeTable {
   }
 
   /// Negative if it was not recorded.
-  private static double cpu(DashRows sight, PastNode node) {
-    return sight
+  private static double cpu(DashRows dashRows, PastNode node) {
+    return dashRows
         .time()
         .numbers(SeriesKind.NODE, node.name())
         .flatMap(StatsPoint::cpuPercent)
         .orElse(-1.0);
   }
 
-  private static double memory(DashRows sight, PastNode node) {
-    var point = sight.time().numbers(SeriesKind.NODE, node.name());
+  private static double memory(DashRows dashRows, PastNode node) {
+    var point = dashRows.time().numbers(SeriesKind.NODE, node.name());
     return point
         .flatMap(StatsPoint::memoryLimitBytes)
         .filter(all -> all > 0)

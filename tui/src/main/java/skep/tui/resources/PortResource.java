@@ -20,12 +20,12 @@ import skep.tui.lists.Table.Column;
 public final class PortResource implements Resource {
 
   @Override
-  public Optional<Ref> subject(DashRows sight, Ref ref) {
-    return sight.port(ref.id()).map(port -> Ref.service(port.serviceId()));
+  public Optional<Ref> subject(DashRows dashRows, Ref ref) {
+    return dashRows.port(ref.id()).map(port -> Ref.service(port.serviceId()));
   }
 
   @Override
-  public Optional<NextStep> open(DashRows sight, Ref ref) {
+  public Optional<NextStep> open(DashRows dashRows, Ref ref) {
     return Optional.of(ResourcePage.PORT.of(ref));
   }
 
@@ -34,7 +34,7 @@ public final class PortResource implements Resource {
     return List.of(Inspect.WHY);
   }
 
-  public static Table<IngressPort> ports(DashRows sight) {
+  public static Table<IngressPort> ports(DashRows dashRows) {
     return Table.of(
             List.of(
                 Column.text("PORT", 9, 0, port -> Cell.of(Ref.of(port).id())),
@@ -47,9 +47,9 @@ public final class PortResource implements Resource {
                     "CONN/S", 6, 0, IngressPort::connectionsPerSecond, PortResource::rate),
                 Column.count("ACTIVE", 6, 1, port -> (double) port.active()),
                 Column.wide("NOTE", 10, 1, PortResource::note)),
-            sight.swarm().ports(),
+            dashRows.swarm().ports(),
             Ref::of)
-        .whenEmpty(sight.whenLeaderHasNone("no service publishes a port"));
+        .whenEmpty(dashRows.whenLeaderHasNone("no service publishes a port"));
   }
 
   /// The tasks behind a port.

@@ -28,7 +28,7 @@ import skep.view.StackHealth;
 public final class ProjectResource implements Resource {
 
   @Override
-  public Optional<NextStep> open(DashRows sight, Ref ref) {
+  public Optional<NextStep> open(DashRows dashRows, Ref ref) {
     return Optional.of(ResourcePage.STACK.of(ref));
   }
 
@@ -47,7 +47,7 @@ public final class ProjectResource implements Resource {
     return List.of(
         MenuAction.of('l', "list its releases", it -> ResourcePage.RELEASES.of(it.first()))
             .when(Selection::isOne)
-            .refusedOnlyBy(it -> it.sight().rights().toRead(it.first())),
+            .refusedOnlyBy(it -> it.dashRows().rights().toRead(it.first())),
         rollBackAction(),
         MenuAction.of('f', "force a restart of its services", ProjectResource::restart)
             .when(it -> it.isOne() && !restartable(it).isEmpty()),
@@ -59,7 +59,7 @@ public final class ProjectResource implements Resource {
             .when(isOneProject),
         MenuAction.of('v', "list its variables", it -> ResourcePage.VARIABLES.of(it.first()))
             .when(isOneProject)
-            .refusedOnlyBy(it -> it.sight().rights().toChange(it.first())),
+            .refusedOnlyBy(it -> it.dashRows().rights().toChange(it.first())),
         MenuAction.of('s', "set a variable ...", it -> prompt(it, "env set")).when(isOneProject),
         MenuAction.of('x', "remove a variable ...", it -> prompt(it, "env rm")).when(isOneProject),
         MenuAction.of('d', "show what a deploy would change ...", ProjectResource::diffStack)
@@ -82,18 +82,18 @@ public final class ProjectResource implements Resource {
         .when(Selection::isOne);
   }
 
-  public static Table<StackHealth> of(DashRows sight) {
-    return Table.of(columns(sight), sight.stacks(), row -> Ref.stack(row.name()));
+  public static Table<StackHealth> of(DashRows dashRows) {
+    return Table.of(columns(dashRows), dashRows.stacks(), row -> Ref.stack(row.name()));
   }
 
-  private static List<Column<StackHealth>> columns(DashRows sight) {
+  private static List<Column<StackHealth>> columns(DashRows dashRows) {
     return List.of(
         Column.text("NAME", 8, 0, row -> Cell.of(row.name())),
         Column.count("SERVICES", 8, 0, row -> row.services().size()),
         Column.number("TASKS", 5, 0, ProjectResource::tasks, row -> row.running()),
         Column.text(
             "STATE", 8, 0, row -> new Cell(row.state().word(), Style.of(row.state().tone()))),
-        Column.wide("PORTS/NOTE", 10, 1, row -> note(sight, row)));
+        Column.wide("PORTS/NOTE", 10, 1, row -> note(dashRows, row)));
   }
 
   private static Cell tasks(StackHealth row) {
@@ -102,8 +102,8 @@ public final class ProjectResource implements Resource {
         row.running() == row.desired() ? Style.PLAIN : Style.of(row.state().tone()));
   }
 
-  private static Cell note(DashRows sight, StackHealth row) {
-    if (ServiceFacts.isInMaintenance(sight, row.services())) {
+  private static Cell note(DashRows dashRows, StackHealth row) {
+    if (ServiceFacts.isInMaintenance(dashRows, row.services())) {
       var reason = row.reason().isEmpty() ? "" : "; " + row.reason();
       return new Cell("maintenance" + reason, Style.WARN);
     }
@@ -113,35 +113,35 @@ public final class ProjectResource implements Resource {
   }
 
   @Override
-  public void describe(DashRows sight, Ref ref, Describe text) {
-    for (var row : sight.servicesOfStack(ref.id())) {
+  public void describe(DashRows dashRows, Ref ref, Describe text) {
+    for (var row : dashRows.servicesOfStack(ref.id())) {
       text.line("%-20s %-6s %-9s %s".formatted(row.name(), row.count(), row.word(), row.image()));
     }
   }
 
   @Override
-  public void why(DashRows sight, Ref ref, Describe text) {
-    sight.servicesOfStack(ref.id()).forEach(row -> text.whyTasks(row.tasks()));
+  public void why(DashRows dashRows, Ref ref, Describe text) {
+    dashRows.servicesOfStack(ref.id()).forEach(row -> text.whyTasks(row.tasks()));
   }
 
   @Override
-  public List<String> whyCommand(DashRows sight, Ref ref) {
+  public List<String> whyCommand(DashRows dashRows, Ref ref) {
     // The command would explain a service of the same name instead.
-    boolean isAmbiguous = sight.services().stream().anyMatch(it -> it.name().equals(ref.id()));
+    boolean isAmbiguous = dashRows.services().stream().anyMatch(it -> it.name().equals(ref.id()));
     return isAmbiguous ? List.of() : List.of("service", "why", ref.id());
   }
 
   @Override
-  public List<String> yaml(DashRows sight, Ref ref) {
-    return sight.servicesOfStack(ref.id()).stream()
-        .map(row -> new ServiceResource().yaml(sight, Ref.of(row)))
+  public List<String> yaml(DashRows dashRows, Ref ref) {
+    return dashRows.servicesOfStack(ref.id()).stream()
+        .map(row -> new ServiceResource().yaml(dashRows, Ref.of(row)))
         .flatMap(lines -> Stream.concat(Stream.of("---"), lines.stream()))
         .toList();
   }
 
   /// Whether `skep up` has deployed the stack.
   private static boolean isProject(Selection chosen, Ref stack) {
-    return chosen.sight().servicesOfStack(stack.id()).stream()
+    return chosen.dashRows().servicesOfStack(stack.id()).stream()
         .anyMatch(row -> row.service().rules().usesProjectFiles());
   }
 
@@ -211,16 +211,16 @@ public final class ProjectResource implements Resource {
 
   /// Jobs and stopped services have no tasks to replace.
   private static List<String> restartable(Selection chosen) {
-    return chosen.sight().servicesOfStack(chosen.list()).stream()
+    return chosen.dashRows().servicesOfStack(chosen.list()).stream()
         .filter(row -> !row.service().spec().mode().isJob() && row.desired() > 0)
         .map(ServiceHealth::name)
         .toList();
   }
 
   private static List<RouteInfo> routes(Selection chosen) {
-    var services = chosen.sight().servicesOfStack(chosen.list());
+    var services = chosen.dashRows().servicesOfStack(chosen.list());
     return services.stream()
-        .flatMap(it -> ServiceFacts.routes(chosen.sight(), it).stream())
+        .flatMap(it -> ServiceFacts.routes(chosen.dashRows(), it).stream())
         .toList();
   }
 
@@ -274,7 +274,7 @@ public final class ProjectResource implements Resource {
   private static ProposedAction remove(Selection chosen) {
     var effects = new ArrayList<String>();
     for (var ref : chosen.targets()) {
-      effects.addAll(ServiceEffects.remove(chosen, chosen.sight().servicesOfStack(ref.id())));
+      effects.addAll(ServiceEffects.remove(chosen, chosen.dashRows().servicesOfStack(ref.id())));
     }
     effects.add("networks, secrets and configs of the project go too; volumes stay");
     return chosen.removal(effects, List.of("stack rm " + chosen.list()));

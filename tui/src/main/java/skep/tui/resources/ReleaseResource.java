@@ -25,7 +25,7 @@ import skep.watch.ReleaseText;
 public final class ReleaseResource implements Resource {
 
   @Override
-  public Optional<String> title(DashRows sight, Ref ref) {
+  public Optional<String> title(DashRows dashRows, Ref ref) {
     return Optional.of("release " + ref.id());
   }
 
@@ -120,8 +120,8 @@ public final class ReleaseResource implements Resource {
   }
 
   @Override
-  public void describe(DashRows sight, Ref ref, Describe text) {
-    find(sight, ref.id()).ifPresent(it -> describe(it, text));
+  public void describe(DashRows dashRows, Ref ref, Describe text) {
+    find(dashRows, ref.id()).ifPresent(it -> describe(it, text));
   }
 
   private static void describe(RevisionInfo revision, Describe text) {

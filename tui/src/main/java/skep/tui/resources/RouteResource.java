@@ -21,8 +21,8 @@ import skep.watch.ProblemList;
 public final class RouteResource implements Resource {
 
   @Override
-  public Optional<Ref> subject(DashRows sight, Ref ref) {
-    return sight.swarm().routes().stream()
+  public Optional<Ref> subject(DashRows dashRows, Ref ref) {
+    return dashRows.swarm().routes().stream()
         .filter(route -> route.route().equals(ref.id()))
         .map(route -> Ref.service(route.serviceId()))
         .findFirst();
@@ -30,11 +30,11 @@ public final class RouteResource implements Resource {
 
   /// Only administrators may read requests. Others get the route's service.
   @Override
-  public Optional<NextStep> open(DashRows sight, Ref ref) {
+  public Optional<NextStep> open(DashRows dashRows, Ref ref) {
     var requests = "route logs -f --tail 50 " + ShellWords.quoted(ref.id());
-    return !ref.id().isEmpty() && sight.rights().toAdminister().isEmpty()
+    return !ref.id().isEmpty() && dashRows.rights().toAdminister().isEmpty()
         ? Optional.of(new NextStep.OpenStream(requests))
-        : subject(sight, ref).flatMap(service -> Resource.of(service).open(sight, service));
+        : subject(dashRows, ref).flatMap(service -> Resource.of(service).open(dashRows, service));
   }
 
   @Override
@@ -43,17 +43,17 @@ public final class RouteResource implements Resource {
   }
 
   @Override
-  public List<String> whyCommand(DashRows sight, Ref ref) {
+  public List<String> whyCommand(DashRows dashRows, Ref ref) {
     return List.of("route", "inspect", "--pretty", ref.id());
   }
 
-  public static Table<RouteInfo> routes(DashRows sight) {
+  public static Table<RouteInfo> routes(DashRows dashRows) {
     return Table.<RouteInfo>of(
             List.of(
                 Column.text("ROUTE", 12, 0, route -> Cell.of(place(route))),
                 Column.text("SERVICE", 8, 0, route -> Cell.of(route.service())),
                 Column.number("TASKS", 5, 2, RouteResource::tasks, route -> route.tasks().size()),
-                Column.text("CERTIFICATE", 11, 0, route -> certificate(route, sight)),
+                Column.text("CERTIFICATE", 11, 0, route -> certificate(route, dashRows)),
                 Column.amount("REQ/S", 6, 0, RouteInfo::requestsPerSecond, PortResource::rate),
                 Column.number("ERR/S", 5, 0, RouteResource::errors, RouteInfo::errorsPerSecond),
                 Column.number(
@@ -63,9 +63,9 @@ public final class RouteResource implements Resource {
                     route -> Cell.of(route.p95Millis() == 0 ? "" : "<" + route.p95Millis() + "ms"),
                     route -> (double) route.p95Millis()),
                 Column.wide("NOTE", 10, 1, route -> note(route))),
-            sight.swarm().routes(),
+            dashRows.swarm().routes(),
             route -> new Ref(Ref.Kind.ROUTE, route.route()))
-        .whenEmpty(sight.whenLeaderHasNone(sight.whenEmpty()));
+        .whenEmpty(dashRows.whenLeaderHasNone(dashRows.whenEmpty()));
   }
 
   private static String place(RouteInfo route) {
@@ -92,17 +92,17 @@ public final class RouteResource implements Resource {
   }
 
   /// `61 days`, or what is wrong; nothing for plain HTTP.
-  private static Cell certificate(RouteInfo route, DashRows sight) {
+  private static Cell certificate(RouteInfo route, DashRows dashRows) {
     if (route.tls().isEmpty()) {
       return Cell.dim("http only");
     }
-    var found = certificateOf(route, sight);
+    var found = certificateOf(route, dashRows);
     if (found.isEmpty()) {
       return route.state().equals(RouteInfo.NO_CERTIFICATE)
           ? new Cell("missing", Style.BAD)
           : new Cell("none yet", Style.WARN);
     }
-    var left = Duration.between(sight.now(), found.get().notAfter().orElse(sight.now()));
+    var left = Duration.between(dashRows.now(), found.get().notAfter().orElse(dashRows.now()));
     if (!left.isPositive()) {
       return found.get().isOrdering()
           ? new Cell("ordering", Style.WARN)
@@ -119,10 +119,10 @@ public final class RouteResource implements Resource {
   }
 
   /// The one that clients get; else the one that is to be had.
-  private static Optional<Certificate> certificateOf(RouteInfo route, DashRows sight) {
-    var all = sight.swarm().objects().certificates().values();
+  private static Optional<Certificate> certificateOf(RouteInfo route, DashRows dashRows) {
+    var all = dashRows.swarm().objects().certificates().values();
     return route
-        .certificate(sight.swarm().routes(), all, sight.now())
+        .certificate(dashRows.swarm().routes(), all, dashRows.now())
         .or(() -> all.stream().filter(each -> each.name().equals(route.host())).findFirst());
   }
 

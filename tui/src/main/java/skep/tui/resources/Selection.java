@@ -16,7 +16,7 @@ import skep.watch.SwarmView.DaemonConnection;
 /// @param history the command lines that were typed, newest last
 /// @param typed the text of the action's field, which is empty if there is none
 public record Selection(
-    DashRows sight,
+    DashRows dashRows,
     List<Ref> targets,
     Supplier<Optional<Ref>> cursor,
     LocalProjects projects,
@@ -25,17 +25,17 @@ public record Selection(
     boolean isDemo,
     String typed) {
   public Selection with(String text) {
-    return new Selection(sight, targets, cursor, projects, history, isReadOnly, isDemo, text);
+    return new Selection(dashRows, targets, cursor, projects, history, isReadOnly, isDemo, text);
   }
 
   public Selection with(List<Ref> others) {
-    return new Selection(sight, others, cursor, projects, history, isReadOnly, isDemo, typed);
+    return new Selection(dashRows, others, cursor, projects, history, isReadOnly, isDemo, typed);
   }
 
   /// Says why the targets cannot be changed now, or returns an empty text.
   public String refusal() {
     return targets.stream()
-        .map(sight.rights()::toChange)
+        .map(dashRows.rights()::toChange)
         .filter(forbidden -> !forbidden.isEmpty())
         .findFirst()
         .orElseGet(this::refusalOfChanges);
@@ -46,15 +46,15 @@ public record Selection(
     if (isReadOnly) {
       return "read-only";
     }
-    if (sight.swarm().isWithoutQuorum()) {
+    if (dashRows.swarm().isWithoutQuorum()) {
       return "no quorum";
     }
-    return sight.swarm().connection() instanceof DaemonConnection.Live ? "" : "no connection";
+    return dashRows.swarm().connection() instanceof DaemonConnection.Live ? "" : "no connection";
   }
 
   /// Returns the names by which a command finds the targets.
   public List<String> names() {
-    return targets.stream().map(ref -> Resource.nameOf(sight, ref)).toList();
+    return targets.stream().map(ref -> Resource.nameOf(dashRows, ref)).toList();
   }
 
   /// Returns the names, separated by spaces.
@@ -91,10 +91,10 @@ public record Selection(
   }
 
   List<NodeHealth> nodes() {
-    return sight.nodes().stream().filter(row -> targets.contains(Ref.of(row))).toList();
+    return dashRows.nodes().stream().filter(row -> targets.contains(Ref.of(row))).toList();
   }
 
   List<ServiceHealth> services() {
-    return sight.services().stream().filter(row -> targets.contains(Ref.of(row))).toList();
+    return dashRows.services().stream().filter(row -> targets.contains(Ref.of(row))).toList();
   }
 }

@@ -19,7 +19,7 @@ final class ServiceEffects {
     for (var row : services) {
       effects.add(
           row.name() + ": " + tasks(row.running()) + (row.running() == 1 ? " stops" : " stop"));
-      for (var volume : chosen.sight().swarm().data().volumesOf(row.name())) {
+      for (var volume : chosen.dashRows().swarm().data().volumesOf(row.name())) {
         effects.add("volume %s stays: %s".formatted(volume.name(), VolumeText.location(volume)));
       }
       if (!row.ports().isEmpty()) {
@@ -56,14 +56,14 @@ final class ServiceEffects {
     var effects = new ArrayList<String>();
     for (var row : chosen.services()) {
       var now = row.service().spec();
-      differences(chosen.sight(), now, row.service().previousSpec().orElse(now))
+      differences(chosen.dashRows(), now, row.service().previousSpec().orElse(now))
           .forEach(line -> effects.add(row.name() + ": " + line));
       effects.add(row.name() + ": its settings are again those from before the last update");
     }
     return effects;
   }
 
-  private static List<String> differences(DashRows sight, ServiceSpec now, ServiceSpec before) {
+  private static List<String> differences(DashRows dashRows, ServiceSpec now, ServiceSpec before) {
     var lines = new ArrayList<String>();
     var image = now.taskTemplate().containerSpec().image();
     var old = before.taskTemplate().containerSpec().image();
@@ -73,7 +73,7 @@ final class ServiceEffects {
     if (now.mode().isReplicated() && now.mode().replicas() != before.mode().replicas()) {
       lines.add("%d -> %d replicas".formatted(now.mode().replicas(), before.mode().replicas()));
     }
-    var all = SpecDifference.of(now, before, id -> Resource.nameOf(sight, Ref.network(id)));
+    var all = SpecDifference.of(now, before, id -> Resource.nameOf(dashRows, Ref.network(id)));
     var others =
         all.stream().filter(it -> !it.startsWith("Image:") && !it.startsWith("Mode.Replicated."));
     lines.addAll(DifferenceText.of(others.toList()));

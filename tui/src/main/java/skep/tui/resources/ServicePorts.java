@@ -21,10 +21,10 @@ import skep.tui.lists.Ref;
 import skep.view.NodeHealth;
 
 /// The ports and host names of one service, with the fields and proposals that change them.
-public record ServicePorts(DashRows sight, String service) {
+public record ServicePorts(DashRows dashRows, String service) {
 
   public static ServicePorts of(Selection chosen) {
-    return new ServicePorts(chosen.sight(), chosen.list());
+    return new ServicePorts(chosen.dashRows(), chosen.list());
   }
 
   static MenuField withdrawalField() {
@@ -88,7 +88,8 @@ public record ServicePorts(DashRows sight, String service) {
 
   private Stream<String> withdrawn(ServiceSpec spec, String typed) {
     if (RouteFlag.isPlace(typed)) {
-      var url = routes().stream().filter(it -> it.route().equals(typed)).map(sight::url).findAny();
+      var url =
+          routes().stream().filter(it -> it.route().equals(typed)).map(dashRows::url).findAny();
       boolean isOwn = spec.labels().containsKey(RouteFlag.label(typed));
       return isOwn ? Stream.of(url.orElse(typed)) : Stream.empty();
     }
@@ -121,7 +122,7 @@ public record ServicePorts(DashRows sight, String service) {
   /// What can be withdrawn, with that of the given row first.
   List<String> published(Optional<Ref> row) {
     var route = row.filter(ref -> ref.kind() == Ref.Kind.ROUTE).map(Ref::id);
-    var chosen = route.or(() -> row.map(Ref::id).flatMap(sight::port).map(ServicePorts::target));
+    var chosen = route.or(() -> row.map(Ref::id).flatMap(dashRows::port).map(ServicePorts::target));
     return Stream.of(
             chosen.stream(),
             ports().stream().map(ServicePorts::target),
@@ -150,7 +151,7 @@ public record ServicePorts(DashRows sight, String service) {
     var urls = new ArrayList<String>();
     for (var route : routes()) {
       if (!isPort && (row.kind() != Ref.Kind.ROUTE || route.route().equals(row.id()))) {
-        urls.add(sight.url(route));
+        urls.add(dashRows.url(route));
       }
     }
     for (var port : ports()) {
@@ -163,7 +164,7 @@ public record ServicePorts(DashRows sight, String service) {
 
   private Optional<String> host(IngressPort port) {
     var own = port.hostIps().stream().filter(ip -> !PortConfig.isWildcard(ip));
-    var ready = sight.nodes().stream().filter(NodeHealth::isReady);
+    var ready = dashRows.nodes().stream().filter(NodeHealth::isReady);
     return Stream.concat(own, ready.map(node -> node.node().status().addr()))
         .findFirst()
         .map(ip -> ip.contains(":") ? "[" + ip + "]" : ip);
@@ -174,11 +175,13 @@ public record ServicePorts(DashRows sight, String service) {
   }
 
   private List<IngressPort> ports() {
-    return sight.swarm().ports().stream().filter(port -> port.service().equals(service)).toList();
+    return dashRows.swarm().ports().stream()
+        .filter(port -> port.service().equals(service))
+        .toList();
   }
 
   private List<RouteInfo> routes() {
-    return sight.swarm().routes().stream()
+    return dashRows.swarm().routes().stream()
         .filter(route -> route.service().equals(service) && !route.route().isEmpty())
         .toList();
   }

@@ -43,13 +43,13 @@ public final class ServiceResource implements Resource {
   private static final double CORE = 100;
 
   @Override
-  public Optional<String> title(DashRows sight, Ref ref) {
-    return sight.object(ref).map(ClusterObject::name);
+  public Optional<String> title(DashRows dashRows, Ref ref) {
+    return dashRows.object(ref).map(ClusterObject::name);
   }
 
   @Override
-  public Optional<NextStep> open(DashRows sight, Ref ref) {
-    var rollout = sight.health().service(ref.id()).map(row -> row.service().rollout());
+  public Optional<NextStep> open(DashRows dashRows, Ref ref) {
+    var rollout = dashRows.health().service(ref.id()).map(row -> row.service().rollout());
     boolean isUpdating = rollout.filter(it -> it.isUpdating() || it.isPaused()).isPresent();
     return Optional.of((isUpdating ? ResourcePage.ROLLOUT : ResourcePage.SERVICE).of(ref));
   }
@@ -102,9 +102,9 @@ public final class ServiceResource implements Resource {
         MenuAction.of(
                 'o',
                 "its project: releases, maintenance, backup ...",
-                it -> new NextStep.OpenMenu(project(it.sight(), it.first()).orElse(it.first())))
-            .when(it -> it.isOne() && project(it.sight(), it.first()).isPresent())
-            .refusedOnlyBy(it -> it.sight().rights().toRead(it.first())));
+                it -> new NextStep.OpenMenu(project(it.dashRows(), it.first()).orElse(it.first())))
+            .when(it -> it.isOne() && project(it.dashRows(), it.first()).isPresent())
+            .refusedOnlyBy(it -> it.dashRows().rights().toRead(it.first())));
   }
 
   public static MenuAction rollBackAction() {
@@ -123,38 +123,40 @@ public final class ServiceResource implements Resource {
   }
 
   /// The project of a service, if it has one.
-  public static Optional<Ref> project(DashRows sight, Ref service) {
-    var stack = sight.object(service).map(ClusterObject::stack);
+  public static Optional<Ref> project(DashRows dashRows, Ref service) {
+    var stack = dashRows.object(service).map(ClusterObject::stack);
     return stack.filter(name -> !name.isEmpty()).map(Ref::stack);
   }
 
-  public static Table<ServiceHealth> of(DashRows sight, List<ServiceHealth> rows) {
-    var columns = new ArrayList<>(columns(sight));
-    if (sight.swarm().ports().isEmpty() && sight.swarm().routes().isEmpty()) {
+  public static Table<ServiceHealth> of(DashRows dashRows, List<ServiceHealth> rows) {
+    var columns = new ArrayList<>(columns(dashRows));
+    if (dashRows.swarm().ports().isEmpty() && dashRows.swarm().routes().isEmpty()) {
       columns.removeIf(column -> column.title().equals(TRAFFIC));
     }
     return Table.of(columns, rows, Ref::of).labelled(row -> row.service().spec().labels());
   }
 
-  private static List<Column<ServiceHealth>> columns(DashRows sight) {
+  private static List<Column<ServiceHealth>> columns(DashRows dashRows) {
     ToDoubleFunction<ServiceHealth> traffic =
         row ->
-            new Figures(sight, SeriesKind.SERVICE, row.name(), List.of(row)).traffic().orElse(-1.0);
+            new Figures(dashRows, SeriesKind.SERVICE, row.name(), List.of(row))
+                .traffic()
+                .orElse(-1.0);
     return List.of(
         Column.text("NAME", 8, 0, row -> Cell.of(row.name())),
         Column.number("READY", 5, 0, ServiceResource::replicas, row -> row.running()),
         Column.text("STATE", 8, 0, row -> new Cell(row.word(), Style.of(row.tone()))),
         Column.text("IMAGE", 10, 2, row -> Cell.of(SharedCells.image(row))),
         Column.amount(TRAFFIC, 7, 2, traffic, rate -> Cell.of(Amounts.rate(rate) + "/s")),
-        Column.amount("CPU", 4, 3, row -> newest(load(row, sight).cpu()), SharedCells::cores),
-        Column.amount("MEM", 5, 3, row -> newest(load(row, sight).memory()), SharedCells::bytes),
-        Column.text("LOAD", SAMPLES, 4, row -> Cell.dim(spark(load(row, sight).cpu()))),
+        Column.amount("CPU", 4, 3, row -> newest(load(row, dashRows).cpu()), SharedCells::cores),
+        Column.amount("MEM", 5, 3, row -> newest(load(row, dashRows).memory()), SharedCells::bytes),
+        Column.text("LOAD", SAMPLES, 4, row -> Cell.dim(spark(load(row, dashRows).cpu()))),
         Column.text("MODE", 10, 5, row -> Cell.dim(mode(row))),
-        Column.wide("PORTS/NOTE", 18, 1, row -> note(row, sight)));
+        Column.wide("PORTS/NOTE", 18, 1, row -> note(row, dashRows)));
   }
 
-  private static LoadHistory load(ServiceHealth row, DashRows sight) {
-    return sight.swarm().usage().history(row.service().id());
+  private static LoadHistory load(ServiceHealth row, DashRows dashRows) {
+    return dashRows.swarm().usage().history(row.service().id());
   }
 
   private static double newest(List<Double> samples) {
@@ -173,8 +175,8 @@ public final class ServiceResource implements Resource {
     return new Cell(text, row.running() == row.desired() ? Style.PLAIN : Style.of(row.tone()));
   }
 
-  private static String addresses(ServiceHealth row, DashRows sight) {
-    return Stream.concat(ServiceFacts.urls(sight, row).stream(), Stream.of(row.ports()))
+  private static String addresses(ServiceHealth row, DashRows dashRows) {
+    return Stream.concat(ServiceFacts.urls(dashRows, row).stream(), Stream.of(row.ports()))
         .filter(text -> !text.isEmpty())
         .collect(Collectors.joining(", "));
   }
@@ -184,8 +186,8 @@ public final class ServiceResource implements Resource {
     return mode.isJob() ? "job" : mode.isReplicated() ? "replicated" : "global";
   }
 
-  private static Cell note(ServiceHealth row, DashRows sight) {
-    var nodes = sight.swarm().objects().nodes().values();
+  private static Cell note(ServiceHealth row, DashRows dashRows) {
+    var nodes = dashRows.swarm().objects().nodes().values();
     var cause = CauseText.behindLink(row, nodes).orElseGet(() -> CauseText.of(row));
     var progress = SharedCells.progress(row);
     if (progress.isPresent()) {
@@ -195,16 +197,16 @@ public final class ServiceResource implements Resource {
         row.service()
             .scheduleStatus()
             .map(ScheduleText::summary)
-            .orElseGet(() -> addresses(row, sight));
+            .orElseGet(() -> addresses(row, dashRows));
     return cause.isEmpty() ? Cell.of(calm) : new Cell(cause, Style.of(row.tone()));
   }
 
   @Override
-  public void describe(DashRows sight, Ref ref, Describe text) {
-    sight.health().service(ref.id()).ifPresent(it -> describe(sight, it, text));
+  public void describe(DashRows dashRows, Ref ref, Describe text) {
+    dashRows.health().service(ref.id()).ifPresent(it -> describe(dashRows, it, text));
   }
 
-  private static void describe(DashRows sight, ServiceHealth row, Describe text) {
+  private static void describe(DashRows dashRows, ServiceHealth row, Describe text) {
     var service = row.service();
     var spec = service.spec();
     var template = spec.taskTemplate();
@@ -228,7 +230,7 @@ public final class ServiceResource implements Resource {
     container
         .env()
         .forEach(variable -> text.add("Variable", SafeText.line(SecretText.word(variable))));
-    for (var volume : sight.swarm().data().volumesOf(spec.name())) {
+    for (var volume : dashRows.swarm().data().volumesOf(spec.name())) {
       text.add("Volume", volume.name() + ", " + VolumeText.location(volume));
     }
     text.add("Constraints", String.join(", ", template.placement().constraints()));
@@ -238,14 +240,14 @@ public final class ServiceResource implements Resource {
       text.add("Update", pace + ", on failure " + update.failureAction());
     }
     text.labels("Labels", spec.labels());
-    text.add("Created", sight.age(service.createdAt()) + " ago");
-    text.add("Changed", sight.age(service.updatedAt()) + " ago");
-    text.tasks(sight.health().tasksOfService(service.id()));
+    text.add("Created", dashRows.age(service.createdAt()) + " ago");
+    text.add("Changed", dashRows.age(service.updatedAt()) + " ago");
+    text.tasks(dashRows.health().tasksOfService(service.id()));
   }
 
   @Override
-  public void why(DashRows sight, Ref ref, Describe text) {
-    text.whyTasks(sight.health().tasksOfService(ref.id()));
+  public void why(DashRows dashRows, Ref ref, Describe text) {
+    text.whyTasks(dashRows.health().tasksOfService(ref.id()));
   }
 
   private static Predicate<Selection> any(Predicate<ServiceHealth> test) {

@@ -27,8 +27,8 @@ public final class StoredFileResource implements Resource {
   record FileUse(String service, String path, boolean isCurrent) {}
 
   @Override
-  public Optional<String> title(DashRows sight, Ref ref) {
-    return sight.object(ref).map(ClusterObject::name);
+  public Optional<String> title(DashRows dashRows, Ref ref) {
+    return dashRows.object(ref).map(ClusterObject::name);
   }
 
   @Override
@@ -134,29 +134,29 @@ public final class StoredFileResource implements Resource {
   }
 
   @Override
-  public void describe(DashRows sight, Ref ref, Describe text) {
-    find(sight, ref).ifPresent(it -> describe(sight, it, text));
+  public void describe(DashRows dashRows, Ref ref, Describe text) {
+    find(dashRows, ref).ifPresent(it -> describe(dashRows, it, text));
   }
 
-  private static void describe(DashRows sight, StoredFile file, Describe text) {
+  private static void describe(DashRows dashRows, StoredFile file, Describe text) {
     text.add("Name", file.name());
     text.add("ID", file.id());
-    text.add("Changed", sight.age(file.updatedAt()) + " ago");
+    text.add("Changed", dashRows.age(file.updatedAt()) + " ago");
     text.labels("Labels", file.labels());
-    for (var use : uses(sight, file)) {
+    for (var use : uses(dashRows, file)) {
       text.add(
           "Used by",
           "%s as %s%s"
               .formatted(use.service(), use.path(), use.isCurrent() ? "" : ", an earlier version"));
     }
-    otherUsers(sight, file).forEach(user -> text.add("Used by", user));
+    otherUsers(dashRows, file).forEach(user -> text.add("Used by", user));
   }
 
   private static ProposedAction remove(Selection chosen) {
     var noun = chosen.first().kind() == Ref.Kind.SECRET ? "secret" : "config";
     return chosen.removal(
         List.of(
-            knowsAllUsers(chosen.sight())
+            knowsAllUsers(chosen.dashRows())
                 ? "nothing uses it now"
                 : "no service has it now; the swarm refuses if a backup or an error page needs it",
             "its data is deleted, unless a service can be rolled back to it"),
@@ -165,8 +165,8 @@ public final class StoredFileResource implements Resource {
 
   private static String used(Selection chosen) {
     return chosen.targets().stream()
-        .flatMap(ref -> find(chosen.sight(), ref).stream())
-        .flatMap(file -> users(chosen.sight(), file).stream())
+        .flatMap(ref -> find(chosen.dashRows(), ref).stream())
+        .flatMap(file -> users(chosen.dashRows(), file).stream())
         .findFirst()
         .map(name -> "in use by " + name)
         .orElse("");

@@ -19,12 +19,12 @@ import skep.view.NetworkHealth.TaskInNetwork;
 public final class SwarmNetworkResource implements Resource {
 
   @Override
-  public Optional<String> title(DashRows sight, Ref ref) {
-    return sight.object(ref).map(ClusterObject::name);
+  public Optional<String> title(DashRows dashRows, Ref ref) {
+    return dashRows.object(ref).map(ClusterObject::name);
   }
 
   @Override
-  public Optional<NextStep> open(DashRows sight, Ref ref) {
+  public Optional<NextStep> open(DashRows dashRows, Ref ref) {
     return Optional.of(ResourcePage.NETWORK.of(ref));
   }
 
@@ -40,7 +40,7 @@ public final class SwarmNetworkResource implements Resource {
             .refusedBy(SwarmNetworkResource::used));
   }
 
-  public static Table<NetworkHealth> networks(DashRows sight) {
+  public static Table<NetworkHealth> networks(DashRows dashRows) {
     return Table.<NetworkHealth>of(
             List.of(
                 Column.text("NAME", 8, 0, row -> Cell.of(row.network().name())),
@@ -48,8 +48,8 @@ public final class SwarmNetworkResource implements Resource {
                 Column.count("SERVICES", 8, 0, row -> row.services().size()),
                 Column.count("TASKS", 5, 0, row -> row.tasks().size()),
                 Column.count("NODES", 5, 1, row -> row.network().members().size()),
-                Column.wide("NOTE", 10, 1, row -> note(row, sight))),
-            sight.networks(),
+                Column.wide("NOTE", 10, 1, row -> note(row, dashRows))),
+            dashRows.networks(),
             row -> Ref.network(row.network().id()))
         .labelled(row -> row.network().labels());
   }
@@ -76,8 +76,8 @@ public final class SwarmNetworkResource implements Resource {
         row -> Ref.of(row.task()));
   }
 
-  private static Cell note(NetworkHealth row, DashRows sight) {
-    var problems = sight.problems(row.network());
+  private static Cell note(NetworkHealth row, DashRows dashRows) {
+    var problems = dashRows.problems(row.network());
     return problems.isEmpty()
         ? Cell.dim(String.join(" ", row.options()))
         : new Cell(String.join("; ", problems), Style.WARN);
@@ -100,11 +100,11 @@ public final class SwarmNetworkResource implements Resource {
   }
 
   @Override
-  public void describe(DashRows sight, Ref ref, Describe text) {
-    sight.network(ref.id()).ifPresent(it -> describe(sight, it, text));
+  public void describe(DashRows dashRows, Ref ref, Describe text) {
+    dashRows.network(ref.id()).ifPresent(it -> describe(dashRows, it, text));
   }
 
-  private static void describe(DashRows sight, NetworkHealth row, Describe text) {
+  private static void describe(DashRows dashRows, NetworkHealth row, Describe text) {
     var network = row.network();
     text.add("Name", network.name());
     text.add("ID", network.id());
@@ -112,12 +112,12 @@ public final class SwarmNetworkResource implements Resource {
     text.add("Options", String.join(", ", row.options()));
     text.add("VXLAN id", String.valueOf(network.vxlanId()));
     text.labels("Labels", network.labels());
-    text.add("Created", sight.age(network.createdAt()) + " ago");
-    sight.problems(network).forEach(problem -> text.add("Problem", problem));
+    text.add("Created", dashRows.age(network.createdAt()) + " ago");
+    dashRows.problems(network).forEach(problem -> text.add("Problem", problem));
     text.line("");
     text.line("Nodes, and where each resolves names: " + network.members().size());
     for (var member : network.members().entrySet()) {
-      var node = sight.swarm().objects().nodeName(member.getKey());
+      var node = dashRows.swarm().objects().nodeName(member.getKey());
       text.line("  %-16s %s".formatted(node, String.join(" ", member.getValue().legs())));
     }
     text.line("");
@@ -128,8 +128,8 @@ public final class SwarmNetworkResource implements Resource {
   }
 
   @Override
-  public void why(DashRows sight, Ref ref, Describe text) {
-    sight.network(ref.id()).ifPresent(row -> text.lines(sight.problems(row.network())));
+  public void why(DashRows dashRows, Ref ref, Describe text) {
+    dashRows.network(ref.id()).ifPresent(row -> text.lines(dashRows.problems(row.network())));
   }
 
   private static ProposedAction remove(Selection chosen) {
@@ -140,7 +140,7 @@ public final class SwarmNetworkResource implements Resource {
   /// Names a service or task that uses one of the networks, or returns an empty text.
   private static String used(Selection chosen) {
     return chosen.targets().stream()
-        .flatMap(ref -> chosen.sight().network(ref.id()).stream())
+        .flatMap(ref -> chosen.dashRows().network(ref.id()).stream())
         .flatMap(
             row ->
                 Stream.concat(

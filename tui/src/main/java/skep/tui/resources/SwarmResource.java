@@ -102,7 +102,7 @@ public final class SwarmResource {
   private static Selection named(Selection chosen) {
     var words = chosen.typed().split(" +", 2);
     require(words.length == 2, "type a service, a space, and what to publish");
-    var all = chosen.sight().swarm().objects().services().values();
+    var all = chosen.dashRows().swarm().objects().services().values();
     var exact = all.stream().filter(it -> it.name().equals(words[0])).toList();
     var inProject = chosen.projects().inDirectory().orElse("") + "_" + words[0];
     var others =

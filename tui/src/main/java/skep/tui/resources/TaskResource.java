@@ -28,22 +28,22 @@ import skep.watch.SwarmUsage.TaskLoad;
 public final class TaskResource implements Resource {
 
   @Override
-  public Optional<String> title(DashRows sight, Ref ref) {
-    return sight.swarm().objects().task(ref.id()).map(sight.swarm().objects()::taskName);
+  public Optional<String> title(DashRows dashRows, Ref ref) {
+    return dashRows.swarm().objects().task(ref.id()).map(dashRows.swarm().objects()::taskName);
   }
 
   @Override
-  public String name(DashRows sight, Ref ref) {
+  public String name(DashRows dashRows, Ref ref) {
     return ref.id();
   }
 
   @Override
-  public Optional<Ref> subject(DashRows sight, Ref ref) {
-    return sight.swarm().objects().task(ref.id()).map(task -> Ref.service(task.serviceId()));
+  public Optional<Ref> subject(DashRows dashRows, Ref ref) {
+    return dashRows.swarm().objects().task(ref.id()).map(task -> Ref.service(task.serviceId()));
   }
 
   @Override
-  public Optional<NextStep> open(DashRows sight, Ref ref) {
+  public Optional<NextStep> open(DashRows dashRows, Ref ref) {
     return Optional.of(ResourcePage.LOGS.of(ref));
   }
 
@@ -53,10 +53,10 @@ public final class TaskResource implements Resource {
   }
 
   /// @param isAll whether to include tasks that have been replaced
-  public static Table<TaskHealth> of(DashRows sight, List<TaskHealth> rows, boolean isAll) {
+  public static Table<TaskHealth> of(DashRows dashRows, List<TaskHealth> rows, boolean isAll) {
     var shown = isAll ? rows : current(rows);
-    var swarm = sight.swarm().objects();
-    return Table.of(columns(sight), shown, Ref::of).labelled(row -> labels(row, swarm));
+    var swarm = dashRows.swarm().objects();
+    return Table.of(columns(dashRows), shown, Ref::of).labelled(row -> labels(row, swarm));
   }
 
   /// Copies the list, which may have thousands of rows, only if it contains replaced tasks. A
@@ -73,11 +73,11 @@ public final class TaskResource implements Resource {
   /// Tasks of a service that is updated, in half the width.
   ///
   /// @param isOld whether to list the tasks from before the update instead of the new ones
-  public static Table<TaskHealth> ofRollout(DashRows sight, Ref service, boolean isOld) {
+  public static Table<TaskHealth> ofRollout(DashRows dashRows, Ref service, boolean isOld) {
     var rows =
-        sight.health().tasksOfService(service.id()).stream()
+        dashRows.health().tasksOfService(service.id()).stream()
             .filter(row -> !row.task().state().isTerminal() || (row.isCurrent() && row.isFailed()))
-            .filter(row -> isOutdated(sight.swarm().objects(), row) == isOld)
+            .filter(row -> isOutdated(dashRows.swarm().objects(), row) == isOld)
             .toList();
     return Table.of(
         List.of(
@@ -97,27 +97,27 @@ public final class TaskResource implements Resource {
         .isPresent();
   }
 
-  private static List<Column<TaskHealth>> columns(DashRows sight) {
+  private static List<Column<TaskHealth>> columns(DashRows dashRows) {
     Comparator<TaskHealth> byAge =
         Comparator.comparing((TaskHealth row) -> row.task().status().timestamp()).reversed();
     return List.of(
-        Column.text("NAME", 10, 0, (TaskHealth row) -> nameCell(row, sight))
+        Column.text("NAME", 10, 0, (TaskHealth row) -> nameCell(row, dashRows))
             .sortedBy(TaskHealth.BY_NAME),
         Column.text("NODE", 8, 0, TaskResource::node),
         Column.text("STATE", 9, 0, TaskResource::state),
-        Column.text("SINCE", 6, 1, (TaskHealth row) -> since(row, sight)).sortedBy(byAge),
-        Column.amount("CPU", 4, 2, usage(sight, TaskLoad::cpuPercent), SharedCells::cores),
-        Column.amount("MEM", 5, 2, usage(sight, TaskLoad::memoryBytes), SharedCells::bytes),
-        Column.amount("NET", 6, 4, usage(sight, TaskLoad::bytesPerSecond), SharedCells::bytes),
+        Column.text("SINCE", 6, 1, (TaskHealth row) -> since(row, dashRows)).sortedBy(byAge),
+        Column.amount("CPU", 4, 2, usage(dashRows, TaskLoad::cpuPercent), SharedCells::cores),
+        Column.amount("MEM", 5, 2, usage(dashRows, TaskLoad::memoryBytes), SharedCells::bytes),
+        Column.amount("NET", 6, 4, usage(dashRows, TaskLoad::bytesPerSecond), SharedCells::bytes),
         Column.text("IMAGE", 10, 3, TaskResource::image),
         Column.wide("NOTE", 12, 1, TaskResource::note));
   }
 
-  private static Cell nameCell(TaskHealth row, DashRows sight) {
+  private static Cell nameCell(TaskHealth row, DashRows dashRows) {
     if (!row.isCurrent()) {
       return Cell.dim(" \\_ " + row.name());
     }
-    boolean isFresh = sight.swarm().isFresh(row.task().id(), sight.now());
+    boolean isFresh = dashRows.swarm().isFresh(row.task().id(), dashRows.now());
     return new Cell(row.name(), isFresh ? Style.STRONG : Style.PLAIN);
   }
 
@@ -126,9 +126,9 @@ public final class TaskResource implements Resource {
         row.mark() + " " + row.word(), row.isCurrent() ? Style.of(row.tone()) : Style.DIM);
   }
 
-  private static Cell since(TaskHealth row, DashRows sight) {
+  private static Cell since(TaskHealth row, DashRows dashRows) {
     // The status of a lost task is its last report, which may be days older than the loss.
-    return Cell.dim(row.isLost() ? "" : sight.since(row.task().status().timestamp()));
+    return Cell.dim(row.isLost() ? "" : dashRows.since(row.task().status().timestamp()));
   }
 
   private static Cell image(TaskHealth row) {
@@ -140,8 +140,9 @@ public final class TaskResource implements Resource {
   }
 
   private static ToDoubleFunction<TaskHealth> usage(
-      DashRows sight, ToDoubleFunction<TaskLoad> part) {
-    return row -> sight.swarm().usage().task(row.task().id()).map(part::applyAsDouble).orElse(-1.0);
+      DashRows dashRows, ToDoubleFunction<TaskLoad> part) {
+    return row ->
+        dashRows.swarm().usage().task(row.task().id()).map(part::applyAsDouble).orElse(-1.0);
   }
 
   private static Cell note(TaskHealth row) {
@@ -162,28 +163,28 @@ public final class TaskResource implements Resource {
   }
 
   @Override
-  public void describe(DashRows sight, Ref ref, Describe text) {
-    sight.swarm().objects().task(ref.id()).ifPresent(it -> describe(sight, it, text));
+  public void describe(DashRows dashRows, Ref ref, Describe text) {
+    dashRows.swarm().objects().task(ref.id()).ifPresent(it -> describe(dashRows, it, text));
   }
 
-  private static void describe(DashRows sight, Task task, Describe text) {
-    var row = sight.health().task(task.id()).orElseThrow();
+  private static void describe(DashRows dashRows, Task task, Describe text) {
+    var row = dashRows.health().task(task.id()).orElseThrow();
     text.add("Name", row.name());
     text.add("ID", task.id());
     text.add(
-        "State", row.mark() + " " + row.word() + " for " + sight.age(task.status().timestamp()));
+        "State", row.mark() + " " + row.word() + " for " + dashRows.age(task.status().timestamp()));
     text.add("Desired", task.desiredState().wire());
     text.add("Message", task.status().message());
     text.add("Error", OomText.withError(task));
-    text.add("Node", task.nodeId().map(sight.swarm().objects()::nodeName).orElse("none yet"));
+    text.add("Node", task.nodeId().map(dashRows.swarm().objects()::nodeName).orElse("none yet"));
     text.add("Image", task.spec().containerSpec().image());
     var container = task.status().containerStatus();
     container.ifPresent(it -> text.add("Container", it.containerId()));
     container.ifPresent(it -> text.add("Exit code", Describe.positive(it.exitCode())));
     text.add("Attempt", Describe.positive(task.attempt()));
-    text.add("Created", sight.age(task.createdAt()) + " ago");
+    text.add("Created", dashRows.age(task.createdAt()) + " ago");
     var others =
-        sight.health().tasksOfService(task.serviceId()).stream()
+        dashRows.health().tasksOfService(task.serviceId()).stream()
             .filter(other -> other.isInSlotOf(task) && !other.task().id().equals(task.id()))
             .toList();
     if (!others.isEmpty()) {
@@ -194,9 +195,9 @@ public final class TaskResource implements Resource {
   }
 
   @Override
-  public void why(DashRows sight, Ref ref, Describe text) {
-    for (var task : sight.swarm().objects().task(ref.id()).stream().toList()) {
-      var all = sight.health().tasksOfService(task.serviceId());
+  public void why(DashRows dashRows, Ref ref, Describe text) {
+    for (var task : dashRows.swarm().objects().task(ref.id()).stream().toList()) {
+      var all = dashRows.health().tasksOfService(task.serviceId());
       text.whyTasks(all.stream().filter(row -> row.isInSlotOf(task)).toList());
     }
   }

@@ -107,25 +107,26 @@ public final class VolumeResource implements Resource {
   }
 
   @Override
-  public void describe(DashRows sight, Ref ref, Describe text) {
-    var volume = sight.swarm().data().volume(ref.id());
-    volume.ifPresent(it -> text.lines(VolumeText.description(it, advice(sight, it), sight.now())));
+  public void describe(DashRows dashRows, Ref ref, Describe text) {
+    var volume = dashRows.swarm().data().volume(ref.id());
+    volume.ifPresent(
+        it -> text.lines(VolumeText.description(it, advice(dashRows, it), dashRows.now())));
   }
 
   @Override
-  public void why(DashRows sight, Ref ref, Describe text) {
-    describe(sight, ref, text);
+  public void why(DashRows dashRows, Ref ref, Describe text) {
+    describe(dashRows, ref, text);
   }
 
   @Override
-  public List<String> whyCommand(DashRows sight, Ref ref) {
+  public List<String> whyCommand(DashRows dashRows, Ref ref) {
     return List.of("volume", "inspect", "--pretty", ref.id());
   }
 
   @Override
-  public List<String> yaml(DashRows sight, Ref ref) {
-    var json = sight.swarm().data().volume(ref.id()).map(ModelJson::write);
-    return json.map(Describe::yaml).orElseGet(() -> Describe.of(sight, ref));
+  public List<String> yaml(DashRows dashRows, Ref ref) {
+    var json = dashRows.swarm().data().volume(ref.id()).map(ModelJson::write);
+    return json.map(Describe::yaml).orElseGet(() -> Describe.of(dashRows, ref));
   }
 
   private static Advice advice(DashRows rows, VolumeInfo volume) {
@@ -135,13 +136,13 @@ public final class VolumeResource implements Resource {
   }
 
   private static Optional<VolumeInfo> volume(Selection chosen) {
-    return chosen.sight().swarm().data().volume(chosen.first().id());
+    return chosen.dashRows().swarm().data().volume(chosen.first().id());
   }
 
   /// Returns the typed node. Like the commands, it takes a name or the start of an id.
   private static String node(Selection chosen) {
     var typed = chosen.typed();
-    var nodes = chosen.sight().swarm().objects().nodes().values();
+    var nodes = chosen.dashRows().swarm().objects().nodes().values();
     require(
         nodes.stream().anyMatch(it -> it.names().contains(typed) || it.id().startsWith(typed)),
         "there is no node %s; Tab completes the names".formatted(typed));
@@ -189,7 +190,8 @@ public final class VolumeResource implements Resource {
     var name = chosen.list();
     return plain(
         "promote the standby copy of " + name,
-        volume(chosen).flatMap(it -> StandbyText.offer(it, chosen.sight().now())).stream().toList(),
+        volume(chosen).flatMap(it -> StandbyText.offer(it, chosen.dashRows().now())).stream()
+            .toList(),
         List.of("volume promote " + quoted(name)));
   }
 
@@ -220,7 +222,7 @@ public final class VolumeResource implements Resource {
       Selection chosen, String first, Predicate<CopyInfo> isAffected) {
     var copies = volume(chosen).map(VolumeInfo::copies).orElse(List.of());
     var lines =
-        copies.stream().filter(isAffected).map(it -> VolumeText.copy(it, chosen.sight().now()));
+        copies.stream().filter(isAffected).map(it -> VolumeText.copy(it, chosen.dashRows().now()));
     return Stream.concat(Stream.of(first), lines).toList();
   }
 }

@@ -38,21 +38,21 @@ public final class DashView {
   public static Frame draw(DashModel model, boolean isPlain) {
     var size = model.size();
     var frame = new Frame(size, isPlain);
-    var sight = model.sight();
+    var dashRows = model.dashRows();
     if (model.isTooSmall()) {
-      tiny(frame, model, sight);
+      tiny(frame, model, dashRows);
       return frame;
     }
     var whole = Area.of(size);
     frame.box(whole);
-    Header.draw(frame, model, sight);
+    Header.draw(frame, model, dashRows);
     var tour = DemoTour.line(model);
     var content =
         new Area(0, 1, size.width(), model.usableHeight() - 1 - FOOT - (tour.isPresent() ? 1 : 0));
     // The overview and a project's page have more lists that need the room.
     int share = List.of(View.OVERVIEW, View.STACK).contains(model.here().view()) ? 7 : 4;
     int logRows = LogPreview.hasPane(model) ? content.height() / share + 1 : 0;
-    content(frame, content.above(logRows), model, sight);
+    content(frame, content.above(logRows), model, dashRows);
     if (logRows > 0) {
       LogScreen.preview(frame, content.below(content.height() - logRows), model);
     }
@@ -72,24 +72,24 @@ public final class DashView {
     frame.choose(row);
   }
 
-  private static void content(Frame frame, Area area, DashModel model, DashRows sight) {
+  private static void content(Frame frame, Area area, DashModel model, DashRows dashRows) {
     var here = model.here();
     boolean isOver = here.view() == View.OVERVIEW && !here.isZoomed();
-    boolean isPast = sight.time().isPast();
-    if (sight.swarm().objects().isEmpty() && !WITHOUT_SWARM.contains(here.view())) {
+    boolean isPast = dashRows.time().isPast();
+    if (dashRows.swarm().objects().isEmpty() && !WITHOUT_SWARM.contains(here.view())) {
       StartScreen.draw(frame, area, model);
       return;
     } else if (showsWaysOut(model)) {
-      QuorumLostScreen.draw(frame, area, model, sight);
+      QuorumLostScreen.draw(frame, area, model, dashRows);
       return;
     } else if (isOver) {
-      OverviewScreen.draw(frame, area, model, sight);
+      OverviewScreen.draw(frame, area, model, dashRows);
     } else {
-      ListScreen.draw(frame, area, model, sight);
+      ListScreen.draw(frame, area, model, dashRows);
     }
     if (!isPast
         && here.view() != View.CONTEXTS
-        && (isStale(sight) || model.swarm().isSilent(model.now()))) {
+        && (isStale(dashRows) || model.swarm().isSilent(model.now()))) {
       frame.fade(area);
     }
   }
@@ -98,41 +98,41 @@ public final class DashView {
     return model.here().view() == View.OVERVIEW
         && !model.here().isZoomed()
         && !model.time().isPast()
-        && !RecoveryAdvice.of(model.sight().swarm(), model.settings()).isEmpty();
+        && !RecoveryAdvice.of(model.dashRows().swarm(), model.settings()).isEmpty();
   }
 
   /// What is drawn of a pane without its frame.
-  static void pane(Frame frame, Area area, DashModel model, DashRows sight, int index) {
+  static void pane(Frame frame, Area area, DashModel model, DashRows dashRows, int index) {
     Place here = model.here();
     Pane pane = here.view().panes().get(index);
-    if (sight.time().isPast() && !pane.isRecorded() && here.view() != View.LINE) {
+    if (dashRows.time().isPast() && !pane.isRecorded() && here.view() != View.LINE) {
       Line.of("not recorded; the overview, projects, services and nodes have a past", Style.DIM)
           .draw(frame, area.x() + 2, area.y(), area.right());
     } else if (pane == Pane.TROUBLES) {
-      TroublePane.draw(frame, area, model, sight);
+      TroublePane.draw(frame, area, model, dashRows);
     } else if (pane == Pane.TEXT) {
       TextPane.draw(frame, area, model);
     } else if (pane == Pane.MAP) {
-      MapPane.draw(frame, area, model, sight);
+      MapPane.draw(frame, area, model, dashRows);
     } else if (pane == Pane.LOGS) {
       LogScreen.draw(frame, area, model);
     } else {
-      TablePane.draw(frame, area, model, sight, index);
+      TablePane.draw(frame, area, model, dashRows, index);
     }
   }
 
   /// Whether what is shown may not be so any more.
-  static boolean isStale(DashRows sight) {
-    return sight.swarm().connection() instanceof DaemonConnection.Lost
-        || sight.swarm().isWithoutQuorum();
+  static boolean isStale(DashRows dashRows) {
+    return dashRows.swarm().connection() instanceof DaemonConnection.Lost
+        || dashRows.swarm().isWithoutQuorum();
   }
 
-  private static void tiny(Frame frame, DashModel model, DashRows sight) {
+  private static void tiny(Frame frame, DashModel model, DashRows dashRows) {
     if (model.popup() instanceof Popup.Leave) {
       frame.put(0, 0, frame.size().width(), "y stops running commands and leaves", Style.WARN);
       return;
     }
-    var line = model.isWelcome() ? Line.of("no swarm yet") : Header.brief(sight);
+    var line = model.isWelcome() ? Line.of("no swarm yet") : Header.brief(dashRows);
     line.draw(frame, 0, 0, frame.size().width());
     if (frame.size().height() > 1) {
       var least = "%d x %d".formatted(DashModel.SMALLEST.width(), DashModel.SMALLEST.height());
@@ -168,14 +168,14 @@ public final class DashView {
   static final class QuorumLostScreen {
     private QuorumLostScreen() {}
 
-    static void draw(Frame frame, Area area, DashModel model, DashRows sight) {
+    static void draw(Frame frame, Area area, DashModel model, DashRows dashRows) {
       int y = area.y();
-      var status = sight.swarm().status().orElseThrow();
+      var status = dashRows.swarm().status().orElseThrow();
       for (var manager : status.managers()) {
         manager(manager, status).draw(frame, 2, y++, area.right() - 2);
       }
       y++;
-      var lost = sight.swarm().servicesOutOfReach();
+      var lost = dashRows.swarm().servicesOutOfReach();
       if (!lost.isEmpty()) {
         var text =
             "PROBABLY DOWN, with no task running on a reachable node: " + String.join(", ", lost);
@@ -189,13 +189,13 @@ public final class DashView {
               new Quorum(status.voters(), status.reachable()), status.distantLeader());
       y = paragraph(frame, area, y, instead.orElse(frozen), Style.STRONG);
       frame.put(2, y++, "Ways out, safest first:", Style.HEADING);
-      for (var way : RecoveryAdvice.of(sight.swarm(), model.settings())) {
+      for (var way : RecoveryAdvice.of(dashRows.swarm(), model.settings())) {
         y = way(frame, area, y, way);
       }
       var rest = area.below(y - area.y());
       frame.horizontal(0, area.width() - 1, rest.y());
       if (rest.height() > 1) {
-        services(frame, rest, sight, status, lost);
+        services(frame, rest, dashRows, status, lost);
       }
     }
 
@@ -248,17 +248,17 @@ public final class DashView {
     }
 
     private static void services(
-        Frame frame, Area area, DashRows sight, SwarmStatus status, List<String> lost) {
-      var age = sight.age(status.asOf());
+        Frame frame, Area area, DashRows dashRows, SwarmStatus status, List<String> lost) {
+      var age = dashRows.age(status.asOf());
       frame.put(2, area.y(), " Services (stale, %s) ".formatted(age), Style.DIM);
       int y = area.y() + 1;
       var downFirst = Comparator.comparing((ServiceHealth row) -> !lost.contains(row.name()));
-      for (var row : sight.services().stream().sorted(downFirst).toList()) {
+      for (var row : dashRows.services().stream().sorted(downFirst).toList()) {
         if (y >= area.bottom()) {
           return;
         }
         var nodes =
-            sight.health().tasksOfService(row.service().id()).stream()
+            dashRows.health().tasksOfService(row.service().id()).stream()
                 .filter(task -> task.isCurrent() && !task.node().isEmpty())
                 .map(task -> task.node())
                 .distinct()

@@ -34,8 +34,8 @@ final class Header {
 
   private Header() {}
 
-  static void draw(Frame frame, DashModel model, DashRows sight) {
-    var parts = fitting(parts(model, sight), frame.size().width() - 4);
+  static void draw(Frame frame, DashModel model, DashRows dashRows) {
+    var parts = fitting(parts(model, dashRows), frame.size().width() - 4);
     int x = 2;
     for (var part : parts) {
       x = frame.put(x, 0, " " + part.text() + " ", part.style());
@@ -44,32 +44,36 @@ final class Header {
   }
 
   /// The state in a few words, for a screen that has no room for more.
-  static Line brief(DashRows sight) {
-    var state = sight.swarm().isSilent(sight.now()) ? SILENT : state(sight);
+  static Line brief(DashRows dashRows) {
+    var state = dashRows.swarm().isSilent(dashRows.now()) ? SILENT : state(dashRows);
     long running =
-        sight.services().stream().mapToLong(row -> row.running() - row.completed()).sum();
+        dashRows.services().stream().mapToLong(row -> row.running() - row.completed()).sum();
     return Line.of(state.text(), state.style())
         .plus(
             "  "
-                + sight.swarm().status().map(status -> quorum(status).getFirst().text()).orElse("")
-                + (sight.swarm().isCurrent(sight.now())
+                + dashRows
+                    .swarm()
+                    .status()
+                    .map(status -> quorum(status).getFirst().text())
+                    .orElse("")
+                + (dashRows.swarm().isCurrent(dashRows.now())
                     ? "  " + running + (running == 1 ? " task runs" : " tasks run")
                     : "  tasks unknown"));
   }
 
-  private static List<Part> parts(DashModel model, DashRows sight) {
-    var swarm = sight.swarm();
+  private static List<Part> parts(DashModel model, DashRows dashRows) {
+    var swarm = dashRows.swarm();
     var parts = new ArrayList<Part>();
-    parts.add(new Part(name(model, sight), Style.STRONG, 0));
+    parts.add(new Part(name(model, dashRows), Style.STRONG, 0));
     if (model.isWelcome()) {
       return parts;
     }
-    var user = sight.rights().title();
+    var user = dashRows.rights().title();
     if (!user.isEmpty()) {
       parts.add(new Part(user, Style.ACCENT, 0));
     }
-    if (sight.time().isPast()) {
-      parts.addAll(past(sight));
+    if (dashRows.time().isPast()) {
+      parts.addAll(past(dashRows));
       return parts;
     }
     if (DemoTour.isForming(model)) {
@@ -78,10 +82,10 @@ final class Header {
     }
     // A paused screen holds an old view on purpose. The header is green only if both views are.
     boolean isSilent = model.swarm().isSilent(model.now());
-    var current = model.withHeld(Optional.empty()).sight();
+    var current = model.withHeld(Optional.empty()).dashRows();
     var state = abovePage(state(current), model, current);
     if (state.style() == Style.GOOD && model.held().isPresent()) {
-      state = abovePage(state(sight), model, sight);
+      state = abovePage(state(dashRows), model, dashRows);
     }
     boolean isSearching = !model.login().hosts().isEmpty();
     if (isSearching && model.swarm().connection() instanceof DaemonConnection.Lost) {
@@ -97,14 +101,15 @@ final class Header {
                     isCurrent
                         ? quorum(status)
                         : List.of(new Part("quorum unknown", Style.WARN, 1))));
-    boolean isKnown = asOf(sight).isAfter(Instant.EPOCH);
+    boolean isKnown = asOf(dashRows).isAfter(Instant.EPOCH);
     if (isKnown
         && (isSilent
             || swarm.isWithoutQuorum()
             || swarm.connection() instanceof DaemonConnection.Lost)) {
       parts.add(
           new Part(
-              "data %s, %s old".formatted(sight.timeOfDay(asOf(sight)), sight.age(asOf(sight))),
+              "data %s, %s old"
+                  .formatted(dashRows.timeOfDay(asOf(dashRows)), dashRows.age(asOf(dashRows))),
               Style.WARN,
               0));
     } else {
@@ -125,33 +130,33 @@ final class Header {
     if (swarm.connection() instanceof DaemonConnection.Live(var via, var latency, var _)) {
       parts.add(new Part("via %s %dms".formatted(via, latency.toMillis()), Style.DIM, 4));
     }
-    parts.add(new Part(sight.timeOfDay(model.now()), Style.PLAIN, 2));
+    parts.add(new Part(dashRows.timeOfDay(model.now()), Style.PLAIN, 2));
     return parts;
   }
 
   /// The header is not green above a project's page that has a failing line, such as a release that
   /// was taken back.
-  private static Part abovePage(Part state, DashModel model, DashRows sight) {
+  private static Part abovePage(Part state, DashModel model, DashRows dashRows) {
     if (state.style() != Style.GOOD) {
       return state;
     }
     return model
         .here()
         .project()
-        .flatMap(project -> ProjectFacts.of(sight, project.id()))
+        .flatMap(project -> ProjectFacts.of(dashRows, project.id()))
         .filter(status -> status.state() == StatusState.FAILING)
         .map(status -> new Part(Tone.BAD.mark() + " " + status.name() + " FAILING", Style.ALARM, 0))
         .orElse(state);
   }
 
   /// The minute and its state, which is never green. The present is named only if it is not well.
-  private static List<Part> past(DashRows sight) {
-    var time = sight.time();
+  private static List<Part> past(DashRows dashRows) {
+    var time = dashRows.time();
     var minute = time.shown().orElseThrow();
     var parts = new ArrayList<Part>();
-    var text = "◀ PAST: %s, %s ago".formatted(sight.minute(minute), sight.age(minute));
+    var text = "◀ PAST: %s, %s ago".formatted(dashRows.minute(minute), dashRows.age(minute));
     parts.add(new Part(text, Style.MATCH, 0));
-    var problems = sight.problemList();
+    var problems = dashRows.problemList();
     if (time.state().isEmpty()) {
       parts.add(new Part("state not known", Style.DIM, 2));
     } else if (problems.isEmpty()) {
@@ -160,7 +165,7 @@ final class Header {
       var tone = Problem.worst(problems);
       parts.add(new Part(tone.mark() + " " + Problem.count(problems) + " then", Style.of(tone), 2));
     }
-    var now = sight.swarm().isSilent(sight.now()) ? SILENT : state(sight);
+    var now = dashRows.swarm().isSilent(dashRows.now()) ? SILENT : state(dashRows);
     if (now.style() != Style.GOOD) {
       parts.add(new Part("now: " + now.text(), now.style(), 1));
     }
@@ -169,11 +174,11 @@ final class Header {
 
   /// The context's name, as in the prompt. Without one, most swarms are called `default`: then the
   /// node that answers tells them apart.
-  private static String name(DashModel model, DashRows sight) {
+  private static String name(DashModel model, DashRows dashRows) {
     if (!model.settings().context().isEmpty()) {
       return model.settings().context();
     }
-    var swarm = sight.swarm();
+    var swarm = dashRows.swarm();
     var name = swarm.objects().clusterName();
     if (name.isEmpty()) {
       return "skep";
@@ -183,33 +188,33 @@ final class Header {
         : name;
   }
 
-  private static Part state(DashRows sight) {
-    return switch (sight.swarm().connection()) {
+  private static Part state(DashRows dashRows) {
+    return switch (dashRows.swarm().connection()) {
       case DaemonConnection.Opening _ -> new Part("… connecting", Style.DIM, 0);
       case DaemonConnection.Lost lost ->
           new Part(
               "✖ OFFLINE, try %d in %ds"
                   .formatted(
                       lost.attempt() + 1,
-                      Math.max(0, Duration.between(sight.now(), lost.next()).toSeconds())),
+                      Math.max(0, Duration.between(dashRows.now(), lost.next()).toSeconds())),
               Style.ALARM,
               0);
       case DaemonConnection.Live _ ->
-          sight
+          dashRows
               .swarm()
               .status()
-              .map(status -> state(status, sight))
+              .map(status -> state(status, dashRows))
               .orElse(new Part("… ", Style.DIM, 0));
     };
   }
 
   /// Green only if the managers are healthy and the list of problems is empty.
-  private static Part state(SwarmStatus status, DashRows sight) {
-    var problems = sight.swarm().problemList(sight.now());
+  private static Part state(SwarmStatus status, DashRows dashRows) {
+    var problems = dashRows.swarm().problemList(dashRows.now());
     var quorum = status.quorumState();
     var tone = quorum.tone();
     var text = status.state() + reason(status).map(why -> ": " + why).orElse("");
-    if (tone == Tone.GOOD && sight.swarm().objects().isEmpty()) {
+    if (tone == Tone.GOOD && dashRows.swarm().objects().isEmpty()) {
       // Nothing is known of the services yet, or this node may not show them.
       return new Part("… managers answer", Style.DIM, 0);
     }
@@ -297,9 +302,9 @@ final class Header {
 
   /// When the newest word of the swarm is from: what the manager that answers had confirmed, or its
   /// last known state.
-  private static Instant asOf(DashRows sight) {
-    var swarm = sight.swarm();
-    return swarm.connection() instanceof DaemonConnection.Lost || swarm.isSilent(sight.now())
+  private static Instant asOf(DashRows dashRows) {
+    var swarm = dashRows.swarm();
+    return swarm.connection() instanceof DaemonConnection.Lost || swarm.isSilent(dashRows.now())
         ? swarm.asOf()
         : swarm.status().map(SwarmStatus::asOf).orElse(swarm.asOf());
   }

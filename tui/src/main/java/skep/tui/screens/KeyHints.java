@@ -48,7 +48,7 @@ final class KeyHints {
     var row =
         DashView.showsWaysOut(model)
             ? Optional.<Ref>empty()
-            : Panes.chosen(model.sight(), model.here());
+            : Panes.chosen(model.dashRows(), model.here());
     this.working = new WorkingKeys(model, row);
   }
 

@@ -30,32 +30,32 @@ final class ListScreen {
 
   private ListScreen() {}
 
-  static void draw(Frame frame, Area area, DashModel model, DashRows sight) {
-    crumbs(frame, area, model, sight);
+  static void draw(Frame frame, Area area, DashModel model, DashRows dashRows) {
+    crumbs(frame, area, model, dashRows);
     var here = model.here();
     if (here.view() == View.SERVICE && !here.isZoomed() && !here.isSplit()) {
-      ServicePage.draw(frame, area.below(1), model, sight);
+      ServicePage.draw(frame, area.below(1), model, dashRows);
       return;
     }
-    if (here.view() == View.STACK && !here.isZoomed() && !sight.time().isPast()) {
-      ProjectPage.draw(frame, area.below(1), model, sight);
+    if (here.view() == View.STACK && !here.isZoomed() && !dashRows.time().isPast()) {
+      ProjectPage.draw(frame, area.below(1), model, dashRows);
       return;
     }
     if (here.view() == View.PLOTS) {
-      new PlotBand(model, sight, here.about()).draw(frame, area.below(1));
+      new PlotBand(model, dashRows, here.about()).draw(frame, area.below(1));
       return;
     }
-    var rest = plots(frame, area.below(1), model, sight);
-    if (here.view() == View.NODE && !here.isZoomed() && !sight.time().isPast()) {
+    var rest = plots(frame, area.below(1), model, dashRows);
+    if (here.view() == View.NODE && !here.isZoomed() && !dashRows.time().isPast()) {
       rest = RehearsalBand.draw(frame, rest, model);
     }
     int count = here.view().panes().size();
     if (here.isZoomed() || count == 1 || here.view() == View.SERVICE) {
-      single(frame, rest, model, sight);
+      single(frame, rest, model, dashRows);
       return;
     }
     if (here.view() == View.ROLLOUT) {
-      sideBySide(frame, rest, model, sight);
+      sideBySide(frame, rest, model, dashRows);
       return;
     }
     int height = rest.height() / count;
@@ -63,13 +63,13 @@ final class ListScreen {
       int y = rest.y() + i * height;
       frame.horizontal(0, area.width() - 1, y);
       int high = i == count - 1 ? rest.bottom() - y : height;
-      OverviewScreen.pane(frame, new Area(0, y, area.width(), high + 1), model, sight, i);
+      OverviewScreen.pane(frame, new Area(0, y, area.width(), high + 1), model, dashRows, i);
     }
   }
 
   /// The plots of a node, stack or service stand above its list, those of a task above its
   /// description. Returns the area below.
-  private static Area plots(Frame frame, Area area, DashModel model, DashRows sight) {
+  private static Area plots(Frame frame, Area area, DashModel model, DashRows dashRows) {
     var here = model.here();
     boolean isTask = here.about().filter(ref -> ref.kind() == Ref.Kind.TASK).isPresent();
     boolean isWanted =
@@ -78,8 +78,8 @@ final class ListScreen {
     if (!isWanted || here.isZoomed()) {
       return area;
     }
-    var plots = new PlotBand(model, sight, here.about());
-    int rows = Math.clamp(Panes.count(sight, here, 0) + 3L, LIST_ROWS, 4 * LIST_ROWS);
+    var plots = new PlotBand(model, dashRows, here.about());
+    int rows = Math.clamp(Panes.count(dashRows, here, 0) + 3L, LIST_ROWS, 4 * LIST_ROWS);
     int height = plots.height(area.width(), area.height() - rows - LIST_ROWS);
     if (height > 0) {
       plots.draw(frame, area.top(height));
@@ -87,13 +87,13 @@ final class ListScreen {
     return area.below(height);
   }
 
-  private static void sideBySide(Frame frame, Area area, DashModel model, DashRows sight) {
+  private static void sideBySide(Frame frame, Area area, DashModel model, DashRows dashRows) {
     int middle = area.width() / 2;
     var whole = new Area(0, area.y(), area.width(), area.height() + 1);
     frame.horizontal(0, area.width() - 1, area.y());
     frame.vertical(middle, area.y(), area.bottom());
-    OverviewScreen.pane(frame, whole.left(middle + 1), model, sight, 0);
-    OverviewScreen.pane(frame, whole.rightOf(middle), model, sight, 1);
+    OverviewScreen.pane(frame, whole.left(middle + 1), model, dashRows, 0);
+    OverviewScreen.pane(frame, whole.rightOf(middle), model, dashRows, 1);
   }
 
   /// The name of a pane in the line above it, with how many rows there are. Returns the column
@@ -101,13 +101,13 @@ final class ListScreen {
   ///
   /// @param other style of a pane without the focus
   static int title(
-      Frame frame, Area area, DashModel model, DashRows sight, int index, Style other) {
+      Frame frame, Area area, DashModel model, DashRows dashRows, int index, Style other) {
     var here = model.here();
     var pane = here.view().panes().get(index);
     boolean hasFocus = here.focus() == index;
     var line =
         Line.of(" " + titled(here, pane) + " ", hasFocus ? Style.TITLE : other)
-            .plus(count(sight, here, index), Style.DIM);
+            .plus(count(dashRows, here, index), Style.DIM);
     int end = line.draw(frame, area.x() + 2, area.y(), area.right() - 2);
     if (hasFocus && here.lists().size() > 1 && !here.isZoomed()) {
       frame.choose(new Area(area.x() + 2, area.y(), end - area.x() - 2, 1));
@@ -115,21 +115,21 @@ final class ListScreen {
     return end;
   }
 
-  private static void single(Frame frame, Area area, DashModel model, DashRows sight) {
+  private static void single(Frame frame, Area area, DashModel model, DashRows dashRows) {
     frame.horizontal(0, area.width() - 1, area.y());
     var here = model.here();
     boolean isSplit =
         here.isSplit()
             && area.width() >= SPLIT_FROM
             && here.pane() != Pane.TEXT
-            && !sight.time().isPast();
+            && !dashRows.time().isPast();
     var list = isSplit ? area.left(area.width() * 55 / 100) : area;
-    title(frame, list, model, sight, here.focus(), Style.HEADING);
+    title(frame, list, model, dashRows, here.focus(), Style.HEADING);
     DashView.pane(
         frame,
         new Area(1, area.y() + 1, list.width() - 2, area.height() - 1),
         model,
-        sight,
+        dashRows,
         here.focus());
     if (isSplit) {
       int x = list.right();
@@ -139,13 +139,15 @@ final class ListScreen {
           frame,
           new Area(x + 2, area.y() + 1, area.right() - x - 3, area.height() - 1),
           model,
-          sight);
+          dashRows);
     }
   }
 
-  private static void details(Frame frame, Area area, DashModel model, DashRows sight) {
+  private static void details(Frame frame, Area area, DashModel model, DashRows dashRows) {
     var lines =
-        Panes.chosen(sight, model.here()).map(ref -> Describe.of(sight, ref)).orElse(List.of());
+        Panes.chosen(dashRows, model.here())
+            .map(ref -> Describe.of(dashRows, ref))
+            .orElse(List.of());
     for (int i = 0; i < Math.min(lines.size(), area.height()); i++) {
       Line.of(lines.get(i)).draw(frame, area.x(), area.y() + i, area.right());
     }
@@ -158,23 +160,25 @@ final class ListScreen {
         : pane.title();
   }
 
-  private static String count(DashRows sight, Place here, int index) {
+  private static String count(DashRows dashRows, Place here, int index) {
     var pane = here.view().panes().get(index);
-    if (pane == Pane.TEXT || pane == Pane.LOGS || (sight.time().isPast() && !pane.isRecorded())) {
+    if (pane == Pane.TEXT
+        || pane == Pane.LOGS
+        || (dashRows.time().isPast() && !pane.isRecorded())) {
       return "";
     }
-    int all = Panes.count(sight, here, index);
+    int all = Panes.count(dashRows, here, index);
     var list = here.lists().get(index);
     if (list.filter().isAll()) {
-      boolean isUnknown = all == 0 && !sight.swarm().isCurrent(sight.now());
+      boolean isUnknown = all == 0 && !dashRows.swarm().isCurrent(dashRows.now());
       // The rows of APPS are both projects and services.
       return pane == Pane.APPS || isUnknown ? "" : all + " ";
     }
-    int shown = Panes.table(sight, here, index).size();
+    int shown = Panes.table(dashRows, here, index).size();
     return "%d of %d, filter %s ".formatted(shown, all, list.filter().text());
   }
 
-  private static void crumbs(Frame frame, Area area, DashModel model, DashRows sight) {
+  private static void crumbs(Frame frame, Area area, DashModel model, DashRows dashRows) {
     var line = Line.EMPTY;
     var crumbs = model.trail().crumbs();
     for (int i = 0; i < crumbs.size(); i++) {
@@ -184,7 +188,10 @@ final class ListScreen {
       line = isLast ? line : line.plus(" › ", Style.DIM);
     }
     line.draw(frame, 2, area.y(), area.right() - 2);
-    var brief = sight.time().isPast() ? pastBrief(sight, model.here()) : brief(sight, model.here());
+    var brief =
+        dashRows.time().isPast()
+            ? pastBrief(dashRows, model.here())
+            : brief(dashRows, model.here());
     int x = area.right() - 2 - brief.width();
     if (x > 2 + line.width() + 2) {
       brief.draw(frame, x, area.y(), area.right() - 2);
@@ -205,12 +212,14 @@ final class ListScreen {
         .plus(row.word(), Style.of(row.tone()));
   }
 
-  private static Line pastBrief(DashRows sight, Place place) {
-    if (place.view() != View.SERVICE || sight.time().state().isEmpty()) {
+  private static Line pastBrief(DashRows dashRows, Place place) {
+    if (place.view() != View.SERVICE || dashRows.time().state().isEmpty()) {
       return Line.EMPTY;
     }
-    var name = place.about().map(sight::nameOf).orElse("");
-    return AppTable.of(sight, row -> !row.isProject() && row.name().equals(name)).items().stream()
+    var name = place.about().map(dashRows::nameOf).orElse("");
+    return AppTable.of(dashRows, row -> !row.isProject() && row.name().equals(name))
+        .items()
+        .stream()
         .map(
             row ->
                 Line.of("%d/%d ".formatted(row.running(), row.wanted()))
@@ -221,10 +230,10 @@ final class ListScreen {
   }
 
   /// What the place is of, in a few words.
-  private static Line brief(DashRows sight, Place place) {
+  private static Line brief(DashRows dashRows, Place place) {
     return switch (place.view()) {
       case NODE ->
-          sight.nodes().stream()
+          dashRows.nodes().stream()
               .filter(row -> place.about().filter(Ref.of(row)::equals).isPresent())
               .map(
                   row ->
@@ -234,13 +243,13 @@ final class ListScreen {
               .findFirst()
               .orElse(Line.EMPTY);
       case ROLLOUT ->
-          sight.services().stream()
+          dashRows.services().stream()
               .filter(row -> place.about().filter(Ref.of(row)::equals).isPresent())
               .map(ListScreen::progress)
               .findFirst()
               .orElse(Line.EMPTY);
       case SERVICE ->
-          sight.services().stream()
+          dashRows.services().stream()
               .filter(row -> place.about().filter(Ref.of(row)::equals).isPresent())
               .map(
                   row ->
@@ -252,7 +261,7 @@ final class ListScreen {
       case NETWORK ->
           place
               .about()
-              .flatMap(ref -> sight.network(ref.id()))
+              .flatMap(ref -> dashRows.network(ref.id()))
               .map(
                   row ->
                       Line.of(row.subnets() + "  ")
@@ -261,12 +270,12 @@ final class ListScreen {
       case STACK ->
           place
               .about()
-              .flatMap(ref -> ProjectFacts.of(sight, ref.id()))
+              .flatMap(ref -> ProjectFacts.of(dashRows, ref.id()))
               .map(status -> Line.of(status.summary(), Style.of(status.state().tone())))
               .orElse(Line.EMPTY);
       case MANAGERS ->
           Line.of(
-              sight
+              dashRows
                   .swarm()
                   .status()
                   .map(

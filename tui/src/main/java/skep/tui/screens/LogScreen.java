@@ -131,8 +131,8 @@ final class LogScreen {
     var about = model.logs().about().orElse(Ref.service(""));
     var rows =
         switch (about.kind()) {
-          case STACK -> model.sight().servicesOfStack(about.id());
-          case SEARCH -> model.sight().services();
+          case STACK -> model.dashRows().servicesOfStack(about.id());
+          case SEARCH -> model.dashRows().services();
           default -> List.<ServiceHealth>of();
         };
     return Stream.concat(rows.stream().map(ServiceHealth::name), model.logs().services().stream())
@@ -225,7 +225,7 @@ final class LogScreen {
   private static String when(DashModel model, LogEntry entry) {
     var time = entry.id().time();
     return "%s:%02d"
-        .formatted(model.sight().minute(time), time.atZone(model.settings().zone()).getSecond());
+        .formatted(model.dashRows().minute(time), time.atZone(model.settings().zone()).getSecond());
   }
 
   /// The keys for the last line of the screen, the most useful first.

@@ -70,15 +70,15 @@ final class MapPane {
     }
   }
 
-  static void draw(Frame frame, Area area, DashModel model, DashRows sight) {
+  static void draw(Frame frame, Area area, DashModel model, DashRows dashRows) {
     Place here = model.here();
-    var table = Panes.table(sight, here);
+    var table = Panes.table(dashRows, here);
     if (table.size() == 0) {
       frame.put(area.x() + 1, area.y() + 1, "no node matches", Style.DIM);
       return;
     }
-    var colours = colours(sight);
-    var blocks = blocks(sight, colours);
+    var colours = colours(dashRows);
+    var blocks = blocks(dashRows, colours);
     var board = area.above(2);
 
     int most = 0;
@@ -96,17 +96,17 @@ final class MapPane {
         int beside = Math.min(columns, count - i / columns * columns);
         var card = board.tile(i % columns, beside, i / columns, rows);
         var ref = table.refAt(i);
-        var node = sight.health().node(ref.id()).orElseThrow();
+        var node = dashRows.health().node(ref.id()).orElseThrow();
         outline(frame, card, node, i == position);
-        card(frame, card.inset(2, 1), sight, node, blocks.getOrDefault(ref.id(), List.of()));
+        card(frame, card.inset(2, 1), dashRows, node, blocks.getOrDefault(ref.id(), List.of()));
         frame.click(card, new ClickTarget.ListRow(0, ref.text()));
       }
     } else {
-      new NodeLines(frame, board, sight, blocks, most).draw(table, position);
+      new NodeLines(frame, board, dashRows, blocks, most).draw(table, position);
     }
     pending(blocks.getOrDefault(NOWHERE, List.of()))
         .draw(frame, area.x() + 1, area.bottom() - 2, area.right());
-    legend(sight, colours, area.width() - 2)
+    legend(dashRows, colours, area.width() - 2)
         .draw(frame, area.x() + 1, area.bottom() - 1, area.right());
   }
 
@@ -115,14 +115,14 @@ final class MapPane {
   ///
   /// @param most number of tasks on the fullest node
   private record NodeLines(
-      Frame frame, Area area, DashRows sight, Map<String, List<Block>> blocks, int most) {
+      Frame frame, Area area, DashRows dashRows, Map<String, List<Block>> blocks, int most) {
     private static final int NAME = 16;
     private static final int COUNT = 5;
 
     void draw(Table<?> table, int position) {
       int name = 4;
 
-      for (var node : sight.nodes()) {
+      for (var node : dashRows.nodes()) {
         name = Math.clamp(DisplayWidth.of(node.name()), name, NAME);
       }
       int wanted = Math.min(area.width(), 2 + name + COUNT + most + 2);
@@ -135,7 +135,7 @@ final class MapPane {
         int column = (i - first) / rows;
         int y = area.y() + (i - first) % rows;
         var line = new Area(area.x() + column * width, y, width, 1);
-        node(line, name, sight.health().node(table.refAt(i).id()).orElseThrow());
+        node(line, name, dashRows.health().node(table.refAt(i).id()).orElseThrow());
         frame.click(line, new ClickTarget.ListRow(0, table.refAt(i).text()));
         if (i == position) {
           frame.put(line.x(), y, ">", Style.KEY);
@@ -198,15 +198,15 @@ final class MapPane {
 
   /// Draws the tasks as large as they fit, and below them the volumes and the load.
   private static void card(
-      Frame frame, Area area, DashRows sight, NodeHealth node, List<Block> tasks) {
+      Frame frame, Area area, DashRows dashRows, NodeHealth node, List<Block> tasks) {
     int spare =
         area.height() - Math.max(area.height() / 2, Math.ceilDiv(tasks.size(), area.width()));
-    var lines = volumes(sight, node.node().id(), area.width());
+    var lines = volumes(dashRows, node.node().id(), area.width());
     if (lines.size() >= spare) {
       lines.subList(Math.max(0, spare - 2), lines.size()).clear();
       lines.addAll(spare < 2 ? List.of() : List.of(Line.of("more in :vol", Style.DIM)));
     }
-    var load = sight.swarm().usage().history(node.node().id());
+    var load = dashRows.swarm().usage().history(node.node().id());
     int half = (area.width() - 1) / 2;
     var gauges = gauge("CPU", load.cpu(), half).plus(" ").plus(gauge("MEM", load.memory(), half));
     boolean isUp = node.node().status().state() == NodeState.READY;
@@ -224,9 +224,9 @@ final class MapPane {
     }
   }
 
-  private static List<Line> volumes(DashRows sight, String nodeId, int width) {
+  private static List<Line> volumes(DashRows dashRows, String nodeId, int width) {
     var lines = new ArrayList<Line>();
-    for (var volume : sight.swarm().data().volumes()) {
+    for (var volume : dashRows.swarm().data().volumes()) {
       for (var copy : volume.copyOn(nodeId).stream().toList()) {
         var size = width < WIDE + 8 ? "" : copy.sizeBytes().map(Amounts::bytes).orElse("");
         var facts = Line.of((" " + copy.role().wire() + " " + size).stripTrailing(), Style.DIM);
@@ -278,11 +278,11 @@ final class MapPane {
   }
 
   /// What is on each node now or was wanted there a moment ago, by the node's id.
-  private static Map<String, List<Block>> blocks(DashRows sight, Map<String, Integer> colours) {
+  private static Map<String, List<Block>> blocks(DashRows dashRows, Map<String, Integer> colours) {
     var blocks = new LinkedHashMap<String, List<Block>>();
     var service = "";
     var style = Style.BLOCK_REST;
-    for (var row : sight.tasks()) {
+    for (var row : dashRows.tasks()) {
       var task = row.task();
       if (!task.serviceId().equals(service)) {
         service = task.serviceId();
@@ -293,7 +293,7 @@ final class MapPane {
           row.isCurrent()
               && (task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED);
       if (isThere || hasFailed) {
-        boolean isFresh = sight.swarm().isFresh(task.id(), sight.now());
+        boolean isFresh = dashRows.swarm().isFresh(task.id(), dashRows.now());
         blocks
             .computeIfAbsent(task.nodeId().orElse(NOWHERE), _ -> new ArrayList<>())
             .add(Block.of(row, isFresh, style));
@@ -303,9 +303,9 @@ final class MapPane {
   }
 
   /// By age, so that a new service does not change the colours of the others.
-  private static Map<String, Integer> colours(DashRows sight) {
+  private static Map<String, Integer> colours(DashRows dashRows) {
     var colours = new TreeMap<String, Integer>();
-    sight.services().stream()
+    dashRows.services().stream()
         .map(ServiceHealth::service)
         .sorted(Comparator.comparing(Service::createdAt).thenComparing(Service::id))
         .forEach(service -> colours.put(service.id(), colours.size()));
@@ -325,12 +325,12 @@ final class MapPane {
   }
 
   /// The services that have a colour of their own, as far as there is room.
-  private static Line legend(DashRows sight, Map<String, Integer> colours, int width) {
+  private static Line legend(DashRows dashRows, Map<String, Integer> colours, int width) {
     var marks = Line.of("  » new  ◐ starting  ○ stopping  ✖ failed", Style.DIM);
     int room = width - MORE - marks.width();
     var line = Line.EMPTY;
-    int left = sight.services().size();
-    for (var row : sight.services()) {
+    int left = dashRows.services().size();
+    for (var row : dashRows.services()) {
       var style = Style.block(colours.getOrDefault(row.service().id(), 0));
       if (style != Style.BLOCK_REST) {
         var longer = line.plus(" " + row.name() + " ", style).plus(" ");

@@ -17,8 +17,8 @@ final class NodeStrip {
 
   private NodeStrip() {}
 
-  static void draw(Frame frame, Area row, DashRows sight) {
-    var nodes = new ArrayList<>(sight.nodes());
+  static void draw(Frame frame, Area row, DashRows dashRows) {
+    var nodes = new ArrayList<>(dashRows.nodes());
     int room = row.width();
     if (nodes.stream().mapToInt(node -> cell(node).width()).sum() > room) {
       nodes.sort(Comparator.comparing(NodeHealth::isReady));

@@ -51,51 +51,54 @@ final class OverviewScreen {
 
   private OverviewScreen() {}
 
-  static void draw(Frame frame, Area area, DashModel model, DashRows sight) {
+  static void draw(Frame frame, Area area, DashModel model, DashRows dashRows) {
     var summary =
-        sight.time().isPast() ? pastSummary(sight) : summary(model, sight, area.width() - 4);
+        dashRows.time().isPast()
+            ? pastSummary(dashRows)
+            : summary(model, dashRows, area.width() - 4);
     summary.draw(frame, 2, area.y(), area.right() - 2);
-    var rest = area.below(1 + troubleRows(area.below(1), model, sight));
-    if (Layout.of(rest, model, sight).hasNodes()
-        || sight.time().isPast()
+    var rest = area.below(1 + troubleRows(area.below(1), model, dashRows));
+    if (Layout.of(rest, model, dashRows).hasNodes()
+        || dashRows.time().isPast()
         || area.height() < STRIP_FROM) {
-      panes(frame, troubles(frame, area.below(1), model, sight), model, sight);
+      panes(frame, troubles(frame, area.below(1), model, dashRows), model, dashRows);
       return;
     }
-    NodeStrip.draw(frame, new Area(2, area.y() + 1, area.width() - 4, 1), sight);
-    panes(frame, troubles(frame, area.below(2), model, sight), model, sight);
+    NodeStrip.draw(frame, new Area(2, area.y() + 1, area.width() - 4, 1), dashRows);
+    panes(frame, troubles(frame, area.below(2), model, dashRows), model, dashRows);
   }
 
   /// What is wrong comes first, and takes the rows that it needs, with its title.
-  private static int troubleRows(Area area, DashModel model, DashRows sight) {
-    if (TroubleTable.isEmpty(sight)) {
+  private static int troubleRows(Area area, DashModel model, DashRows dashRows) {
+    if (TroubleTable.isEmpty(dashRows)) {
       return 0;
     }
-    int wanted = TroublePane.height(model, sight, area.width() - 2);
+    int wanted = TroublePane.height(model, dashRows, area.width() - 2);
     return 1 + Math.clamp(wanted, 1, Math.max(1, area.height() - 1 - LEAST_ROWS));
   }
 
   /// Returns the area below.
-  private static Area troubles(Frame frame, Area area, DashModel model, DashRows sight) {
-    return list(frame, area, troubleRows(area, model, sight), model, sight, 0);
+  private static Area troubles(Frame frame, Area area, DashModel model, DashRows dashRows) {
+    return list(frame, area, troubleRows(area, model, dashRows), model, dashRows, 0);
   }
 
   /// Numbers of everything; the load goes first when there is no room.
-  private static Line summary(DashModel model, DashRows sight, int width) {
-    if (sight.swarm().connection() instanceof DaemonConnection.Lost lost) {
+  private static Line summary(DashModel model, DashRows dashRows, int width) {
+    if (dashRows.swarm().connection() instanceof DaemonConnection.Lost lost) {
       return Line.of(OtherSwarm.in(lost.why()).orElse(lost.why()), Style.BAD);
     }
     if (!model.swarm().isCurrent(model.now())) {
       return Line.of("NODES ", Style.HEADING)
-          .plus(sight.nodes().size() + ": unknown", Style.WARN)
+          .plus(dashRows.nodes().size() + ": unknown", Style.WARN)
           .plus("  SERVICES ", Style.HEADING)
-          .plus(sight.services().size() + ": unknown", Style.WARN);
+          .plus(dashRows.services().size() + ": unknown", Style.WARN);
     }
-    var counts = Line.of("NODES ", Style.HEADING).plus(sight.nodes().size() + ": " + nodes(sight));
-    long running = sight.nodes().stream().mapToLong(NodeHealth::running).sum();
+    var counts =
+        Line.of("NODES ", Style.HEADING).plus(dashRows.nodes().size() + ": " + nodes(dashRows));
+    long running = dashRows.nodes().stream().mapToLong(NodeHealth::running).sum();
     long starting = 0;
     long failed = 0;
-    for (var row : sight.services()) {
+    for (var row : dashRows.services()) {
       starting += row.starting();
       failed += row.failed();
     }
@@ -104,13 +107,13 @@ final class OverviewScreen {
       counts = counts.plus(" %d start".formatted(starting), Style.WARN);
     }
     counts = failed > 0 ? counts.plus(" %d FAILED".formatted(failed), Style.BAD) : counts;
-    int count = sight.services().size();
-    long fine = sight.services().stream().filter(row -> row.state().isSettled()).count();
+    int count = dashRows.services().size();
+    long fine = dashRows.services().stream().filter(row -> row.state().isSettled()).count();
     var line =
         counts
             .plus("  SERVICES ", Style.HEADING)
             .plus("%d of %d ok".formatted(fine, count), fine == count ? Style.PLAIN : Style.WARN);
-    var usage = sight.swarm().usage();
+    var usage = dashRows.swarm().usage();
     if (usage.nodes().isEmpty()) {
       return line;
     }
@@ -124,13 +127,13 @@ final class OverviewScreen {
   }
 
   /// What the record of the minute lacks.
-  private static Line pastSummary(DashRows sight) {
-    var time = sight.time();
+  private static Line pastSummary(DashRows dashRows) {
+    var time = dashRows.time();
     if (time.state().isEmpty()) {
       var begins =
           time.recordedSince()
               .filter(first -> time.shown().filter(first::isAfter).isPresent())
-              .map(first -> "; the record begins at " + sight.minute(first));
+              .map(first -> "; the record begins at " + dashRows.minute(first));
       return Line.of(time.gap() + begins.orElse(""), Style.WARN);
     }
     PastMinute minute = time.state().get();
@@ -141,9 +144,9 @@ final class OverviewScreen {
   }
 
   /// `6 ready 1 DRAIN`
-  private static String nodes(DashRows sight) {
+  private static String nodes(DashRows dashRows) {
     var words =
-        sight.nodes().stream()
+        dashRows.nodes().stream()
             .collect(Collectors.groupingBy(NodeHealth::word, TreeMap::new, Collectors.counting()));
     return words.entrySet().stream()
         .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
@@ -160,17 +163,18 @@ final class OverviewScreen {
   private record Layout(
       int top, int nodesAtTop, int below, int band, int timeline, int nodesAtBottom) {
     /// Hands out the rows in the order of importance.
-    static Layout of(Area area, DashModel model, DashRows sight) {
+    static Layout of(Area area, DashModel model, DashRows dashRows) {
       var here = model.here();
-      var plots = new PlotBand(model, sight, Optional.empty());
-      boolean isTour = isTour(sight);
-      int appsWidth = isTour ? TOUR_WIDTH : TablePane.width(Panes.all(sight, here, APPS));
-      int nodesWidth = TablePane.width(Panes.all(sight, here, NODES)) + 3;
+      var plots = new PlotBand(model, dashRows, Optional.empty());
+      boolean isTour = isTour(dashRows);
+      int appsWidth = isTour ? TOUR_WIDTH : TablePane.width(Panes.all(dashRows, here, APPS));
+      int nodesWidth = TablePane.width(Panes.all(dashRows, here, NODES)) + 3;
       boolean isBeside = appsWidth + 2 + nodesWidth <= area.width();
-      int nodes = HEAD + Math.max(1, Panes.count(sight, here, NODES));
+      int nodes = HEAD + Math.max(1, Panes.count(dashRows, here, NODES));
       var room = area.left(area.width() - 2 - (isBeside ? nodesWidth - 1 : 0)).below(HEAD);
-      int wrapped = TablePane.wrappedHeight(Panes.all(sight, here, APPS), room);
-      int apps = isTour ? TOUR_ROWS : HEAD + Math.max(wrapped, Panes.count(sight, here, APPS) + 1);
+      int wrapped = TablePane.wrappedHeight(Panes.all(dashRows, here, APPS), room);
+      int apps =
+          isTour ? TOUR_ROWS : HEAD + Math.max(wrapped, Panes.count(dashRows, here, APPS) + 1);
       int reserved = area.height() >= PLOTS_FROM ? plots.height(area.width(), PLOT_ROWS) : 0;
       int top = Math.min(isBeside ? Math.max(apps, nodes + 1) : apps, area.height() - reserved);
       int free = area.height() - top;
@@ -180,7 +184,7 @@ final class OverviewScreen {
       boolean isAtBottom = isBelow && area.width() - nodesWidth >= TIMELINE_WIDTH;
       int below = isBelow && !isAtBottom ? nodes : 0;
       free -= below;
-      int moments = Math.clamp(Panes.count(sight, here, TIMELINE), 1, LEAST_MOMENTS);
+      int moments = Math.clamp(Panes.count(dashRows, here, TIMELINE), 1, LEAST_MOMENTS);
       int least =
           free > HEAD ? Math.min(free, Math.max(HEAD + moments, isAtBottom ? nodes : 0)) : 0;
       int band = plots.height(area.width(), area.height() - top - below - least);
@@ -195,23 +199,24 @@ final class OverviewScreen {
     }
   }
 
-  private static void panes(Frame frame, Area area, DashModel model, DashRows sight) {
-    var layout = Layout.of(area, model, sight);
-    var first = row(frame, area.top(layout.top()), layout.nodesAtTop(), model, sight);
-    tabs(frame, first, model, sight, !layout.hasNodes(), layout.timeline() == 0);
-    var rest = list(frame, area.below(layout.top()), layout.below(), model, sight, NODES);
+  private static void panes(Frame frame, Area area, DashModel model, DashRows dashRows) {
+    var layout = Layout.of(area, model, dashRows);
+    var first = row(frame, area.top(layout.top()), layout.nodesAtTop(), model, dashRows);
+    tabs(frame, first, model, dashRows, !layout.hasNodes(), layout.timeline() == 0);
+    var rest = list(frame, area.below(layout.top()), layout.below(), model, dashRows, NODES);
     if (layout.band() > 0) {
-      new PlotBand(model, sight, Optional.empty()).draw(frame, rest.top(layout.band()));
+      new PlotBand(model, dashRows, Optional.empty()).draw(frame, rest.top(layout.band()));
     }
     if (layout.timeline() > 0) {
-      var last = row(frame, rest.below(layout.band()), layout.nodesAtBottom(), model, sight);
-      pane(frame, last, model, sight, TIMELINE);
+      var last = row(frame, rest.below(layout.band()), layout.nodesAtBottom(), model, dashRows);
+      pane(frame, last, model, dashRows, TIMELINE);
     }
   }
 
   /// Draws the line above an area, and the nodes at its right unless their width is 0. Returns the
   /// rest, with the lines around it.
-  private static Area row(Frame frame, Area area, int nodesWidth, DashModel model, DashRows sight) {
+  private static Area row(
+      Frame frame, Area area, int nodesWidth, DashModel model, DashRows dashRows) {
     var framed = new Area(0, area.y(), area.width(), area.height() + 1);
     frame.horizontal(0, area.width() - 1, area.y());
     if (nodesWidth == 0) {
@@ -219,30 +224,37 @@ final class OverviewScreen {
     }
     int middle = area.width() - nodesWidth;
     frame.vertical(middle, area.y(), area.bottom());
-    pane(frame, framed.rightOf(middle), model, sight, NODES);
+    pane(frame, framed.rightOf(middle), model, dashRows, NODES);
     return framed.left(middle + 1);
   }
 
-  private static boolean isTour(DashRows sight) {
-    return sight.services().isEmpty() && !sight.time().isPast();
+  private static boolean isTour(DashRows dashRows) {
+    return dashRows.services().isEmpty() && !dashRows.time().isPast();
   }
 
   /// The applications, or the pane with the focus if that has no place of its own.
   private static void tabs(
-      Frame frame, Area area, DashModel model, DashRows sight, boolean hasNodes, boolean hasTimes) {
+      Frame frame,
+      Area area,
+      DashModel model,
+      DashRows dashRows,
+      boolean hasNodes,
+      boolean hasTimes) {
     int focus = model.here().focus();
     int shown = (focus == NODES && hasNodes) || (focus == TIMELINE && hasTimes) ? focus : APPS;
     int x = 0;
     for (int i = APPS; i <= TIMELINE; i++) {
       if (i == APPS || (i == NODES ? hasNodes : hasTimes)) {
         var title = new Area(x, area.y(), area.width() - x, 1);
-        x = ListScreen.title(frame, title, model, sight, i, i == shown ? Style.HEADING : Style.DIM);
+        x =
+            ListScreen.title(
+                frame, title, model, dashRows, i, i == shown ? Style.HEADING : Style.DIM);
       }
     }
-    if (shown == APPS && isTour(sight)) {
+    if (shown == APPS && isTour(dashRows)) {
       tour(frame, area.inset(1, 1), model);
     } else {
-      DashView.pane(frame, area.inset(1, 1), model, sight, shown);
+      DashView.pane(frame, area.inset(1, 1), model, dashRows, shown);
     }
   }
 
@@ -262,18 +274,19 @@ final class OverviewScreen {
   /// A list across the screen, with the line above it. Returns the area below.
   ///
   /// @param height with that line; 0: it is not shown
-  static Area list(Frame frame, Area area, int height, DashModel model, DashRows sight, int index) {
+  static Area list(
+      Frame frame, Area area, int height, DashModel model, DashRows dashRows, int index) {
     int rows = Math.min(height, area.height());
     if (rows > 0) {
       frame.horizontal(0, area.width() - 1, area.y());
-      pane(frame, new Area(0, area.y(), area.width(), rows + 1), model, sight, index);
+      pane(frame, new Area(0, area.y(), area.width(), rows + 1), model, dashRows, index);
     }
     return area.below(rows);
   }
 
   /// @param area with the lines around it
-  static void pane(Frame frame, Area area, DashModel model, DashRows sight, int index) {
-    ListScreen.title(frame, area, model, sight, index, Style.HEADING);
-    DashView.pane(frame, area.inset(1, 1), model, sight, index);
+  static void pane(Frame frame, Area area, DashModel model, DashRows dashRows, int index) {
+    ListScreen.title(frame, area, model, dashRows, index, Style.HEADING);
+    DashView.pane(frame, area.inset(1, 1), model, dashRows, index);
   }
 }

@@ -53,7 +53,7 @@ final class PlotBand {
   private record TitledPlot(String title, Line value, Plot plot) {}
 
   private final DashModel model;
-  private final DashRows sight;
+  private final DashRows dashRows;
   private final List<TitledPlot> plots = new ArrayList<>();
 
   /// The titles of the plots that are zero throughout, which the heading names instead.
@@ -64,17 +64,18 @@ final class PlotBand {
   private final boolean isTooNew;
 
   /// @param about empty: the swarm
-  PlotBand(DashModel model, DashRows sight, Optional<Ref> about) {
+  PlotBand(DashModel model, DashRows dashRows, Optional<Ref> about) {
     this.model = model;
-    this.sight = sight;
-    var name = about.map(sight::nameOf).orElse("");
-    this.deploys = TimelineTable.deploys(sight, name);
-    var kind = about.isEmpty() ? Optional.of(SeriesKind.SWARM) : sight.kindOfSeries(about.get());
-    var series = kind.flatMap(known -> sight.time().series(known, name));
+    this.dashRows = dashRows;
+    var name = about.map(dashRows::nameOf).orElse("");
+    this.deploys = TimelineTable.deploys(dashRows, name);
+    var kind = about.isEmpty() ? Optional.of(SeriesKind.SWARM) : dashRows.kindOfSeries(about.get());
+    var series = kind.flatMap(known -> dashRows.time().series(known, name));
     this.recorded = series.flatMap(this::sinceItsStart);
     this.isTooNew = series.isPresent() && recorded.isEmpty();
-    recorded.ifPresent(found -> addRecorded(found, Figures.of(sight, found.series().kind(), name)));
-    if (!sight.time().isPast()) {
+    recorded.ifPresent(
+        found -> addRecorded(found, Figures.of(dashRows, found.series().kind(), name)));
+    if (!dashRows.time().isPast()) {
       addSampled(about);
     }
   }
@@ -86,7 +87,7 @@ final class PlotBand {
     }
     if (plots.isEmpty() || free <= LEAST_HEIGHT) {
       // The past says that it has no numbers.
-      return plots.isEmpty() && sight.time().isPast() && free > LEAST_HEIGHT ? 2 : 0;
+      return plots.isEmpty() && dashRows.time().isPast() && free > LEAST_HEIGHT ? 2 : 0;
     }
     int rows = Math.min(rowsForAll(width), Math.max(1, (free - 1) / GOOD_HEIGHT));
     return 1 + rows * Math.min(GOOD_HEIGHT + 2, (free - 1) / rows);
@@ -105,7 +106,7 @@ final class PlotBand {
       return;
     }
     if (plots.isEmpty()) {
-      var gap = sight.time().data().gap();
+      var gap = dashRows.time().data().gap();
       var why =
           isTooNew
               ? "plots begin after %d recorded minutes".formatted(LEAST_POINTS)
@@ -128,7 +129,7 @@ final class PlotBand {
   }
 
   private Line title() {
-    var time = sight.time();
+    var time = dashRows.time();
     var zeros = Line.of(flat.isEmpty() ? "" : " no " + String.join(", no ", flat) + " ");
     if (recorded.isEmpty() && !(plots.isEmpty() && flat.isEmpty())) {
       return Line.of(" Recent load ", Style.HEADING).plus(zeros);
@@ -159,7 +160,8 @@ final class PlotBand {
       var at = incomplete.get();
       line =
           line.plus(
-              " data of %s missing at %s ".formatted(silentNodes(at), sight.minute(at)), Style.DIM);
+              " data of %s missing at %s ".formatted(silentNodes(at), dashRows.minute(at)),
+              Style.DIM);
     }
     var notes = recorded.map(SeriesInRange::history).map(StatsHistory::notes).orElse(List.of());
     return notes.isEmpty() ? line : line.plus(" " + String.join("; ", notes) + " ", Style.WARN);
@@ -170,11 +172,13 @@ final class PlotBand {
   /// missing.
   private Optional<Instant> lastIncomplete(SeriesInRange found) {
     var step = found.history().step();
-    var joins = sight.nodes().stream().map(row -> row.node().createdAt()).toList();
+    var joins = dashRows.nodes().stream().map(row -> row.node().createdAt()).toList();
     return found.series().points().stream()
         .filter(point -> point.isPartial() && point.minutes() >= step.toMinutes())
         .map(StatsPoint::time)
-        .filter(at -> at.plus(step).plus(GAP_NAMED).isAfter(sight.time().at().orElse(sight.now())))
+        .filter(
+            at ->
+                at.plus(step).plus(GAP_NAMED).isAfter(dashRows.time().at().orElse(dashRows.now())))
         .filter(
             at ->
                 joins.stream()
@@ -186,7 +190,7 @@ final class PlotBand {
   /// Only the numbers of the whole swarm tell the names.
   private String silentNodes(Instant at) {
     var names =
-        sight.time().data().histories().stream()
+        dashRows.time().data().histories().stream()
             .flatMap(history -> history.series().stream())
             .filter(series -> series.kind() == SeriesKind.NODE)
             .filter(
@@ -205,7 +209,7 @@ final class PlotBand {
   private Optional<SeriesInRange> sinceItsStart(SeriesInRange found) {
     var all = found.history();
     var points = found.series().points();
-    if (sight.time().isPast() || sight.time().data().query().range() != PlotRange.HOUR) {
+    if (dashRows.time().isPast() || dashRows.time().data().query().range() != PlotRange.HOUR) {
       return Optional.of(found);
     }
     if (points.size() < LEAST_POINTS) {
@@ -294,7 +298,7 @@ final class PlotBand {
 
   private void add(String title, Optional<? extends Number> figure, Line text, Plot plot) {
     var known = plot.values().stream().filter(Double::isFinite).toList();
-    if (!sight.time().isPast() && known.isEmpty()) {
+    if (!dashRows.time().isPast() && known.isEmpty()) {
       return;
     }
     if (!known.isEmpty()
@@ -306,12 +310,13 @@ final class PlotBand {
     }
     var marked = plot.withMarks(deploys);
     plots.add(
-        new TitledPlot(title, text, sight.time().shown().map(marked::withCursor).orElse(marked)));
+        new TitledPlot(
+            title, text, dashRows.time().shown().map(marked::withCursor).orElse(marked)));
   }
 
   /// Connections to published ports are only sampled, never recorded.
   private void addSampled(Optional<Ref> about) {
-    var samples = sight.swarm().usage().history(about.map(Ref::id).orElse(SwarmUsage.SWARM));
+    var samples = dashRows.swarm().usage().history(about.map(Ref::id).orElse(SwarmUsage.SWARM));
     if (samples.cpu().size() < 2) {
       return;
     }
@@ -336,7 +341,7 @@ final class PlotBand {
         Optional.of(samples.getLast()),
         suffix,
         Plot.of(
-            sight.swarm().asOf().minus(step.multipliedBy(samples.size())), step, samples, unit));
+            dashRows.swarm().asOf().minus(step.multipliedBy(samples.size())), step, samples, unit));
   }
 
   private void draw(Frame frame, Area area, TitledPlot titled) {
@@ -344,7 +349,7 @@ final class PlotBand {
         .plus(titled.value())
         .draw(frame, area.x(), area.y(), area.right());
     int y = area.y() + 1;
-    var zone = sight.clock().zone();
+    var zone = dashRows.clock().zone();
     for (var row : titled.plot().draw(area.width(), area.height() - 1, zone, frame.isPlain())) {
       int x = area.x();
       for (var span : row) {

@@ -229,7 +229,7 @@ final class Popups {
 
   private static void help(Frame frame, Area area, DashModel model, Popup.Help help) {
     var lines = new ArrayList<Line>();
-    boolean canChange = model.sight().rights().canChange();
+    boolean canChange = model.dashRows().rights().canChange();
     lines.add(Line.EMPTY);
     lines.add(Line.of("In this view", Style.HEADING));
     for (var action : KeyHints.actions(model)) {
@@ -239,7 +239,7 @@ final class Popups {
     if (canChange) {
       lines.add(Line.EMPTY);
       lines.add(Line.of("First steps", Style.HEADING));
-      lines.addAll(Tour.lines(model.keys(), model.sight().services().isEmpty()));
+      lines.addAll(Tour.lines(model.keys(), model.dashRows().services().isEmpty()));
     }
     var group = "";
     for (var action : Action.all()) {

@@ -70,9 +70,9 @@ final class TablePane {
     return fits ? List.of() : wrapped(row.getLast().text(), area.width() - MARGIN);
   }
 
-  static void draw(Frame frame, Area whole, DashModel model, DashRows sight, int index) {
+  static void draw(Frame frame, Area whole, DashModel model, DashRows dashRows, int index) {
     var here = model.here();
-    var table = Panes.table(sight, here, index);
+    var table = Panes.table(dashRows, here, index);
     var list = here.lists().get(index);
     var area = table.footnote().isEmpty() ? whole : whole.above(1);
     Line.of(table.footnote(), Style.DIM)

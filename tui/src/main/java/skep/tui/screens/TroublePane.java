@@ -43,12 +43,12 @@ final class TroublePane {
   private final int count;
   private final int help;
 
-  private TroublePane(DashModel model, DashRows sight) {
+  private TroublePane(DashModel model, DashRows dashRows) {
     var here = model.here();
     this.model = model;
-    this.table = TroubleTable.of(sight).as(here.lists().getFirst());
+    this.table = TroubleTable.of(dashRows).as(here.lists().getFirst());
     this.rows = table.items();
-    this.offering = Panes.offering(sight, here);
+    this.offering = Panes.offering(dashRows, here);
     this.name = Math.min(LONGEST_NAME, widest(Trouble::name));
     this.count = widest(Trouble::count);
     this.help = widest(this::help) + 1; // does not touch the frame
@@ -59,19 +59,19 @@ final class TroublePane {
   }
 
   /// The rows that the list needs when nothing of it is cut off.
-  static int height(DashModel model, DashRows sight, int width) {
-    var pane = new TroublePane(model, sight);
+  static int height(DashModel model, DashRows dashRows, int width) {
+    var pane = new TroublePane(model, dashRows);
     return pane.rows.stream().mapToInt(row -> 1 + pane.below(row, width).size()).sum();
   }
 
-  static void draw(Frame frame, Area area, DashModel model, DashRows sight) {
-    var pane = new TroublePane(model, sight);
+  static void draw(Frame frame, Area area, DashModel model, DashRows dashRows) {
+    var pane = new TroublePane(model, dashRows);
     if (pane.rows.isEmpty()) {
       frame.put(area.x() + MARGIN, area.y(), "no row matches", Style.DIM);
       return;
     }
     // Without room for everything, only the row with the cursor has lines below it.
-    boolean hasRoom = height(model, sight, area.width()) <= area.height();
+    boolean hasRoom = height(model, dashRows, area.width()) <= area.height();
     int position = pane.position();
     int extra = pane.hasFocus() ? pane.below(pane.rows.get(position), area.width()).size() : 0;
     int fitting = hasRoom ? pane.rows.size() : Math.max(1, area.height() - extra);

@@ -283,7 +283,10 @@ final class LogViewTest {
   void a_crash_and_a_restart_stand_between_the_lines() {
     dash.happen(model -> SampleRecord.read(SampleSwarm.failing(model.size())));
     var failed =
-        dash.model.sight().tasks().stream().filter(TaskHealth::isFailed).findFirst().orElseThrow();
+        dash.model.dashRows().tasks().stream()
+            .filter(TaskHealth::isFailed)
+            .findFirst()
+            .orElseThrow();
     var next = failed.task().withId("t-next").withCreatedAt(SampleSwarm.NOW);
     dash.happen(model -> SampleSwarm.changed(model, SampleSwarm.change(300, next)));
     var time = failed.task().status().timestamp();

@@ -413,7 +413,7 @@ final class RandomInputTest {
         dash.happen(model -> SampleSwarm.removed(model, pick(services)));
         before = chosenName();
       } else if (kind < 6) {
-        var chosen = Panes.chosen(dash.model.sight(), dash.model.here());
+        var chosen = Panes.chosen(dash.model.dashRows(), dash.model.here());
         var old =
             chosen.flatMap(ref -> objects.task(ref.id())).filter(Task::isLive).orElse(pick(live));
         dash.happen(model -> SampleSwarm.replaced(model, old, name));
@@ -431,7 +431,7 @@ final class RandomInputTest {
     }
 
     private Optional<String> chosenName() {
-      return Panes.chosen(dash.model.sight(), dash.model.here())
+      return Panes.chosen(dash.model.dashRows(), dash.model.here())
           .map(ref -> Texts.nameOf(dash.model, ref));
     }
 

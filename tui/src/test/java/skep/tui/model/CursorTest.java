@@ -57,6 +57,6 @@ final class CursorTest {
   }
 
   private static Ref chosen(DashModel model) {
-    return Panes.chosen(model.sight(), model.here()).orElseThrow();
+    return Panes.chosen(model.dashRows(), model.here()).orElseThrow();
   }
 }

@@ -38,7 +38,7 @@ final class DemoKeysTest {
     var model = SampleSwarm.pressed(SampleSwarm.dashboard(new Size(80, 24)), "3");
     var usual = new DashCall.KillNode("n7");
     assertThat(DemoKeys.kill(model).calls()).containsExactly(usual);
-    var task = model.sight().health().tasksOnNode("n7").getFirst().task();
+    var task = model.dashRows().health().tasksOnNode("n7").getFirst().task();
     var spec =
         ModelJson.read(
             TaskSpec.class,

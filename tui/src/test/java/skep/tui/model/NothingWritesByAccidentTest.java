@@ -143,7 +143,7 @@ final class NothingWritesByAccidentTest {
   @Test
   void a_project_is_opened_and_deployed_again_by_up_where_its_files_are() {
     var start = SampleSwarm.dashboard(SIZE);
-    var service = start.sight().servicesOfStack("shop").getFirst().service();
+    var service = start.dashRows().servicesOfStack("shop").getFirst().service();
     var labels = new TreeMap<>(service.labels());
     labels.put(ComposeLabels.MARK, "true");
     var marked = service.withSpec(service.spec().withLabels(labels));

@@ -224,9 +224,9 @@ final class PastTest {
   void the_return_to_now_shows_the_newest_row_of_the_time_line() {
     var now = after("< < < < =");
     int pane = 3;
-    var newest = TimelineTable.moments(now.sight(), "").getFirst();
+    var newest = TimelineTable.moments(now.dashRows(), "").getFirst();
 
-    assertThat(Panes.chosen(now.sight(), now.here().focused(pane))).contains(newest.ref());
+    assertThat(Panes.chosen(now.dashRows(), now.here().focused(pane))).contains(newest.ref());
     assertThat(screen(now)).contains("13:40");
   }
 }

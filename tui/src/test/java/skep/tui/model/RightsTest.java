@@ -74,7 +74,7 @@ public final class RightsTest {
             .noneMatch(call -> call instanceof DashCall.Run || call instanceof DashCall.Lend);
       }
     }
-    assertThat(TroubleTable.of(start.sight()).items())
+    assertThat(TroubleTable.of(start.dashRows()).items())
         .extracting(TroubleTable.Trouble::does)
         .doesNotContain("repair", "roll back");
   }
@@ -122,7 +122,7 @@ public final class RightsTest {
         .filteredOn(DashCall.Poll.class::isInstance)
         .containsExactly(new DashCall.Poll(Optional.empty()));
     assertThat(screen(pressed(stranger, "2", "Enter"))).contains("only for administrators");
-    assertThat(TroubleTable.failedTasks(stranger.sight())).isEmpty();
+    assertThat(TroubleTable.failedTasks(stranger.dashRows())).isEmpty();
     assertThat(calls(as("view", "shop"), "3", "/", "w", "e", "b", "Enter", "l"))
         .anyMatch(
             call ->

@@ -119,6 +119,6 @@ final class TimelineTest {
             new TreeMap<>(),
             true,
             "");
-    return SampleSwarm.after(model, new DashEvent.RecordRead(data)).sight();
+    return SampleSwarm.after(model, new DashEvent.RecordRead(data)).dashRows();
   }
 }

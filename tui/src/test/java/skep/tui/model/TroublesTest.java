@@ -124,7 +124,7 @@ final class TroublesTest {
   void the_repair_of_an_unreachable_manager_goes_on_when_its_node_is_down() {
     var model = SampleSwarm.withoutQuorum(SMALL);
     var manager =
-        TroubleTable.of(model.sight()).items().stream()
+        TroubleTable.of(model.dashRows()).items().stream()
             .filter(row -> row.name().equals("m3") && row.about().kind() == Ref.Kind.MANAGER)
             .findFirst()
             .orElseThrow();
@@ -162,7 +162,7 @@ final class TroublesTest {
   }
 
   private static Ref chosen(DashModel model) {
-    return Panes.chosen(model.sight(), model.here()).orElseThrow();
+    return Panes.chosen(model.dashRows(), model.here()).orElseThrow();
   }
 
   @Test
@@ -222,7 +222,7 @@ final class TroublesTest {
   }
 
   private static List<Trouble> troubles(DashModel model) {
-    return TroubleTable.of(model.sight()).items();
+    return TroubleTable.of(model.dashRows()).items();
   }
 
   private static List<String> rows(DashModel model) {

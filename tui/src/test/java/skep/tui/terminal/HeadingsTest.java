@@ -47,7 +47,7 @@ final class HeadingsTest {
         var fault = FAULTS.get(i);
         var model =
             ProjectPageTest.page("healthy", new Size(120, 36), it -> with(with(it, fault), other));
-        var status = ProjectFacts.of(model.sight(), "shop").orElseThrow();
+        var status = ProjectFacts.of(model.dashRows(), "shop").orElseThrow();
         var screen = Golden.rows(DashView.draw(model, false), new Theme(Colours.NONE, false));
         var states = status.lines().stream().map(StatusEntry::state).toList();
 

@@ -78,7 +78,7 @@ final class ListScreensTest {
 
     assertThat(screen(before)).doesNotContain("maintenance");
     assertThat(screen(model)).contains("maintenance");
-    assertThat(model.sight().problemList())
+    assertThat(model.dashRows().problemList())
         .anyMatch(it -> it.kind() == ProblemKind.MAINTENANCE && !it.isError());
   }
 
@@ -86,7 +86,7 @@ final class ListScreensTest {
   void every_view_with_a_name_opens_from_the_list_of_views() {
     var list = SampleShop.after(SMALL, "0");
     var opened = new ArrayList<View>();
-    for (int row = 0; row < Panes.count(list.sight(), list.here(), 0); row++) {
+    for (int row = 0; row < Panes.count(list.dashRows(), list.here(), 0); row++) {
       opened.add(pressed(list, "Enter").model().here().view());
       list = pressed(list, "j").model();
     }

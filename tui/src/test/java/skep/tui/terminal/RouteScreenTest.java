@@ -90,7 +90,7 @@ final class RouteScreenTest {
 
   @Test
   void what_is_wrong_stands_out() {
-    Table<RouteInfo> table = RouteResource.routes(shown(new Size(200, 60)).sight());
+    Table<RouteInfo> table = RouteResource.routes(shown(new Size(200, 60)).dashRows());
 
     var cells =
         Stream.of(0, 1, 2, 3, 4)
