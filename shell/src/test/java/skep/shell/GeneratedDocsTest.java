@@ -9,14 +9,13 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import skep.base.testing.ExpectedText;
 import skep.shell.docs.GeneratedDocs;
 
 /// Completions and manual pages in the repository are those of the command table. With
 /// `-Dskep.rewrite=true` the test writes them instead.
 class GeneratedDocsTest {
   private static final List<String> DIRECTORIES = List.of("completions", "man");
-
-  private static final String REWRITE = "./test GeneratedDocsTest -Dskep.rewrite=true";
 
   /// Surefire runs tests in their module's directory.
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -30,7 +29,7 @@ class GeneratedDocsTest {
       rewrite(expected);
     }
 
-    assertThat(committed()).as("out of date; run %s", REWRITE).isEqualTo(expected);
+    ExpectedText.check(committed(), expected, "GeneratedDocsTest");
   }
 
   @Test

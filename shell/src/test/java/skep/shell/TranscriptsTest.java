@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import skep.base.testing.ExpectedText;
 import skep.shell.command.Command;
 import skep.shell.terminal.Console;
 import skep.text.ShellWords;
@@ -178,7 +179,7 @@ class TranscriptsTest {
       rewrite(expected);
     }
 
-    assertThat(committed()).isEqualTo(expected);
+    ExpectedText.check(committed(), expected, "TranscriptsTest");
   }
 
   @Test

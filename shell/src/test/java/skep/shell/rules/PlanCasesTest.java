@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import skep.architecture.PlannerCode;
 import skep.base.Directories;
+import skep.base.testing.ExpectedText;
 import skep.cluster.data.copier.InProcessCopier;
 import skep.project.up.UpStep;
 import skep.shell.Run;
@@ -41,7 +42,7 @@ import skep.text.GoDuration;
 /// `$ROOT` is the parent of the working directory `shop`. A dry run of each plan, and a plan that
 /// is refused, must change nothing. A last line tells of a dry run with other steps or another exit
 /// code than the real one. `-Dskep.rewrite=true` writes the bodies of plans, and
-/// `-Dskep.case=REGEX` chooses cases.
+/// `-Dskep.case=REGEX` chooses cases by their names.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class PlanCasesTest {
   private static final Path CASES = Path.of("src/test/resources/plans");
@@ -64,11 +65,16 @@ final class PlanCasesTest {
   }
 
   static List<String> cases() throws IOException {
-    return Directories.list(CASES).stream()
-        .map(file -> String.valueOf(file.getFileName()))
-        .filter(name -> name.matches(CHOSEN))
-        .sorted()
-        .toList();
+    var all =
+        Directories.list(CASES).stream()
+            .map(file -> String.valueOf(file.getFileName()))
+            .sorted()
+            .toList();
+    var chosen = all.stream().filter(name -> name.matches("(" + CHOSEN + ")(\\.txt)?")).toList();
+    assertThat(chosen)
+        .withFailMessage("-Dskep.case=%s matches none of %s", CHOSEN, all)
+        .isNotEmpty();
+    return chosen;
   }
 
   @ParameterizedTest
@@ -102,7 +108,7 @@ final class PlanCasesTest {
     if (Boolean.getBoolean("skep.rewrite")) {
       Files.writeString(CASES.resolve(name), seen);
     } else {
-      assertThat(seen.toString()).isEqualTo(text);
+      ExpectedText.check(name, text, seen.toString(), "PlanCasesTest -Dskep.case=" + name);
     }
   }
 
@@ -187,7 +193,7 @@ final class PlanCasesTest {
   @Test
   @Order(2)
   void every_refusal_and_every_kind_of_step_has_a_case() throws IOException {
-    assertThat(cases()).isNotEmpty();
+
     if (CHOSEN.equals(".*")) {
       var steps =
           Stream.of(UpStep.class.getPermittedSubclasses()).map(it -> STEP + it.getSimpleName());

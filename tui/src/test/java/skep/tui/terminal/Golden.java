@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import skep.base.testing.ExpectedText;
 import skep.tui.cells.Frame;
 import skep.tui.model.DashModel;
 import skep.tui.screens.DashView;
@@ -75,9 +76,8 @@ final class Golden {
         Files.createDirectories(DIRECTORY);
         Files.writeString(file, text);
       }
-      assertThat(text)
-          .as("%s; -Dskep.rewrite=true writes it again", file)
-          .isEqualTo(Files.readString(file));
+      ExpectedText.check(
+          file.toString(), Files.readString(file), text, "'*Screen*Test' ProjectPageTest");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
