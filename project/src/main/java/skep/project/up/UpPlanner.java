@@ -66,6 +66,9 @@ import skep.tree.Utf8Paths;
 ///   and [ProjectUp] gets the answer and plans again.
 /// - Checks that need no images belong in the constructor, so that a refusal comes before a slow
 ///   build. The project's files are planned and checked later, in [#plan].
+/// - A refusal does not always mean that nothing has changed. With `--restore`, [ProjectUp] may
+///   store the backup repository's credentials before the first plan, and a later plan may follow a
+///   restore or a removal.
 /// - An instance is valid for one snapshot of the swarm. The deployment carries a token of that
 ///   snapshot ([StackBasis]), and the leader refuses the deployment if the stack has changed since.
 ///

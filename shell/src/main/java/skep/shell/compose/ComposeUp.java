@@ -66,7 +66,7 @@ final class ComposeUp {
 
   private ComposeUp() {}
 
-  /// The flags of `skep up` that `own` does not replace, and `own`.
+  /// Returns a command's `own` flags, and the other flags of `skep up` except those in `without`.
   static List<Option> withFlagsOfUp(List<Option> own, List<String> without) {
     var all = new ArrayList<>(UpCommand.command().options());
     all.removeIf(

@@ -37,7 +37,8 @@ public final class UpCommand {
   private UpCommand() {}
 
   /// Returns the entry of `skep up` in the command table. The parser, the help page, the manual
-  /// page and the completions are all derived from this entry.
+  /// page and the completions are all derived from this entry. `compose up` and `compose create`
+  /// inherit each of its flags, unless their calls of `ComposeUp.withFlagsOfUp` leave the flag out.
   public static Command command() {
     return Command.of("up", "Build and deploy the Compose project in this directory")
         .takes(Positionals.any("[SERVICE...]"))

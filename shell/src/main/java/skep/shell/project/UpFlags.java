@@ -114,6 +114,7 @@ public record UpFlags(
         arguments.duration("--timeout").orElse(VisitorTerms.DEFAULT_URL_TIMEOUT), true);
   }
 
+  /// Refuses two switches that are both on. It does not work for flags that take a value.
   public void exclude(String flag, String other) {
     if (arguments.isOn(flag) && arguments.isOn(other)) {
       throw UserError.usage(
