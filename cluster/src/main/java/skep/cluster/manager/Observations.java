@@ -160,14 +160,14 @@ final class Observations {
   /// Returns the container status with bounded texts and times, and without the fields that the
   /// version of some manager does not know.
   private ContainerStatus storable(ContainerStatus status) {
-    boolean hasNames = draft.state().managersWithout(Feature.CONTAINER_NAMES).isEmpty();
+    boolean hasNames = canStore(Feature.CONTAINER_NAMES);
     var reported =
         status
             .withUnhealthy(
                 status
                     .unhealthy()
                     .map(check -> Limits.shortened(check, Limits.TASK_TEXT_MAX))
-                    .filter(_ -> draft.state().managersWithout(Feature.UNHEALTHY_TASKS).isEmpty()))
+                    .filter(_ -> canStore(Feature.UNHEALTHY_TASKS)))
             .withManual(
                 status
                     .manual()
@@ -190,14 +190,13 @@ final class Observations {
                 status
                     .oomKills()
                     .filter(kills -> isPlausibleTime(kills.last()))
-                    .filter(_ -> draft.state().managersWithout(Feature.OOM_KILLS).isEmpty()))
+                    .filter(_ -> canStore(Feature.OOM_KILLS)))
             .withProbe(
                 status
                     .probe()
                     .filter(probe -> ModelJson.bytes(probe).length <= Limits.TASK_TEXT_MAX)
-                    .filter(_ -> draft.state().managersWithout(Feature.TASK_PROBES).isEmpty()));
-    return reported.image().isEmpty()
-            || draft.state().managersWithout(Feature.TASK_IMAGES).isEmpty()
+                    .filter(_ -> canStore(Feature.TASK_PROBES)));
+    return reported.image().isEmpty() || canStore(Feature.TASK_IMAGES)
         ? reported
         : ContainerStatus.of(reported.containerId(), reported.pid(), reported.exitCode());
   }

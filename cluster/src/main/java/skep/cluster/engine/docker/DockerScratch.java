@@ -152,7 +152,8 @@ record DockerScratch(DockerStreams streams, BiConsumer<ScratchSpec, Starter> pre
         .withShmSize(shm.isPresent() ? shm.number() : 0);
   }
 
-  private List<Container> list(Map<String, String> labels) {
+  private List<Container> list() {
+    var labels = Map.of(Labels.SCRATCH_OF, streams.clusterId());
     return client().listContainersCmd().withShowAll(true).withLabelFilter(labels).exec();
   }
 
@@ -206,7 +207,7 @@ record DockerScratch(DockerStreams streams, BiConsumer<ScratchSpec, Starter> pre
 
   @Override
   public void removeLeftovers() {
-    for (var container : typed(() -> list(Map.of(Labels.SCRATCH_OF, streams.clusterId())))) {
+    for (var container : typed(this::list)) {
       if (Stream.of(container.getNames()).noneMatch(name -> OPEN.contains(name.substring(1)))) {
         remove(container.getId());
       }

@@ -354,7 +354,21 @@ final class OverlayBuilder {
       requireSuccess(Subprocess.system("ip", "netns", "add", "skep").run());
     }
     requireSuccess(runInNamespace("link set lo up\n", "ip", "-batch", "-"));
-    requireSuccess(NodeNamespace.configure(NAMESPACE));
+    // With -e, sysctl skips the keys that a kernel lacks until it has loaded conntrack.
+    requireSuccess(
+        runInNamespace(
+            "",
+            "sysctl",
+            "-qew",
+            "net.ipv4.ip_forward=1",
+            "net.ipv4.conf.all.arp_announce=2",
+            "net.ipv4.conf.all.send_redirects=0",
+            "net.ipv4.conf.default.send_redirects=0",
+            // Otherwise a segment that conntrack marks as invalid skips NAT, and causes a reset.
+            "net.netfilter.nf_conntrack_tcp_be_liberal=1",
+            // Track a half-closed connection as long as an open one, not for one or two minutes.
+            "net.netfilter.nf_conntrack_tcp_timeout_fin_wait=432000",
+            "net.netfilter.nf_conntrack_tcp_timeout_close_wait=432000"));
     isNamespacePrepared = true;
     hasStandbyRules = Optional.empty();
   }
