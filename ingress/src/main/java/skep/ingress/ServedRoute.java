@@ -63,7 +63,7 @@ public final class ServedRoute {
   }
 
   public void update(HttpRoute newer) {
-    // A new task must be known as another version before it serves its first page.
+    // Update the versions first, so that a new task's files are found once it serves a page.
     updateVersions(newer);
     cookie = newer.spec().cookieOf(newer.serviceName());
     route = newer;
@@ -78,7 +78,7 @@ public final class ServedRoute {
         newer.versions().isEmpty() ? null : new ServedVersions(newer, versionTasks.everyone());
   }
 
-  /// Null while only one version runs.
+  /// Returns the versions that may be asked for missing files, or null while only one version runs.
   public @Nullable ServedVersions versions() {
     return versions;
   }

@@ -21,9 +21,9 @@ public final class ServedVersions {
     this.targets = targets;
   }
 
-  /// Returns a random task that runs another version than `first` and is still in the table. Of
-  /// several versions it prefers one that serves pages, and then the oldest, which did a moment
-  /// ago.
+  /// Returns a random task that runs another version than `first` and is still in the table. Among
+  /// several versions, this method prefers one that gets ordinary requests. Otherwise it takes the
+  /// oldest version, which got such requests until recently.
   public Optional<Target> otherThan(Target first) {
     var version =
         route.versions().stream()

@@ -93,8 +93,9 @@ public final class Target {
     return isLeaving;
   }
 
-  /// Whether it [#isLeaving], and its connections are to be reset if it is silent. That helps no
-  /// client while no other task serves, so they first wait for the end of a short outage.
+  /// Returns whether the task has left the table and its connections are to be reset if it does not
+  /// respond. A reset helps no client while there is no other task, so in that case the connections
+  /// are first kept for [DepartedTasks#OUTAGE].
   public boolean isGivenUp(long nowNanos) {
     return isLeaving && (isReplaced || nowNanos - leftAtNanos >= DepartedTasks.OUTAGE.toNanos());
   }
@@ -143,7 +144,7 @@ public final class Target {
     isEjected = false;
   }
 
-  /// @param hasOthers whether the table has other tasks for its clients
+  /// @param hasOthers whether the table has other tasks that can serve this task's clients
   void leave(boolean leaving, boolean hasOthers) {
     leftAtNanos = isLeaving ? leftAtNanos : System.nanoTime();
     isReplaced = hasOthers;

@@ -74,7 +74,7 @@ public final class AgentReconciler {
         (state == TaskState.PREPARING || state == TaskState.STARTING)
             && !FirstHealth.isReportedIn(seen.status());
     if (isBeforeStart && !seen.status().err().equals(seen.volumeProblem().text())) {
-      // Report that a check before the start, such as that of the volumes, now fails or passes.
+      // Report the changed result of a check before the start, such as that of the volumes.
       return end(state, seen.status().message(), seen.volumeProblem(), seen, now);
     }
     return switch (state) {

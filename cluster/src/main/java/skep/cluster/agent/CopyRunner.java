@@ -114,7 +114,8 @@ final class CopyRunner {
       // The leader has to see the new markers before it changes the homes.
       ended = ended.thenComposeAsync(outcome -> volumes.scan().handle((_, _) -> outcome), loop);
     } else if (job.action() == CopyAction.DROP) {
-      // The leader forgets the copy with the outcome, and would list it if it were still reported.
+      // Report the store before the outcome. The leader forgets the copy when the outcome arrives,
+      // and would list the copy again if the node's last report still had it.
       ended =
           ended.thenComposeAsync(
               outcome -> volumes.reportCopyStore().handle((_, _) -> outcome), loop);

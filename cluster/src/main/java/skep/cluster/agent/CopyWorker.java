@@ -12,7 +12,8 @@ public interface CopyWorker {
   /// Returns at once.
   CopyAttempt start(CopyJob job);
 
-  /// The rounds of the whole copies in this node's store, except those of backups and restores.
+  /// Returns the rounds of the complete copies in this node's store, except the temporary copies of
+  /// backups and restores.
   default CompletableFuture<List<VolumeRound>> rounds() {
     return CompletableFuture.completedFuture(List.of());
   }

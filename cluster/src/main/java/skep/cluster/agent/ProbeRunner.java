@@ -22,7 +22,8 @@ import skep.model.TaskProbe;
 final class ProbeRunner {
   private static final Duration PERIOD = Duration.ofMillis(250);
 
-  /// A task that never listens, or not on its declared ports, gets connections after this time.
+  /// The longest time that connections are withheld from a task that does not listen on its
+  /// declared ports.
   private static final Duration WITHHELD_MAX = Duration.ofMinutes(2);
 
   private final EventLoop loop;
@@ -66,8 +67,9 @@ final class ProbeRunner {
                 loop);
   }
 
-  /// The status to report after `probe`, if it has news. A task is not withheld if its ports cannot
-  /// be read.
+  /// Returns the status to report after `probe`, or empty if there is nothing new to report.
+  /// Connections are withheld from a task until it listens, its ports prove unreadable, or
+  /// [#WITHHELD_MAX] has passed.
   static Optional<TaskStatus> report(
       TaskOrders orders, Observation seen, TaskProbe probe, Instant now) {
     var status = seen.status();

@@ -101,7 +101,7 @@ final class VolumeTracker {
     var _ = readRounds();
   }
 
-  /// Completes when the store was read again, and a scan has reported it.
+  /// Reads the copy store again. The future completes once a scan has reported the result.
   CompletableFuture<?> reportCopyStore() {
     return readRounds().thenComposeAsync(_ -> scan(), loop);
   }

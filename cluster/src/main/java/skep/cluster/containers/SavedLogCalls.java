@@ -122,7 +122,9 @@ public record SavedLogCalls(
     }
   }
 
-  /// Only the leader knows who may read an attached run, so it names those that a user gets.
+  /// Returns the owners of the wanted containers that have started. Attached runs are left out for
+  /// a user with limited rights: only the leader knows who may read them, and it requests the
+  /// permitted ones by name.
   private List<LogOwner> started(LogSelector selector, Predicate<LogOwner> isWanted)
       throws InterruptedException {
     return ContainerCalls.await(containers.get()).stream()

@@ -28,7 +28,8 @@ final class ImageRepair {
   /// Diff ids that were read or written since the daemon started, so since the last power cut.
   private final Set<String> trusted = ConcurrentHashMap.newKeySet();
 
-  /// Diff ids of the images that were found damaged. A build cache may still have such a layer.
+  /// The diff ids of all layers of the images that were found damaged. The build cache may still
+  /// hold such a layer.
   private final Set<String> damaged = ConcurrentHashMap.newKeySet();
 
   /// A damaged image that cannot be removed.

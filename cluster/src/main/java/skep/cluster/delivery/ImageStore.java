@@ -40,8 +40,8 @@ final class ImageStore {
   /// An export reads a whole image, so it pays only if it spares the upload of this share of it.
   private static final double EXPORT_SHARE_MIN = 0.05;
 
-  /// With the image's id, the engine's name for an image that was built on this node. No image of a
-  /// user gets a name with a second slash.
+  /// The repository in which the engine keeps images that were built on this node. It cannot clash
+  /// with the local name of a user's image, which has only one slash.
   private static final String BUILT_HERE = "skep.local/built/here";
 
   private final EngineImages engine;
@@ -151,8 +151,8 @@ final class ImageStore {
     }
   }
 
-  /// Describes an image that the engine has built. That takes an export, unless the engine tells
-  /// enough.
+  /// Describes an image that the engine has built. The image is exported if the engine does not
+  /// report the digest of its config.
   ImageVariant describe(String name) throws IOException {
     var told = engine.variant(name);
     if (told.isPresent()) {
@@ -170,8 +170,8 @@ final class ImageStore {
     }
   }
 
-  /// Makes an image that the engine has built a pushed one. It gets that name only once it is on
-  /// disk, so a crash leaves nothing to undo.
+  /// Turns an image that the engine has built into a pushed image. The image is tagged as pushed
+  /// only after it is synced to disk, so a crash leaves nothing to undo.
   ///
   /// @param isSuspect whether a power cut may have damaged the build cache
   void adopt(String name, ImageVariant variant, boolean isSuspect) throws IOException {

@@ -20,16 +20,17 @@ import skep.view.NodeHealth;
 
 /// Lets an administrator's `docker` build with this node's Engine. Thread-safe.
 ///
-/// A *session* is one [PushedImages#BUILD] transfer. Its builds get only temporary tags, so they
-/// take no name from the node's other images. The node removes these tags when the session ends,
-/// because a client that was killed or cut off cannot.
+/// A *session* is one [PushedImages#BUILD] transfer. A session's builds get only temporary tags, so
+/// they never take a tag away from another image. The node removes the temporary tags when the
+/// session ends, because a killed or disconnected client could not remove them.
 final class NodeBuilds {
   private static final System.Logger LOG = System.getLogger(NodeBuilds.class.getName());
 
-  /// No registry can have this host name.
+  /// The prefix of all temporary tags. No registry can have this host name.
   private static final String REPOSITORY = "skep.invalid/node-build:";
 
-  /// Stands among the unsynced pulls while a session runs. No image can have this name.
+  /// The entry for the build cache in [UnsyncedPulls] while a session runs. No image can have this
+  /// name.
   private static final String CACHE = "the build cache";
 
   private final EngineImages engine;
@@ -53,8 +54,9 @@ final class NodeBuilds {
     this.adoption = adoption;
   }
 
-  /// Serves [PushedImages#ENGINE]. Clients open it in advance, and the Engine would close a
-  /// connection that stays silent, so the first byte comes before the dial.
+  /// Serves [PushedImages#ENGINE]. Clients open this transfer in advance, and the Engine would
+  /// close an idle connection. This method therefore waits for the client's first byte before it
+  /// connects to the Engine.
   void connect(TransferStream stream) throws IOException {
     var first = stream.in().readNBytes(1);
     try (var connection = dialer.dial()) {
@@ -66,7 +68,7 @@ final class NodeBuilds {
   /// Serves [PushedImages#BUILD], until the client closes the transfer or is lost.
   void session(TransferGrant grant, TransferStream stream) throws IOException {
     requireEngine();
-    // Nodes may share an Engine, so each removes only the tags with its own id.
+    // Nodes may share an Engine, so each node removes only the tags that contain its own id.
     var ofNode = REPOSITORY + grant.target() + "-";
     var prefix = ofNode + UUID.randomUUID() + "-";
     try {
@@ -101,7 +103,8 @@ final class NodeBuilds {
     }
   }
 
-  /// The leader learns of a full disk only with the node's next description.
+  /// Fails if a disk of the Engine is nearly full. The node checks this itself, because the leader
+  /// learns of a full disk only from the node's next description.
   private void requireSpace() throws IOException {
     for (var directory : engine.directories()) {
       var disk = DiskBudget.of(directory);
@@ -116,7 +119,8 @@ final class NodeBuilds {
     unsynced.begin(CACHE);
   }
 
-  /// An intact image ends the suspicion, but the running sessions still write to the cache.
+  /// Records that a build gave an intact image, so the build cache is not suspect any more. The
+  /// cache stays listed as unsynced, because the running sessions still write to it.
   private synchronized void checked() throws IOException {
     if (unsynced.isSuspect(CACHE)) {
       unsynced.checked(CACHE);
@@ -124,7 +128,8 @@ final class NodeBuilds {
     }
   }
 
-  /// Also removes the tags that a crash of the daemon has left.
+  /// Ends a session and removes its tags, along with any tags that a crashed daemon has left
+  /// behind.
   private synchronized void end(String ofNode, String prefix) {
     sessions.remove(prefix);
     try {

@@ -65,7 +65,8 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
   private static final int READERS_MAX = 3;
   private static final Duration SILENCE_CHECK = Duration.ofMillis(250);
 
-  /// A build may itself make the engine slow, and cannot turn to another node.
+  /// How long the engine may be unresponsive during a build. The limit is long, because a build can
+  /// itself slow the engine down, and cannot move to another node.
   private static final Duration BUILD_SILENCE_MAX = Duration.ofMinutes(5);
 
   private final Path directory;
@@ -208,7 +209,7 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
   }
 
   private ImageVariant adopt(String tag, boolean isSuspect) throws IOException {
-    // The cache's directory tells that this node has pushed images to report.
+    // The node reports its pushed images only if the cache's directory exists.
     cache.create();
     var variant = store.describe(tag);
     using(
@@ -220,8 +221,9 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
     return variant;
   }
 
-  /// A report that was listed before an image came lacks it. That report must reach the leader
-  /// before the client names this node as a holder, or it would undo that.
+  /// Waits for any image report that is in progress. Such a report may lack the image that has just
+  /// arrived. It must reach the leader before the client registers this node as a holder of the
+  /// image, or it would undo that registration.
   private void awaitReport() throws IOException {
     ImageStore.lock(reporting);
     reporting.unlock();

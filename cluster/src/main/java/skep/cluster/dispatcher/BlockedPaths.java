@@ -14,11 +14,11 @@ import skep.model.Node;
 import skep.model.Service;
 import skep.model.Task;
 
-/// Finds the blocked paths of the plain or of the encrypted networks. A node that reaches no peer
-/// is one problem, and explains why its peers do not reach it. Any other path is blocked when both
-/// of its ends say so.
+/// Finds the blocked paths between nodes, for either the unencrypted or the encrypted networks. A
+/// node that reaches no peer is reported once, and not again for each peer. Any other path counts
+/// as blocked only if the pings of both its ends fail.
 ///
-/// @param histories of the connected nodes, by id
+/// @param histories the ping history of each connected node, by node id
 /// @param flushed ids of the nodes that have lost Docker's firewall rules
 record BlockedPaths(
     ClusterState state,
@@ -44,7 +44,8 @@ record BlockedPaths(
     return problems;
   }
 
-  /// One for each network that has all of `ends`, and more than one node.
+  /// Returns a problem for each network that contains all nodes in `ends` and has more than one
+  /// node.
   private List<NetworkProblem> problems(List<String> ends) {
     var name = name(ends.getFirst());
     var other = ends.size() > 1 ? name(ends.getLast()) : "the other nodes";
@@ -86,7 +87,8 @@ record BlockedPaths(
                 .formatted(port));
   }
 
-  /// The names of the network's services, if each end has a task in it.
+  /// Returns the names of the network's services, or an empty list unless every node in `ends` has
+  /// a live task in the network.
   private List<String> users(Network network, List<String> ends) {
     boolean isUsed =
         ends.stream()

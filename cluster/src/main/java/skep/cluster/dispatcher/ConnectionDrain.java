@@ -15,9 +15,9 @@ import skep.model.Task.TaskState;
 /// connections and until all HTTP requests are answered. Until then, the task's node is told to
 /// keep it running.
 ///
-/// The last tasks of a version first *linger*: the table offers them for missing files until
-/// [#LINGER] after their last response. Then they leave the table altogether, and drain like other
-/// tasks.
+/// The last tasks of a version first *linger*: proxies may still ask them for files that another
+/// version lacks, until [#LINGER] after their last response. Then these tasks leave the table
+/// altogether, and drain like other tasks.
 ///
 /// Soft state: the log records that a task should stop, but not how far the nodes are. A new leader
 /// asks all nodes again and restarts the deadline. Runs on the dispatcher's loop.
@@ -25,7 +25,7 @@ final class ConnectionDrain {
   /// Longest wait for the responses to HTTP requests.
   static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
 
-  /// A page may request its files for 5 s. The rest is a margin for the network.
+  /// A browser gets 5 s to request the files of a page. The rest is a margin for network delay.
   static final Duration LINGER = Duration.ofMillis(5_500);
 
   private final IngressFeed feed;
@@ -34,7 +34,7 @@ final class ConnectionDrain {
   /// @param versions of the first tables without the task
   /// @param sinceNanos when its stop was first seen
   /// @param removedNanos when no node sent it anything any more, or the deadline passed
-  /// @param idleNanos when, after that, its last request was answered
+  /// @param idleNanos when the task, after that removal, had responded to its last request
   private record Hold(
       Task task,
       Versions versions,
@@ -47,7 +47,7 @@ final class ConnectionDrain {
       return task.nodeId().orElse("");
     }
 
-    /// When the phase ends, unless a report arrives before.
+    /// Returns when the current phase ends, unless a node's report changes the hold first.
     long endNanos(Timeouts timeouts) {
       if (removedNanos.isEmpty()) {
         return sinceNanos + timeouts.deadline().toNanos();
@@ -77,7 +77,7 @@ final class ConnectionDrain {
   /// Limits for waiting.
   record Timeouts(Duration deadline, Duration grace) {}
 
-  /// A task that has to be [#shown] to its node again, because it may stop or has lingered enough.
+  /// A task that has to pass through [#shown] again, because it may stop or has finished lingering.
   record Released(String nodeId, String taskId) {}
 
   ConnectionDrain(IngressFeed feed) {
@@ -106,7 +106,7 @@ final class ConnectionDrain {
   private Hold begin(Task task, Versions versions, long nowNanos) {
     var phase = feed.offersFilesOf(task.id()) ? Phase.LINGERING : Phase.DRAINING;
     if (phase == Phase.DRAINING) {
-      // It must not begin to linger when the last task of its version leaves.
+      // Keep the task from starting to linger later, when the last task of its version leaves.
       feed.dismiss(task);
     }
     return new Hold(task, versions, nowNanos, Optional.empty(), Optional.empty(), phase);
@@ -147,7 +147,7 @@ final class ConnectionDrain {
       boolean isOver = isRemoved && nowNanos - next.endNanos(timeouts) >= 0;
       if (hold.phase() == Phase.LINGERING
           && ((isOver && isIdle) || !feed.offersFilesOf(task.id()))) {
-        // The task gets a new hold when it is shown, with the version of a table that lacks it.
+        // The next call of shown begins a new hold, which waits for a table without the task.
         holds.remove(task.id());
       } else if (isOver) {
         holds.put(

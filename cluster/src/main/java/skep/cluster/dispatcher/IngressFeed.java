@@ -37,7 +37,7 @@ final class IngressFeed {
   private TreeMap<Match, HttpRoute> httpRoutes = new TreeMap<>();
   private SortedMap<String, String> pages = new TreeMap<>();
 
-  /// Ids of the leaving tasks that are no longer asked for missing files.
+  /// The ids of the leaving tasks that proxies must not ask for missing files.
   private final TreeSet<String> dismissed = new TreeSet<>();
 
   private HttpPorts httpPorts = HttpPorts.DEFAULT;

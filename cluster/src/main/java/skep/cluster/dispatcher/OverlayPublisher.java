@@ -20,7 +20,8 @@ import skep.model.Network;
 import skep.model.Node;
 import skep.model.NodeAbility;
 
-/// Publishes to each node the table of its overlay networks, and keeps what it reports of them.
+/// Publishes to each node the table of its overlay networks, and keeps the problems and ping
+/// results that the node reports.
 final class OverlayPublisher extends TablePublisher<OverlayPublisher.NodeOverlay> {
   private final OverlayFeed feed = new OverlayFeed();
 
@@ -36,7 +37,7 @@ final class OverlayPublisher extends TablePublisher<OverlayPublisher.NodeOverlay
     private SortedMap<String, String> problems = new TreeMap<>();
     private final int level;
 
-    /// By whether the networks are encrypted.
+    /// The ping histories of the encrypted (true) and the unencrypted (false) networks.
     private final SortedMap<Boolean, PathHistory> paths = new TreeMap<>();
 
     private boolean isFlushed;
@@ -129,7 +130,8 @@ final class OverlayPublisher extends TablePublisher<OverlayPublisher.NodeOverlay
         && state.node(nodeId).filter(it -> NodeAbility.of(it).takesWork()).isPresent();
   }
 
-  /// What the nodes have last reported of the networks that exist, and the blocked paths.
+  /// Returns the problems that the nodes last reported for existing networks, followed by the
+  /// blocked paths between nodes.
   List<NetworkProblem> problems(ClusterState state) {
     var problems = new ArrayList<NetworkProblem>();
     var flushed = new TreeSet<String>();

@@ -7,19 +7,21 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import skep.core.overlay.table.PathPing;
 
-/// What one node's recent rounds of pings say about its paths over one UDP port.
+/// The results of one node's recent rounds of pings to its peers over one UDP port.
 ///
-/// @param failedRounds rounds in a row in which no peer has answered
-/// @param missed the peers that were pinged in these rounds
-/// @param silentRounds of each peer that was silent in the last round: in how many in a row
+/// @param failedRounds the number of consecutive rounds in which no peer has answered
+/// @param missed the peers that were pinged in those failed rounds
+/// @param silentRounds for each peer that was silent in the last round, the number of consecutive
+///   rounds in which it was silent
 record PathHistory(
     int failedRounds, SortedSet<String> missed, SortedMap<String, Integer> silentRounds) {
   static final PathHistory NONE = new PathHistory(0, new TreeSet<>(), new TreeMap<>());
 
-  /// Rounds are 10 s apart. A dead host loses its session sooner, and its pings no longer count.
+  /// The number of failed rounds after which a path counts as blocked. Rounds are 10 s apart, so a
+  /// dead host loses its session first, and pings to that host are then ignored.
   private static final int BLOCKED_ROUNDS = 5;
 
-  /// @param pings of one round, without those to peers that have another reason to be silent
+  /// @param pings the pings of one round, except to peers that have another reason to be silent
   PathHistory after(List<PathPing> pings) {
     var silent = new TreeMap<String, Integer>();
     for (var ping : pings) {
@@ -35,7 +37,8 @@ record PathHistory(
     return new PathHistory(failedRounds + 1, all, silent);
   }
 
-  /// Whether the node reaches no peer. With a single peer, either end may be the one that blocks.
+  /// Returns whether the node reaches none of several peers. A single silent peer is not enough,
+  /// because either end could be blocking the path.
   boolean isIsolated() {
     return failedRounds >= BLOCKED_ROUNDS && missed.size() > 1;
   }

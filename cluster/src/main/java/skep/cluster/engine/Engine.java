@@ -192,7 +192,7 @@ public interface Engine {
     return Optional.empty();
   }
 
-  /// Empty for an engine whose containers run no programs.
+  /// Returns the engine's scratch containers, or empty if its containers cannot run programs.
   default Optional<ScratchContainers> scratch() {
     return Optional.empty();
   }

@@ -119,8 +119,8 @@ public interface EngineImages {
   /// Diff ids, base first; none if the image is gone.
   List<String> layers(String id) throws IOException;
 
-  /// Describes an image without reading its layers; empty if the engine does not tell the digest of
-  /// its config.
+  /// Describes an image without reading its layers. Returns empty if the engine does not report the
+  /// digest of the image's config.
   default Optional<ImageVariant> variant(String name) throws IOException {
     return Optional.empty();
   }

@@ -10,8 +10,8 @@ import skep.model.Task;
 /// environment, user and limits, and none of its networks, labels, volumes or privileges. Every
 /// method blocks, and may throw {@link Engine.EngineException}.
 public interface ScratchContainers {
-  /// @param task its mounts are bound read-only
-  /// @param files the data of its secrets and configs, by version id
+  /// @param task the task that the container resembles; its mounts become read-only bind mounts
+  /// @param files the contents of the task's secrets and configs, by version id
   /// @param command replaces the entrypoint; empty: the task's own command runs
   record ScratchSpec(
       Task task,
@@ -30,10 +30,10 @@ public interface ScratchContainers {
     /// Empty while it runs.
     Optional<ScratchExit> exit();
 
-    /// A command in it, which has not started yet.
+    /// Creates a command in the container, without starting the command.
     TaskStreams.ExecProcess exec(TaskStreams.ExecRequest request);
 
-    /// Sends its stop signal, and does not wait.
+    /// Sends the container its stop signal, and does not wait for the exit.
     void stop();
 
     /// Kills and removes it, also on an interrupted thread.
@@ -41,7 +41,7 @@ public interface ScratchContainers {
     void close();
   }
 
-  /// The node must have the image.
+  /// Creates and starts a container. The node must already have the image.
   ScratchContainer start(ScratchSpec spec);
 
   /// Removes those that are not open in this process.

@@ -120,8 +120,9 @@ public final class LeaderLoop implements Store.Listener {
   /// the request's result, which is usually the id of the affected object.
   ///
   /// The future fails with a [ControlException] if the leader refuses the request, if this manager
-  /// does not lead (NO_LEADER), or if the commit was not confirmed (OUTCOME_UNKNOWN). After
-  /// OUTCOME_UNKNOWN, the client may safely send the request again with the same id.
+  /// does not lead or its queue is full (NO_LEADER), or if the commit was not confirmed
+  /// (OUTCOME_UNKNOWN). After OUTCOME_UNKNOWN, the client may safely send the request again with
+  /// the same id.
   ///
   /// @param requestId chosen by the client; if a recently committed request had the same id, its
   ///   result is returned and nothing is applied again

@@ -114,7 +114,8 @@ public interface Overlay {
   ///   they have changed since
   default void onProblems(Consumer<SortedMap<String, String>> listener) {}
 
-  /// No table will come until the next call of {@link #serve}.
+  /// Signals that the node has lost its leader. The next call of {@link #serve} means that the node
+  /// has a leader again.
   default void leaderLost() {}
 
   /// @param listener called on any thread with each round of pings to other nodes, and with whether

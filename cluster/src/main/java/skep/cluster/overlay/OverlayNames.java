@@ -101,7 +101,8 @@ public final class OverlayNames {
         .or(() -> Optional.ofNullable(names.get(new Name(stack, withoutSuffix(name)))));
   }
 
-  /// Whether a user has chosen this whole name, unlike `NAME.NETWORK` or `tasks.NAME`.
+  /// Returns whether a user has chosen exactly this name, as opposed to a derived name such as
+  /// `NAME.NETWORK` or `tasks.NAME`.
   public boolean isGiven(String name) {
     return index().given().contains(name);
   }
@@ -151,7 +152,8 @@ public final class OverlayNames {
     return service == null ? "" : service.stack();
   }
 
-  /// The stack of a one-off container. `compose run --label` can replace the container's label.
+  /// Returns the stack of a one-off container. The service's label takes precedence, because
+  /// `compose run --label` can replace the container's stack label.
   public static String stackOfRun(Task task) {
     return task.serviceLabels().getOrDefault(ContainerLabels.RUN_STACK, task.stack());
   }

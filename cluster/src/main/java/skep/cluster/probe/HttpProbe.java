@@ -133,8 +133,8 @@ public final class HttpProbe {
         : status;
   }
 
-  /// Whether the headers of a redirect lead to the same URL. With a new cookie, the next request
-  /// may get another response.
+  /// Reads the headers of a redirect, and returns whether it leads back to the requested URL. A
+  /// redirect that sets a cookie is not a loop, because the next request may get another response.
   private static boolean isLoop(InputStream in, ProbeRequest request, boolean isTls)
       throws IOException {
     var head = new StringBuilder();

@@ -154,7 +154,7 @@ public record StatsQueries(
       List<Episode> ended) {
     var problems = new ArrayList<>(health.problems());
     if (health.leader().isEmpty()) {
-      // No node can come back without a leader, so its outage goes on.
+      // A node cannot come back while there is no leader, so continue the nodes' open incidents.
       open.values().stream()
           .filter(one -> one.problem.problem().kind().equals(Subject.NODE.word()))
           .filter(one -> minute - one.last <= 2)

@@ -2,8 +2,8 @@ package skep.ingress.http;
 
 import java.util.List;
 
-/// The kind of file that a request asks for. It decides which responses mean that a version lacks
-/// the file, and which responses of another version are better.
+/// The kind of file that a request asks for. The kind determines which responses mean that a
+/// version lacks the file, and which mean that another version has it.
 public enum FileRequest {
   /// A script or style sheet. An HTML page in its place is a single-page application's fallback.
   SCRIPT_OR_STYLE,
@@ -14,7 +14,8 @@ public enum FileRequest {
   private static final List<String> PAGES = List.of("document", "iframe", "frame");
   private static final List<String> EXTENSIONS = List.of(".js", ".mjs", ".css");
 
-  /// The path counts too, because `Sec-Fetch-Dest` is absent on plain HTTP and behind some CDNs.
+  /// Classifies a request by its `Sec-Fetch-Dest` header and its path. The path is needed because
+  /// `Sec-Fetch-Dest` is absent on plain HTTP and behind some CDNs.
   public static FileRequest of(RequestHead request) {
     var destination = request.first("Sec-Fetch-Dest");
     boolean hasExtension = EXTENSIONS.stream().anyMatch(request.path()::endsWith);

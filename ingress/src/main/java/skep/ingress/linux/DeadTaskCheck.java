@@ -8,9 +8,10 @@ import skep.ingress.linux.EpollLoop.ReadyHandler;
 /// Resets the connections to tasks whose host has died, so that their requests are repeated or
 /// fail. TCP alone would retransmit for 15 minutes. Loop thread only.
 ///
-/// A connection is reset if its task [Target#isGivenUp] and its packets are not acknowledged. A
-/// task that only drains keeps it, because the kernel acknowledges however slowly the task reads.
-/// TCP_USER_TIMEOUT would also end an upload that such a task does not read for a while.
+/// A connection is reset if [Target#isGivenUp] is true for its task and its packets are not
+/// acknowledged. A task that only drains keeps it, because the kernel acknowledges however slowly
+/// the task reads. TCP_USER_TIMEOUT would also end an upload that such a task does not read for a
+/// while.
 final class DeadTaskCheck {
   private static final long INTERVAL_NANOS = 1_000_000_000L;
 

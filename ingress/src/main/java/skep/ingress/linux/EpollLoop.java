@@ -409,7 +409,7 @@ final class EpollLoop {
     /// Called when the descriptor has been watched for a while.
     default void age() {}
 
-    /// Present if this is a TCP connection to a task.
+    /// Returns the task and the socket if this handler is a TCP connection to a task.
     default Optional<DeadTaskCheck.TaskConnection> toTask() {
       return Optional.empty();
     }

@@ -120,7 +120,7 @@ final class EpollTcpPair implements Attempt.Dialing, HeldClients.HeldClient {
     return isClosed;
   }
 
-  /// The task, if `side` is its end.
+  /// Returns the task if `side` is the task's end of this pair.
   Optional<Target> taskAt(ProxyEnd side) {
     return taken.filter(by -> side == by.task()).map(by -> by.target());
   }

@@ -27,8 +27,9 @@ import skep.model.RouteSpec;
 /// or one that no task has seen or processed. Nothing is buffered beyond what one read gives and a
 /// {@link KeptBody}, so a slow reader slows its sender.
 ///
-/// While two versions run, a response that lacks the requested file is paused for a {@link
-/// SecondRequest}, whose response takes its place if it is better.
+/// While two versions run, a response that lacks the requested file is paused while a {@link
+/// SecondRequest} asks another version. If that version has the file, the client gets its response
+/// instead.
 final class Exchange {
   /// Read of a response at once, though its client may take less now.
   private static final int READ_MIN = 4 * 1024;
@@ -70,7 +71,7 @@ final class Exchange {
   /// The task whose response was paused; null if no other version was asked.
   private @Nullable Target firstTask;
 
-  /// Present while that response is paused.
+  /// The request to another version; null unless the first response is paused.
   private @Nullable SecondRequest second;
 
   private @Nullable HttpTask task;
@@ -500,8 +501,8 @@ final class Exchange {
     return gzip == null ? bytes : bytes * GZIP_COST;
   }
 
-  /// Starts a second request if the head that was just read lacks the file, and returns whether it
-  /// did.
+  /// Starts a second request if the response head that was just read says that the file is missing.
+  /// Returns whether a second request was started.
   private boolean pauseIfMissing(ServedVersions running, HttpTask by) {
     if (firstTask != null || !file.isMissingIn(http.response)) {
       return false;

@@ -21,7 +21,7 @@ final class ExchangeOutcome {
   /// Records the start of a response. A server error counts at once, and so does a stream for which
   /// an update would not wait. Other responses count at their end, because they may still fail.
   void began(int status, long nanos, boolean isAwaited) {
-    // The head of a response is read again after another version was asked.
+    // Record the latency only once. This method is called again after a second request.
     if (this.status == 0) {
       route.began(nanos);
     }

@@ -229,7 +229,7 @@ public record IngressFacts(
     /// Kind of a port for which the host's firewall is still being read or changed.
     public static final String PENDING = "PENDING";
 
-    /// Kind of a database's port for which the host's firewall has no rule, and so blocks it.
+    /// Kind of a database port that the host's firewall blocks because no rule allows it.
     public static final String DATABASE_CLOSED = "DATABASE_CLOSED";
 
     /// Kind of a database's port that the host's owner has restricted or denied by a rule.

@@ -108,8 +108,8 @@ public record IngressTable(
   /// @param maintenance empty: all clients reach the tasks
   /// @param pages ids in {@link IngressTable#pages}, by {@link skep.model.RoutePage#key}
   /// @param compared present while an update without a canary has old and new `backends`
-  /// @param versions the tasks that may be asked for a missing file, including those that are not
-  ///   among `backends` yet or any more; empty unless at least two versions have such tasks
+  /// @param versions the tasks that may be asked for a missing file, including those that have yet
+  ///   to enter `backends` or have left it; empty unless at least two versions have such tasks
   @Json
   @RecordBuilder
   public record HttpRoute(
@@ -166,7 +166,7 @@ public record IngressTable(
           .build();
     }
 
-    /// The same route, whose [#versions] lack the tasks that `isExcluded` names by their ids.
+    /// Returns this route after removing from [#versions] the tasks whose ids match `isExcluded`.
     public HttpRoute withoutInVersions(Predicate<String> isExcluded) {
       var rest = versions.stream().map(version -> version.without(isExcluded)).toList();
       return rest.equals(versions) ? this : withVersions(rest);
@@ -280,8 +280,9 @@ public record IngressTable(
   /// @param isClientAddressKept whether tasks see the client's address, if the node supports it
   /// @param isAccelerated whether the kernel (nftables) may forward connections without the proxy
   /// @param hostIps the only addresses on which a node opens the port, as in {@link PortConfig}
-  /// @param isDatabase whether it is a database's port that nobody has declared public
-  /// @param isLeftClosed whether nodes add no firewall rule for it; older nodes ignore this
+  /// @param isDatabase whether the port is a database port that nobody has declared public
+  /// @param isLeftClosed whether nodes leave the port closed in the host's firewall; older nodes
+  ///   ignore this
   @Json
   public record RouteOptions(
       @Json.Property("ProxyProtocol") boolean isProxyProtocol,

@@ -14,7 +14,7 @@ public record VersionTasks(@Json.Property("Backends") List<Backend> backends) {
     backends = Fields.list(backends);
   }
 
-  /// The same version without the tasks that `isExcluded` names by their ids.
+  /// Returns this version without the tasks whose ids match `isExcluded`.
   VersionTasks without(Predicate<String> isExcluded) {
     return new VersionTasks(backends.stream().filter(it -> !isExcluded.test(it.taskId())).toList());
   }

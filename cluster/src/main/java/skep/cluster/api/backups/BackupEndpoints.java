@@ -186,7 +186,8 @@ public final class BackupEndpoints {
     }
   }
 
-  /// Responds with the reasons why the node would not take the services in the body: none, or one.
+  /// Responds with a list that holds the reason why the node would refuse the services in the
+  /// request body. The list is empty if the node would accept them.
   private static CompletableFuture<ApiResponse> refusal(ManagerAccess manager, Call call) {
     var state = manager.state();
     var specs = call.body(Candidates.class).services();

@@ -136,7 +136,8 @@ public final class BackupScheduler {
             .thenAccept(progress -> loop.execute(() -> record(backup.id(), run, progress)));
   }
 
-  /// An older node copies the settings of a container instead.
+  /// Returns the model for the scratch container of a verification. A node of an older version gets
+  /// no model, because it copies the settings from one of the service's containers.
   private static Optional<ScratchModel> model(ClusterState state, String volume, BackupRun run) {
     return state
         .node(run.source().nodeId())

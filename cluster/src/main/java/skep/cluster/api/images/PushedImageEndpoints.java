@@ -61,7 +61,8 @@ public final class PushedImageEndpoints {
             new Answerer.Leader(PushedImageEndpoints::sources)));
   }
 
-  /// With `name`, lists only the image that this name means for `stack` and the caller.
+  /// Lists the pushed images. With the query parameter `name`, lists only the image to which that
+  /// name resolves for the caller and the given `stack`.
   private static ApiResponse list(ClusterReads reads, Call call) {
     var state = reads.state();
     var names = new ImageNames(state, call.request().query("stack").orElse(""));

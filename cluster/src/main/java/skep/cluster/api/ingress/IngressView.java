@@ -118,7 +118,8 @@ public record IngressView(ClusterState state, IngressFacts facts) {
     };
   }
 
-  /// A node that reports no fault serves the port to everybody, unless it does not have it yet.
+  /// Returns the firewall state of a port for which the node reports no fault. Such a port is open
+  /// to everybody, unless the node has not received the port yet.
   private FirewallCover cover(NodeFacts node, PublishedPort port) {
     boolean hasPort = node.version() >= facts.version() || counters(node, port).isPresent();
     return hasPort ? FirewallCover.OPEN : FirewallCover.UNKNOWN;

@@ -20,7 +20,7 @@ record PushedNames(SwarmApi swarm) {
 
   /// Empty also outside a swarm, and while its managers are too old for pushed images.
   ///
-  /// @param stack empty if the request does not tell it
+  /// @param stack the stack that uses the name; empty if the request names no stack
   Optional<PushedImage> find(ApiRequest request, String stack, String name) {
     var response = swarm.handle(NodeRequests.get(PushedImages.PATH, new TreeMap<>())).join();
     if (response.status() != 200) {
@@ -35,7 +35,8 @@ record PushedNames(SwarmApi swarm) {
         .findFirst();
   }
 
-  /// Docker's client asks without a stack, so an operator gets a build only by such a name.
+  /// Returns whether `name` is a build of `image` and begins with the name of the build's stack.
+  /// Docker's client sends no stack, so an operator can refer to a build only by such a name.
   private static boolean hasStackInName(PushedImage image, String name) {
     return image.builds().stream()
         .anyMatch(build -> build.isNamedAfterStack() && image.isBuildOf(build.stack(), name));

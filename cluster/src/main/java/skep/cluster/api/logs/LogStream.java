@@ -68,7 +68,7 @@ final class LogStream implements LineSource {
   /// The followed tasks as they were at the last poll, by id.
   private final TreeMap<String, Task> followed = new TreeMap<>();
 
-  /// Whether the caller may not read a task's log, by the task's id.
+  /// Caches whether a task's log is hidden from the caller, by task id.
   private final Map<String, Boolean> hidden = new ConcurrentHashMap<>();
 
   private long polledNanos;
@@ -326,7 +326,8 @@ final class LogStream implements LineSource {
         : !line.text().isEmpty() || line.time().isAfter(joined);
   }
 
-  /// Nodes select saved logs by stack alone, and earlier versions saved those of attached runs.
+  /// Returns whether the caller may not read `line`. The leader has to check this, because nodes
+  /// select saved logs only by stack, and earlier versions also saved the logs of attached runs.
   private boolean isHidden(LogLine line) {
     var user = caller.limited();
     return user.isPresent()

@@ -72,7 +72,7 @@ public final class NetworkEndpoints {
         Route.node("POST", "/networks/{id}/disconnect", call -> disconnect(node, call)));
   }
 
-  /// Problems that nodes report of networks that exist.
+  /// Responds with the problems of existing networks, including blocked paths between nodes.
   static CompletableFuture<ApiResponse> problems(ManagerAccess manager) {
     return manager.networkProblems().thenApply(problems -> ApiResponse.json(200, problems));
   }

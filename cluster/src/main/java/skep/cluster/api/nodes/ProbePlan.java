@@ -135,8 +135,9 @@ final class ProbePlan {
                     Probe.NAME, node.name(), service.name(), leg(network, node), DNS_PORT, 0));
   }
 
-  /// Skips those with a reported fault, those of databases, which nobody should be advised to open,
-  /// and those of another address family. Behind NAT, a node may not reach its own address.
+  /// Returns the probes of published ports. Skips ports with a reported fault, ports of another
+  /// address family, and database ports, which nobody should be advised to open. Behind NAT, a node
+  /// may not reach its own address.
   private Stream<Probe> ports(Node node, Node next) {
     var faults =
         Optional.ofNullable(facts.nodes().get(next.id())).map(NodeFacts::faults).orElse(List.of());

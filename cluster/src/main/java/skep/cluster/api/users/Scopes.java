@@ -123,7 +123,7 @@ final class Scopes {
     };
   }
 
-  /// The path names the service or task whose log is read.
+  /// Returns the check for a route that reads the log of the service or task in its path.
   static ScopeCheck log(ObjectKind<?> kind) {
     return asked -> {
       asked.requireLog(Lookup.find(asked.state(), kind, asked.call().id()));

@@ -72,8 +72,8 @@ public final class LogSaver implements AutoCloseable {
     closed.countDown();
   }
 
-  /// Saves the log of a container that has exited, once. Does not block, and never fails. The
-  /// output of an attached `run` has gone to its caller, and ends with the container.
+  /// Saves the log of a container that has exited, once. Does not block, and never fails. The log
+  /// of an attached `run` is not saved, because its caller has already received the output.
   public CompletableFuture<Void> save(TaskContainer container) {
     var done = new CompletableFuture<Void>();
     var earlier = saving.putIfAbsent(container.taskId(), done);

@@ -43,7 +43,7 @@ final class DumpOutput extends InputStream {
   private boolean hasOutput;
   private volatile boolean isComplete;
 
-  /// @param needsOutput false for a command that loads a dump
+  /// @param needsOutput whether empty output is an error; false for a command that loads a dump
   DumpOutput(ExecProcess process, boolean needsOutput) {
     this.hasOutput = !needsOutput;
     this.process = process;
@@ -59,8 +59,8 @@ final class DumpOutput extends InputStream {
     return new ExecRequest(inShell(command), false, hasInput, List.of(), "", "", false);
   }
 
-  /// The command's input, for arrays only. A write throws [EngineException] once the command has
-  /// ended.
+  /// Returns the command's standard input, which supports only writes of byte arrays. A write
+  /// throws [EngineException] once the command has ended.
   OutputStream input() {
     return new FilterOutputStream(OutputStream.nullOutputStream()) {
       @Override

@@ -24,16 +24,17 @@ import skep.cluster.engine.TaskStreams.ExecProcess;
 import skep.model.BackupVerification.VerifyPlan;
 import skep.text.GoDuration;
 
-/// Runs a service's image on restored data: a command that checks it, or the service itself while a
-/// dump is loaded into it. Methods block; an interrupt cancels them.
+/// Runs a service's image in a scratch container, either to check restored data with a command or
+/// to load a dump into the service. The methods block, and an interrupt cancels them.
 record IsolatedContainers(ScratchStarter starter, InstantSource clock) {
   private static final Duration POLL = Duration.ofSeconds(1);
   private static final int OUTPUT_CHARS_MAX = 400;
 
-  /// A database writes out its cache when it stops.
+  /// The timeout is long, because a database flushes its cache when it stops.
   private static final Duration STOP_TIMEOUT = Duration.ofMinutes(30);
 
-  /// Prints the absolute form of a path. A symbolic link in it could lead to the live data.
+  /// Prints the absolute form of a path. Fails if the path contains a symbolic link, which could
+  /// lead to the live data.
   private static final String REAL_PATH =
       "path=$(realpath -e -- \"$1\") && test \"$path\" = \"$(realpath -s -- \"$(pwd -P)/$1\")\""
           + " && case $path in \"$(pwd -P)\"/*) printf %s \"$path\" ;; *) exit 1 ;; esac";
@@ -47,7 +48,7 @@ record IsolatedContainers(ScratchStarter starter, InstantSource clock) {
     return output.text();
   }
 
-  /// Fails unless the command exits with 0.
+  /// Runs the plan's verification command, and fails unless the command exits with 0.
   void check(ScratchModel model, VerifyPlan plan, List<ScratchMount> mounts, CopyDirectory scratch)
       throws IOException {
     try (var container = starter.start(model, DumpOutput.inShell(plan.command()), mounts)) {
@@ -57,9 +58,9 @@ record IsolatedContainers(ScratchStarter starter, InstantSource clock) {
     }
   }
 
-  /// Turns a dump into the files of its volume, in a directory of that name. They are whole only if
-  /// this returns: the command has read the whole dump and exited with 0, and so has the service
-  /// after its stop signal.
+  /// Loads a dump into a directory of `scratch` that is named after the dump's volume. The files
+  /// are complete only if this method returns normally: the load command has then read the whole
+  /// dump and exited with 0, and the service has exited with 0 after its stop signal.
   void load(ScratchModel model, Restic restic, BackupSnapshot dump, CopyDirectory scratch)
       throws IOException {
     var volume = WholeCopy.requireName(dump.volumes().getFirst());
@@ -94,7 +95,8 @@ record IsolatedContainers(ScratchStarter starter, InstantSource clock) {
     }
   }
 
-  /// Returns when the command has got the whole dump, and has exited with 0.
+  /// Pipes the dump into the load command, and fails unless the command receives the whole dump and
+  /// exits with 0.
   private static void feed(
       ExecProcess process, Restic restic, BackupSnapshot dump, CopyDirectory scratch)
       throws IOException {
@@ -115,7 +117,7 @@ record IsolatedContainers(ScratchStarter starter, InstantSource clock) {
               failure.set(Optional.of(e));
               process.events().close();
             } catch (EngineException | InterruptedException _) {
-              // The command has ended, and its exit says why.
+              // The command has ended. The reader of its output reports any failure.
             }
           };
       var feeder = Thread.ofPlatform().daemon().name("skep-load").start(feeding);
@@ -133,7 +135,8 @@ record IsolatedContainers(ScratchStarter starter, InstantSource clock) {
     }
   }
 
-  /// The copier refuses to run anything once the disk's reserve is reached.
+  /// Fails if the disk's free space is down to its reserve. A no-op command detects that, because
+  /// the copier then refuses to run any command.
   private static void requireRoom(CopyDirectory scratch) throws IOException {
     Programs.shell(scratch::run, ":", InputStream.nullInputStream());
   }

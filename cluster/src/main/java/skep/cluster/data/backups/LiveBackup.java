@@ -13,11 +13,13 @@ import skep.cluster.data.copier.VolumeCopier.CopyDirectory;
 import skep.cluster.data.copier.VolumeCopier.LiveFiles;
 import skep.cluster.data.copier.WholeCopy;
 
-/// Lets restic read a volume in place. The copier may not mount, and restic follows a link only on
-/// the way to its argument, so a live snapshot has the volume's directory inside `.live`.
+/// Lets restic read a volume in place. The copier may not mount anything, and restic follows a
+/// symbolic link only if the link is a parent of its argument. `.live` therefore links to the
+/// volume's parent directory, and a live snapshot has the volume's directory inside `.live`.
 final class LiveBackup {
-  /// Takes the data, its record, the volume's name, and restic's arguments. restic exits with 3 if
-  /// it could not read a file, which is no fault if all those were deleted meanwhile.
+  /// The script's arguments are the two paths of [LiveFiles], the volume's name, and restic's
+  /// arguments. restic exits with 3 if it could not read some files. The script treats that as
+  /// success if all of those files were deleted during the backup.
   private static final String BACK_UP =
       """
       data=$(realpath -e -- "$1") && ln -s "$(dirname "$data")" .live && mkdir .skep-files || exit 1
@@ -37,7 +39,7 @@ final class LiveBackup {
 
   private LiveBackup() {}
 
-  /// Runs a restic backup on the files of a volume.
+  /// Returns a site that runs a restic backup command on the live files of a volume.
   static ProgramSite site(VolumeCopier copier, String volume, LiveFiles files) {
     return (restic, in, out) -> {
       var arguments = new ArrayList<>(List.of("-c", BACK_UP, "sh"));
@@ -51,7 +53,8 @@ final class LiveBackup {
     };
   }
 
-  /// Gives a restored live snapshot the layout of all others.
+  /// Moves the data of a restored live snapshot out of `.live`, so that it has the same layout as
+  /// any other restored snapshot.
   static void arrange(CopyDirectory restored, BackupSnapshot snapshot) throws IOException {
     if (snapshot.volumes().size() == 1) {
       Programs.shell(

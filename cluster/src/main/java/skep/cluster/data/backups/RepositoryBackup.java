@@ -146,7 +146,8 @@ record RepositoryBackup(
         });
   }
 
-  /// restic reads only the files that have changed since the volume's last snapshot.
+  /// Backs up a volume in place. The volume's last snapshot is the parent, so that restic reads
+  /// only the files that have changed.
   private Uploaded live(BackupOrder order, Restic restic, Consumer<String> steps)
       throws IOException {
     steps.accept("uploading");
@@ -166,16 +167,17 @@ record RepositoryBackup(
       if (parent.isEmpty() || e instanceof InterruptedIOException) {
         throw e;
       }
-      // A damaged parent would fail every later backup.
+      // Retry without the parent snapshot, because a damaged parent would fail every later backup.
       draft = restic.draft(site, List.of(), order.swarm(), takenAt);
     }
-    // A restore or a move may have replaced the files meanwhile.
+    // Check the marker again, because a restore or a move may have replaced the files meanwhile.
     var _ = copier.files(order.volume(), markers);
     return published(order, restic, draft, takenAt);
   }
 
-  /// restic takes any end of its input, even by a crash, for the end of the dump, so its snapshot
-  /// is a draft. `--stdin-from-command` needs restic 0.17, and Debian 12 has 0.14.
+  /// Pipes a dump into restic. restic treats any end of its input as the end of the dump, even
+  /// after a crash, so the snapshot stays a draft until the dump is known to be complete.
+  /// `--stdin-from-command` needs restic 0.17, and Debian 12 has 0.14.
   private Uploaded dump(BackupOrder order, Restic restic, Consumer<String> steps)
       throws IOException {
     var run = order.run();
@@ -212,7 +214,7 @@ record RepositoryBackup(
     return uploaded(order, takenAt, new ResticSummary(id, draft.bytes()), volumes);
   }
 
-  /// @param diskBytes by volume: of its copy, or of what restic has read
+  /// @param diskBytes returns the size of a volume's copy, or of the data that restic has read
   private static SortedMap<String, BackedUpVolume> volumes(
       BackupOrder order, ToLongFunction<String> diskBytes) {
     var source = order.run().source();

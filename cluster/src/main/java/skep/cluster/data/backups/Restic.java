@@ -44,7 +44,8 @@ final class Restic {
   private static final String PLAN_TAG = "plan=";
   private static final String NODE_TAG = "node=";
 
-  /// The only tag of a snapshot that may be cut short. No restore and no retention sees it.
+  /// The only tag of a draft, which is a snapshot that may be truncated. Restores and retention
+  /// ignore drafts.
   private static final String DRAFT_TAG = "skep-draft";
 
   private static final Pattern DAMAGE =
@@ -98,7 +99,7 @@ final class Restic {
   /// An item of `restic snapshots --json`.
   ///
   /// @param summary since restic 0.17
-  /// @param original its id before its tags were changed
+  /// @param original the snapshot's id before its tags were changed
   @Json
   record ResticSnapshot(
       String id,
@@ -198,7 +199,7 @@ final class Restic {
         && Pattern.compile(MISSING).matcher(text).find();
   }
 
-  /// The tags of a run's snapshot.
+  /// Returns the tags for the snapshot of a run.
   ///
   /// @param lastGood present if the snapshot may lack data
   static List<String> tags(BackupOrder order, Optional<String> lastGood, boolean isIncomplete) {
@@ -241,7 +242,8 @@ final class Restic {
     return summary.orElseThrow(() -> new IOException("restic did not report a snapshot"));
   }
 
-  /// Makes a snapshot that counts only after [#publish], and removes those that were left.
+  /// Makes a draft snapshot, which is ignored until [#publish] tags it. First removes the drafts
+  /// that this swarm's earlier runs have left behind.
   ResticSummary draft(ProgramSite site, List<String> source, String swarm, Instant takenAt)
       throws IOException {
     var forget = new ArrayList<>(List.of("forget"));
@@ -256,7 +258,8 @@ final class Restic {
     return backUp(site, source, swarm, takenAt, List.of(DRAFT_TAG));
   }
 
-  /// Gives a draft its tags, and returns its new id. restic exits with 0 if it cannot tag.
+  /// Replaces the tags of a draft, and returns the snapshot's new id. The result is checked in the
+  /// list of snapshots, because restic exits with 0 even if tagging fails.
   String publish(ResticSummary draft, List<String> tags) throws IOException {
     var words = new ArrayList<>(List.of("tag", draft.snapshot()));
     tags.forEach(tag -> words.add("--set=" + tag));
@@ -373,8 +376,8 @@ final class Restic {
     return snapshot.withSizeBytes(ModelJson.read(ResticStats.class, json).bytes());
   }
 
-  /// Unpacks a snapshot, and compares the files with it. The cache would hide damage that every
-  /// other host meets.
+  /// Restores a snapshot, and verifies the restored files. restic's cache is bypassed, because it
+  /// could hide damage that would fail a restore on any other host.
   void restore(BackupSnapshot snapshot, CopyDirectory directory) throws IOException {
     var help = new Programs.BoundedOutput();
     require("restore from", run(copier::run, help, List.of("help", "restore")));
@@ -441,7 +444,7 @@ final class Restic {
 
   private IOException failure(String action, ProgramExit exit) {
     var advice = DAMAGE.matcher(exit.stderr()).find() ? IF_DAMAGED : "";
-    // SFTP has no other word for a full disk.
+    // SFTP reports a full disk only with this generic error code.
     advice = exit.stderr().contains("SSH_FX_FAILURE") ? IF_FULL : advice;
     return new IOException(
         "cannot %s repository %s: %s%s".formatted(action, location, Programs.reason(exit), advice));

@@ -21,14 +21,14 @@ import skep.client.TransferStream;
 import skep.cluster.data.copier.VolumeCopier;
 import skep.model.BackupResult;
 
-/// Joins a run of restic, which the leader has ordered, with the transfer of its client. Either may
-/// come first. Thread-safe.
+/// Pairs a restic command that the leader has ordered with the transfer of the client that asked
+/// for the command. The order and the transfer may arrive in any order. Thread-safe.
 final class ResticSessions {
   private static final long WAIT_SECONDS = 60;
 
   private final VolumeCopier copier;
 
-  /// By the id of the run.
+  /// The open sessions, by run id.
   private final Map<String, Session> open = new ConcurrentHashMap<>();
 
   private record Session(SynchronousQueue<TransferStream> client, CountDownLatch ended) {}
@@ -44,7 +44,7 @@ final class ResticSessions {
 
   /// Serves [skep.client.VolumeBackups#RESTIC].
   ///
-  /// @param cancel ends a run by its id, after an interrupt
+  /// @param cancel cancels the run with the given id; called if this thread is interrupted
   void serve(String runId, TransferStream client, Consumer<String> cancel) throws IOException {
     var session = session(runId);
     try {
@@ -60,7 +60,8 @@ final class ResticSessions {
     }
   }
 
-  /// Blocks; an interrupt cancels it. A restarted daemon has no client, so nothing runs twice.
+  /// Waits for the client, and then runs restic. Blocks; an interrupt cancels the run. The command
+  /// never runs twice, because a restarted daemon has lost the client's transfer.
   BackupResult run(BackupOrder order, List<String> arguments) throws InterruptedException {
     var session = session(order.run().id());
     try {
@@ -73,7 +74,8 @@ final class ResticSessions {
     }
   }
 
-  /// Returns why restic has not run to its end, or an empty text.
+  /// Runs restic for the client. Returns why restic could not finish, or an empty string if it
+  /// exited, with whatever exit code.
   private String run(BackupOrder order, List<String> arguments, TransferStream client) {
     try {
       var input = new ByteArrayInputStream(client.readText().getBytes(UTF_8));
@@ -86,7 +88,7 @@ final class ResticSessions {
             }
           };
       var restic = new ResticCommands(order.access());
-      // A cancelled command leaves a stale lock. Read-only credentials cannot remove one.
+      // Remove any stale lock of a cancelled command. Read-only credentials make this fail.
       var _ = copier.run(restic.of(List.of("unlock")), nullInputStream(), nullOutputStream());
       var exit = copier.run(restic.of(arguments), input, pieces);
       client.out().write(new byte[Integer.BYTES]);

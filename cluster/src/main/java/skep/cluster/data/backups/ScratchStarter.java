@@ -16,18 +16,19 @@ import skep.cluster.engine.ScratchContainers.ScratchSpec;
 import skep.model.ProjectMount;
 import skep.model.TaskSpec;
 
-/// Starts containers from a model, with its image, secrets, configs and read-only project files.
+/// Starts a scratch container from a [ScratchModel], with the model's image, secrets, configs and
+/// read-only project files.
 ///
 /// @param files provides project files
 public record ScratchStarter(
     Optional<ScratchContainers> containers, ImageSupplier images, MountPreparer files) {
-  /// Gets the image as a task with this spec would.
+  /// Pulls an image in the same way as a task with the given spec would.
   @FunctionalInterface
   public interface ImageSupplier {
     void pull(TaskSpec spec) throws IOException;
   }
 
-  /// @param command empty: that of the service
+  /// @param command the command to run; if empty, the service's own command runs
   ScratchContainer start(ScratchModel model, List<String> command, List<ScratchMount> mounts)
       throws IOException, InterruptedException {
     var engine =
@@ -35,7 +36,7 @@ public record ScratchStarter(
     var container = model.task().spec().containerSpec();
     var shipped =
         container.mounts().stream().filter(it -> ProjectMount.shippedTree(it).isPresent()).toList();
-    // An image that the node has will do, so that a registry's outage fails nothing.
+    // Use the node's image if there is one, so that a registry outage does not fail the run.
     boolean isNever = container.options().get(PULL_POLICY).text().equals("never");
     var options = container.options().with(PULL_POLICY, isNever ? "never" : "missing");
     var isolated = container.withMounts(shipped).withOptions(options);

@@ -14,7 +14,7 @@ import skep.client.BackupCalls.RepositoryAccess;
 import skep.model.Backup;
 
 /// The swarm's state as a file of `skep swarm backup`. It is sealed although restic encrypts, so
-/// that one reader serves files and snapshots.
+/// that the same code can read backup files and snapshots.
 ///
 /// @param warning why a host like this one would refuse to restore it; empty: it would not
 @SuppressWarnings("ArrayRecordComponent") // never compared

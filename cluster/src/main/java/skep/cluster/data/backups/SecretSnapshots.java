@@ -12,8 +12,10 @@ import skep.spec.ProjectBackup;
 /// Keeps a project's secrets in its repository, with a snapshot for each change. They reach restic
 /// through a pipe, never through the node's disk.
 record SecretSnapshots(Restic restic) {
-  /// Compares the content, which also replaces a snapshot that a crash has cut short, or that a
-  /// repair has left without its data. A new one may reuse damaged data, so that is read again.
+  /// Stores the secrets unless the newest snapshot has the same content. A snapshot that a crash
+  /// has truncated, or that a repair has left without data, is thus replaced too. If the old
+  /// snapshot was unreadable, the new one is read back, because restic may have reused the damaged
+  /// data.
   void store(ProjectSecrets secrets, BackupOrder order) throws IOException {
     var name = ProjectBackup.secretsName(secrets.project());
     var wanted = ModelJson.bytes(secrets);

@@ -87,7 +87,8 @@ record TrialRestore(VolumeCopier copier, IsolatedContainers containers) {
                         .formatted(order.access().repository().location(), order.volume())));
   }
 
-  /// A dump without a load command is at `/dump`, beside an empty volume to load it into.
+  /// Returns the mounts for the verification command. A dump without a load command is mounted at
+  /// `/dump`, and the command gets an empty volume into which it can load the dump.
   private static List<ScratchMount> mounts(
       VerifyJob job, List<String> volumes, boolean hasFiles, CopyDirectory scratch)
       throws IOException {

@@ -104,7 +104,8 @@ final class CopierCalls {
       PASSED,
       /// The number is the copy's instant in milliseconds. The daemon responds with its records.
       COMMITTING,
-      /// The text says how the pause was exceeded, and the number is the need in milliseconds.
+      /// The text says how the pause was exceeded, and the number is the pause that the copy needs,
+      /// in milliseconds.
       GIVEN_UP,
       /// The text is the result.
       DONE

@@ -29,7 +29,8 @@ public interface VolumeCopier extends AutoCloseable {
   /// Parameter of the transfer: the volumes, separated by commas. The target accepts no others.
   String VOLUMES_PARAM = TransferRules.VOLUMES_PARAM;
 
-  /// Is in the message of each failure for lack of room in a store, also in that of another node.
+  /// The text that every error message contains if a copy store is full, whether the store is on
+  /// this node or on another.
   String NO_ROOM = "not enough disk space for the copy";
 
   /// Copies volumes of this node into a store. One round at a time may write to a name.
@@ -75,7 +76,8 @@ public interface VolumeCopier extends AutoCloseable {
     throw new IOException("this node's engine has no host directories");
   }
 
-  /// Where programs can read a volume in place. Refused unless it has its marker in `expected`.
+  /// Returns the paths at which programs can read a volume in place. Fails if `expected` has a
+  /// marker for the volume and the volume does not carry that marker.
   default LiveFiles files(String volume, SortedMap<String, Marker> expected) throws IOException {
     throw new IOException("this node's engine has no files");
   }
@@ -127,7 +129,7 @@ public interface VolumeCopier extends AutoCloseable {
     WholeCopy commit(SortedMap<String, String> directories, Instant instant) throws IOException;
   }
 
-  /// @param record of what `skep up` has sent to the volume; it need not exist
+  /// @param record the file that records what `skep up` has sent to the volume; it may not exist
   record LiveFiles(Path data, Path record) {}
 
   /// @param instant the copy has everything that was written before
@@ -140,14 +142,14 @@ public interface VolumeCopier extends AutoCloseable {
     private final String reason;
     private final Duration needed;
 
-    /// @param needed an estimate of the freeze, or a lower bound
+    /// @param needed an estimate or a lower bound of how long the freeze would have to last
     public PauseExceededException(String reason, Duration needed) {
       super(reason + "; raise --max-pause");
       this.reason = reason;
       this.needed = needed;
     }
 
-    /// The message without its advice.
+    /// Returns the message without the advice to raise `--max-pause`.
     public String reason() {
       return reason;
     }

@@ -55,9 +55,10 @@ public record WholeCopy(
     return volumes.stream().flatMap(volume -> volume.lastRound(name).stream()).toList();
   }
 
-  /// The rounds that the node reports to the leader. A lasting copy without a counted round gets a
-  /// round 0 with a marker that no home has, so that it is listed but never compared. The temporary
-  /// copies of backups and restores get none.
+  /// Returns the rounds that the node reports to the leader. A standby, move or set-aside copy
+  /// without a numbered round is reported as round 0, with a marker that no home has, so that the
+  /// leader lists the copy but never compares it. The temporary copies of backups and restores are
+  /// not reported.
   public List<VolumeRound> reportedRounds() {
     boolean isLasting = isSetAside || name.startsWith("standby-") || name.startsWith("move-");
     return volumes.stream()

@@ -120,7 +120,7 @@ final class TreeKeeper {
 
   /// On a manager, fetches the trees in use that it lacks.
   ///
-  /// @throws IOException after all were tried, if one that is required is still missing
+  /// @throws IOException after all trees were tried, if a required tree is still missing
   void catchUp() throws IOException {
     var failures = new ArrayList<IOException>();
     for (var id : state.get().<Set<String>>map(UsedTrees::of).orElse(Set.of())) {

@@ -10,9 +10,9 @@ import skep.base.Subprocess;
 final class ContainerNamespace {
   private ContainerNamespace() {}
 
-  /// The daemon's unit does not see the Engine's namespace files where mounts are private, as in
-  /// LXC, and may not open the namespace of another process. There the program gets a unit of its
-  /// own.
+  /// Runs `program` with `nsenter`. If that fails under systemd, runs the program again in a
+  /// transient unit. Where mounts are private, as in LXC, the daemon's own unit cannot see the
+  /// Engine's namespace files, and it may not open the namespace of another process.
   static ProcessResult run(InspectContainerResponse running, List<String> program) {
     var file = running.getNetworkSettings().getSandboxKey();
     var result = run(program, "nsenter", "--net=" + file);

@@ -530,7 +530,8 @@ public final class DockerEngine implements Engine, AutoCloseable {
     return Optional.of(new DockerScratch(streams, this::startScratch));
   }
 
-  /// The container starts before a sweep can remove its secrets, which it then keeps.
+  /// Writes the secrets and configs of a scratch container, and starts the container before a sweep
+  /// can remove those files. A running container keeps the files that it has mounted.
   private void startScratch(ScratchSpec spec, DockerScratch.Starter starter) {
     var templates = new TaskTemplate(spec.task(), node);
     var image = spec.task().spec().containerSpec().image();

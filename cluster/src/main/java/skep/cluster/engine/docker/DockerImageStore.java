@@ -59,8 +59,9 @@ final class DockerImageStore implements EngineImages {
     supply = Optional.of(given);
   }
 
-  /// The Engine's name for any image of a spec. A pushed image gets a service's name only with its
-  /// first task here, so any of its names will do.
+  /// Returns a name under which the Engine knows the image of a spec. For a pushed image this is
+  /// any of its local tags, because the image gets a service's tag only when the service's first
+  /// task runs on this node.
   String anyName(String reference) {
     return PushedImage.idIn(reference).stream()
         .flatMap(

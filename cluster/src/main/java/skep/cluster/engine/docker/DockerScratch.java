@@ -38,7 +38,8 @@ import skep.model.Fields;
 import skep.model.Task;
 import skep.template.TaskTemplate;
 
-/// Scratch containers on a Docker Engine. Their settings are an allow-list of the task's.
+/// Scratch containers on a Docker Engine. A scratch container gets only the settings of its task
+/// that this class explicitly copies.
 ///
 /// @param prepare writes the task's secrets and configs, and then calls the starter
 record DockerScratch(DockerStreams streams, BiConsumer<ScratchSpec, Starter> prepare)
@@ -51,8 +52,8 @@ record DockerScratch(DockerStreams streams, BiConsumer<ScratchSpec, Starter> pre
 
   @FunctionalInterface
   interface Starter {
-    /// @param task has its secrets and configs among its mounts
-    /// @param image its name on this Engine
+    /// @param task the task, with its secrets and configs added to its mounts
+    /// @param image the name of the task's image on this Engine
     /// @return the container's id
     String start(Task task, String image, TaskTemplate templates);
   }
@@ -122,7 +123,8 @@ record DockerScratch(DockerStreams streams, BiConsumer<ScratchSpec, Starter> pre
         var target = new Volume(mount.target());
         binds.add(new Bind(source.get(), target, AccessMode.rw, SELContext.shared));
       } else {
-        // The Engine gives only a volume the owner and the files that the image has at its path.
+        // Use a volume, because the Engine copies the image's files and their owner only into a
+        // volume, and not into a bind mount.
         var options = source.map(path -> Map.of("type", "none", "o", "bind", "device", path));
         var driver = new Driver().withName("local").withOptions(options.orElse(Map.of()));
         volumes.add(
@@ -157,7 +159,8 @@ record DockerScratch(DockerStreams streams, BiConsumer<ScratchSpec, Starter> pre
     return client().listContainersCmd().withShowAll(true).withLabelFilter(labels).exec();
   }
 
-  /// The Engine responds only at the end, and goes on if the request times out.
+  /// Stops the container in the background. The Engine responds only after the container has
+  /// exited, and continues the stop if the request times out.
   private void stop(String name) {
     int seconds = Math.toIntExact(Duration.ofDays(1).toSeconds());
     var _ =

@@ -10,7 +10,7 @@ import skep.model.PushedImage.ImageVariant;
 
 /// An inspected image in Docker's API. docker-java's class lacks the descriptor.
 ///
-/// @param descriptor only in the containerd store, since Docker 28
+/// @param descriptor present only with the containerd image store of Docker 28 or later
 @Json
 record ImageDetails(
     @Json.Property("Id") String id,
@@ -34,8 +34,9 @@ record ImageDetails(
     }
   }
 
-  /// The classic store names an image after its config. The containerd store tells the config's
-  /// digest only if BuildKit has noted it.
+  /// Describes the image, or returns empty if the digest of its config is unknown. In the classic
+  /// store, that digest is the image's id. The containerd store reports the digest only if BuildKit
+  /// has added it as an annotation.
   Optional<ImageVariant> variant(boolean isContainerdStore) {
     var config =
         isContainerdStore

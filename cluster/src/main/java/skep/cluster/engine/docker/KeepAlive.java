@@ -11,26 +11,28 @@ import java.util.stream.Stream;
 import skep.core.orchestrator.ContainerLabels;
 import skep.model.Fields;
 
-/// Makes a container's kernel give up a dead TCP peer after about two minutes instead of two hours,
-/// so that a database frees the sessions and locks of a host that has died.
+/// Makes a container's TCP connections to a dead peer time out after about two minutes instead of
+/// two hours, so that a database frees the sessions and locks of a host that has died.
 ///
-/// The settings are written after the start. As sysctls of the container they could fail its start,
-/// and would not reach the containers that run through an upgrade. Thread-safe.
+/// The settings are written after the container has started. As sysctls in the container's
+/// configuration, they could make the start fail, and would not reach containers that keep running
+/// during an upgrade of skep. Thread-safe.
 final class KeepAlive {
   private static final System.Logger LOG = System.getLogger(KeepAlive.class.getName());
 
-  /// The nine probes of an idle connection span 56 s. Their number stays, because programs that set
-  /// their own interval rely on it. Data is retransmitted for 51 s, and given up after 102 s.
+  /// The nine keep-alive probes of an idle connection span 56 s. The number of probes keeps its
+  /// default, because programs that set their own interval rely on it. Unacknowledged data is
+  /// retransmitted for 51 s, and the connection times out after 102 s.
   private static final List<String> SETTINGS =
       List.of(
           "net.ipv4.tcp_keepalive_time=60",
           "net.ipv4.tcp_keepalive_intvl=7",
           "net.ipv4.tcp_retries2=8");
 
-  /// The start time of the run that has the settings, by container id.
+  /// The start time of each container when it last got the settings, by container id.
   private final Map<String, String> applied = new ConcurrentHashMap<>();
 
-  /// Whether `container` runs, and this is the first call for that run.
+  /// Returns whether `container` is running and this is the first call since it started.
   boolean isDue(InspectContainerResponse container) {
     var startedAt = Fields.text(container.getState().getStartedAt());
     return Boolean.TRUE.equals(container.getState().getRunning())
@@ -41,7 +43,8 @@ final class KeepAlive {
     applied.remove(containerId);
   }
 
-  /// One at a time, because a daemon that starts may find hundreds of containers.
+  /// Writes the settings into a container's namespace. Calls are serialized, because a starting
+  /// daemon may find hundreds of containers.
   synchronized void apply(InspectContainerResponse running) {
     var settings = settings(running);
     if (settings.isEmpty()) {
@@ -50,15 +53,16 @@ final class KeepAlive {
     var program = Stream.concat(Stream.of("sysctl", "-qw"), settings.stream()).toList();
     var result = ContainerNamespace.run(running, program);
     if (!result.isOk()) {
-      // A short job has often ended by now.
+      // This is no warning, because a short job has often exited before the settings are written.
       LOG.log(
           Level.INFO,
           "%s has the kernel's keep-alive times: %s".formatted(running.getName(), result.why()));
     }
   }
 
-  /// None for a namespace that is not the container's own, and for a project in place, which
-  /// behaves as under Docker Compose.
+  /// Returns the settings that the container does not set itself. Returns none if the container has
+  /// no network or shares another namespace, or if it belongs to an in-place project, which must
+  /// behave as under Docker Compose.
   static List<String> settings(InspectContainerResponse container) {
     var config = Optional.ofNullable(container.getHostConfig()).orElseGet(HostConfig::new);
     var mode = Fields.text(config.getNetworkMode());

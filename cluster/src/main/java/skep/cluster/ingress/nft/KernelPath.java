@@ -110,7 +110,9 @@ final class KernelPath {
     gone.forEach(this::forget);
   }
 
-  /// The proxy has the same rule for its connections.
+  /// Returns whether the task left recently and its port has no rules for other tasks. Its
+  /// connections are then kept, in case the outage is short. The proxy treats its own connections
+  /// in the same way.
   private boolean mayReturn(Departed task) {
     return departed.isRecent(task)
         && loaded.stream().noneMatch(port -> port.published().equals(task.published()));

@@ -65,7 +65,8 @@ record ThreadedCopyWorker(VolumeCopier copier, MountCalls images) implements Cop
         Thread::startVirtualThread);
   }
 
-  /// Counted rounds come first, because the leader stores only a limited number.
+  /// Returns the rounds of the stored copies. Rounds with the number 0 come last, because the
+  /// leader stores only a limited number of rounds.
   private List<VolumeRound> storedRounds() throws IOException {
     return copier.copies().stream()
         .flatMap(copy -> copy.reportedRounds().stream())

@@ -11,12 +11,13 @@ import skep.model.IpRange;
 /// EngineException}.
 record Attachments(OverlayTable table, String nodeId) {
 
-  /// The connection with the name of the network that it refers to.
+  /// Returns the connection with its network reference resolved to the network's name.
   Connection named(Connection given) {
     return new Connection(network(given).name(), given.container(), given.aliases(), given.ips());
   }
 
-  /// The same, if the network takes this container.
+  /// Like [#named], but fails unless the network is attachable and the requested addresses are in
+  /// this node's ranges.
   Connection toConnect(Connection wanted) {
     var network = network(wanted);
     if (!network.settings().isAttachable()) {

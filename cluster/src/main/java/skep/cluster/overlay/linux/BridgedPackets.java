@@ -39,7 +39,8 @@ final class BridgedPackets {
     }
   }
 
-  /// Whether these packets meet a FORWARD chain that drops, and has lost Docker's rules.
+  /// Returns whether bridged packets pass through a FORWARD chain that drops packets and has lost
+  /// Docker's rules.
   static boolean lacksDockerRules() {
     return isFiltering()
         && ForwardPolicy.lacksDockerRules(

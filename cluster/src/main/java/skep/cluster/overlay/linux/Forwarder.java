@@ -22,10 +22,11 @@ import java.util.concurrent.TimeUnit;
 
 /// Asks other resolvers, from the host's network namespace. Blocks; thread-safe.
 final class Forwarder {
-  /// For each server, as in Docker's resolver.
+  /// The timeout for each server, which is the same as in Docker's resolver.
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
-  /// All servers are asked within this time, because some tasks ask through Docker's resolver.
+  /// The time within which all servers are asked. Some tasks send their queries through Docker's
+  /// resolver, which gives up after 4 s.
   private static final Duration FALLBACK = Duration.ofMillis(3_500);
 
   private static final int SERVERS_MAX = 3;

@@ -27,7 +27,8 @@ record NameClients(@Json.Property("Clients") SortedMap<String, NameClient> clien
   ///   version started have any
   /// @param taskId empty if it is not a task or an earlier version started it; likewise `serviceId`
   ///   and `slot`
-  /// @param stack counts if its service is in no stack, like the job of `skep run`; may be empty
+  /// @param stack the stack to use if the client's service is in no stack, as with the job of `skep
+  ///   run`; may be empty
   /// @param links names of services by the alias that only this client uses, in lower case
   /// @param hasNextResolver whether it asks another resolver when this one refuses
   /// @param isInternal whether it has no way out, so that no query may leave for it

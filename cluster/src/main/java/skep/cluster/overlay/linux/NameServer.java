@@ -126,8 +126,10 @@ final class NameServer {
         : NameClient.UNKNOWN;
   }
 
-  /// An alias or hostname with a dot may be a public name, whose other records stay visible, as in
-  /// Docker. MX stays empty, so that mail goes to the name's address.
+  /// Returns whether to forward a query although its name belongs to a container. An alias or
+  /// hostname with a dot may also be a public name, so queries for types other than A, AAAA and MX
+  /// are forwarded, as in Docker. The MX answer stays empty, so that mail goes to the container's
+  /// address.
   private static boolean isPublicRecord(DnsQuery query, NameClient client, List<OverlayNames> in) {
     var name = query.name();
     return !List.of(DnsQuery.A, DnsQuery.AAAA, DnsQuery.MX).contains(query.type())

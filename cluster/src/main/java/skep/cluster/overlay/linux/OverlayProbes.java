@@ -48,7 +48,8 @@ public final class OverlayProbes {
         });
   }
 
-  /// Whether `ip` answers a small ping from a namespace in time; empty if none could be sent.
+  /// Sends a small ping from `namespace`, and returns whether `ip` answers in time. Returns empty
+  /// if the ping could not be sent.
   static Optional<Boolean> answers(Path namespace, String ip, Duration timeout) {
     var address = Inet4Address.ofLiteral(ip);
     try {

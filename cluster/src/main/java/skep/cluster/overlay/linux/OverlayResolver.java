@@ -40,7 +40,8 @@ final class OverlayResolver implements AutoCloseable {
   private static final Duration TCP_IDLE = Duration.ofSeconds(8);
   private static final int CLIENT_CONNECTIONS_MAX = 512;
 
-  /// Holds a burst of lookups. The kernel grants at most `net.core.rmem_max`.
+  /// The receive buffer is large enough for a burst of queries. The kernel grants at most
+  /// `net.core.rmem_max`.
   private static final int RECEIVE_BUFFER_BYTES = 1024 * 1024;
 
   private final String nodeId;
@@ -229,7 +230,8 @@ final class OverlayResolver implements AutoCloseable {
         return;
       }
       if (decision.get() instanceof Decision.Forward forward) {
-        // The excess is dropped: clients repeat a lost query, but many give up after SERVFAIL.
+        // Drop a query above the limit: clients retry a lost query, but many give up after
+        // SERVFAIL.
         if (forwards.enter(from.getAddress())) {
           var asked = new byte[in.limit()];
           in.get(0, asked);
@@ -332,8 +334,9 @@ final class OverlayResolver implements AutoCloseable {
     }
   }
 
-  /// Limit of concurrent requests for each client. All clients together get 50% more, which has to
-  /// fit into the heap of the [StandbyResolver] while three DNS servers are silent.
+  /// Limits the concurrent requests of each client. The limit for all clients together is 50%
+  /// higher. That many requests must fit into the heap of the [StandbyResolver], even while each
+  /// waits for three unresponsive DNS servers.
   private static final class ClientLimit {
     private final int maxEach;
     private final Map<InetAddress, Integer> used = new HashMap<>();

@@ -12,9 +12,9 @@ import skep.base.DepartedTasks;
 import skep.core.overlay.table.OverlayTable;
 import skep.core.overlay.table.PathPing;
 
-/// Pings a few of the nodes that share a plain or an encrypted network with this one. The peers
-/// take turns, and silent ones are pinged again. Their kernels answer, so a daemon may be busy or
-/// restarting.
+/// Pings a few of the nodes that share a network with this node, for either the unencrypted or the
+/// encrypted networks. The peers take turns, and a silent peer is pinged again in the next round. A
+/// peer's kernel answers the ping, so a busy or restarting daemon does not affect the result.
 final class PeerPings {
   static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -29,7 +29,8 @@ final class PeerPings {
 
   private record Peer(String id, String networkId, String ip) {}
 
-  /// @param answers pings an address; empty if that is not possible
+  /// @param answers pings an address and returns whether it answered, or empty if the ping could
+  ///   not be sent
   PeerPings(String nodeId, boolean isEncrypted, Function<String, Optional<Boolean>> answers) {
     this.nodeId = nodeId;
     this.isEncrypted = isEncrypted;

@@ -27,7 +27,7 @@ import skep.core.overlay.table.OverlayTable.OverlayTask;
 /// that a container cannot reach services of other networks. A UDP flow is marked with its task's
 /// address, which allows deleting the flow when the task has left. A TCP connection, which outlasts
 /// that, is marked with the complement of the address. Other forwarded connections, such as those
-/// of [PortTunnel], get the mark 1, because the flows without a mark are deleted at times.
+/// of [PortTunnel], get the mark 1, so that they survive when the unmarked flows are deleted.
 ///
 /// @param backends addresses of tasks, by virtual address; without tasks, clients are refused
 /// @param legs this node's own addresses in the networks, where names are resolved

@@ -32,7 +32,8 @@ final class VirtualIps {
   private OverlayTable table = OverlayTable.EMPTY;
   private List<String> tasks = List.of();
 
-  /// Without a leader: the tasks that did not answer their last ping.
+  /// The addresses of the tasks that did not answer their last ping. Tasks are pinged for this set
+  /// only while the node has no leader.
   private final Set<String> silent = new TreeSet<>();
 
   private int nextPing;
@@ -96,7 +97,8 @@ final class VirtualIps {
 
   /// Restores rules and routes that were removed, and resets the connections to dead tasks.
   ///
-  /// @param hasLeader false: no table will say which tasks have died, so this finds out
+  /// @param hasLeader whether the node has a leader. Without a leader no table reports dead tasks,
+  ///   so this method pings the tasks itself
   Optional<String> repair(boolean hasLeader) {
     reset(departed.takeDead(this::answers));
     if (!hasLeader) {
@@ -108,7 +110,8 @@ final class VirtualIps {
     return balance();
   }
 
-  /// Pings the tasks that another replica could stand in for, in turn if there are many.
+  /// Pings the tasks of services that have several replicas. If there are more than [#PINGS_MAX]
+  /// such tasks, successive calls take them in turn.
   private void pingReplicas() {
     var replicas =
         VirtualIpRules.tasksIn(
