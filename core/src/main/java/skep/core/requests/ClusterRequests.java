@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import skep.core.history.OldSideWrites;
 import skep.core.requests.ControlException.Kind;
-import skep.core.routing.IngressRouter;
 import skep.core.store.Draft;
 import skep.model.Cluster;
 import skep.model.Feature;
@@ -164,7 +163,7 @@ final class ClusterRequests {
   }
 
   private static void checkAddresses(NodeSpec spec) {
-    var label = spec.labels().getOrDefault(IngressRouter.ADDRESS_LABEL, "");
+    var label = spec.labels().getOrDefault(Node.ADDRESS_LABEL, "");
     for (var address : label.isEmpty() ? List.<String>of() : List.of(label.split(",", -1))) {
       try {
         var _ = InetAddress.ofLiteral(address.strip());
@@ -172,7 +171,7 @@ final class ClusterRequests {
         throw new ControlException(
             Kind.INVALID,
             "label %s=%s: '%s' is not an IP address (several: separated by commas)"
-                .formatted(IngressRouter.ADDRESS_LABEL, label, address.strip()));
+                .formatted(Node.ADDRESS_LABEL, label, address.strip()));
       }
     }
   }

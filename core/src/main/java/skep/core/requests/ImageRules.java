@@ -65,7 +65,7 @@ public final class ImageRules {
   private void dropBuilds(Predicate<StackBuild> isDropped) {
     draft.state().all(PushedImage.KIND).values().stream()
         .filter(image -> image.builds().stream().anyMatch(isDropped))
-        .forEach(image -> draft.put(without(image, isDropped)));
+        .forEach(image -> draft.put(withoutBuilds(image, isDropped)));
   }
 
   private String nameInSwarm(PushedImage given) {
@@ -77,7 +77,7 @@ public final class ImageRules {
     new ImageNames(state, "")
         .ofSwarm(name)
         .filter(other -> !other.id().equals(image.id()))
-        .ifPresent(other -> draft.put(without(other, List.of(name))));
+        .ifPresent(other -> draft.put(withoutTag(other, name)));
     var merged = known.map(before -> merged(before, image)).orElse(image);
     boolean isBuilt =
         !given.builtTags().isEmpty() && state.managersWithout(Feature.BUILT_TAGS).isEmpty();
@@ -143,15 +143,13 @@ public final class ImageRules {
     // Older clients would deploy the image that an earlier version has named in the whole swarm.
     stored(draft.state(), left)
         .filter(image -> image.builtTags().contains(name) && isSuperseded(service, image, name))
-        .ifPresent(image -> draft.put(without(image, List.of(name))));
+        .ifPresent(image -> draft.put(withoutTag(image, name)));
   }
 
   /// Whether this service, and all that run the image, have a build of their own under the name.
   private boolean isSuperseded(Service service, PushedImage image, String name) {
     var state = draft.state();
-    var users = services(state, image);
-    return state.services().values().stream()
-        .filter(it -> it.id().equals(service.id()) || users.contains(it.name()))
+    return Stream.concat(state.service(service.id()).stream(), users(state, image))
         .allMatch(it -> new ImageNames(state, Owners.stackOf(it.spec())).own(name).isPresent());
   }
 
@@ -204,10 +202,7 @@ public final class ImageRules {
   }
 
   private static boolean isDeployed(ClusterState state, PushedImage image) {
-    return state.services().values().stream()
-        .map(Service::spec)
-        .filter(ImageRules::deploys)
-        .anyMatch(spec -> PushedImage.idIn(imageOf(spec)).equals(Optional.of(image.id())));
+    return users(state, image).anyMatch(service -> deploys(service.spec()));
   }
 
   /// A service has got this spec, so its image needs no hold any more.
@@ -265,11 +260,11 @@ public final class ImageRules {
     return Stream.concat(some.stream(), others.stream()).distinct().sorted().toList();
   }
 
-  private static PushedImage without(PushedImage image, List<String> tags) {
-    return image.withTags(image.tags().stream().filter(tag -> !tags.contains(tag)).toList());
+  private static PushedImage withoutTag(PushedImage image, String tag) {
+    return image.withTags(image.tags().stream().filter(it -> !it.equals(tag)).toList());
   }
 
-  private static PushedImage without(PushedImage image, Predicate<StackBuild> isDropped) {
+  private static PushedImage withoutBuilds(PushedImage image, Predicate<StackBuild> isDropped) {
     return image.withBuilds(image.builds().stream().filter(isDropped.negate()).toList());
   }
 
@@ -281,13 +276,13 @@ public final class ImageRules {
     var tag = ImageName.complete(name);
     var own = new ImageNames(state, stack).own(name);
     if (own.isPresent()) {
-      return store(without(own.get(), new StackBuild(stack, tag)::equals), name, true);
+      return store(withoutBuilds(own.get(), new StackBuild(stack, tag)::equals), name, true);
     }
     var id = "";
     for (var image : state.all(PushedImage.KIND).values()) {
       if (image.hasTag(tag) || (stack.isEmpty() && image.allTags().contains(tag))) {
-        var rest = without(image, build -> stack.isEmpty() && build.name().equals(tag));
-        id = store(without(rest, List.of(tag)), name, isForced);
+        var rest = withoutBuilds(image, build -> stack.isEmpty() && build.name().equals(tag));
+        id = store(withoutTag(rest, tag), name, isForced);
       } else if (image.id().equals(name)) {
         id = store(image.withTags(List.of()).withBuilds(List.of()), name, isForced);
       }
@@ -302,17 +297,14 @@ public final class ImageRules {
   /// Stores an image that has lost a name.
   private String store(PushedImage image, String name, boolean isForced) {
     var state = draft.state();
-    var rest = image;
     var users = services(state, image);
-    if (rest.allTags().isEmpty() && !users.isEmpty() && !isForced) {
+    if (image.allTags().isEmpty() && !users.isEmpty() && !isForced) {
       throw new ControlException(
           Kind.EXISTS,
           "image %s is in use by service %s".formatted(name, String.join(", ", users)),
           "--force removes the name; the image stays while a service needs it");
     }
-    if (rest.allTags().isEmpty()) {
-      rest = rest.withHeldUntil(Optional.empty());
-    }
+    var rest = image.allTags().isEmpty() ? image.withHeldUntil(Optional.empty()) : image;
     if (ImageCopies.isGarbage(rest, NamedImages.of(state))) {
       draft.remove(PushedImage.KIND, image.id());
     } else {
@@ -340,12 +332,12 @@ public final class ImageRules {
 
   /// Names of the services that run an image.
   public static List<String> services(ClusterState state, PushedImage image) {
+    return users(state, image).map(Service::name).sorted().toList();
+  }
+
+  private static Stream<Service> users(ClusterState state, PushedImage image) {
     return state.services().values().stream()
-        .filter(
-            service -> PushedImage.idIn(imageOf(service.spec())).equals(Optional.of(image.id())))
-        .map(Service::name)
-        .sorted()
-        .toList();
+        .filter(it -> PushedImage.idIn(imageOf(it.spec())).equals(Optional.of(image.id())));
   }
 
   private static String imageOf(ServiceSpec spec) {

@@ -61,16 +61,12 @@ import skep.model.Trial;
 /// - All functions are pure and read only the replicated state, so every leader computes the same
 ///   routes.
 public final class IngressRouter {
-  /// The node label that lists further source addresses of a node, separated by commas. It is meant
-  /// for addresses that the node cannot detect, such as those of a NAT gateway.
-  public static final String ADDRESS_LABEL = Node.ADDRESS_LABEL;
-
   private IngressRouter() {}
 
   /// Returns the addresses from which the swarm's nodes may connect: the addresses that each node
-  /// reports or advertises, the address that the leader sees, and those in [#ADDRESS_LABEL]. A node
-  /// that is joining has only its advertised address. Until some node has reported its addresses,
-  /// the result is empty, which means unknown.
+  /// reports or advertises, the address that the leader sees, and those in [Node#ADDRESS_LABEL],
+  /// such as that of a NAT gateway. A node that is joining has only its advertised address. Until
+  /// some node has reported its addresses, the result is empty, which means unknown.
   public static SortedSet<String> nodeAddresses(ClusterState state) {
     var addresses = new TreeSet<String>();
     if (state.nodes().values().stream()
