@@ -64,8 +64,8 @@ public final class AccessRules {
     return check(user, before, after, actions, List.of());
   }
 
-  /// The same for a dry run of `up`, which builds nothing. An image without a digest counts as
-  /// built; [#foresee] has judged those that the project does not build.
+  /// Checks a dry run of `up`, which builds nothing. An image without a digest counts as built;
+  /// [#foresee] has already checked the images that the project does not build.
   public static Optional<String> checkBeforeBuild(
       User user, ClusterState before, ClusterState after, List<StoreAction> actions) {
     var built =
@@ -302,7 +302,7 @@ public final class AccessRules {
       refusals.add(subject + " is in no stack, so it is only for administrators");
     } else if (!held.has(stack)) {
       var line = "%s may not deploy to stack %s".formatted(held.user.name(), stack);
-      // Only a request that names the stack is told to ask for it.
+      // Suggest the `--stack` grant only if the request itself names the stack.
       if (subject.equals("stack " + stack)) {
         refusals.addLine(line, Need.privilege(subject).grantedBy("--stack", stack));
       } else {
@@ -481,7 +481,8 @@ public final class AccessRules {
   private void image(Optional<PushedImage> old, Optional<PushedImage> now) {
     changed(old.map(PushedImage::tags), now.map(PushedImage::tags)).forEach(this::tag);
     changed(old.map(PushedImage::builds), now.map(PushedImage::builds)).forEach(this::build);
-    // A push that leaves a name of the whole swarm to its deployment needs the same right.
+    // While builds get swarm-wide tags, a push that leaves the tagging to its deployment needs the
+    // right to that tag too.
     now.filter(_ -> !ImageNames.belongToStacks(held.before))
         .filter(image -> image.heldUntil().isPresent() && !image.hasTag(image.name()))
         .filter(image -> !image.heldUntil().equals(old.flatMap(PushedImage::heldUntil)))
@@ -495,8 +496,8 @@ public final class AccessRules {
         .filter(each -> before.contains(each) != after.contains(each));
   }
 
-  /// The name of a build hides the registry's image only in its stack, so also from the privileged
-  /// services there.
+  /// Checks the tag of a stack's build. The tag shadows the registry's image only in that stack,
+  /// but there also for the privileged services, which the user may not change.
   private void build(StackBuild build) {
     if (!held.has(build.stack())) {
       forAdmins("image %s of stack %s".formatted(build.name(), build.stack()));
@@ -506,7 +507,8 @@ public final class AccessRules {
         isHiddenFrom(held.others().filter(it -> it.stack().equals(build.stack())), build.name());
   }
 
-  /// Refuses the name if one of these services runs its repository.
+  /// Records a refusal and returns true if one of the services runs an image from the repository of
+  /// `name`.
   private boolean isHiddenFrom(Stream<Service> services, String name) {
     var other = services.filter(it -> runs(it, name)).findFirst();
     other.ifPresent(it -> forAdmins("image %s, which service %s runs".formatted(name, it.name())));
@@ -517,10 +519,11 @@ public final class AccessRules {
     return Owners.repository(Holdings.imageOf(service.spec())).equals(Owners.repository(name));
   }
 
-  /// A name of the whole swarm hides the registry's image from every service.
+  /// Checks a swarm-wide tag, which shadows the registry's image for every service.
   private void tag(String name) {
     var repository = Owners.repository(name);
-    // The build of a stack gives no right to the name in the whole swarm.
+    // Only a swarm-wide tag of a running image passes on the right to the repository. A stack's
+    // build does not.
     boolean isInherited =
         held.before.services().values().stream()
             .filter(it -> runs(it, name))

@@ -36,8 +36,9 @@ public final class DeployerInputs {
         new UserGrants(stacks, grants.hosts(), grants.images(), grants.ports(), grants.networks()));
   }
 
-  /// The services of a stack that the user may not change. They keep their source when the user
-  /// deploys, or a change of their variables would have only that user's rights.
+  /// Returns the stack's services that the user may not change. These services keep their stored
+  /// source when the user deploys. Otherwise a later change of their variables would be applied
+  /// with only that user's rights.
   public static List<Service> closedTo(User user, ClusterState state, String stack) {
     var held = new Holdings(user, state, state);
     return Revisions.servicesOf(state, stack).stream().filter(it -> !held.mayChange(it)).toList();

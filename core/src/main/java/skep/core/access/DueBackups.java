@@ -23,21 +23,25 @@ import skep.model.Volume.Storage;
 import skep.model.Volume.VolumeSpec;
 import skep.spec.DataMounts;
 
-/// The backups that the volumes of one state have, and those that they are due. After a deployer's
-/// write, no service may write a volume that lacks the backups which it was due before.
+/// Prevents a deployer from ending or changing a volume's backups. A volume is *due* the backup
+/// plan that it had before the deployer's request, and after the request no service may write a
+/// volume that lacks that plan.
 ///
-/// A volume that loses its backups while nothing writes it, as after `down`, remembers them in a
-/// label. One that an administrator deploys without backups has no such label, and is due none.
+/// If a volume loses its plan while no service writes it, as after `down`, a label on the volume
+/// records the plan. A volume that an administrator deploys without backups has no such label, and
+/// is due no plan.
 public final class DueBackups {
-  /// Of a volume: the [#fingerprint] of the plan that it had when it went out of service.
+  /// The volume label that holds the [#fingerprint] of the plan that the volume had when its last
+  /// writer was removed.
   private static final String LABEL = ComposeLabels.MARK + ".backups-due";
 
   private final VolumeFacts facts;
   private final SortedMap<String, List<BackupPlan>> plans;
 
-  /// The jobs of `skep run` come and go unchecked, so no backup may depend on them.
+  /// Finds the plans in `state` without the jobs of `skep run`. Those jobs are temporary and their
+  /// removal is not checked, so no backup may depend on them.
   ///
-  /// @param jobs ids of those that count nevertheless
+  /// @param jobs ids of the jobs to include nevertheless
   private DueBackups(ClusterState state, List<String> jobs) {
     var lasting = new Draft(state);
     state.services().values().stream()
@@ -51,7 +55,7 @@ public final class DueBackups {
     return service.stack().isEmpty() && service.spec().mode().isJob();
   }
 
-  /// Why a deployer's write is refused, one line for each volume.
+  /// Returns why a deployer's request is refused, with a line for each affected volume.
   static List<String> refusals(ClusterState before, ClusterState after, List<StoreAction> actions) {
     if (!changesMounts(before, after, actions)
         && actions.stream().noneMatch(action -> action.kind().equals(Volume.KIND))) {
@@ -61,7 +65,8 @@ public final class DueBackups {
     var names = new TreeSet<>(old.plans.keySet());
     names.addAll(before.all(Volume.KIND).keySet());
     var lines = new ArrayList<String>();
-    // A job that the write starts needs the backups too, and must not replace them.
+    // Check both without and with the jobs that the request starts. Such a job may write only
+    // volumes that keep their backups, and its own settings must not replace the due plan.
     for (var jobs : List.of(List.<String>of(), actions.stream().map(StoreAction::id).toList())) {
       var now = new DueBackups(after, jobs);
       for (var name : names) {
@@ -80,8 +85,8 @@ public final class DueBackups {
         .formatted(service.name(), volume, Owners.stackOf(service.spec()));
   }
 
-  /// The records to store with anybody's write, so that volumes remember their backups exactly
-  /// while they are out of service.
+  /// Returns the volumes whose label has to change with this request, whoever has sent it. A volume
+  /// has the label exactly while it has no writer and lacks the plan that it is due.
   public static List<Volume> remembered(
       ClusterState before, ClusterState after, List<StoreAction> actions) {
     if (!changesMounts(before, after, actions)) {
@@ -105,7 +110,8 @@ public final class DueBackups {
     return records;
   }
 
-  /// Any other write leaves all plans as they are, and need not pay for finding them.
+  /// Whether the actions change a service that mounts volumes. Callers skip the costly search for
+  /// plans otherwise.
   private static boolean changesMounts(
       ClusterState before, ClusterState after, List<StoreAction> actions) {
     return actions.stream()
@@ -118,7 +124,8 @@ public final class DueBackups {
     return facts.usersOf(name).stream().filter(user -> user.use().isWritable()).toList();
   }
 
-  /// A writer that takes the volume for scratch or shared storage may run where no backup looks.
+  /// Returns the plans that cover the volume. No plan counts if a writer treats the volume as
+  /// scratch or shared storage, because that writer may run on a node that is not backed up.
   private List<BackupPlan> plansOf(String name) {
     return plans.getOrDefault(name, List.of()).stream()
         .filter(_ -> writers(name).stream().allMatch(user -> facts.storage(user) == Storage.LOCAL))
@@ -137,8 +144,8 @@ public final class DueBackups {
     return plansOf(name).stream().map(DueBackups::fingerprint).noneMatch(due::equals);
   }
 
-  /// Equal for the plans that the services of one project give to a volume, because a command that
-  /// verifies ends with its service.
+  /// Returns a hash of the plan without its service and its verification, so that the plans of one
+  /// project's services have the same hash. A verify command may be removed with its service.
   private static String fingerprint(BackupPlan plan) {
     return Hashes.sha256Hex(ModelJson.write(plan.withService("").withVerify(Optional.empty())));
   }

@@ -13,25 +13,27 @@ import skep.model.User;
 import skep.model.User.UserRole;
 import skep.text.ImageName;
 
-/// Decides which pushed image a name means for one stack. The name of a build belongs to the stack
-/// that built it, so copies of a project can use the same name, and it hides no registry's image
-/// from other stacks.
+/// Resolves an image name to a pushed image for one stack. The tag of a build belongs to the stack
+/// that built it. Copies of a project can therefore use the same tag, and the tag does not shadow a
+/// registry's image for other stacks.
 ///
-/// @param stack empty for the services that are in none
+/// @param stack empty for the services that belong to no stack
 public record ImageNames(ClusterState state, String stack) {
 
-  /// Until all managers know this, a build gets a name of the whole swarm.
+  /// Whether the tags of builds belong to stacks. Until all managers support that, a build gets a
+  /// swarm-wide tag.
   public static boolean belongToStacks(ClusterState state) {
     return state.managersWithout(Feature.STACK_BUILDS).isEmpty();
   }
 
-  /// The stack's own build, or else the image that has the name in the whole swarm.
+  /// Returns the stack's own build with this name, or else the image with this swarm-wide tag.
   public Optional<PushedImage> find(String name) {
     return own(name).or(() -> ofSwarm(name));
   }
 
-  /// Like [#find], but it may also be the build of another stack. That needs a stack which runs a
-  /// pushed image under the name already, or an administrator and a name that is new to the stack.
+  /// Like [#find], but may also return the build of another stack. That requires either that this
+  /// stack already runs a pushed image under the name, or that the caller is an administrator and
+  /// the name is new to this stack.
   public Optional<PushedImage> findShared(String given, boolean isAdmin) {
     var name = ImageName.complete(given);
     var running =
@@ -40,7 +42,8 @@ public record ImageNames(ClusterState state, String stack) {
             .filter(image -> ImageName.complete(ImageName.withoutDigest(image)).equals(name))
             .toList();
     var ids = running.stream().flatMap(image -> PushedImage.idIn(image).stream()).toList();
-    // An earlier version gave its builds names of the whole swarm. A stack's build is newer.
+    // Earlier versions of skep give their builds swarm-wide tags. Such a build comes last, because
+    // a stack's build is newer.
     return own(name)
         .or(() -> ofSwarm(name).filter(image -> !image.builtTags().contains(name)))
         .or(() -> ofOther(name, ids).filter(_ -> running.isEmpty() ? isAdmin : !ids.isEmpty()))
@@ -55,9 +58,10 @@ public record ImageNames(ClusterState state, String stack) {
     return images().filter(image -> image.hasTag(name)).findFirst();
   }
 
-  /// Of several stacks with the name, only the one that has run the same image counts.
+  /// Returns another stack's build with this name, if it is unambiguous. If several stacks have
+  /// such a build, only a stack that has run one of the images in `ids` counts.
   ///
-  /// @param ids of the images that this stack runs under the name
+  /// @param ids the ids of the images that this stack runs under the name
   private Optional<PushedImage> ofOther(String name, List<String> ids) {
     var builders =
         images()
@@ -74,7 +78,8 @@ public record ImageNames(ClusterState state, String stack) {
     return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
   }
 
-  /// Whoever can change the build could also deploy this stack, or the name says whose build it is.
+  /// Whether this stack may use the build. It may if the build is named after the stack that built
+  /// it, or if every user who can replace the build can also deploy this stack.
   private boolean isOffered(StackBuild build) {
     return build.isNamedAfterStack()
         || state.all(User.KIND).values().stream()

@@ -30,8 +30,8 @@ record Need(NeedKind kind, String what, String identity, Optional<Grant> grant) 
     return new Need(NeedKind.INHERITED, what, what, Optional.empty());
   }
 
-  /// An object of another stack, or of none. The grant of that stack would open far more than the
-  /// object, so it is not advised.
+  /// Returns the need for an object that belongs to another stack or to no stack. The refusal does
+  /// not suggest a grant of that stack, which would allow far more than the use of the object.
   static Need foreign(String what, String stack) {
     return stack.isEmpty()
         ? inherited(what + ", which belongs to no stack")

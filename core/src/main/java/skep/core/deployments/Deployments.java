@@ -171,8 +171,10 @@ public final class Deployments {
     return Optional.of(deployment.id());
   }
 
-  /// Empty for Docker's commands, which keep Docker's waits and exit codes. They must not overturn
-  /// the verdict on a version whose crashes an earlier release has judged, though.
+  /// Returns the service's state before the deployment, which enables the rules of
+  /// [ReleaseCrashes]. The result is empty for Docker's commands, which keep Docker's waits and
+  /// exit codes. The exception is a version whose crashes an earlier release has judged, because
+  /// those commands must not overturn that verdict.
   private static Optional<PriorState> priorState(
       ClusterState before, Service service, DeploymentRequest request, Instant now) {
     boolean isOwnCommand =

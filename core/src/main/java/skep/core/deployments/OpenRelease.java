@@ -152,8 +152,9 @@ public record OpenRelease(String stack, Optional<Deployment> deployment, List<Se
         .orElse(measured.withFailure(known).withWasDown(known.isPresent()));
   }
 
-  /// The URL's response under the last release that succeeded and checked it. Each later release
-  /// carries it on, because a stack keeps only some deployments.
+  /// Returns the URL's response in the last successful release that checked it, if that check used
+  /// the same path. Each later release copies the response into its baseline, because a stack keeps
+  /// only a few deployments.
   Optional<UrlResponse> lastGoodResponse(ClusterState state, UrlTarget target) {
     return Deployments.of(state, stack).reversed().stream()
         .flatMap(it -> DownUrls.baseline(it, target.name()).flatMap(UrlBaseline::response).stream())

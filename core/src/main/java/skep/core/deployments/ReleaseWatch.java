@@ -121,7 +121,8 @@ public final class ReleaseWatch {
                       ? oldTasks
                       : ready)
                   .add(task.id()));
-      // The crashes of a service decide its release, so the URL's timeout begins again after each.
+      // ReleaseCrashes judges a service that crashes, so the URL's timeout restarts after each
+      // crash.
       var crashes = release.crashes(state, service);
       hasGap |= crashes.filter(ReleaseCrashes::isCrashing).isPresent();
       if (readyTasks.addAll(ready)
@@ -279,8 +280,9 @@ public final class ReleaseWatch {
         && Trials.oldTasks(state, service).size() > 0;
   }
 
-  /// Whether the service's old task takes long to stop, as a worker does that finishes a job, and
-  /// no service whose old tasks would wait for that depends on it.
+  /// Whether an old task of the service is slow to stop, like a worker that finishes a job. The
+  /// result is false if this service, or a service that depends on it, is in a comparison of its
+  /// old and new versions.
   private static boolean finishesWork(
       ClusterState state, OpenRelease release, Service service, Instant now) {
     var needed = new TreeSet<String>();

@@ -39,7 +39,8 @@ public final class NodeTasks {
   /// The handovers that need a probe, by service id; filled on demand.
   private final SortedMap<String, List<Handover>> probed = new TreeMap<>();
 
-  /// By stack, and then by the id of a task to probe: the id of the crash that is the reason.
+  /// The id of the crashed task that causes a probe, by stack and then by the id of the task to
+  /// probe; filled on demand.
   private final SortedMap<String, SortedMap<String, String>> afterCrashes = new TreeMap<>();
 
   public NodeTasks(ClusterState state) {

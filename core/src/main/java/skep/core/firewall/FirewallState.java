@@ -16,7 +16,7 @@ import skep.model.PortConfig;
 /// @param isRead false until the first attempt to read it has ended
 /// @param rules empty: none is active, or it has not been read
 /// @param isManaged whether the operator lets skep change it
-/// @param handled the ports that were [#toOpen] when it was last read and changed
+/// @param handled the result of [#toOpen] when the firewall was last read and changed
 /// @param error of the last attempt to read or change it; empty: none
 public record FirewallState(
     boolean isRead,
@@ -50,7 +50,8 @@ public record FirewallState(
     return List.copyOf(ports);
   }
 
-  /// The ports that skep opens if it may: those that are [#listening], except databases' ports.
+  /// Returns the ports that skep opens in a managed firewall: the [#listening] ports, without the
+  /// database ports that stay closed.
   public static List<PublishedPort> toOpen(IngressTable table, List<PortFault> faults) {
     var routes = table.routes().stream().filter(route -> !route.options().isLeftClosed());
     return listening(table.withRoutes(routes.toList()), faults);

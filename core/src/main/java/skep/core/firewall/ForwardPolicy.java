@@ -29,8 +29,8 @@ public enum ForwardPolicy {
     return OWN_ACCEPT.matcher(iptables).find() ? DROPS_SOME : DROPS_ALL;
   }
 
-  /// Whether the chain drops, and something like `iptables-restore` has removed Docker's rules from
-  /// it. Docker writes them again only when it starts.
+  /// Whether the FORWARD chain has the policy DROP and lacks Docker's rules, as after an
+  /// `iptables-restore`. Docker writes its rules again only when it starts.
   public static boolean lacksDockerRules(String nftables, String iptables) {
     return iptables.contains(DROP)
         && !nftables.contains(NFTABLES_BACKEND)

@@ -8,19 +8,20 @@ import skep.model.Feature;
 import skep.model.PortConfig;
 import skep.model.Service;
 
-/// Decides [Service#openedDatabasePorts]. A database's port that an earlier version has deployed
-/// may have clients, so skep keeps it open until the service stops exposing it. The stored list
-/// names the open ports and not the closed ones, so that an automatic rollback opens nothing new.
+/// Decides [Service#openedDatabasePorts]. A database port that an earlier version of skep has
+/// opened may have clients, so skep keeps the port open until the service stops exposing it. The
+/// stored list names the open ports and not the closed ones, so that an automatic rollback opens no
+/// further port.
 public final class OpenedDatabases {
   private OpenedDatabases() {}
 
-  /// A new service, as it is to be stored.
+  /// Returns the new service as it is to be stored.
   public static Service created(ClusterState state, Service service) {
     return keeping(state, service, List.of());
   }
 
-  /// A service after a change, as it is to be stored. The ports of the spec before the change stay
-  /// in the list, because a failed update returns to that spec.
+  /// Returns the changed service as it is to be stored. The open ports of the previous spec stay in
+  /// the list, because a failed update returns to that spec.
   public static Service changed(ClusterState state, Service before, Service after) {
     var opened =
         DatabasePorts.exposed(before.spec()).stream()

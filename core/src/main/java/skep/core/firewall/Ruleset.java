@@ -60,7 +60,8 @@ public sealed interface Ruleset permits Ufw, Firewalld {
         : Optional.of(new PortFault(port, kind, name() + " " + text));
   }
 
-  /// The same for a database's port. Blocking it is no failure, and nobody is advised to open it.
+  /// Like [#fault], for a database port. A blocked database port is not a failure, so the text does
+  /// not advise opening it.
   default Optional<PortFault> databaseFault(PublishedPort port) {
     return switch (access(port).kind()) {
       case OPEN, FILTERED -> Optional.empty();

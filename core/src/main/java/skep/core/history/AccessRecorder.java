@@ -8,7 +8,7 @@ public final class AccessRecorder {
   /// The action of a request that exceeded its user's rights.
   public static final String REFUSED = "refused";
 
-  /// The action of a connection from a task's node, with which `up` checks an application.
+  /// The action of a connection that `up` opens from a task's node to check an application.
   public static final String CONNECT = "connect";
 
   private AccessRecorder() {}

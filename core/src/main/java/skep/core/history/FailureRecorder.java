@@ -40,7 +40,8 @@ public final class FailureRecorder {
   /// A failure that follows the last one later than this gets a new entry.
   private static final Duration EPISODE_GAP = Duration.ofMinutes(15);
 
-  /// The action of tasks that outlasted their grace period. They are counted, but are no failures.
+  /// The action for tasks that were killed after their stop grace period. The history counts these
+  /// tasks, but not as failures.
   private static final String KILLED = "task killed";
 
   private static final int CAUSES_MAX = 3;

@@ -24,7 +24,7 @@ enum HistorySeries {
   TASKS(500),
   /// Commands, copies and connections of users in tasks.
   VISITS(1_000),
-  /// Connections with which the `up` of users checks applications.
+  /// Connections that a user's `up` opens to check an application.
   CHECKS(200),
   /// Requests that exceeded their user's rights.
   REFUSALS(300);

@@ -47,7 +47,8 @@ public final class BuiltTags {
     return isRun ? image : image.withHeldUntil(Optional.of(now.plus(DEPLOY_GRACE)));
   }
 
-  /// `image` without the names of builds and without its hold, if their time is over.
+  /// Returns `image` without its build tags and its hold, once nothing refers to the image and the
+  /// hold has expired.
   public static PushedImage expired(PushedImage image, NamedImages named, Instant now) {
     if (named.contains(image) || image.heldUntil().filter(now::isBefore).isPresent()) {
       return image;

@@ -48,7 +48,8 @@ public final class NoticeReconciler {
   /// Covers the time between the removal of a renamed service and the deployment of the new one.
   private static final Duration HAND_OVER = Duration.ofMinutes(5);
 
-  /// In [Webhook#troubles], a schedule or standby copy whose end the receiver is to hear of.
+  /// The value in [Webhook#troubles] that marks a backup schedule or a standby copy. It is not a
+  /// problem; the entry exists so that the receiver is notified when the protection ends.
   private static final String PROTECTED = "protected";
 
   private static final String ENDED = "protection-ended";
@@ -172,13 +173,14 @@ public final class NoticeReconciler {
         webhook.withMore(notices).withTroubles(troubles).withRevision(notifiedRevision), changes);
   }
 
-  /// Whether the receiver knows of a problem.
+  /// Whether the receiver has been notified of a problem that has not ended.
   public static boolean hasTroubles(Webhook webhook) {
     return !webhook.troubles().values().stream().allMatch(PROTECTED::equals);
   }
 
-  /// A volume has a schedule also through another volume of its task. An older leader would take
-  /// these entries for problems that have ended.
+  /// Records the volumes that have a backup schedule or a standby copy. A volume also has a
+  /// schedule if the backup of another volume includes it. Nothing is recorded until all managers
+  /// support these entries, because an older leader would take them for problems that have ended.
   private void noteProtections() {
     if (state.managersWithout(Feature.BACKUP_METHODS).isEmpty()) {
       var plans = new BackupSources(new VolumeFacts(state)).plans();

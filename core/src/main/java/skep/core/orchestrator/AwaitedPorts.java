@@ -46,9 +46,10 @@ public record AwaitedPorts(List<String> ports) {
         .orElse(NONE);
   }
 
-  /// For a task that replaces no serving one, as after a crash, a `scale` or a failover: the ports
-  /// on one of which it must listen to get connections. It counts as running meanwhile. The members
-  /// of a cluster must reach each other in order to start.
+  /// Returns the ports on one of which a task must listen before it gets connections. This applies
+  /// to a task that replaces no serving task, as after a crash, a `scale` or a failover. The task
+  /// counts as running meanwhile. The members of a cluster are exempt, because they must reach each
+  /// other in order to start.
   public static AwaitedPorts beforeConnections(ClusterState state, Service service, Task task) {
     boolean isDue =
         task.state() != TaskState.RUNNING

@@ -26,9 +26,9 @@ import skep.model.Trial;
 ///
 /// @param service one of the cluster's services; all results are empty for any other service
 public record ClusterRelease(ClusterState state, Service service) {
-  /// A deployment or rollback brings `--ignore-clusters` in its own write. This delay is only for
-  /// older clients and for `skep restart`, which send the override after they have changed the
-  /// service: an earlier failure does not end the new update until the override can have arrived.
+  /// For this long, an earlier failure does not end a new update, so that `--ignore-clusters` can
+  /// arrive. Only older clients and `skep restart` need the delay, because they send that override
+  /// after they have changed the service. A deployment or rollback includes it in its request.
   private static final Duration OVERRIDE_TIME = Duration.ofSeconds(10);
 
   /// The trial of a release that begins now. It records which members may be healthy.

@@ -22,7 +22,7 @@ import skep.model.Task;
 import skep.model.Task.TaskState;
 import skep.model.TaskCause.CauseKind;
 
-/// What the crashes of one service mean for a release of skep's own commands.
+/// Judges the crashes of one service during a release that skep's own commands have started.
 ///
 /// 1. A crash is excused while another service that the release starts is still [#starting],
 ///    because an application may wait for its new database by crashing.
@@ -30,8 +30,8 @@ import skep.model.TaskCause.CauseKind;
 ///    policy gives up.
 /// 3. A task that follows a crash is observed until it has clearly outlived the task before it.
 ///
-/// The members of a cluster have their own rules in [ClusterRelease]. All of this follows from the
-/// stored tasks, so a new leader decides the same.
+/// The members of a cluster have their own rules in [ClusterRelease]. All results depend only on
+/// the stored state, so a new leader makes the same decisions.
 public record ReleaseCrashes(
     ClusterState state, Deployment release, ServiceRollout rollout, Service service) {
   private static final int CRASHES_MAX = 3;
@@ -39,7 +39,7 @@ public record ReleaseCrashes(
   /// How long a service that neither listens nor is healthy excuses the crashes of the others.
   private static final Duration START_TIME = Duration.ofMinutes(2);
 
-  /// Empty if the rules do not apply to this rollout.
+  /// Returns the crashes of the rollout's service; empty if the rules do not apply to the rollout.
   public static Optional<ReleaseCrashes> of(
       ClusterState state, Deployment release, ServiceRollout rollout) {
     return state
@@ -49,7 +49,7 @@ public record ReleaseCrashes(
         .map(it -> new ReleaseCrashes(state, release, rollout, it));
   }
 
-  /// For each release of the service's current version.
+  /// Returns an instance for each stored release of the service's current version, oldest first.
   public static Stream<ReleaseCrashes> of(ClusterState state, Service service) {
     return RevisionTrust.deployments(state, service.stack()).stream()
         .flatMap(
@@ -67,7 +67,7 @@ public record ReleaseCrashes(
             .contains(status.cause().kind());
   }
 
-  /// How a task that [#isCrash] has ended, for people: `exited with 1`.
+  /// Describes how a crashed task has ended, for example `exited with 1`.
   public static String describe(Task crash) {
     var status = crash.asEnded().status();
     return status.cause().kind() == CauseKind.OUT_OF_MEMORY
@@ -75,8 +75,8 @@ public record ReleaseCrashes(
         : "exited with " + status.containerStatus().map(Task.ContainerStatus::exitCode).orElse(0);
   }
 
-  /// The state of a service that has these tasks when a release begins. The crashes of a failed
-  /// version say nothing about the version that has served on.
+  /// Returns the state in which a service with these tasks enters a release. The crashes of a
+  /// failed version are ignored if only tasks of another version are live.
   public static PriorState priorState(Collection<Task> tasks, Instant now) {
     var live = tasks.stream().map(Task::asEnded).filter(Task::isLive).toList();
     boolean runs = live.stream().anyMatch(task -> task.containerState() == TaskState.RUNNING);
@@ -92,7 +92,7 @@ public record ReleaseCrashes(
     return crashes ? PriorState.CRASHING : runs ? PriorState.RUNNING : PriorState.ABSENT;
   }
 
-  /// Why the crashes fail the release, for people; empty if they do not.
+  /// Returns why the crashes fail the release, as text for users; empty if they do not.
   public Optional<String> failure() {
     return slots().flatMap(slot -> failure(slot).stream()).findFirst();
   }
@@ -127,8 +127,9 @@ public record ReleaseCrashes(
         .anyMatch(slot -> !runs(slot) && crashes(slot).anyMatch(this::isInRelease));
   }
 
-  /// When each task that follows a crash has run twice as long as the task that crashed, or long
-  /// enough to end a series of failures. A crash after such a long run begins no series.
+  /// Returns the time at which every successor of a crashed task has run twice as long as that task
+  /// did, or long enough to reset the failure count. A task that crashed after such a long run
+  /// needs no observation of its successor.
   public Instant observedUntil() {
     return slots()
         .filter(ReleaseCrashes::runs)
@@ -148,7 +149,7 @@ public record ReleaseCrashes(
         .map(startedAt(task)::plus);
   }
 
-  /// Whether `failure_action: rollback` has a version to return to that was better.
+  /// Whether `failure_action: rollback` can return to a version that ran without crashes.
   boolean canTakeBack() {
     return rollout.isUpdate() && rollout.prior().equals(Optional.of(PriorState.RUNNING));
   }
@@ -158,10 +159,11 @@ public record ReleaseCrashes(
     return isCrash(task) && starting(task.updatedAt()).findAny().isPresent();
   }
 
-  /// The tasks whose ports have to be read, because they may excuse a crash. Nothing else tells
-  /// whether a new service without a health check listens.
+  /// Returns the tasks whose listening ports have to be probed, because their start may excuse a
+  /// crash. Only a probe shows whether a new service without a health check listens.
   ///
-  /// @return by the id of each such task, the id of the newest crash; each crash asks again
+  /// @return the id of the newest crashed task, by the id of the task to probe. Each further crash
+  ///   therefore causes another probe
   public static SortedMap<String, String> toProbe(ClusterState state, String stack) {
     var crashes = new TreeMap<String, Task>();
     RevisionTrust.deployments(state, stack).stream()
@@ -193,7 +195,8 @@ public record ReleaseCrashes(
         .filter(it -> it.schedule().isEmpty());
   }
 
-  /// Those of the [#others] that were not ready at that time, and had not had their time.
+  /// Returns the [#others] that were still starting at `time`: they were not ready yet or, if they
+  /// have never been ready, had not used up their [#START_TIME].
   private Stream<Service> starting(Instant time) {
     return others().filter(it -> time.isBefore(readyAt(it).orElseGet(() -> timeEndsAt(it, time))));
   }
@@ -209,14 +212,15 @@ public record ReleaseCrashes(
         .min(Comparator.naturalOrder());
   }
 
-  /// The probe of a task's first health names no other task.
+  /// Whether the task has been healthy or has listened on a port. The probe that is taken when a
+  /// task first becomes healthy has no successor id.
   private static boolean hasServed(Task task) {
     return task.probe()
         .filter(it -> it.successorId().isEmpty() || AwaitedPorts.ANY_PORT.isMetBy(it.ports()))
         .isPresent();
   }
 
-  /// The download of its image does not use up a service's time.
+  /// Returns when the service's [#START_TIME] ends. The time for pulling the image does not count.
   private Instant timeEndsAt(Service other, Instant now) {
     return tasks(other)
         .filter(task -> task.isLive() && task.attempt() == 0)
@@ -227,7 +231,8 @@ public record ReleaseCrashes(
         .plus(START_TIME);
   }
 
-  /// When the task got its state, within the limits that the leader's clock gives.
+  /// Returns when the task entered its state. The time that the node reports is clamped to the
+  /// task's creation and last update, which come from the leader's clock.
   private static Instant startedAt(Task task) {
     var reported = Collections.max(List.of(task.status().timestamp(), task.createdAt()));
     return Collections.min(List.of(reported, task.updatedAt()));
@@ -245,7 +250,7 @@ public record ReleaseCrashes(
         .values().stream();
   }
 
-  /// Newest first.
+  /// Returns the slot's crashed tasks, newest first.
   private static Stream<Task> crashes(Slot slot) {
     return slot.tasks().stream().filter(ReleaseCrashes::isCrash);
   }

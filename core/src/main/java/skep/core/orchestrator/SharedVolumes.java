@@ -12,9 +12,9 @@ import skep.spec.DataMounts;
 import skep.spec.StartTimeout;
 import skep.view.TaskHealth;
 
-/// The rules for a failed update of a `skep up` service with `skep.volume-writers=many`, whose new
-/// version has started on the data beside the old tasks. These serve on, because they never
-/// stopped.
+/// The rules for a failed update of a `skep up` service with `skep.volume-writers=many`. The new
+/// version of such a service starts on the same data while the old tasks still run, so the old
+/// tasks keep serving after the failure.
 public final class SharedVolumes {
   private SharedVolumes() {}
 
@@ -25,8 +25,9 @@ public final class SharedVolumes {
         && !service.rollout().isRollback();
   }
 
-  /// A successor that was not ready in time. Its node leaves it running because it has data, but
-  /// the old task shows that this data needs no initialization.
+  /// Returns the slot's successor if it has exceeded its start timeout. The node does not stop a
+  /// task with data at that timeout, in case the task is initializing the data. Here the running
+  /// old task shows that the data needs no initialization.
   static Optional<Task> overdueSuccessor(ClusterState state, Service service, Slot slot) {
     return appliesTo(service)
         ? Handover.of(state, service, slot)
@@ -36,7 +37,8 @@ public final class SharedVolumes {
         : Optional.empty();
   }
 
-  /// Says which old tasks serve after the update has paused; empty if none does.
+  /// Returns a text that says how many old tasks still serve after the update has paused; empty if
+  /// none does.
   public static Optional<String> servingText(
       Service service, Collection<Task> tasks, Function<String, Optional<Node>> nodes) {
     long serving =

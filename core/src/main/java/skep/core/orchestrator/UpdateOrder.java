@@ -89,10 +89,10 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
                         || !byClients(service).isStartFirst());
   }
 
-  /// Whether the service stops first, and `skep.volume-writers=many` alone would make it start
-  /// first. It is false if the spec has that label with any value.
+  /// Whether the service stops first, and adding `skep.volume-writers=many` would be enough to make
+  /// it start first. The result is false if the spec already has that label, with any value.
   ///
-  /// @param all the specs of its project
+  /// @param all the specs of all services of the project
   public static boolean lacksOnlyWritersLabel(ServiceSpec spec, Collection<ServiceSpec> all) {
     var labels = new TreeMap<>(spec.labels());
     labels.putIfAbsent(Volume.WRITERS_LABEL, "many");
@@ -153,8 +153,9 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
                     .filter(config -> config.isStartFirst() || !labels.isUpdateOrderOpen()));
   }
 
-  /// What a task has that two tasks may be unable to share. Only a service with a route gains
-  /// enough from an overlap for `skep.volume-writers` to change its order.
+  /// Returns why two tasks of this spec may be unable to run at once. `skep.volume-writers=many`
+  /// lifts the reason of a writable volume only for a service with a route, because other services
+  /// gain too little from an overlap.
   private static Optional<String> exclusive(Service service, TaskSpec spec) {
     var container = spec.containerSpec();
     if (StartTimeout.hasData(spec)

@@ -119,7 +119,8 @@ final class UpdateProgress {
         Optional.of(isDone ? active.completed(inputs.now()) : withOrder(service, active, slots)));
   }
 
-  /// Why the open release takes the service back after its update has completed.
+  /// Returns the crashes, as text, for which a running deployment rolls the service back even
+  /// though its update has completed.
   private Optional<String> crashesToTakeBack(Service service) {
     if (!asksForRollback(service)
         || service.updateStatus().isEmpty()
@@ -353,8 +354,8 @@ final class UpdateProgress {
         && task.spec().restartPolicy().condition() == RestartCondition.ANY;
   }
 
-  /// Whether the task has crashed while its release was starting another service, and is tried
-  /// again.
+  /// Whether the task has crashed while its release was starting another service, and its restart
+  /// policy allows another attempt.
   private static boolean isAwaitingOthers(
       ClusterState state, Service service, Slot slot, Task task) {
     return ReleaseCrashes.of(state, service).anyMatch(it -> it.excuses(task))

@@ -58,9 +58,10 @@ public final class BackupRequests {
     /// @param options in place of those of the stored plan
     record StartVerification(SortedMap<String, String> options) implements BackupChange {}
 
-    /// Takes the repository's turn for a client's restic command. The result is the run's id.
+    /// Starts a run that reserves the repository for a client's restic command. The result is the
+    /// run's id.
     ///
-    /// @param options of the repository; empty: the stored plan's
+    /// @param options the repository's options; empty means those of the stored plan
     record StartRestic(SortedMap<String, String> options, List<String> arguments)
         implements BackupChange {}
 

@@ -122,10 +122,11 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
     return new Handled(result, actions);
   }
 
-  /// The checks of a deployer that come before those of the request itself.
+  /// Checks the rights of a deployer that must be checked before the request is validated.
   private void checkBefore(User user, ControlRequest request) {
     refuse(AccessRules.checkOwners(user, before, compared(request)));
-    // A dry run learns the right to a volume while the services that are to go still mount it.
+    // Check the right to remove a volume before its use is checked. A dry run asks for that right
+    // while the services that it would remove still mount the volume.
     if (request instanceof ControlRequest.RemoveVolume(var name)) {
       var removal = new Draft(before);
       VolumeRequests.forget(removal, name, now);

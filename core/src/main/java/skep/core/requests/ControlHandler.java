@@ -244,7 +244,7 @@ public final class ControlHandler {
 
   /// Makes all changes on a draft of their own, because a later one may be refused.
   ///
-  /// @param closed the services that keep their source
+  /// @param closed the services that the caller may not change, which keep their stored source
   String deploy(ControlRequest.DeployStack stack, List<Service> closed) {
     cluster();
     allManagersKnow(StackDocument.FEATURE);
@@ -324,7 +324,9 @@ public final class ControlHandler {
     return ModelJson.write(changes);
   }
 
-  /// This is the last change of `own`, because resuming a paused update makes its members due.
+  /// Applies `--ignore-clusters` to the services. This must be the last change of `own`, because
+  /// the flag is set only on members that are due to stop, and resuming a paused update makes them
+  /// due.
   private StackChanges ignoreClusters(Draft own, List<String> services, StackChanges changes) {
     new ControlHandler(own, now, ids, group, true).services().ignoreClusters(services);
     return changes.ignoringClusters();

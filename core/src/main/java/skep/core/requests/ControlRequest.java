@@ -224,7 +224,8 @@ public sealed interface ControlRequest {
   /// @param edits whether it only edits the deployed versions, which stay held or on trial
   /// @param images references `name@digest` of the pushed images that get these names
   /// @param blamedAt as in [RollBack]
-  /// @param ignoresClusters whether it includes an [IgnoreCluster] for each task of its services
+  /// @param ignoresClusters whether the deployment includes an [IgnoreCluster] for each task of its
+  ///   services
   record DeployTerms(
       Optional<String> basis,
       boolean interrupts,
@@ -252,7 +253,8 @@ public sealed interface ControlRequest {
   record SetVolumeHome(String name, String node, Optional<String> service, boolean mayBeEmpty)
       implements ControlRequest {}
 
-  /// Raises the generations of the homes that the copies of another side would displace.
+  /// Raises the generation of each volume's home that a copy from the other side of a recovery
+  /// would displace; see [KeptHomes].
   record KeepHomes(KeptHomes.OtherSide otherSide) implements ControlRequest {}
 
   /// Begins to move a volume, and those that belong together with it.
@@ -324,7 +326,8 @@ public sealed interface ControlRequest {
 
   /// Removes a name of a pushed image.
   ///
-  /// @param stack whose build is meant; empty: the name goes from the whole swarm and all stacks
+  /// @param stack the stack whose build loses the name; if empty, the name is removed as a
+  ///   swarm-wide tag and from the builds of all stacks
   /// @param isForced even if a service runs the image
   record UntagImage(String name, String stack, boolean isForced) implements ControlRequest {}
 

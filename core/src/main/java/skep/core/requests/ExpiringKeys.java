@@ -18,7 +18,7 @@ public final class ExpiringKeys {
 
   private ExpiringKeys() {}
 
-  /// A warning for each key that expires soon, or has just expired.
+  /// Returns a warning for each key that expires soon or has expired recently.
   public static List<ReportedProblem> problems(User user, Instant now) {
     return user.keys().stream()
         .filter(key -> key.expiresAt().isPresent() && distance(key, now).compareTo(NOTICE) <= 0)

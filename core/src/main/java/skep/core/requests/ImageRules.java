@@ -43,8 +43,8 @@ public final class ImageRules {
     this.now = now;
   }
 
-  /// Stores an image and moves its name to it: in the stack that has built it, or else in the whole
-  /// swarm, where it also replaces the stacks' builds.
+  /// Stores an image and moves its tag to it. A stack's build gets the tag only in that stack. Any
+  /// other image gets a swarm-wide tag, and the stacks' builds lose that tag.
   String push(PushedImage given) {
     var name = ImageName.complete(given.name());
     if (!given.builds().isEmpty() && ImageNames.belongToStacks(draft.state())) {
@@ -103,7 +103,7 @@ public final class ImageRules {
 
   /// Moves the name of a build to a stored image.
   ///
-  /// @param stack empty for a service in none
+  /// @param stack empty for a service that belongs to no stack
   /// @param reference `name@digest`
   void name(String stack, String reference) {
     var name = ImageName.complete(ImageName.withoutDigest(reference));
@@ -140,13 +140,15 @@ public final class ImageRules {
     var chosen = chosenImage(draft.state(), service);
     var name = ImageName.complete(ImageName.withoutDigest(chosen));
     follow(service, name, left, chosen);
-    // Older clients would deploy the image that an earlier version has named in the whole swarm.
+    // Remove the swarm-wide tag that an earlier version of skep gave to the superseded build. Older
+    // clients would otherwise still deploy that build.
     stored(draft.state(), left)
         .filter(image -> image.builtTags().contains(name) && isSuperseded(service, image, name))
         .ifPresent(image -> draft.put(withoutTag(image, name)));
   }
 
-  /// Whether this service, and all that run the image, have a build of their own under the name.
+  /// Whether the stacks of `service` and of all services that run `image` have their own build with
+  /// this name.
   private boolean isSuperseded(Service service, PushedImage image, String name) {
     var state = draft.state();
     return Stream.concat(state.service(service.id()).stream(), users(state, image))
@@ -172,8 +174,9 @@ public final class ImageRules {
     return imageOf(Trials.of(state, service).servingAfterFailure().orElse(service.spec()));
   }
 
-  /// For a name of the whole swarm. A stack that takes another's build gets no name of its own,
-  /// which would hide the later builds. A deployer must not move a name that other stacks use.
+  /// Whether a swarm-wide tag may follow the service to `image`. A stack that uses another stack's
+  /// build gets no tag of its own, because that tag would shadow the other stack's later builds.
+  /// Where tags do not belong to stacks, a deployer must not move a tag that other stacks use.
   private boolean mayName(Service service, PushedImage image, String name) {
     if (isOfStack(Owners.stackOf(service.spec()))) {
       return image.builds().stream().noneMatch(build -> build.name().equals(name));
@@ -196,7 +199,8 @@ public final class ImageRules {
         "push it again with `skep image push`");
   }
 
-  /// A one-off job, such as the migration before an `up`, leaves its image to that deployment.
+  /// Whether running this spec counts as deploying its image. A one-off job, such as the migration
+  /// before an `up`, does not, so its image stays held for that deployment.
   private static boolean deploys(ServiceSpec spec) {
     return !spec.mode().isJob() || spec.labels().containsKey(Service.STACK_LABEL);
   }
@@ -268,9 +272,10 @@ public final class ImageRules {
     return image.withBuilds(image.builds().stream().filter(isDropped.negate()).toList());
   }
 
-  /// Removes a name from all images, or all names from the image that has it as its id.
+  /// Removes a tag from all images. If `name` is the id of an image, removes all tags of that
+  /// image.
   ///
-  /// @param stack if it has a build with that name, only this is meant
+  /// @param stack if this stack has a build with the name, only that build loses it
   String untag(String name, String stack, boolean isForced) {
     var state = draft.state();
     var tag = ImageName.complete(name);

@@ -19,10 +19,10 @@ import skep.model.Volume;
 import skep.model.Volume.HomeState;
 import skep.model.Volume.Storage;
 
-/// Keeps this swarm's data in use when the nodes of another side of a recovery return. The highest
-/// generation wins, so each home that a copy of the other side would displace is chosen again, with
-/// a generation above that copy's. Only a ready node can write its new marker, so the whole request
-/// is refused if such a home is on any other node.
+/// Keeps this swarm's data in use when the nodes from the other side of a recovery return. The copy
+/// with the highest generation wins, so each home that a copy from the other side would displace
+/// gets a generation above that copy's. Only a ready node can write the new marker, so the whole
+/// request is refused if the node of such a home is not ready.
 public final class KeptHomes {
   private KeptHomes() {}
 
@@ -66,12 +66,14 @@ public final class KeptHomes {
     return "";
   }
 
-  /// This swarm has no data of its own on a node that it has removed, or that is about to return.
+  /// Returns the homes that a copy from the other side would displace. A home does not count if its
+  /// node was removed, or is lost and about to return, because this swarm has no data of its own
+  /// there.
   private static List<ThreatenedHome> threatened(CopyFacts facts, OtherSide other) {
     var threatened = new ArrayList<ThreatenedHome>();
     for (var volume : facts.state().all(Volume.KIND).values()) {
       var name = volume.name();
-      // One home never displaces another.
+      // A copy on a node that is also a home of the volume displaces no other home.
       long highest =
           other.copies().stream()
               .filter(copy -> name.equals(copy.volume()) && volume.homeOn(copy.nodeId()).isEmpty())
@@ -98,8 +100,9 @@ public final class KeptHomes {
     return threatened;
   }
 
-  /// A node that is neither ready nor down will soon be one of them, so the client repeats a
-  /// request that is out of sequence. Choosing the home refuses a node that is only cut off.
+  /// Refuses the request unless the nodes of all these homes are ready. A node that is neither
+  /// Ready nor Down soon gets one of these states, so it causes `OUT_OF_SEQUENCE`, on which the
+  /// client retries. A node that is only cut off is refused later, by [VolumeRequests#setHome].
   private static void requireReady(List<ThreatenedHome> homes) {
     var down =
         homes.stream()

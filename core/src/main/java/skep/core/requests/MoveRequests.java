@@ -251,9 +251,10 @@ final class MoveRequests {
     return id;
   }
 
-  /// Keeps the standby copies of lost data as replaced data if the backup is newer than all of
-  /// them. Otherwise [SupersededCopies] keeps them as diverged. A member of a cluster is never lost
-  /// in this sense, because it gets the current data from the other members.
+  /// Sets the standby copies of lost data aside as replaced data, if the backup is newer than all
+  /// of them. Otherwise [SupersededCopies] keeps the copies as diverged. The data of a cluster's
+  /// member never counts as lost here, because the member gets the current data from the other
+  /// members.
   private void setOlderStandbysAside(SortedMap<String, Home> homes, Instant takenAt) {
     boolean replacesLostData = false;
     for (var each : homes.entrySet()) {

@@ -47,7 +47,8 @@ public final class NewEpoch {
   /// @param asOf when `state` was last known to be up to date
   public static Batch fromBackup(ClusterState state, Node self, Instant asOf, Instant now) {
     var draft = draft(state, self, new NodeStatus(NodeState.DOWN, ELSEWHERE, ""), now);
-    // The backup of the swarm has saved its own run, which did not fail.
+    // A backup of the swarm contains its own run as unfinished. Drop that run, so that it is not
+    // reported as failed.
     state
         .object(VolumeBackup.KIND, VolumeBackup.OF_SWARM)
         .filter(backup -> backup.run().isPresent())

@@ -58,7 +58,7 @@ final class ProjectRequests {
 
   /// Stores variables and sources. Comes before the services.
   ///
-  /// @param closed the services that keep their source
+  /// @param closed the services that the caller may not change, which keep their stored source
   /// @throws ControlException if the client has read an earlier state, or a variable is refused
   void store(Supplier<String> ids, List<Service> closed) {
     var known =

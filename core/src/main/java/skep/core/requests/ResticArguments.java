@@ -5,8 +5,8 @@ import java.util.regex.Pattern;
 import skep.core.requests.ControlException.Kind;
 import skep.model.Limits;
 
-/// Checks the arguments of a client's restic command. It may do anything to the repository, but it
-/// gets no other repository, prints no credential and writes no file of the node.
+/// Checks the arguments of a client's restic command. The command may do anything to the
+/// repository, but must not use another repository, print a credential or write a file on the node.
 final class ResticArguments {
   private static final List<String> COMMANDS =
       List.of(
@@ -25,7 +25,7 @@ final class ResticArguments {
     return arguments.stream().limit(1).filter(COMMANDS::contains).findFirst().orElse("");
   }
 
-  /// @throws ControlException if they are refused
+  /// @throws ControlException if the arguments are refused
   static List<String> checked(List<String> arguments) {
     if (command(arguments).isEmpty()) {
       throw new ControlException(

@@ -24,8 +24,8 @@ import skep.spec.DataMounts;
 import skep.spec.DataMounts.VolumeUse;
 import skep.text.ShellWords;
 
-/// Makes tasks that are never stored, for services whose data is restored or verified. Those
-/// services need not be deployed.
+/// Builds model tasks, which are never stored, for services whose data is restored or verified.
+/// Those services need not be deployed.
 public record RestoreModels(ClusterState state) {
   /// The model for a verification that runs a command or loads a dump.
   public Optional<ScratchModel> of(String volume, BackupRun run) {
@@ -61,7 +61,8 @@ public record RestoreModels(ClusterState state) {
     return new ScratchModel(RegistryLogins.forNode(state, task), files, mounts, volume, command);
   }
 
-  /// Why the scheduler would not give `node` a task of each of these services, beside what it has.
+  /// Returns why the scheduler would not place a task of each of these services on `node`, in
+  /// addition to the node's present tasks; empty if it would.
   public Optional<String> refusal(List<ServiceSpec> specs, Node node) {
     var draft = new Draft(state);
     var tasks = new ArrayList<Task>();
@@ -84,7 +85,8 @@ public record RestoreModels(ClusterState state) {
     return Scheduler.refusal(draft.state(), tasks, node);
   }
 
-  /// The data is moved before the files are deployed, so a deployed service has to allow the node.
+  /// Returns the constraint of the deployed service that excludes `node`, as a message. The
+  /// deployed spec matters, because the data moves before the Compose files are deployed.
   private Optional<String> unmetConstraint(String service, Node node) {
     return state.service(state.serviceIds().getOrDefault(service, "")).stream()
         .filter(it -> !it.rules().bindsDirectory())

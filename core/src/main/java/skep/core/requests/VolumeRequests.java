@@ -163,7 +163,8 @@ final class VolumeRequests {
     return spec;
   }
 
-  /// @param otherGeneration a generation that the log does not know, and that the home must exceed
+  /// @param otherGeneration a generation that is not in the swarm's state, and that the new home
+  ///   must exceed; 0 if there is none
   String setHome(ControlRequest.SetVolumeHome request, long otherGeneration) {
     var before = find(request.name());
     var name = before.name();
@@ -393,12 +394,13 @@ final class VolumeRequests {
     return name;
   }
 
-  /// The changes of a removal, whether or not the volume is in use.
+  /// Writes the removal of a volume to the draft, without checking whether the volume is in use.
   static void forget(Draft draft, String name, Instant now) {
     var facts = new VolumeFacts(draft.state());
     facts.volume(name).ifPresent(volume -> draft.remove(Volume.KIND, volume.id()));
     for (var copy : new CopyFacts(facts).replaced(name)) {
-      // A copy that the log does not name may be that of another volume with this name.
+      // Keep a copy that the state does not record, because it may belong to another volume with
+      // the same name.
       if (draft.state().object(RetiredCopy.KIND, copy.id()).isPresent()
           && copy.volumes().stream()
               .allMatch(each -> draft.state().object(Volume.KIND, each).isEmpty())) {

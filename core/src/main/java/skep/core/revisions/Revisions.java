@@ -103,8 +103,8 @@ public final class Revisions {
     return isAlike(state, returned, other);
   }
 
-  /// Whether the [#difference] is empty. Each status of the swarm asks this for many revisions, and
-  /// most of them have another image, which spares the comparison as JSON.
+  /// Whether the [#difference] is empty. Each status request asks this for many revisions. Most
+  /// revisions differ in their image, so comparing the images first avoids the comparison as JSON.
   static boolean isAlike(ClusterState state, ServiceSpec one, ServiceSpec other) {
     var image = one.taskTemplate().containerSpec().image();
     return image.equals(other.taskTemplate().containerSpec().image())

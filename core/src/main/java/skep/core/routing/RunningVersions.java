@@ -8,10 +8,12 @@ import skep.model.Service;
 import skep.model.Task;
 import skep.model.Task.TaskState;
 
-/// Groups by version the tasks that the proxy may ask for a file that another version lacks.
+/// Groups a service's tasks by version, so that the proxy can request a file from another version
+/// if the first version lacks it.
 ///
-/// These are all healthy tasks that should run. A task counts before it is admitted, because one
-/// node may serve its pages a moment before another node gets the table that admits it.
+/// The groups contain all healthy tasks that should run. A task is included before it is admitted
+/// to traffic, because one node may serve the task's pages a moment before another node gets the
+/// table that admits the task.
 ///
 /// A task that should stop *lingers* if its version has no serving task left, and another version
 /// serves in its slot. Nothing waits for the end of such a task, unlike in a stop-first update, a

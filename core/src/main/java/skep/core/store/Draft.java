@@ -67,7 +67,8 @@ public final class Draft {
     state = state.with(versioned);
   }
 
-  /// A task's cause is left out until all managers know it. It does not raise the level.
+  /// Leaves out a task's cause until all managers support it, so that storing a cause never raises
+  /// the feature level.
   private ClusterObject storable(ClusterObject object) {
     return object instanceof Task task
             && task.status().storedCause().isPresent()

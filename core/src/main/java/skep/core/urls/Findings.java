@@ -62,7 +62,7 @@ final class Findings {
     add(new Worse(url.target().service(), reason, hint, Optional.of(url.failingProbes()), true));
   }
 
-  /// @param ifStarting the advice for a failure that may be part of a start
+  /// @param ifStarting the advice to add if the application may still be starting
   private static String probeHint(UrlEvidence url, String ifStarting) {
     var target = url.target();
     var request = target.request();

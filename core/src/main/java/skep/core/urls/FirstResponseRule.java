@@ -8,8 +8,8 @@ record FirstResponseRule(ReleaseEvidence release, UrlEvidence url, Findings find
   /// So many good responses in a row show that the old tasks work, and are no lucky ones.
   private static final int OLD_GOOD_RESPONSES = 3;
 
-  /// A version whose failure [ProbeReply#isLasting] while the old tasks work is unlikely to be
-  /// starting, so its timeout is divided by this.
+  /// A new version's timeout is divided by this if the old tasks work and the version's failure is
+  /// lasting ([ProbeReply#isLasting]). Such a version is unlikely to be still starting.
   static final int ERROR_TIMEOUT_DIVISOR = 6;
 
   void apply() {

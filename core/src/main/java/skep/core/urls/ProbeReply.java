@@ -6,7 +6,7 @@ public sealed interface ProbeReply {
   ///
   /// @param isGood false from status 500 on, for a redirect to the same URL, and for a status that
   ///   [ProbeRequest#judged] rejects
-  /// @param subject names what was asked for in [#text]
+  /// @param subject the subject of the sentence in [#text]: "it", or the requested path
   record Status(int code, boolean isTls, boolean isGood, String subject) implements ProbeReply {
     public Status(int code, boolean isTls) {
       this(code, isTls, code < 500, "it");
@@ -38,8 +38,9 @@ public sealed interface ProbeReply {
     return false;
   }
 
-  /// Whether it is a failure that a starting application rarely gives. Servers respond with 404 and
-  /// with 502 or more while their application is not loaded yet.
+  /// Whether the reply is a failure that a starting application rarely causes. Status 404 and
+  /// statuses above 500 do not count, because servers send them while their application is still
+  /// loading.
   default boolean isLasting() {
     return this instanceof Status status
         && !isGood()
@@ -47,9 +48,10 @@ public sealed interface ProbeReply {
         && status.code() != 404;
   }
 
-  /// The usual remedy for this failure, with a separator for the next hint; empty if it has none.
+  /// Returns the usual remedy for this failure, followed by a separator for the next hint; empty if
+  /// there is no such remedy.
   ///
-  /// @param port inside the containers
+  /// @param port the port on which the application should listen in its container
   default String hint(int port) {
     return switch (this) {
       case NoConnection _ ->

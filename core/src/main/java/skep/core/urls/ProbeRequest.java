@@ -32,11 +32,11 @@ public record ProbeRequest(
     PROBABLY_TLS
   }
 
-  /// What is asked for, which decides the statuses from 400 to 499 that are excused.
+  /// The kind of the requested path, which decides the 4xx statuses that never count as a failure.
   public enum PathKind {
-    /// The URL itself. A login and a rate limit may be new in any release.
+    /// The URL itself. Any release may add a login or a rate limit.
     URL(401, 429),
-    /// The same behind forward auth, whose headers the request lacks.
+    /// A URL behind forward auth. The probe lacks the auth server's headers, so it may get 403.
     URL_BEHIND_AUTH(401, 403, 429),
     /// The path in [RolloutLabels#CHECK_URL].
     LABELLED;
@@ -51,7 +51,7 @@ public record ProbeRequest(
 
   /// The request as the proxy would pass it on.
   ///
-  /// @param labels of the route's service
+  /// @param labels the labels of the route's service
   public static ProbeRequest of(RouteSpec route, Map<String, String> labels) {
     var path = route.match().pathPrefix();
     var stripped = route.strip().stream().filter(path::startsWith).findFirst().orElse("");
@@ -86,8 +86,8 @@ public record ProbeRequest(
         .isPresent();
   }
 
-  /// The reply of a task of the current version, which is not good if it has a status from 400 on
-  /// that the label or the baseline forbids.
+  /// Judges the reply of a task of the current version. A 4xx status that the [PathKind] does not
+  /// excuse is a failure if the path comes from the label, or if the baseline had no error.
   public ProbeReply judged(ProbeReply reply, Optional<UrlBaseline> baseline) {
     return judged(
         reply, kind == PathKind.LABELLED || baseline.filter(this::hadNoError).isPresent());

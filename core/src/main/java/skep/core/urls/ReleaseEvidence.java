@@ -50,9 +50,9 @@ public record ReleaseEvidence(
         .findFirst();
   }
 
-  /// Whether the URL's failures may be those of a start. A lasting failure and a closed connection
-  /// never are. No status is if it comes from a task that has responded well, and depends on
-  /// nothing that the release has changed.
+  /// Whether the URL may be failing only because the application is still starting. A lasting
+  /// failure or a closed connection rules that out. So does any status from a task that has
+  /// responded well before, if the task depends on nothing that the release has changed.
   boolean mayBeStarting(UrlEvidence url) {
     return !url.probes().trouble(0).isEmpty()
         && now.isBefore(Collections.min(List.of(url.since(), startedAt)).plus(timeout))

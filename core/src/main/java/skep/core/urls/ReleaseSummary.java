@@ -64,8 +64,8 @@ final class ReleaseSummary {
     return isQuiet ? answered + "; no visitors came" : answered;
   }
 
-  /// When the nodes have reported the URL's visitors. A new route takes longer, because the proxy
-  /// may have to start, and its first report only begins the count.
+  /// Returns the time by which the nodes have reported the URL's requests. A new route takes
+  /// longer, because the proxy may have to start, and its first report only begins the count.
   private static Instant reportedAt(ReleaseEvidence.UrlEvidence url) {
     boolean isNew = url.before().isEmpty() && url.baseline().response().isEmpty();
     return url.since().plus(ReleaseJudge.REPORT_TIME.multipliedBy(isNew ? 2 : 1));

@@ -101,13 +101,14 @@ public final class UrlWatch {
         : baseline.withWasDown(wasDown() && lastOldBad.filter(target::isNoUrl).isEmpty());
   }
 
-  /// The baseline for the releases after this one, if it succeeds.
+  /// Returns the baseline that later releases use if this release succeeds.
   public UrlBaseline succeeded(UrlTarget target) {
     return measured(target, ReleaseStage.ROLLED_OUT).withResponse(response.or(baseline::response));
   }
 
-  /// Judges the status of an old task. These tasks are the last good release, unless a failed one
-  /// has stayed, so their status can stand in for one that is not stored.
+  /// Judges the reply of an old task. The old tasks run the last good release, unless a failed
+  /// release was left running. Their status therefore stands in for a baseline response that is not
+  /// stored.
   ProbeReply judgedOld(ProbeRequest request, ProbeReply reply) {
     var seen = baseline.withResponse(goodResponse(request, reply));
     if (!baseline.isFailing() && !request.hadNoError(baseline) && request.hadNoError(seen)) {
@@ -116,14 +117,16 @@ public final class UrlWatch {
     return request.judged(reply, !isRollback && request.hadNoError(baseline));
   }
 
-  /// Judges the status of a task of the new version. A rollback may return to any status.
+  /// Judges the reply of a task of the new version. In a rollback, the reply is not compared with
+  /// the baseline, because the earlier version may have had any status.
   ProbeReply judgedNew(ProbeRequest request, ProbeReply reply) {
     var judged = request.judged(reply, isRollback ? Optional.empty() : Optional.of(baseline));
     response = goodResponse(request, judged).or(() -> response);
     return judged;
   }
 
-  /// The status of a rate limit says nothing about the URL.
+  /// Returns the response to keep as a baseline, if the reply is good. Status 429 comes from a rate
+  /// limit and says nothing about the URL.
   private static Optional<UrlResponse> goodResponse(ProbeRequest request, ProbeReply reply) {
     return reply instanceof ProbeReply.Status status && status.isGood() && status.code() != 429
         ? Optional.of(new UrlResponse(request.path(), status.code()))

@@ -37,7 +37,7 @@ public record BackupSources(VolumeFacts facts) {
     }
   }
 
-  /// The source of a run, on a node that knows the plan.
+  /// Returns the source of a run, whose node must support all features of the plan.
   ///
   /// @param isBackup false if the run only reads the repository
   BackupSource find(String name, BackupPlan plan, boolean isBackup) throws BackupObstacle {
@@ -51,7 +51,8 @@ public record BackupSources(VolumeFacts facts) {
     return source;
   }
 
-  /// A load replaces the whole volume, also the parts that the dump does not cover.
+  /// Refuses a volume of which services mount subpaths. Loading a dump replaces the whole volume,
+  /// including the parts that the dump does not cover.
   private void requireWhole(String name) throws BackupObstacle {
     if (facts.usersIncludingStopped(name).stream()
         .flatMap(user -> user.taskSpec().containerSpec().mounts().stream())
@@ -187,8 +188,9 @@ public record BackupSources(VolumeFacts facts) {
     return node.get();
   }
 
-  /// By volume name: its own plan first, and then those of the volumes whose backups contain it,
-  /// whatever the state of the nodes. A plan that cannot find its service is left out.
+  /// Returns the plans that cover each volume, by volume name and regardless of the nodes' states.
+  /// A volume's own plan comes first, followed by the plans of other volumes whose backups include
+  /// it. A plan is left out if its service does not mount the plan's volume.
   public SortedMap<String, List<BackupPlan>> plans() {
     var own = new TreeMap<String, BackupPlan>();
     for (var backup : facts.state().all(VolumeBackup.KIND).values()) {
@@ -247,7 +249,7 @@ public record BackupSources(VolumeFacts facts) {
     return List.copyOf(names);
   }
 
-  /// Whether the node has a volume, and the service has no other home for it.
+  /// Returns a test of whether `node` has a volume and the service has no other home for it.
   private BiPredicate<String, Service> isOn(Node node) {
     return (volume, service) ->
         facts.copy(node.id(), volume).isPresent()

@@ -281,7 +281,7 @@ public record CopyFacts(VolumeFacts volumes) {
         .findFirst();
   }
 
-  /// Whether the log names the copy as replaced data, as obsolete, or as that of a standby.
+  /// Whether the state records the copy as replaced data, as obsolete, or as a standby copy.
   public boolean isKeptOrStandby(String copyId) {
     return state().object(RetiredCopy.KIND, copyId).isPresent()
         || standbys().stream()

@@ -45,8 +45,8 @@ public record NewerCopies(VolumeFacts facts) {
     return roundsOn(copy.nodeId()).stream().filter(it -> it.copyId().equals(copy.id())).toList();
   }
 
-  /// Returns the time of the copy's data. Its node may have reported a round whose outcome is not
-  /// in the log.
+  /// Returns the time of the copy's data. The rounds that the copy's node reports count too,
+  /// because the outcome of the last round may be missing from the state.
   public Instant dataTime(StandbyCopy copy) {
     return roundsIn(copy.location()).stream()
         .map(VolumeRound::at)
@@ -132,8 +132,9 @@ public record NewerCopies(VolumeFacts facts) {
         .isPresent();
   }
 
-  /// Whether a home has all writes of the node's volume. Only a move takes a record along, and its
-  /// last round follows the stop of the services.
+  /// Whether a home of the volume has all writes of the volume on this node. Only a move gives
+  /// another node the record of this volume's last round, and a move copies that round after the
+  /// services have stopped.
   public boolean isInHome(String name, String nodeId) {
     var homes = facts.homes(name).stream().map(Home::nodeId).toList();
     return facts.copy(nodeId, name).stream()

@@ -34,7 +34,7 @@ public record ProjectPlans(VolumeFacts facts) {
         var method = method(user);
         var options = settings(user.service()).orElseThrow().optionsFor(method);
         var beside = facts.mounts(user.service(), user.slot());
-        // A command sees only one snapshot, so it checks the first plan of its task.
+        // A verify command sees only one snapshot, so only the task's first plan gets the command.
         if (beside.stream().anyMatch(checked::contains) && isSplit(beside)) {
           options = withoutCommand(options);
         }
@@ -80,7 +80,8 @@ public record ProjectPlans(VolumeFacts facts) {
     return ofTask.stream().map(VolumeUser::volume).anyMatch(this::isApart);
   }
 
-  /// Whether the volume is dumped or read live, and so is in no other volume's snapshot.
+  /// Whether the volume is dumped or read live. The snapshot of another volume never includes such
+  /// a volume.
   boolean isApart(String volume) {
     return facts.usersOf(volume).stream().anyMatch(it -> method(it) != BackupMethod.FROZEN);
   }
@@ -95,9 +96,10 @@ public record ProjectPlans(VolumeFacts facts) {
     return has(name, plan -> plan.schedule().isPresent() && !plan.isFromLabels());
   }
 
-  /// Dumps come first, and live volumes last. Among equals, services with a command to verify with
-  /// come first, or it would never run. Then volumes that have the plan: retention applies only to
-  /// a plan's own snapshots.
+  /// Returns the volumes that may get a plan, in order of preference. Dumped volumes come first,
+  /// and live volumes last. Within each method, services with a verify command come first, because
+  /// the command would otherwise never run. Volumes that already have the plan follow, because
+  /// retention applies only to a plan's own snapshots.
   private List<VolumeUser> candidates() {
     return facts.state().services().values().stream()
         .filter(service -> settings(service).isPresent())

@@ -37,7 +37,8 @@ import skep.spec.ProjectBackup;
 
 /// Finds the variables, secrets and configs that go into a project's repository.
 public record ProjectValues(VolumeFacts facts) {
-  /// The order of a backup is sent about once a second, with all of this.
+  /// Limits the size of the values, because they are part of a backup's order, which the node
+  /// receives about once a second.
   private static final int BYTES_MAX = 2 << 20;
 
   private static final String SOURCE =
@@ -49,9 +50,9 @@ public record ProjectValues(VolumeFacts facts) {
   private static final String UNTRACKED =
       " (git does not track it: commit it, make it a secret, or list it under exclude; then `skep up`)";
 
-  /// What goes into the project's own repository with each of its backups: its secrets and configs
-  /// except the repository's credentials, its stored variables, the sources of its services, and
-  /// the names under which it has kept renamed volumes.
+  /// Returns the values that each backup saves in the project's own repository: the project's
+  /// secrets and configs except the repository's credentials, its stored variables, the sources of
+  /// its services, and the names under which it has kept renamed volumes.
   public Optional<ProjectSecrets> secrets(BackupRun run) {
     return project(run).map(it -> values(it, run, new Room())).filter(it -> !it.isEmpty());
   }
@@ -62,7 +63,7 @@ public record ProjectValues(VolumeFacts facts) {
     return project(run).map(it -> values(it, run, room)).map(_ -> List.copyOf(room.unsaved));
   }
 
-  /// Empty unless the run writes to a project's own repository.
+  /// Returns the project to whose own repository the run writes, if any.
   private Optional<String> project(BackupRun run) {
     return run.source().volumes().stream()
         .flatMap(
@@ -126,7 +127,8 @@ public record ProjectValues(VolumeFacts facts) {
         project, secrets, configs, stored.values(), keptAs(project), stored.authors(), sources);
   }
 
-  /// Without their ids and times, whose changes would each cost a snapshot.
+  /// Returns the sources of the services. Their ids and times are blanked, because each change of
+  /// those would cause another snapshot.
   private List<ProjectSource> sources(String project, List<Service> services, Room room) {
     var sources = new ArrayList<ProjectSource>();
     for (var service : services) {
@@ -145,7 +147,9 @@ public record ProjectValues(VolumeFacts facts) {
         .toList();
   }
 
-  /// Smallest first. In place, services bind the files of the stack's own objects, and name none.
+  /// Returns the secrets or configs that the project uses, smallest first. A service that runs in
+  /// place bind-mounts the files and refers to no stored object, so all of the stack's own objects
+  /// are included for it.
   private List<FileSpec> files(
       String project,
       ObjectKind<? extends StoredFile> kind,
@@ -168,8 +172,8 @@ public record ProjectValues(VolumeFacts facts) {
     return files;
   }
 
-  /// Notes the secrets that services mount and the swarm does not store. In place, only their
-  /// number tells.
+  /// Records the files that services mount and the swarm does not store. For services that run in
+  /// place, a missing secret shows only in that more files are mounted than secrets are stored.
   private static void noteUnstored(List<Service> services, long stored, Room room) {
     var bound = new TreeSet<String>();
     for (var service : services) {
@@ -194,13 +198,14 @@ public record ProjectValues(VolumeFacts facts) {
     return project.equals(file.labels().get(ClusterObject.STACK_LABEL));
   }
 
-  /// The room of one order for what comes from the project's files, and what did not get any.
+  /// Tracks the size of the values from the project's files in one order, and lists the values that
+  /// were left out.
   private static final class Room {
     final SortedSet<String> unsaved = new TreeSet<>();
     boolean isClosed;
     private long bytes;
 
-    /// @param what for people, with the cure
+    /// @param what describes the value and the remedy to users, in case it does not fit
     boolean takes(String data, String what) {
       if (isClosed || bytes + data.length() > BYTES_MAX) {
         unsaved.add(isClosed ? "the values of its files (upgrade the volume's node)" : what);

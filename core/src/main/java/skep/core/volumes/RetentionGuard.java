@@ -32,8 +32,9 @@ public final class RetentionGuard {
                                 List.of())));
   }
 
-  /// [#previous] for the node, with a hold only if restores are to heed it. A volume that is now
-  /// dumped or read live is not missed.
+  /// Returns [#previous] as the node receives it. The hold is included only if restores have to
+  /// respect it. Other volumes that are dumped or read live are left out, so that the node does not
+  /// report them as missing from the snapshot.
   public static Optional<BackupRetention> forOrder(VolumeFacts facts, VolumeBackup backup) {
     return previous(backup).map(it -> forOrder(new ProjectPlans(facts), backup, it));
   }
@@ -102,8 +103,8 @@ public final class RetentionGuard {
         Optional.of(held.map(it -> report.withHold(it.hold())).orElse(report)));
   }
 
-  /// After a change of the plan's method, whose snapshots have other sizes and volumes. A hold
-  /// stays, and so does the identity of the volume's data.
+  /// Resets the baseline after a change of the plan's method, because the new snapshots have other
+  /// sizes and volumes. A hold is kept, and so is the marker that identifies the volume's data.
   static VolumeBackup withNewBaseline(VolumeBackup backup) {
     return previous(backup)
         .map(

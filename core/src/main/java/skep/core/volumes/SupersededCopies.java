@@ -51,8 +51,9 @@ public record SupersededCopies(CopyFacts before, CopyFacts after) {
     }
   }
 
-  /// Nothing overwrites or deletes a copy that the log does not name, and [UnnamedCopies] lists it.
-  /// Such a copy is stored only if it seemed newer, so that its home no longer waits for it.
+  /// Whether the copy with this round has to be stored as diverged. A copy that the state does not
+  /// record is never overwritten or deleted, and [UnnamedCopies] lists it. Such a copy is therefore
+  /// stored only if it seemed newer than its home, so that the home stops waiting for it.
   private boolean hasDiverged(VolumeRound round, String nodeId) {
     var name = round.volume();
     var earlier = before.volumes().newer();

@@ -10,9 +10,9 @@ import skep.model.VolumeMove;
 import skep.model.VolumeMove.MovePhase;
 import skep.model.VolumeRound;
 
-/// Finds the whole copies that nodes report and the log does not name, as after a recovery or a
-/// restore of the swarm. They are derived and not stored, so a report that is out of date leaves
-/// nothing behind. Only a prune that names such a copy deletes it.
+/// Finds the complete copies that nodes report but the state does not record, as after a recovery
+/// or a restore of the swarm. The list is derived and not stored, so an outdated report leaves no
+/// record behind. Such a copy is deleted only by a prune that names it.
 ///
 /// A copy has diverged unless some node's volume is known to contain its data.
 public record UnnamedCopies(CopyFacts facts) {
@@ -39,8 +39,9 @@ public record UnnamedCopies(CopyFacts facts) {
         .findFirst();
   }
 
-  /// A copy that is newer than its home is shown by [NewerCopies] instead. A host that has joined
-  /// again reports its copies under its new node id.
+  /// Whether the copy counts as unnamed. It does not if a move may use it, or if it is newer than
+  /// its home, in which case [NewerCopies] shows it. The copies of a node whose host has joined
+  /// again are left out too, because the host reports them under its new node id.
   private boolean isListed(StandbyCopy copy) {
     var volumes = facts.volumes();
     return facts.state().all(VolumeMove.KIND).values().stream()
@@ -54,8 +55,9 @@ public record UnnamedCopies(CopyFacts facts) {
             .noneMatch(newer -> newer.location().equals(copy.location()));
   }
 
-  /// The log learns the id of the data that an installation sets aside only at its end. The node
-  /// may still report the installed copy after that.
+  /// Whether the copy may belong to the move. An installation sets the replaced data aside, but the
+  /// state records that copy's id only when the installation ends. The node may also report the
+  /// installed copy for a while after that.
   private static boolean mayUse(VolumeMove move, StandbyCopy copy) {
     if (move.target().id().equals(copy.location().id())) {
       return move.phase() != MovePhase.FAILED || move.ownsCopy();

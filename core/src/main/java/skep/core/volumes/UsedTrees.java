@@ -37,9 +37,9 @@ public final class UsedTrees {
     return used;
   }
 
-  /// The trees whose loss is a problem: those that a spec, a kept revision or a task that has not
-  /// ended names. Seeds are left out, because the task history forgets that a volume was filled. A
-  /// task that lacks its seed reports that itself.
+  /// Returns the trees whose loss is a problem: those named by a spec, a kept revision or a task
+  /// that has not ended. The seeds of replicated services are left out, because the task history
+  /// eventually forgets that a volume was filled. A task that lacks its seed reports that itself.
   public static SortedSet<String> required(ClusterState state) {
     var required = new TreeSet<String>();
     for (var service : state.services().values()) {

@@ -103,7 +103,8 @@ public record VerifyRuns(BackupRuns runs) {
     return new VerifyJob(verify, task.id(), task.serviceId(), mounts, kept);
   }
 
-  /// Where the task has its named volumes, and `volume` if that is a single file.
+  /// Returns the task's mounts of named volumes, and its mount of `volume` if that is a single
+  /// file.
   public static List<RestoredMount> mounts(String volume, Task task, Optional<Service> service) {
     var mounts = new ArrayList<RestoredMount>();
     for (var mount : task.spec().containerSpec().mounts()) {

@@ -14,8 +14,9 @@ import skep.view.CauseText;
 import skep.view.DivergedText;
 import skep.view.NodeHealth;
 
-/// Says why a task waits for its data. Tasks store these texts, so a text about lost or newer data
-/// names no remedy, which could be out of date. It names the command that lists the current ones.
+/// Says why a task waits for its data. Tasks store these texts, so a remedy in them could become
+/// outdated. A text about lost or newer data therefore names the command that lists the current
+/// remedies.
 public final class VolumeTexts {
   private VolumeTexts() {}
 

@@ -85,7 +85,8 @@ public record DashRows(
         : Stream.concat(swarm.problemList(now()).stream(), unreadWarnings().stream()).toList();
   }
 
-  /// Without a leader or without access, the header says why parts are missing.
+  /// Returns the warnings about parts that could not be read. There are none without a leader or
+  /// without access, because the header then gives the reason.
   private List<Problem> unreadWarnings() {
     return swarm.isCurrent(now()) && !swarm.objects().isEmpty()
         ? swarm.unreadWarnings()

@@ -13,10 +13,11 @@ import skep.view.ServiceHealth;
 import skep.view.TaskHealth;
 import skep.watch.SwarmUsage.TaskLoad;
 
-/// The numbers of one subject at the time that is shown, for tables and the headings of plots. The
-/// present has live numbers, because the last recorded minute is old and may lack nodes.
+/// The metrics of the swarm or of one project, service, route or node at the time shown, for tables
+/// and plot headings. The present uses live values, because the last recorded minute is old and may
+/// lack nodes.
 ///
-/// @param services the subject's services, as they are now
+/// @param services the current services that the metrics cover
 public record Figures(DashRows rows, SeriesKind kind, String name, List<ServiceHealth> services) {
 
   public static Figures of(DashRows rows, SeriesKind kind, String name) {
@@ -49,8 +50,8 @@ public record Figures(DashRows rows, SeriesKind kind, String name, List<ServiceH
     return Stream.concat(requests().stream(), connections().stream()).reduce(Double::sum);
   }
 
-  /// The higher of the shares of the last seconds and of the last recorded minute: the first shows
-  /// a burst at once, and the second does not fall to zero between two failures.
+  /// Returns the higher of two error rates: the live rate, which shows a burst at once, and the
+  /// rate of the last recorded minute, which does not fall to zero between two failures.
   public Optional<Double> errorPercent() {
     var minute = recorded().flatMap(StatsPoint::errorPercent);
     double errors = routes().mapToDouble(RouteInfo::errorsPerSecond).sum();
@@ -67,7 +68,8 @@ public record Figures(DashRows rows, SeriesKind kind, String name, List<ServiceH
         .or(() -> recorded().flatMap(StatsPoint::p95Millis).map(Long::doubleValue));
   }
 
-  /// For a node or the swarm, 100 is all cores; for a project or service, it is one core.
+  /// Returns the CPU usage. For a node or the swarm, 100 means all cores; for a project or service,
+  /// it means one core.
   public Optional<Double> cpuPercent() {
     long hosts = hosts().count();
     return sum(

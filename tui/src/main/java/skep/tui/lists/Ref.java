@@ -21,7 +21,7 @@ public record Ref(Kind kind, String id) implements Comparable<Ref> {
     NETWORK,
     STACK,
     VOLUME,
-    /// Its id is the volume's name and the copy's id, with a slash between them.
+    /// The id of an old copy is `VOLUME/COPY-ID`.
     OLD_COPY,
     ROUTE,
     CERTIFICATE,

@@ -6,7 +6,7 @@ import skep.view.Remedy.Consent;
 
 /// A [Remedy] as the dashboard shows and runs it.
 ///
-/// @param effect what it loses, and what else is worth knowing
+/// @param effect what the step loses, and the remedy's note
 /// @param command without the leading `skep`, and without a placeholder that the user has to fill
 /// @param service the service or project that it changes; empty if it changes something else
 public record RepairStep(

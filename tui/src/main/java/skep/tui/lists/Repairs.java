@@ -9,9 +9,10 @@ import skep.view.ProblemStep.StepKind;
 import skep.view.Remedy;
 import skep.view.Remedy.Consent;
 
-/// Renders the advice of a [Problem] for the dashboard: the remedies that it can run become steps.
+/// Converts the advice of a [Problem] for the dashboard. Each remedy that the dashboard can run
+/// becomes a step.
 public final class Repairs {
-  /// Steps are chosen by a digit, and the two that give up a host must stay in reach.
+  /// Limits the other steps, so that the two steps that replace or remove a host still get a digit.
   private static final int STEPS_BEFORE_HOST = 7;
 
   private Repairs() {}
@@ -39,8 +40,8 @@ public final class Repairs {
     return new Repair(byHand.orElse(""), List.copyOf(steps));
   }
 
-  /// Returns the problem's cause, followed by the rescue of data that remains if the harmless steps
-  /// before it fail.
+  /// Returns the problem's cause. If the recommended remedy follows harmless steps, as the rescue
+  /// of data does, it is appended as the fallback.
   static String causeWithFallback(Problem problem) {
     return problem.advice().remedies().stream()
         .skip(1)

@@ -148,8 +148,8 @@ public final class TimelineTable {
         && entry.action().equals(NodeState.DOWN.wire());
   }
 
-  /// Extends the outage of a node to the entry that says that it is down. The history has that
-  /// entry at once, but its minute is recorded only later, and not at all if the leader changes.
+  /// Extends a node's outage to the history entry that reports the node as down. That entry exists
+  /// at once, but the state of its minute is recorded only later, or never if the leader changes.
   private static Incident withDowns(Incident incident, List<HistoryEntry> downs) {
     var whole = incident;
     for (var entry : downs) {

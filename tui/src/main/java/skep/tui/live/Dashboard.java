@@ -106,7 +106,8 @@ public final class Dashboard {
     /// The step at which a dashboard begins or resumes the tour; empty once the tour has ended.
     Optional<DemoTour.Step> tour();
 
-    /// Keeps the step of a dashboard that closes for the next one. Does not block.
+    /// Saves the tour's step when a dashboard closes, so that the next dashboard resumes there.
+    /// Does not block.
     void pauseTour(Optional<DemoTour.Step> at);
 
     /// The message for a swarm that has formed.

@@ -72,9 +72,9 @@ public final class CommandRuns {
     return SecretText.line(line);
   }
 
-  /// Returns the command for bash that runs the line on the swarm of a [LocalSetup#invocation].
-  /// Every command that the dashboard copies comes from here. Only a script can have several
-  /// commands, or a command with a `--context` of its own.
+  /// Returns a shell command that runs `line` on the swarm that `invocation` selects; see
+  /// [LocalSetup#invocation]. Every command that the dashboard copies is built here. A line with
+  /// several commands, or with its own `--context`, has to be passed as a script with `-c`.
   static String pasteable(String invocation, String line) {
     boolean isScript = line.contains(" && ") || line.contains("--context");
     return invocation + " " + (isScript ? "-c " + ShellWords.quoted(line) : line);
@@ -86,7 +86,7 @@ public final class CommandRuns {
     return command.replaceFirst("^" + Pattern.quote(model.setup().invocation() + " "), "skep ");
   }
 
-  /// Returns a line for the shown swarm as the screen has it, without its secret values.
+  /// Returns a command line for the shown swarm in its form for the screen, without secret values.
   public static String displayed(String line) {
     return pasteable("skep", shown(line));
   }

@@ -90,8 +90,8 @@ public final class RepairKeys {
     };
   }
 
-  /// Opens the next window when that of a step has closed: the step's running command, and then for
-  /// a node, whose repair takes several steps, the steps that are left.
+  /// Opens the next window after a step's window has closed. The step's running command comes
+  /// first. For a node, whose repair takes several steps, the list of the remaining steps follows.
   static DashModel continued(DashModel before, DashModel model) {
     if (model.popup() instanceof Popup.Repair(var about, var offered)) {
       if (!troubles(model, about).isEmpty()) {

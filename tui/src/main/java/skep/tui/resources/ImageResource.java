@@ -68,7 +68,7 @@ public final class ImageResource implements Resource {
     return images(rows).stream().filter(image -> image.reference().equals(reference)).findFirst();
   }
 
-  /// The projects that have built it, if any have.
+  /// Returns the projects that have built the image, or else "pushed" or "registry".
   static String source(SwarmImage image) {
     var builds = image.pushed().stream().flatMap(use -> use.image().builds().stream());
     var stacks = builds.map(PushedImage.StackBuild::stack).distinct().toList();

@@ -65,7 +65,8 @@ public final class OldCopyResource implements Resource {
         action('r', "delete it", copy -> Optional.of(copy.delete())));
   }
 
-  /// Each remedy is confirmed, also one whose command asks, so that its loss is shown first.
+  /// Returns the menu action for a remedy. The dashboard asks for confirmation even if the command
+  /// asks too, so that the user first sees what the remedy loses.
   private static MenuAction action(char key, String label, Function<OldCopy, Optional<Remedy>> of) {
     Function<Selection, Optional<OldCopy>> copy = it -> find(it.dashRows(), it.first());
     Function<Selection, Optional<RepairStep>> step =

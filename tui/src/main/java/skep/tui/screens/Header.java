@@ -226,9 +226,9 @@ final class Header {
     return new Part(tone.mark() + " " + text, tone == Tone.BAD ? Style.ALARM : Style.of(tone), 0);
   }
 
-  /// Says in a few words why the managers are degraded. The status names every cause except one: a
-  /// leader that has not reported in time whether it can write. Managers that are only missing need
-  /// no words, because their count follows in the header.
+  /// Says in a few words why the managers are degraded. The status reports every cause except a
+  /// leader that has not confirmed in time that it can write, so that cause is the fallback.
+  /// Unreachable managers need no text, because the header shows their count next.
   private static Optional<String> reason(SwarmStatus status) {
     if (status.quorumState() != QuorumState.DEGRADED) {
       return Optional.empty();

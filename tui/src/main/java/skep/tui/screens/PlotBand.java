@@ -268,7 +268,8 @@ final class PlotBand {
     if (found.series().total().requests().isEmpty()) {
       return;
     }
-    // The table's traffic includes the connections, which the plot does not show.
+    // The TRAFFIC column of the tables includes the connections, but the plot does not. The heading
+    // therefore shows both rates.
     double connections = figures.connections().orElse(0.0);
     add(
         "REQUESTS",

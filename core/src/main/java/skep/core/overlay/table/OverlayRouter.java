@@ -143,8 +143,9 @@ public final class OverlayRouter {
                     .map(removed::asService));
   }
 
-  /// The tasks of a service that have a container. A task that stays on a node that is Down is
-  /// waiting, unless that node is only cut off. The other tasks of such a node are left out.
+  /// The tasks of a service that have a container. A live task on a Down node is `waiting`, and the
+  /// other tasks of that node are left out. A live task on a node that is only cut off from the
+  /// leader counts like a task on a working node.
   ///
   /// @param withheld see [OverlayService#withheld]
   private record Tasks(

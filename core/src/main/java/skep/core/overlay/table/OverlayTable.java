@@ -212,9 +212,9 @@ public record OverlayTable(
   ///   #backends}
   /// @param stopping tasks that were told to stop and still run; they get no traffic
   /// @param isCompose whether `skep up` made it, so that its names work as under Docker Compose
-  /// @param waiting tasks that stay on a node that is Down; they have no names and get no new
-  ///   connections, but keep those that they have
-  /// @param withheld ids of those `tasks` that do not listen yet, while another one does
+  /// @param waiting live tasks on a Down node. They have no DNS names and get no new connections,
+  ///   but keep their established connections
+  /// @param withheld ids of the `tasks` that do not listen yet while another task does
   @Json
   public record OverlayService(
       @Json.Property("ID") String id,

@@ -5,7 +5,8 @@ import io.avaje.jsonb.Json;
 /// The result of a ping from one node's address in an overlay network to another node's.
 ///
 /// @param peerId id of the other node
-/// @param isEncrypted whether the network is, so that the ping took WireGuard's port
+/// @param isEncrypted whether the network is encrypted, so that the ping went through WireGuard's
+///   port
 @Json
 public record PathPing(
     @Json.Property("Peer") String peerId,
