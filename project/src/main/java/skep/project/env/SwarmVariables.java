@@ -86,7 +86,8 @@ public final class SwarmVariables implements StoredVariables {
 
   /// The deployer who has set a variable that this command has read.
   Optional<String> author(String project, String name) {
-    var authors = isStored(project, name) ? stored(project).authors() : assumed(project).authors();
+    var stored = stored(project);
+    var authors = stored.values().containsKey(name) ? stored.authors() : assumed(project).authors();
     return Optional.ofNullable(authors.get(name));
   }
 
@@ -97,10 +98,6 @@ public final class SwarmVariables implements StoredVariables {
 
   private ProjectVariables read(String project) {
     return context.get(StacksApi.variables(project));
-  }
-
-  private boolean isStored(String project, String name) {
-    return stored(project).values().containsKey(name);
   }
 
   /// Says where stored variables and local ones disagree.

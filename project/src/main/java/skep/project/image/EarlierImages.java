@@ -1,6 +1,5 @@
 package skep.project.image;
 
-import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -34,7 +33,7 @@ public final class EarlierImages {
     }
     var services = new TreeMap<>(specs.services());
     var images = new StackImages(context, specs.stack());
-    for (var kept : read(context, specs.stack())) {
+    for (var kept : context.get(StacksApi.keptImages(specs.stack()))) {
       if (absent.contains(kept.service())) {
         services.computeIfPresent(kept.service(), (_, spec) -> pinned(images, spec, kept));
       }
@@ -69,13 +68,10 @@ public final class EarlierImages {
   ///
   /// @param isMeant tests the name of a service
   public static void forget(ProjectContext context, String stack, Predicate<String> isMeant) {
-    var names = read(context, stack).stream().map(KeptImage::service).filter(isMeant).toList();
+    var kept = context.get(StacksApi.keptImages(stack));
+    var names = kept.stream().map(KeptImage::service).filter(isMeant).toList();
     if (!names.isEmpty()) {
       context.send(StacksApi.forgetImages(stack, names));
     }
-  }
-
-  static List<KeptImage> read(PlanContext context, String stack) {
-    return context.get(StacksApi.keptImages(stack));
   }
 }

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import skep.common.Exit;
+import skep.common.StacksApi;
 import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.compose.ComposeApp;
@@ -162,7 +163,7 @@ public final class HostImages {
       var template = old.get().spec().taskTemplate();
       return pin(name, template.containerSpec().image(), template.placement().platforms());
     }
-    return EarlierImages.read(engine.context(), stack).stream()
+    return engine.context().get(StacksApi.keptImages(stack)).stream()
         .filter(kept -> kept.service().equals(service))
         .findFirst()
         .flatMap(kept -> pin(name, kept.image(), kept.platforms()));

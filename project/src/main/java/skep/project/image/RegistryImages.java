@@ -5,7 +5,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 import skep.client.ImageRequests.ResolvedImage;
-import skep.common.PlanContext;
 import skep.common.ServicesApi;
 import skep.compose.StackSpecs;
 import skep.model.ComposeLabels;
@@ -20,7 +19,7 @@ import skep.text.Value;
 
 /// Pins the images that `up` does not build. `--pull always` and `pull_policy: always` ask the
 /// registry, even if a pushed image has the name. For other names it must respond.
-public record RegistryImages(PlanContext context, StackImages pushed, List<Service> deployed) {
+public record RegistryImages(StackImages pushed, List<Service> deployed) {
 
   /// @param isByPolicy whether a service's `pull_policy` counts
   public static StackSpecs pinned(
@@ -37,8 +36,7 @@ public record RegistryImages(PlanContext context, StackImages pushed, List<Servi
     services.putAll(pins.pinned(unmoved, resolve).services());
     var pushed = new StackImages(context, specs.stack());
     if (!services.isEmpty() && !pushed.all().isEmpty()) {
-      var images =
-          new RegistryImages(context, pushed, context.get(ServicesApi.ofStack(specs.stack())));
+      var images = new RegistryImages(pushed, context.get(ServicesApi.ofStack(specs.stack())));
       specs
           .services()
           .forEach(
@@ -88,6 +86,7 @@ public record RegistryImages(PlanContext context, StackImages pushed, List<Servi
   }
 
   private Optional<ResolvedImage> ask(String image, String login, boolean hasEarlier) {
+    var context = pushed.context();
     var response = ImageResolver.ofRegistry(context, image, login);
     boolean isHidden =
         response.flatMap(found -> PushedImage.idIn(image + "@" + found.digest())).isPresent();

@@ -31,7 +31,6 @@ import skep.text.Value;
 /// The request that has the leader make a stack what a document says. The leader changes all
 /// services at once, or none. Used for one request.
 public final class StackWrite {
-
   private StackRequest request;
   private Value document;
   private Optional<StackBasis> basis = Optional.empty();
@@ -176,7 +175,6 @@ public final class StackWrite {
       if (token.isPresent() && VersionConflicts.isConflict(e)) {
         throw new OutdatedPlan();
       }
-
       throw e;
     }
   }

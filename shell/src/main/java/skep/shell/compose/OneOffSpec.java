@@ -19,7 +19,6 @@ import skep.compose.ComposeApp;
 import skep.compose.ComposeFaults.ComposeException;
 import skep.compose.StackSpecs;
 import skep.core.orchestrator.ContainerNames;
-import skep.model.ClusterObject;
 import skep.model.ComposeLabels;
 import skep.model.Constraint;
 import skep.model.ServiceRules;
@@ -235,9 +234,8 @@ final class OneOffSpec {
             .flatMap(volume -> volume.copies(CopyRole.HOME).stream())
             .map(CopyInfo::nodeId)
             .toList();
-    var label = ClusterObject.STACK_LABEL + "=" + stack.name();
     var places =
-        context.get(TasksApi.labeled(label)).stream()
+        context.get(TasksApi.ofStack(stack.name())).stream()
             .filter(Task::isLive)
             .flatMap(task -> task.nodeId().stream())
             .toList();

@@ -4,6 +4,7 @@ import static skep.shell.command.Command.Option.flag;
 
 import skep.common.Exit;
 import skep.common.ServicesApi;
+import skep.common.UserError;
 import skep.project.up.UpOptions;
 import skep.project.up.UpOptions.ServiceOverrides;
 import skep.project.up.UpResult;
@@ -132,8 +133,16 @@ public final class UpCommand {
         .runs(UpCommand::run);
   }
 
+  /// Deploys the project with the output style that `--progress` selects.
   private static Exit run(CommandContext context, Arguments arguments) {
-    return UpRun.withProgress(context, arguments, progress -> deploy(progress, arguments));
+    var style = arguments.text("--progress");
+    return switch (style) {
+      case "", "auto" -> context.withLiveTable(arguments, live -> deploy(live, arguments));
+      case "plain" -> deploy(context.with(context.console().plain()), arguments);
+      default ->
+          throw UserError.usage(
+              "invalid value \"%s\" for --progress".formatted(style), "use auto or plain");
+    };
   }
 
   /// Deploys the project and, unless `--no-wait` is given, waits for the result.

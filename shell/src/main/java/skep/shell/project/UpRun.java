@@ -57,20 +57,6 @@ import skep.text.Value;
 ///   were not a dry run; the dry run reports them as changed
 public record UpRun(CommandContext context, UpFlags flags, UpTarget target, List<String> started) {
 
-  /// Runs `command` with the output style that `skep up --progress` selects. The Compose commands
-  /// do not use this method, because their `--progress` flag has other values.
-  static Exit withProgress(
-      CommandContext context, Arguments arguments, Function<CommandContext, Exit> command) {
-    var style = arguments.text("--progress");
-    return switch (style) {
-      case "", "auto" -> context.withLiveTable(arguments, command);
-      case "plain" -> command.apply(context.with(context.console().plain()));
-      default ->
-          throw UserError.usage(
-              "invalid value \"%s\" for --progress".formatted(style), "use auto or plain");
-    };
-  }
-
   /// Finds the project and the stack to which it is deployed, and returns a run that is ready to
   /// deploy.
   ///

@@ -10,7 +10,6 @@ import skep.common.NewerManagers;
 import skep.common.TasksApi;
 import skep.common.UserError;
 import skep.compose.StackSpecs;
-import skep.model.ClusterObject;
 import skep.model.Task;
 import skep.model.Volume;
 import skep.project.stack.StackWrite;
@@ -97,8 +96,7 @@ public final class StackRemoval {
   }
 
   private static Stream<Task> ending(CommandContext context, String stack, List<String> staying) {
-    var label = ClusterObject.STACK_LABEL + "=" + stack;
-    return context.get(TasksApi.labeled(label)).stream()
+    return context.get(TasksApi.ofStack(stack)).stream()
         .filter(task -> !task.state().isTerminal() && !staying.contains(task.serviceName()));
   }
 }

@@ -124,13 +124,10 @@ public final class BackupRound {
     }
   }
 
-  private boolean hasBackup() {
-    return !made.isEmpty();
-  }
-
   /// Whether the repository has opened: it has a backup, or one failed only for the data's size.
   public boolean hasRepository() {
-    return hasBackup() || tried.stream().anyMatch(it -> new BackupClient(context, it).hasMisfit());
+    return !made.isEmpty()
+        || tried.stream().anyMatch(it -> new BackupClient(context, it).hasMisfit());
   }
 
   /// Whether one of the backups that were made holds the volume.
