@@ -160,8 +160,9 @@ final class DashboardCommands implements Dashboard.CommandRunner {
         () -> DashCommand.projects(quiet));
   }
 
-  /// An address from `SKEP_HOST` and the demo have no stored context. That variable selects them,
-  /// because it outranks `SKEP_CONTEXT` and the context in use.
+  /// Returns the start of a command line that reaches this swarm. The demo and an address from
+  /// `SKEP_HOST` have no stored context, so the line sets `SKEP_HOST`, which takes precedence over
+  /// `SKEP_CONTEXT` and the current context.
   private String invocation(Program program) {
     var endpoint = program.endpoint();
     var local = DaemonEndpoint.of(List.of("--context", "default"), terminal.environment());

@@ -59,7 +59,7 @@ public record VolumeCensus(List<VolumeInfo> volumes, List<Service> services, Lis
     return VolumeHistory.of(volume).project();
   }
 
-  /// The project's volumes, also after `down`.
+  /// Returns the project's volumes, including those that `down` has left behind.
   public static Stream<VolumeInfo> volumesOf(PlanContext context, String project) {
     return context.get(VolumesApi.list()).stream()
         .filter(volume -> projectOf(volume).equals(project));

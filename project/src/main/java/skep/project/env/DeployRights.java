@@ -84,7 +84,8 @@ public record DeployRights(PlanContext context, SwarmVariables variables, Compos
     }
   }
 
-  /// Services that are removed before the deployment take along what it would inherit from them.
+  /// Checks a deployer's rights again without `services`, which are removed before the deployment.
+  /// A deployment may keep the privileges of existing services, but not those of removed ones.
   public void beforeRemoval(Collection<String> services) {
     if (!isAdmin()) {
       askAsDeployer(access().afterRemoving(services));

@@ -44,7 +44,7 @@ public record DeployedProject(
           .toList();
     }
 
-    /// Whether the service has got this stored value.
+    /// Whether the service of `use` was deployed with `value` for that variable.
     boolean has(VariableUse use, Optional<String> value) {
       return value.equals(
           app.variables().takesAll(use.service())
@@ -79,10 +79,10 @@ public record DeployedProject(
     return new DeployedProject(variables, specs, versions, parts);
   }
 
-  /// The variables whose earlier values the services of a kept release have. None if the managers
-  /// are too old to tell.
+  /// Returns the variables that were replaced or removed after the services of a release got their
+  /// values. The list is empty if the managers are too old to report this.
   ///
-  /// @param release empty: the services as they are now
+  /// @param release the number of a kept release, or empty for the currently deployed services
   public static List<ReplacedVariable> replacedIn(
       PlanContext context, String stack, Optional<Long> release) {
     prefetchReplaced(context, stack, release);
@@ -98,7 +98,7 @@ public record DeployedProject(
     context.prefetch(StacksApi.sourcesOfRelease(stack, release), StacksApi.variables(stack));
   }
 
-  /// @param hasSource tests the name of a service
+  /// @param hasSource tests whether the service with the given name was deployed from this source
   private static Optional<DeployedPart> part(
       String stack, String data, Predicate<String> hasSource) {
     var inputs = SourceCodec.decode(data);
@@ -119,7 +119,7 @@ public record DeployedProject(
     return variables.id();
   }
 
-  /// Whether the variable is stored, or was when some of the services were deployed.
+  /// Whether the variable is stored, or was stored when one of the services was deployed.
   public boolean knows(String variable) {
     return variables.values().containsKey(variable)
         || parts.stream().anyMatch(part -> part.inputs().stored().containsKey(variable));

@@ -12,14 +12,14 @@ import skep.model.ProjectVariables;
 import skep.project.env.DeployedProject.DeployedPart;
 import skep.text.ShellWords;
 
-/// A variable that was replaced or removed in the swarm, while services have its earlier value, as
-/// they do after a rollback. Pure.
+/// A stored variable that was replaced or removed, although services still have its earlier value.
+/// This happens after a rollback. The class is pure.
 ///
 /// @param users the names of those services, for people
 public record ReplacedVariable(String stack, String name, String users, boolean isRemoved) {
 
-  /// Leaves out the variables that only `skep up` applies, and the values of the environment that
-  /// have overridden the stored ones on purpose.
+  /// Finds the replaced variables. Skips variables that only `skep up` can apply, and variables
+  /// whose stored value was deliberately overridden by the environment.
   static List<ReplacedVariable> find(ProjectVariables stored, List<DeployedPart> parts) {
     var names = new TreeSet<>(stored.values().keySet());
     parts.forEach(part -> names.addAll(part.inputs().stored().keySet()));

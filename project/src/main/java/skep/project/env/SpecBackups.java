@@ -36,7 +36,7 @@ public final class SpecBackups {
             mount -> DataMounts.spec(mount).labels().containsKey(StandbyPolicy.INTERVAL_LABEL));
   }
 
-  /// Marks all that the services write as needing no backup, so that it is no gap.
+  /// Labels all writable mounts as needing no backup, so that their missing backup is not reported.
   ///
   /// @param specs with their final mounts
   public static StackSpecs excluded(StackSpecs specs) {
@@ -51,7 +51,8 @@ public final class SpecBackups {
     return specs.withServices(services);
   }
 
-  /// Notes the read-only mounts that neither a fresh clone nor a backup would have.
+  /// Adds a label that lists the read-only mounts that neither a fresh clone nor a backup would
+  /// contain.
   public static StackSpecs withUntracked(StackSpecs specs, Predicate<String> isUntracked) {
     var saved = SpecJson.read(specs).values().stream().flatMap(it -> written(it).stream()).toList();
     var services = new TreeMap<>(specs.services());

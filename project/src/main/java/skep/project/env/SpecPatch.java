@@ -66,7 +66,7 @@ final class SpecPatch {
       case ".Secrets", ".Configs" -> Optional.of(item -> item.at("File.Name").text());
       case ".Networks" -> Optional.of(item -> item.get("Target").text());
       case ".Ulimits" -> Optional.of(item -> item.get("Name").text());
-      // The API leaves out a port's empty name, so the texts of equal ports differ.
+      // Compare parsed ports: the API omits an empty name, so the JSON of equal ports can differ.
       case ".EndpointSpec.Ports" ->
           Optional.of(item -> ModelJson.read(PortConfig.class, item.text()).toString());
       case ".Hosts",

@@ -45,7 +45,7 @@ public final class SwarmVariables implements StoredVariables {
       return backedUp.stream().anyMatch(file -> file.name().equals(name))
           || context.get(own).stream().anyMatch(it -> it.name().equals(name));
     } catch (ApiException | UnreachableException _) {
-      return false; // Faults of the files are reported also without a swarm.
+      return false; // Do not hide errors in the Compose files if the swarm is unavailable.
     }
   }
 
@@ -67,7 +67,7 @@ public final class SwarmVariables implements StoredVariables {
     assumed.put(backedUp.project(), backedUp);
   }
 
-  /// Ends [#assume], once the swarm has the values.
+  /// Drops the values of [#assume]. Call this method once the swarm has stored them.
   public void assumeNothing() {
     assumed.clear();
     forget();
@@ -91,7 +91,7 @@ public final class SwarmVariables implements StoredVariables {
     return Optional.ofNullable(authors.get(name));
   }
 
-  /// What the swarm has, without the values of a backup.
+  /// Returns the variables that the swarm stores, without those assumed from a backup.
   public ProjectVariables stored(String project) {
     return known.computeIfAbsent(project, this::read);
   }

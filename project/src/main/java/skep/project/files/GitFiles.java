@@ -28,7 +28,8 @@ public record GitFiles(Set<String> paths, Optional<String> problem) {
     return paths.contains(composed(path));
   }
 
-  /// Tests paths in a directory, and asks git only then. Without a repository, none counts.
+  /// Returns a test for paths in `directory` that git does not track. Git runs at the first test.
+  /// If git cannot list the files, as outside a repository, no path counts as untracked.
   public static Predicate<String> untrackedIn(Path directory) {
     var known = new ArrayList<GitFiles>();
     return path -> {

@@ -41,7 +41,7 @@ record InPlaceMounts(
     InPlaceSite site, LocalFiles local, SwarmFacts facts, FilePlan plan, GuardedPaths guarded) {
   private static final int NAME_CHARS_MAX = 255;
 
-  /// The labels that name data.
+  /// The backup labels whose values list volumes or paths.
   private static final List<String> NAMING =
       List.of(
           LABEL_PREFIX + ProjectBackup.EXCLUDE,
@@ -277,9 +277,9 @@ record InPlaceMounts(
     }
   }
 
-  /// The stack without the secrets and configs that are bound now, so the swarm stores no copy. A
-  /// project with backups keeps them, for administrators only, because its backups take them from
-  /// the swarm.
+  /// Returns the stack without the secrets and configs that have become bind mounts, so that the
+  /// swarm stores no copy of them. A project with backups keeps these objects, because its backups
+  /// read them from the swarm. They then get a label that restricts them to administrators.
   ///
   /// @param before the stack as the files have it
   static StackSpecs withoutBoundFiles(StackSpecs before, StackSpecs after) {

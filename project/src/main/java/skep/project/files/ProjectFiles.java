@@ -70,7 +70,8 @@ public final class ProjectFiles {
 
   /// The options of `skep up` that matter here.
   ///
-  /// @param assumesYes whether the user has agreed in advance, such as to sending much
+  /// @param assumesYes whether the user has answered all questions in advance, such as the one
+  ///   about a large upload
   /// @param sent paths whose untracked files are sent too
   public record FileOptions(boolean isDry, boolean assumesYes, List<String> sent) {}
 

@@ -57,7 +57,7 @@ final class SecretFiles {
       if (!use.isStored()) {
         throw new UserError(Exit.FAILED, "cannot read " + use.source(), "nothing was changed");
       }
-      // The swarm's object stands in for a lost file, whose owner and mode the service still has.
+      // If the file is missing, the stored object replaces it. Keep the deployed owner and mode.
       deployed(service, use)
           .filter(old -> !local.exists(Utf8Paths.of(use.source())) && use.uid().isEmpty())
           .filter(old -> use.gid().isEmpty() && use.mode().orElse(old.mode()) == old.mode())

@@ -12,10 +12,12 @@ import skep.model.PushedImage;
 import skep.text.Sha256;
 import skep.view.SafeText;
 
-/// Compares the arguments of a build with those that an image was built with. The swarm keeps only
-/// short hashes, which tell that two values differ and confirm no guess of a password. Pure.
+/// Compares the arguments of a build with those that an image was built with. The swarm stores only
+/// short hashes, which show that two values differ but are too short to confirm a guessed password.
+/// The class is pure.
 final class BuildArguments {
-  /// Always present, so that an image without arguments differs from one with unknown arguments.
+  /// This key is always stored, so that an image without arguments differs from an image whose
+  /// arguments are unknown.
   private static final String TARGET = "build.target";
 
   private static final int DIGITS = 4;
@@ -30,7 +32,7 @@ final class BuildArguments {
     return hashes;
   }
 
-  /// Empty if `build` would use the same arguments as `image` was built with.
+  /// Returns a warning, unless `build` would use the arguments that `image` was built with.
   static Optional<String> warning(PushedImage image, ComposeBuild build, String service) {
     var theirs = image.arguments();
     var own = hashes(build);

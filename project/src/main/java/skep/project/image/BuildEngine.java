@@ -3,19 +3,20 @@ package skep.project.image;
 import java.io.IOException;
 import java.util.List;
 
-/// The Engine that runs the builds of one command, and the names that they have in it.
+/// The Docker Engine that runs the builds of one command, and the tags that the built images get in
+/// that Engine.
 sealed interface BuildEngine permits LocalNames, NodeEngine {
-  /// Empty if the Engine does not tell.
+  /// Returns the Engine's platform, or an empty string if the Engine does not report it.
   String ownPlatform();
 
   default boolean isOwn(String platform) {
     return ownPlatform().isEmpty() || BuildPlatforms.isSame(platform, ownPlatform());
   }
 
-  /// The names that the next build gives to its image. Call it before each build.
+  /// Returns the tags that the next build gives to its image. Call this method before each build.
   List<String> tags(SharedBuild build, String platform) throws IOException;
 
-  /// A name that no registry has, for the image that was last built as `image`. It lasts until the
-  /// end of the run.
+  /// Returns a temporary name for the image that was last built as `image`. No registry has this
+  /// name, and it is valid until the run ends.
   String alias(String image) throws IOException;
 }

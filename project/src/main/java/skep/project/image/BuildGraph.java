@@ -24,7 +24,7 @@ import skep.project.image.DockerfileImages.ImageSource;
 import skep.project.stack.SpecJson;
 import skep.text.ImageName;
 
-/// Which builds of a project need the images of which others, and which are the same.
+/// Knows which builds of a project need the images of other builds, and which builds are identical.
 ///
 /// @param builds by the image's complete name
 /// @param wanted the complete names that this run is to build; others are built only as bases
@@ -65,8 +65,8 @@ record BuildGraph(ComposeApp app, SortedMap<String, ComposeBuild> builds, Set<St
     return new BuildGraph(app, builds, names);
   }
 
-  /// The build with all wanted ones that are the same. A name that is not wanted shares no build,
-  /// because its image would change along with the others.
+  /// Groups `build` with all identical builds that are wanted. A build that is not wanted stays
+  /// alone, because sharing would change its image along with the others.
   SharedBuild shared(ComposeBuild build) {
     return new SharedBuild(
         isWanted(build)

@@ -19,7 +19,7 @@ record BuildLine(List<String> arguments, Map<String, String> variables) {
           "(?i)PATH|HOME|TMPDIR|(HTTPS?|ALL|NO)_PROXY|GO(DEBUG|GC|MAXPROCS|MEMLIMIT)"
               + "|(DOCKER|BUILDX|BUILDKIT|LD|DYLD|XDG|SSL_CERT|OTEL)_.*|SSH_AUTH_SOCK");
 
-  /// @param tags the names of the result
+  /// @param tags the tags of the built image
   /// @param dockerfile its path; empty: the default
   /// @param contexts additional contexts, without `service:`
   /// @param environment of the docker program

@@ -18,8 +18,8 @@ import skep.model.NodeAbility;
 import skep.project.env.DeployRights;
 import skep.view.NodeHealth;
 
-/// Decides whether a node can run these builds. The same rules refuse `--build-on`, and choose the
-/// node that a hint names.
+/// Decides whether a node can run these builds. The same rules validate `--build-on` and choose the
+/// node that hints suggest.
 record BuildNodes(SwarmImages swarm, List<SharedBuild> builds) {
   private static final String OTHERWISE =
       "`--build-on=` builds on this machine, also if SKEP_BUILD_ON is set; nothing was changed";
@@ -31,7 +31,7 @@ record BuildNodes(SwarmImages swarm, List<SharedBuild> builds) {
 
   /// @throws UserError if that node cannot build, or the user may not build on nodes
   Node require(PlanContext context, String name) {
-    // The leader refuses the transfers too.
+    // This check only gives an early error. The leader enforces the rule on each transfer.
     var user = DeployRights.deployer(context);
     if (user.isPresent()) {
       throw new UserError(
@@ -94,8 +94,8 @@ record BuildNodes(SwarmImages swarm, List<SharedBuild> builds) {
     return new UserError(Exit.FAILED, "cannot build on %s: %s".formatted(node.name(), cause), fix);
   }
 
-  /// The flag with a node on which this user can build, if there is one. A build slows its node
-  /// down, so drained nodes come first, then workers, and the leader last.
+  /// Returns `--build-on NODE` for a hint, if this user can build on some node. A build slows its
+  /// node down, so the order of preference is drained nodes, workers, and last the leader.
   Optional<String> flag(PlanContext context) {
     return swarm.nodes().stream()
         .filter(node -> refusal(node).isEmpty())

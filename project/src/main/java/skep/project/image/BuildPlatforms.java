@@ -46,7 +46,7 @@ final class BuildPlatforms {
             .toList();
   }
 
-  /// For a build whose image is not for the platform that was asked for.
+  /// Returns the error for a build that produced an image for another platform than `platform`.
   static IOException missed(String platform) {
     return new IOException(
         "docker built it for another platform than %s; check FROM --platform".formatted(platform));

@@ -54,7 +54,7 @@ public final class DockerCli implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(cleanUp);
   }
 
-  /// Gives these variables to all later calls, in place of the user's.
+  /// Sets these environment variables for all later `docker` calls, overriding the user's values.
   void override(Map<String, String> variables) {
     overrides.putAll(variables);
   }

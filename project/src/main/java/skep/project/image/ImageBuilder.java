@@ -38,7 +38,7 @@ final class ImageBuilder {
   /// The name of the selected builder if it is outside the Engine, and so cannot see its images.
   private final Optional<String> outsideBuilder;
 
-  /// The name of the node whose Engine builds, unless it is this machine's.
+  /// The name of the node whose Engine builds, or empty if this machine's Engine builds.
   private final Optional<String> node;
 
   /// The platform for which each build was last made.
@@ -81,7 +81,7 @@ final class ImageBuilder {
     return outsideBuilder.isEmpty() && !engine.isOwn(platform);
   }
 
-  /// Afterwards the build's names mean its image for this platform.
+  /// Builds the image for `platform`. Afterwards the build's tags refer to that image.
   void build(SharedBuild build, String platform) throws IOException {
     build(build, platform, List.of());
   }
@@ -201,7 +201,8 @@ final class ImageBuilder {
       }
     }
     if (node.isPresent()) {
-      // Nodes cannot read the zstd layers of a base. The legacy builder would leave a container.
+      // Force gzip, because nodes cannot read the zstd layers that a base image may have. Without
+      // --force-rm, the legacy builder would leave a container on the node after a failure.
       arguments.add(
           1,
           hasLoadFlag

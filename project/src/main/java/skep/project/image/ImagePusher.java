@@ -59,7 +59,7 @@ public final class ImagePusher {
   public enum Naming {
     /// The name stays until somebody removes it.
     LASTING,
-    /// The name is the project's own, and goes with the last use of the image.
+    /// The name belongs to the project, and is removed when nothing uses the image any more.
     BUILT,
     /// The name stays where it is, until a deployment moves it. With older managers, it is `BUILT`.
     LATER
@@ -73,13 +73,13 @@ public final class ImagePusher {
     swarm.requireManagersUpgraded();
   }
 
-  /// From now on, pushes are this project's builds, and are shown in the rows of its services.
+  /// Treats all later pushes as builds of this project, and shows them in the rows of its services.
   void showIn(BuildGraph graph) {
     project = Optional.of(graph.app());
     display = new PushDisplay(context, lines, Optional.of(new ImageSteps(context.ui(), graph)));
   }
 
-  /// Notes that the next image with these names comes from this build, and not from an earlier one.
+  /// Records the build's arguments, which are stored with the next image pushed under its names.
   void built(SharedBuild build) {
     build.names().forEach(name -> arguments.put(name, BuildArguments.hashes(build.first())));
   }
@@ -158,7 +158,7 @@ public final class ImagePusher {
 
   /// Returns once a node of each platform has loaded the image and the swarm has stored it.
   ///
-  /// @param names that the image gets
+  /// @param names the names that the image gets
   public PushedImage push(List<String> names, List<LocalVariant> variants, Naming naming)
       throws IOException {
     var name = names.getFirst();
@@ -190,7 +190,8 @@ public final class ImagePusher {
   PushedImage adopted(List<String> names, ImageVariant variant, Node node, Naming naming)
       throws IOException {
     var image = PushedImage.of(names.getFirst(), List.of(variant));
-    // For an unchanged build, the node has kept its earlier copy, which the check may discard.
+    // If the image is unchanged, the node has kept its earlier copy. This check discards that copy
+    // if it is damaged.
     var intact = new HolderChecks(context, swarm, lines).intactHolders(image, true);
     if (known(variant.config()).filter(it -> it.variant().nodes().contains(node.id())).isPresent()
         && intact.stream().noneMatch(it -> it.id().equals(node.id()))) {
@@ -208,7 +209,8 @@ public final class ImagePusher {
     return context.ui().hasTable() ? all : "%s (%s)".formatted(all, image.id());
   }
 
-  /// Stores an image in the swarm. Names that a deployment will move need no request of their own.
+  /// Stores an image in the swarm, with one request for each name. If a deployment assigns the
+  /// names later, one request is enough.
   private void store(List<String> names, List<ImageVariant> variants, Naming naming) {
     boolean isUnnamed = naming == Naming.LATER && SwarmImages.holdsImages(swarm.nodes());
     for (var name : isUnnamed ? names.subList(0, 1) : names) {

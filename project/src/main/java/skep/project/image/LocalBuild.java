@@ -39,7 +39,7 @@ record LocalBuild(ProjectContext context, BuildGraph graph, Naming naming) {
     }
   }
 
-  /// Groups names of this machine's Engine by the image that they mean.
+  /// Groups tags by the image that they refer to in this machine's Engine.
   private static Collection<List<String>> byImage(DockerCli docker, Collection<String> names)
       throws IOException {
     var groups = new LinkedHashMap<String, List<String>>();
@@ -119,7 +119,8 @@ record LocalBuild(ProjectContext context, BuildGraph graph, Naming naming) {
       docker.requireInstalled("install Docker" + other.orElse(""));
     }
     var engine = new LocalNames(docker);
-    // Other programs that are installed as `docker` tell no version, and still build.
+    // Other programs that are installed as `docker` may report no server version and still be able
+    // to build, so test the connection with another command.
     if (engine.ownPlatform().isEmpty()) {
       var probe = docker.runWithin(DockerCli.CALL_TIMEOUT, "ps", "--latest", "--quiet");
       if (!probe.isOk()) {
@@ -133,7 +134,7 @@ record LocalBuild(ProjectContext context, BuildGraph graph, Naming naming) {
     return engine;
   }
 
-  /// `--build-on` with a node, if that would work for these builds.
+  /// Returns `--build-on NODE` for a hint, if some node could run these builds.
   private Optional<String> flag() {
     return new BuildNodes(SwarmImages.read(context), graph.inOrder()).flag(context);
   }

@@ -10,13 +10,14 @@ import skep.common.UserError;
 import skep.model.Node;
 import skep.project.image.ImagePusher.Naming;
 
-/// Builds a project's images with the Engine of a node, which then keeps them as pushed images. No
-/// layer passes this machine. The node adopts nothing until all builds have succeeded.
+/// Builds a project's images with the Engine of a node, which then adopts them: it keeps them as
+/// pushed images. No layer passes through this machine. The node adopts no image until all builds
+/// have succeeded.
 ///
 /// @param isShown whether the builder's output is shown as it comes
 record NodeBuild(ProjectContext context, BuildGraph graph, boolean isShown) {
 
-  /// @param name of the node, as the user gave it
+  /// @param name the node's name, as the user gave it
   /// @return the pinned references, by name
   Map<String, String> run(String name, Naming naming) {
     BuildNodes.prefetch(context, name);

@@ -30,12 +30,15 @@ import skep.model.Node;
 import skep.model.PushedImage.ImageVariant;
 import skep.text.ImageName;
 
-/// A node's Docker Engine behind a socket on this machine. Each connection to the socket is a
-/// transfer. The socket gives root's power on the node, so only this user can enter its directory.
+/// Makes a node's Docker Engine available through a Unix socket on this machine. Each connection to
+/// the socket is forwarded as one transfer. The socket gives root access to the node, so only the
+/// current user can enter its directory.
 ///
-/// Builds get temporary tags, which the node removes when this object is closed or lost.
+/// Builds get temporary tags. The node removes them when this object is closed or its connection is
+/// lost.
 final class NodeEngine implements BuildEngine, AutoCloseable {
-  /// buildx makes a dozen connections, one after another.
+  /// The number of transfers that are opened in advance. buildx makes about a dozen connections,
+  /// one after another.
   private static final int SPARE_TRANSFERS = 2;
 
   private final Api api;
@@ -49,7 +52,7 @@ final class NodeEngine implements BuildEngine, AutoCloseable {
   /// The temporary tags, by the complete names of the images.
   private final Map<String, String> tags = new HashMap<>();
 
-  /// Why the socket takes no more connections.
+  /// Completes with the reason when the socket stops accepting connections.
   private final CompletableFuture<String> refusal = new CompletableFuture<>();
 
   NodeEngine(Api api, Node node) throws IOException {
@@ -78,7 +81,8 @@ final class NodeEngine implements BuildEngine, AutoCloseable {
     return node;
   }
 
-  /// The variables that lead `docker` to the node, whatever Engine or builder the user has chosen.
+  /// Returns the environment variables that point `docker` at the node, whichever Engine or builder
+  /// the user has selected.
   Map<String, String> variables() {
     return Map.of(
         "DOCKER_HOST", "unix://" + socket,
@@ -106,7 +110,7 @@ final class NodeEngine implements BuildEngine, AutoCloseable {
     } catch (IOException | ApiException | UnreachableException | UserError e) {
       refusal.complete(ApiException.reason(e));
     } finally {
-      // Without a listener, `docker` fails and does not wait.
+      // Close the listener, so that `docker` fails instead of waiting.
       Closeables.closeQuietly(listener);
     }
   }
@@ -116,13 +120,13 @@ final class NodeEngine implements BuildEngine, AutoCloseable {
         stream) {
       SocketBridge.join(new UnixConnection(client), client::shutdownOutput, stream);
     } catch (IOException _) {
-      // `docker` breaks off its connections when it has finished, and reports any other end.
+      // `docker` aborts its connections when it has finished, and reports real failures itself.
     } finally {
       clients.remove(client);
     }
   }
 
-  /// For a failed build, whose cause on the node `docker` may not have seen.
+  /// Checks the node after a failed build, because `docker` may not have seen a cause on the node.
   ///
   /// @throws IOException if the node was lost, lacks its Engine or space, or has refused a
   ///   connection

@@ -91,7 +91,8 @@ public final class ProjectImages {
           .lastBuild(name, deployed)
           .filter(_ -> !pushed.containsKey(name) && open.remove(name))
           .ifPresent(reference -> pin(services, name, reference));
-      // This machine's image of that name may be the build of another copy.
+      // If the swarm has the name, this machine's image may be the build of another copy of the
+      // project, and is not reused.
       if (!images.isTaken(name)) {
         local.put(name, "");
       }
@@ -124,7 +125,7 @@ public final class ProjectImages {
   /// Removes the name of a stack's built image in the swarm and on this machine.
   public static void remove(ProjectContext context, String stack, String image) {
     var name = ImageName.complete(image);
-    // An image that only others have built stays.
+    // Do not remove an image that only other stacks have built.
     var images = new StackImages(context, stack);
     if (images.has(name) && images.lender(name).isEmpty()) {
       context.send(ImagesApi.removeBuild(name, stack));
@@ -148,7 +149,7 @@ public final class ProjectImages {
   /// sent from this machine, unless its name can mean a registry's image.
   ///
   /// @param deployed the services that the stack has now; they keep their images
-  /// @param pulls whether the images of registries are asked for
+  /// @param pulls whether `--pull always` asks the registries for images
   public ImagePlan withoutBuilding(
       ComposeApp app, List<Service> deployed, boolean pulls, UnaryOperator<StackSpecs> others) {
     var images = new StackImages(context, app.name());
@@ -173,7 +174,7 @@ public final class ProjectImages {
                 .formatted(app.name(), name, other.get()),
             "leave out --no-build, take that build with --images-from, or a registry's with --pull always");
       }
-      // A project that has no name of its own yet keeps what it runs.
+      // If the swarm records no build of this name for the project, keep the deployed image.
       if (images.find(name).filter(image -> image.isBuildOf(app.name(), name)).isEmpty()) {
         last.ifPresent(own -> pin(services, name, own));
       }

@@ -32,7 +32,7 @@ final class PushQueue implements AutoCloseable {
     return Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name(name).factory());
   }
 
-  /// @param names of one image
+  /// @param names all names of the image
   void push(List<String> names, Callable<List<LocalVariant>> export) {
     var exported = exports.submit(export);
     pushes.put(names, uploads.submit(() -> pusher.push(names, DockerCli.await(exported), naming)));

@@ -11,9 +11,10 @@ import skep.model.PushedImage;
 import skep.model.Service;
 import skep.text.ImageName;
 
-/// Finds the pushed image that a name means for one stack.
+/// Resolves image names to pushed images for one stack. The same name can refer to a different
+/// build in each stack.
 ///
-/// @param stack empty for a service that is in none
+/// @param stack empty for a service that belongs to no stack
 public record StackImages(PlanContext context, String stack) {
 
   /// Empty if the managers are too old for pushed images.
@@ -23,7 +24,8 @@ public record StackImages(PlanContext context, String stack) {
         .toList();
   }
 
-  /// The managers decide whether the stack may have a name that only others have built.
+  /// Returns the image that `name` refers to. If only other stacks have built that name, the
+  /// managers decide whether this stack may use one of their builds.
   public Optional<PushedImage> find(String name) {
     var all = all();
     var own = all.stream().filter(image -> image.isBuildOf(stack, name)).findFirst();
@@ -33,26 +35,27 @@ public record StackImages(PlanContext context, String stack) {
     return context.get(ImagesApi.lentTo(stack, name)).stream().map(ImageUse::image).findFirst();
   }
 
-  /// Whether the name means an image that was sent to the nodes, and not a registry's.
+  /// Whether the name refers to a pushed image rather than to an image in a registry.
   public boolean has(String name) {
     return find(name).isPresent();
   }
 
-  /// The other stack whose build the name means, if it does.
+  /// Returns the other stack's name if `name` refers to a build of another stack.
   Optional<String> lender(String name) {
     return find(name)
         .filter(image -> !image.isBuildOf(stack, name) && !image.hasTag(name))
         .map(image -> builders(image, name));
   }
 
-  /// Whether any stack, or the whole swarm, has an image with this complete name.
+  /// Whether any pushed image has this complete name, for one stack or for the whole swarm.
   boolean isTaken(String name) {
     return all().stream().anyMatch(image -> image.allTags().contains(name));
   }
 
-  /// The pinned reference for a complete name that the project builds, without the builds of
-  /// others. A name that an earlier version gave in the whole swarm may have gone to a copy of the
-  /// project, so the project keeps what it runs, unless that image awaits its deployment.
+  /// Returns the pinned reference of the project's own last build of a complete name. Earlier
+  /// versions of skep give each name to one image in the whole swarm, and that image may be the
+  /// build of another copy of the project. The project then keeps its deployed image, unless the
+  /// named image is waiting for its deployment.
   Optional<String> lastBuild(String name, List<Service> deployed) {
     var found = find(name).filter(image -> image.isBuildOf(stack, name) || isMeant(image, name));
     if (found.isPresent()) {
@@ -72,12 +75,13 @@ public record StackImages(PlanContext context, String stack) {
             || !SwarmImages.managersKnow(SwarmImages.read(context).nodes(), Feature.STACK_BUILDS));
   }
 
-  /// Empty for an image whose digests this user is not shown. The leader then finds it by its name.
+  /// Returns the image's digest, or an empty string if this user may not see it. The leader then
+  /// finds the image by its name.
   public static String digest(PushedImage image) {
     return image.variants().stream().anyMatch(it -> it.config().isEmpty()) ? "" : image.digest();
   }
 
-  /// The stacks whose last build under this name is the image, for people.
+  /// Returns, for messages, the stacks whose last build of `name` is this image.
   public static String builders(PushedImage image, String name) {
     return image.builds().stream()
         .filter(build -> build.name().equals(ImageName.complete(name)))

@@ -70,7 +70,8 @@ public record SwarmImages(List<ImageUse> images, List<Node> nodes) {
     return images.stream().map(ImageUse::image).filter(image -> image.id().equals(id)).findFirst();
   }
 
-  /// The image that consists of this config alone. A user is not shown the configs of others.
+  /// Returns the image that consists of this config alone. Images of other users never match,
+  /// because the swarm hides their configs.
   Optional<ImageVariant> withConfig(String digest) {
     return images.stream()
         .map(use -> use.image().variants())

@@ -119,9 +119,9 @@ record Checkout(
             || git(directory, "merge-base", "--is-ancestor", commit, of).isPresent());
   }
 
-  /// Whether `of` is known not to contain `commit`. A complete clone has all ancestors of its
-  /// commits, so that includes a commit which it has not fetched. A shallow one can only tell that
-  /// `commit` comes later.
+  /// Whether `commit` is known not to be an ancestor of `of`. A complete clone has all ancestors of
+  /// its commits, so a `commit` that was never fetched is no ancestor. A shallow clone knows the
+  /// answer only if `commit` is a descendant of `of`.
   boolean lacks(String commit, String of) {
     return isCommit(commit)
         && isCommit(of)

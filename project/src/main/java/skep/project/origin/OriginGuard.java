@@ -89,7 +89,7 @@ public final class OriginGuard {
     return !other.isUncommitted() && here.isAncestor(other.commit(), source().commit());
   }
 
-  /// Whether git shows that the code that is deployed lacks the commit of `other`.
+  /// Whether git shows that the code about to be deployed lacks the commit of `other`.
   public boolean lacks(RevisionSource other) {
     return match == OriginMatch.SAME && here.lacks(other.commit(), source().commit());
   }
@@ -139,7 +139,7 @@ public final class OriginGuard {
 
   /// @param isOneOff whether it only prepares a job, whose files and profiles are not the stack's
   /// @param imagesFrom the stack whose images, and so whose commit, it releases
-  /// @param notesFiles whether a change of the Compose files is still to be mentioned
+  /// @param notesFiles whether to warn if the list of Compose files differs from the stored one
   /// @return what the deployment is to store; empty if the swarm cannot
   public Optional<StackOrigin> originOf(
       ComposeApp app,

@@ -70,7 +70,7 @@ public final class BackupWarnings {
     volumes.warn(lines.stream().distinct().toList());
   }
 
-  /// Says which names under `dump` and `live` match no volume that is backed up.
+  /// Returns a warning for each name under `dump` or `live` that matches no backed-up volume.
   private static List<String> idleMethods(
       String service, ProjectBackup settings, ProjectData data, boolean isWhole) {
     var live = new TreeSet<>(isWhole ? settings.live() : List.of());

@@ -84,7 +84,8 @@ import skep.view.StandbyText;
 public final class ProjectRestore {
   /// @param swarm the beginning of the ID of the swarm that made the backups
   /// @param at snapshots after this time are not used
-  /// @param skipped volumes that start as they are, or empty, and values that stay this machine's
+  /// @param skipped the volumes that are not restored, and the variables and files that keep this
+  ///   machine's values
   /// @param members the services to fill, one for each cluster of named services
   @RecordBuilder
   public record RestoreOptions(
@@ -136,8 +137,9 @@ public final class ProjectRestore {
     }
   }
 
-  /// Lets the files of a project be read with values from its backups or its deployed release, for
-  /// they may require them. [#run] stores those that belong to the data, once it knows the volumes.
+  /// Provides variables from the project's backups or its deployed release, because the Compose
+  /// files may not load without them. [#run] later stores the values that belong to the restored
+  /// data, once it knows the volumes.
   ///
   /// @return `options` with the swarm that was chosen, whose volumes belong to these variables
   public static RestoreOptions variables(
@@ -433,7 +435,8 @@ public final class ProjectRestore {
     return new TreeSet<>(byName.keySet());
   }
 
-  /// Why a backup must not yet stand in for the data of a lost host: there may be newer data.
+  /// Returns why the data of a lost host must not be restored from a backup yet. A standby copy or
+  /// the host itself may still have newer data.
   private static Optional<String> lossObstacle(VolumeInfo volume) {
     var last = volume.backup().flatMap(BackupInfo::last);
     var backedUp = last.flatMap(BackupResult::takenAt).orElse(Instant.MIN);

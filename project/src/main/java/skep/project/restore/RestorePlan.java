@@ -52,12 +52,13 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
     }
   }
 
-  /// What the project's services and the swarm allow.
+  /// Answers the plan's questions about the project's services and the swarm.
   interface RestoreAbilities {
-    /// How a dump of the volume is loaded, if it can be.
+    /// Returns how to load a dump of the volume, or empty if no service can load one.
     Optional<DumpLoad> load(String volume);
 
-    /// Why the scheduler would not put all these services on the node.
+    /// Returns why the scheduler would not place all these services on the node, or empty if it
+    /// would.
     Optional<String> refusal(Node node, Set<String> services);
   }
 

@@ -16,7 +16,7 @@ import skep.spec.BackupOptions;
 import skep.spec.ProjectBackup;
 import skep.spec.ProjectData.DataUse;
 
-/// The services of a project that is being restored, which need not be deployed.
+/// The services of a project that is being restored. They need not be deployed yet.
 ///
 /// @param specs by name, with their final mounts
 record RestoredProject(ProjectContext context, Map<String, ServiceSpec> specs, List<DataUse> uses)

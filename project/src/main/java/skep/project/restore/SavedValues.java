@@ -11,13 +11,14 @@ import skep.model.ProjectSource;
 import skep.model.StoredFile.FileSpec;
 import skep.project.env.SourceCodec;
 
-/// A project's values by name, from snapshots or sources. The first that has a name decides.
+/// Collects a project's variables, secrets and configs from snapshots and from the stored sources
+/// of its releases. For each name, the value that was added first wins.
 final class SavedValues {
   final SortedMap<String, FileSpec> secrets = new TreeMap<>();
   final SortedMap<String, FileSpec> configs = new TreeMap<>();
   final SortedMap<String, SavedVariable> variables = new TreeMap<>();
 
-  /// That of the last snapshot that was added.
+  /// The names of kept volumes, from the snapshot that was added last.
   SortedMap<String, String> keptAs = new TreeMap<>();
 
   /// The snapshot that was added first.
@@ -25,8 +26,9 @@ final class SavedValues {
 
   private final String stack;
 
-  /// @param author empty: an administrator
-  /// @param isStored whether the swarm had it, and not only the machine that deployed
+  /// @param author the deployer who set the variable, or empty for an administrator
+  /// @param isStored true if the swarm stored the variable, false if the deploying machine provided
+  ///   it
   record SavedVariable(GivenValue given, String author, boolean isStored) {}
 
   SavedValues(String stack) {

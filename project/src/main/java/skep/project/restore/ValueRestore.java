@@ -42,8 +42,9 @@ import skep.text.Value;
 import skep.tree.Utf8Paths;
 import skep.view.SafeText;
 
-/// The part of [ProjectRestore] about variables, secrets and configs. It stores those that neither
-/// the swarm nor this machine has, and writes no file. No message has a value. Used for one run.
+/// Restores variables, secrets and configs for [ProjectRestore]. It stores the values that neither
+/// the swarm nor this machine has, and writes no file. Its messages never contain a value. An
+/// instance serves one run.
 final class ValueRestore {
   private final ProjectContext context;
   private final RestoreOptions options;
@@ -54,13 +55,13 @@ final class ValueRestore {
 
   private final String swarm;
 
-  /// The sources of a deployed project; empty for any other.
+  /// The stored sources of the project, or none if the project is not deployed.
   private final List<ProjectSource> sources;
 
-  /// Present for a deployed project.
+  /// The values that the running services were deployed with, if the project is deployed.
   private final Optional<SavedValues> running;
 
-  /// The data in base64 of this machine's secrets and configs, by their names for people.
+  /// The base64 data of this machine's secrets and configs, by keys such as `secret NAME`.
   private final SortedMap<String, GivenValue> localFiles = new TreeMap<>();
 
   ValueRestore(
@@ -83,8 +84,9 @@ final class ValueRestore {
     this.swarm = context.get(ManagersApi.swarm()).id();
   }
 
-  /// Whether this swarm has saved the values after it has last changed its own. The two then differ
-  /// only if the swarm was restored from an older backup, whose values do not fit the data.
+  /// Whether this swarm made the snapshot after `changedAt`, when its own value last changed. The
+  /// two values then differ only if the swarm's state was restored from an older backup. In that
+  /// case the snapshot's value is the one that fits the data.
   private boolean isNewer(SavedValues saved, Instant changedAt) {
     return saved
         .snapshot
@@ -111,7 +113,8 @@ final class ValueRestore {
     }
   }
 
-  /// The options without the skipped names that mean a value of this machine.
+  /// Returns the options without the skipped names that refer to a local variable or file, so that
+  /// only volumes remain.
   RestoreOptions ofVolumes() {
     var skipped = new ArrayList<>(options.skipped());
     skipped.removeAll(local.keySet());
@@ -137,7 +140,8 @@ final class ValueRestore {
     return new ProjectSecrets(stack, secrets, configs, values, saved.keptAs, authors, List.of());
   }
 
-  /// Without those that the swarm, the checkout or the user has decided.
+  /// Returns the saved variables, except those for which the swarm's value, a file tracked by git
+  /// or `--restore-skip` takes precedence.
   private SortedMap<String, SavedVariable> candidates(SavedValues saved) {
     var skipped = options.skipped();
     boolean isStale =
@@ -157,8 +161,9 @@ final class ValueRestore {
     return found;
   }
 
-  /// A tracked file has only a default for a value that came from elsewhere, and the environment
-  /// does not replace a line of `.env` for the services that take all of it.
+  /// Whether this machine lacks the variable. A value in a file that git tracks is only a default,
+  /// and does not count. Nor does an environment variable replace a saved line of `.env`, because
+  /// services may load that whole file.
   private boolean isMissing(String name, GivenValue saved) {
     var own = local.get(name);
     return own == null
@@ -178,7 +183,8 @@ final class ValueRestore {
     return values;
   }
 
-  /// Refuses before it stores anything.
+  /// Stores the missing values. A conflict or a value without a backup is reported before anything
+  /// is stored.
   ///
   /// @return whether anything was missing
   boolean restore(SavedValues saved, StackSpecs specs, Consumer<StackWrite> executor) {
@@ -208,7 +214,8 @@ final class ValueRestore {
     return !values.isEmpty() || !secrets.isEmpty() || !configs.isEmpty() || hasUpdated;
   }
 
-  /// Only the leader can compare the data. Returns whether any has changed.
+  /// Updates the secrets or configs that are older than the saved ones, and returns whether any has
+  /// changed. Only the leader can compare their data, so each one is first sent as a preview.
   private boolean updateStaleFiles(SavedValues saved, StackSpecs specs, StoredNames kind) {
     var collection = kind.word + "s";
     boolean hasChanged = false;
@@ -232,8 +239,8 @@ final class ValueRestore {
     return hasChanged;
   }
 
-  /// Stores the files' secrets and configs that the swarm lacks, for the containers that load
-  /// dumps.
+  /// Stores the secrets and configs that the Compose files define and the swarm lacks. The
+  /// containers that load dumps may need them.
   void provideFiles(StackSpecs specs, Consumer<StackWrite> executor) {
     for (var kind : StoredNames.values()) {
       var defined = new TreeMap<>(kind.inFiles(specs));

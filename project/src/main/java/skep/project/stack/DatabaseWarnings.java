@@ -12,11 +12,12 @@ import skep.model.ServiceSpec;
 import skep.view.SafeText;
 import skep.watch.ExposedPort;
 
-/// Warns of the databases' ports that a deployment publishes on all addresses.
+/// Warns when a deployment publishes a database's port on all addresses.
 public final class DatabaseWarnings {
   private DatabaseWarnings() {}
 
-  /// Warns before the deployment, and says what firewalls do with the ports that exist already.
+  /// Warns before the deployment. For a port that is already published, the warning says whether
+  /// firewalls protect it.
   public static void before(PlanContext context, Collection<ServiceSpec> specs) {
     for (var port : read(context, specs)) {
       context.warn(SafeText.line("warning: " + port.text()));
@@ -24,7 +25,7 @@ public final class DatabaseWarnings {
     }
   }
 
-  /// Says what firewalls do with the ports that are new, once the nodes have reported on them.
+  /// Reports whether firewalls protect the newly published ports, if the nodes have reported that.
   ///
   /// @param earlier the specs before the deployment
   public static void after(
@@ -43,7 +44,7 @@ public final class DatabaseWarnings {
     }
   }
 
-  /// Asks the swarm only if a service exposes such a port.
+  /// Returns the exposed database ports. Sends a request only if a service has such a port.
   public static List<ExposedPort> read(PlanContext context, Collection<ServiceSpec> specs) {
     if (specs.stream().allMatch(spec -> DatabasePorts.exposed(spec).isEmpty())) {
       return List.of();

@@ -174,7 +174,8 @@ public final class SpecJson {
     return spec.with(LABELS, new Value.Fields(labels));
   }
 
-  /// With the labels that `other`, which has the same mounts, gives to the service and its volumes.
+  /// Returns `spec` with the service labels and volume labels of `other`, which must have the same
+  /// mounts.
   public static Value withLabelsOf(Value spec, ServiceSpec other) {
     var labels = JsonText.read(ModelJson.write(other)).get(LABELS);
     return withItems(

@@ -137,7 +137,8 @@ public final class StackBasis {
         : rival;
   }
 
-  /// The last deployment that gave the services other code, and that the swarm has not taken back.
+  /// Returns the last deployment that changed the services' code and was not rolled back
+  /// automatically.
   public Optional<Deployment> runningCode() {
     return state.stream()
         .flatMap(it -> it.deployments().reversed().stream())

@@ -69,8 +69,8 @@ public final class StackWrite {
     return flag(StackParameter.INTERRUPT, interrupts);
   }
 
-  /// Lets the members of clusters stop although other members are unwell. An older leader ignores
-  /// this, which [StackChanges#ignoresClusters] shows.
+  /// Lets the members of a cluster stop although other members are unhealthy. An older leader
+  /// ignores this flag, and [StackChanges#ignoresClusters] is then false.
   public StackWrite ignoringClusters(boolean ignores) {
     return flag(StackParameter.IGNORE_CLUSTERS, ignores);
   }

@@ -15,9 +15,9 @@ import skep.model.TaskSpec.RestartCondition;
 import skep.model.Volume;
 import skep.project.stack.SpecJson;
 
-/// Names the edits that a Compose file from development usually needs in production. The file may
-/// be meant as it is, so each note appears only in the plan that makes it true. Only services with
-/// `build:` get notes, because they are the team's own application.
+/// Suggests the edits that a Compose file from development usually needs in production. The file
+/// may be correct as it is, so a note appears only in the first plan to which it applies. Only
+/// services with `build:` get notes, because they are the team's own application.
 public final class FileNotes {
   private FileNotes() {}
 

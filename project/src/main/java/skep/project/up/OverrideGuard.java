@@ -14,11 +14,11 @@ import skep.project.env.DeployedProject;
 import skep.text.ShellWords;
 import skep.view.SafeText;
 
-/// Names an override file that `up` has found by itself. Compose reads that file too, but on a
-/// server, which usually lacks it. `up` runs on a laptop, where it has the settings for
-/// development.
+/// Warns when `up` includes an override file that no option named. Docker Compose reads that file
+/// too, but runs on the server, which usually lacks it. `up` often runs on a laptop, where the file
+/// has settings for development.
 ///
-/// @param app has the main file and the override file
+/// @param app the project, loaded from the main file and the override file
 record OverrideGuard(PlanContext context, ComposeApp app) {
 
   /// Empty if the project has one file, or if `-f` or `COMPOSE_FILE` names its files.
@@ -63,8 +63,8 @@ record OverrideGuard(PlanContext context, ComposeApp app) {
     return true;
   }
 
-  /// The services whose release has `file`. Their sources decide, because a rollback leaves the
-  /// stack's origin as it was.
+  /// Returns the services that were deployed with `file`. This method reads their stored sources,
+  /// because a rollback does not update the stack's origin.
   private List<String> releasedWith(String file) {
     return DeployedProject.read(context, app.name()).parts().stream()
         .filter(part -> part.app().files().stream().anyMatch(path -> name(path).equals(file)))

@@ -4,7 +4,8 @@ import skep.common.PlanContext;
 import skep.project.origin.OriginGuard;
 import skep.project.stack.StackBasis;
 
-/// Tells the user of a checkout that would take back commits of the running release.
+/// Warns the user if the checkout lacks commits of the running release, which a deployment would
+/// undo.
 final class StaleCheckout {
   private StaleCheckout() {}
 

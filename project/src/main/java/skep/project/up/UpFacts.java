@@ -13,8 +13,8 @@ import skep.project.origin.ThisNode;
 /// @param context the swarm's snapshot, and the user's answers
 /// @param target the project's files, name, origin and variables
 /// @param consent how much the user lets this run send
-/// @param seen the stack's services by name, also those that an earlier plan of this run has
-///   removed
+/// @param seen the specs of the stack's services by name, including services that an earlier plan
+///   of this run has removed
 record UpFacts(
     PlanContext context,
     UpTarget target,

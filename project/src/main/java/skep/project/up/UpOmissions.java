@@ -30,7 +30,8 @@ final class UpOmissions {
 
   private UpOmissions() {}
 
-  /// For `--no-backups`. It adds no standby copies either, but a stack that has them keeps them.
+  /// Removes the backup settings for `--no-backups`. Removes the standby settings too, unless the
+  /// stack already has standby copies.
   ///
   /// @throws UserError if the stack has backups, or had them before `down`
   static StackSpecs withoutBackups(PlanContext context, StackSpecs specs, List<Service> deployed) {

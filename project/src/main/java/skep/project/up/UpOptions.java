@@ -25,9 +25,9 @@ import skep.text.Value;
 /// @param recreates whether the tasks of the named services are replaced although unchanged
 /// @param resets whether what was set by command is dropped
 /// @param interrupts whether a running one-shot of an earlier deployment is stopped
-/// @param ignoresClusters whether members of a cluster stop although another member is unwell
+/// @param ignoresClusters whether members of a cluster stop although another member is unhealthy
 /// @param sharesData whether this copy of a project may write the data of another
-/// @param namesOverride whether an override file that no option names is pointed out
+/// @param namesOverride whether to tell the user about an override file that no option named
 /// @param restore present if missing volumes, secrets and variables come from backups
 /// @param canary for all changed services, in place of what their files say
 /// @param timeout for the end of a removed service whose data is kept
@@ -127,7 +127,8 @@ public record UpOptions(
         || named.stream().anyMatch(key -> StackSpecs.serviceName(stack, key).equals(service));
   }
 
-  /// Asks on a terminal whether to deploy in spite of a warning. A script goes on.
+  /// Asks whether to deploy in spite of a warning. Without a terminal, with `--yes` or in a dry
+  /// run, the command continues without asking.
   ///
   /// @throws UserError with exit code 9 if the user declines
   void requireConsent(PlanContext context, String how) {

@@ -126,7 +126,8 @@ public record BackupClient(ProjectContext context, String volume) {
     }
   }
 
-  /// How the volume's plan loads a dump; empty if it cannot, or if its service is not deployed.
+  /// Returns how to load a dump of this volume. Empty if the plan has no load command, or unless
+  /// exactly one deployed service can run that command.
   public Optional<DumpLoad> load() {
     var plan = stored().plan();
     var service = plan.map(BackupPlan::service).orElse("");

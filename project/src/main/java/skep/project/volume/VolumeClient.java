@@ -150,7 +150,8 @@ public record VolumeClient(ProjectContext context) {
     lines.forEach(line -> context.warn("warning: " + SafeText.line(line)));
   }
 
-  /// Returns the volume's remedies. Only those for unavailable data depend on other objects.
+  /// Returns the remedies for the volume. Nodes and services are read only if the volume has a
+  /// problem or is lost, because no other remedy depends on them.
   public Advice advice(VolumeInfo volume) {
     var now = context.pacer().now();
     if (volume.problem().isEmpty() && !StandbyText.isLost(volume)) {

@@ -108,7 +108,7 @@ record SetupFile(ProjectOptions options) {
       throw refused("it is JSON, or YAML in flow style");
     }
     var before = layout.text().getBytes(UTF_8);
-    // A repeated setup replaces the limit that was too low.
+    // A repeated setup replaces the file's `max-pause`, which was too short for the backup.
     var kept =
         lines.contains("max-pause:")
             ? layout.text().replaceFirst("(?m)^ +max-pause:.*\\R?", "")

@@ -97,8 +97,8 @@ final class ResetCommand {
     RemoteHost connection() throws HostException;
   }
 
-  /// Refuses the whole reset if a host denies the login or root's rights. A host that is away fails
-  /// only at its own turn, so that a swarm with a dead host can still be reset.
+  /// Refuses the whole reset if a host denies the login or root access. An unreachable host fails
+  /// only when its turn comes, so that a swarm with a dead host can still be reset.
   static void requireRoot(String name, HostLogin login) {
     try {
       var _ = login.connection().run(Script.asRoot("true"));

@@ -157,9 +157,10 @@ final class SwarmOverSsh implements SwarmAdmin {
     return ask(host, ManagersApi.memberVolumes(VolumeGeneration.class));
   }
 
-  /// Asks the kept side to raise the generations that the other side would exceed.
+  /// Asks the kept side to raise the generations of its volumes above those of the other side's
+  /// copies.
   ///
-  /// @throws HostException if a repetition may succeed
+  /// @throws HostException for a failure that a retry may resolve
   /// @throws UserError if the swarm refuses, or does not know the request
   void keepHomes(RemoteHost manager, KeptHomes.OtherSide other, boolean isDry)
       throws HostException {
@@ -424,7 +425,8 @@ final class SwarmOverSsh implements SwarmAdmin {
     return answer(() -> write(host, write));
   }
 
-  /// The daemon itself ends an init or a join that makes no progress.
+  /// Sends an init or a join with the longest timeout, because the daemon itself aborts one that
+  /// makes no progress.
   private static void enter(RemoteHost host, ApiWrite<String> entry) throws HostException {
     answer(() -> entry.to(api(host).withTimeout(ProgressWait.LONGEST)));
   }

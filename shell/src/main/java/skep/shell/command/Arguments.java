@@ -15,8 +15,8 @@ import skep.text.GoDuration;
 /// The words of one call, sorted by flag.
 ///
 /// @param values what each given flag was given, in order; a switch has `true` or `false`
-/// @param read the names of the flags that were asked for. Copies share this set, and [#values]
-///   does not add to it
+/// @param read the names of the flags that the command has read. Copies share this set, and
+///   [#values] does not add to it
 public record Arguments(
     Command command, Map<String, List<String>> values, List<String> positionals, Set<String> read) {
 
@@ -24,12 +24,14 @@ public record Arguments(
     this(command, values, positionals, ConcurrentHashMap.newKeySet());
   }
 
-  /// A copy for code that only validates flags, whose reads must not hide an ignored flag.
+  /// Returns a copy whose reads are not recorded. Code that only validates flags uses this copy, so
+  /// that the tests still notice a flag that the command ignores.
   public Arguments untracked() {
     return new Arguments(command, values, positionals);
   }
 
-  /// The given flags that nothing has read, except those whose options allow that.
+  /// Returns the flags that were given and not read, except those declared as situational or
+  /// without effect.
   public List<String> unread() {
     return command.options().stream()
         .filter(
@@ -39,7 +41,8 @@ public record Arguments(
         .toList();
   }
 
-  /// The switches that only name the default, and were turned off as in `--wait=false`.
+  /// Returns the switches that are declared without effect and were turned off, as in
+  /// `--wait=false`.
   public List<String> futileNegations() {
     return command.options().stream()
         .filter(option -> option.use() == Option.FlagUse.NEVER && option.isSwitch())

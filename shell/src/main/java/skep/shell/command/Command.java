@@ -456,7 +456,7 @@ public record Command(
   /// @param type what its value is, as help shows it; empty: a switch without a value
   /// @param isMany whether it may be given several times
   /// @param group the heading under which help lists it
-  /// @param use whether the command reads it
+  /// @param use whether the command reads the flag always, in some runs, or never
   public record Option(
       String name,
       String letter,
@@ -507,12 +507,14 @@ public record Command(
       return new Option(name, letter, "list", help, true);
     }
 
-    /// Declares a flag that is only accepted, because it names the default or Docker has it.
+    /// Declares that the flag is accepted but never read, because it names the default or exists
+    /// for compatibility with Docker.
     public Option withoutEffect() {
       return new Option(name, letter, type, help, isMany, group, FlagUse.NEVER);
     }
 
-    /// Declares a flag that matters only in some runs, as `--yes` does if there is a question.
+    /// Declares that the flag is read only in some runs. For example, `--yes` is read only if the
+    /// command has a question.
     public Option situational() {
       return new Option(name, letter, type, help, isMany, group, FlagUse.SITUATIONAL);
     }

@@ -253,7 +253,8 @@ final class ComposeImages {
     return Exit.OK;
   }
 
-  /// A flag wins over a variable, so `--builder` overrules SKEP_BUILD_ON.
+  /// Returns the node that builds. Flags take precedence over variables, so `--builder` overrides
+  /// SKEP_BUILD_ON.
   private static Optional<String> buildNode(CommandContext context, Arguments arguments) {
     if (!arguments.has("--builder")) {
       return UpFlags.buildNode(arguments, context.environment());

@@ -52,7 +52,7 @@ final class ComposeUp {
               "--attach",
               "--attach-dependencies"));
 
-  /// The flags about the logs and exits that an attached `up` follows.
+  /// The flags that have an effect only if `up` stays attached to the containers.
   private static final List<String> ATTACHED =
       List.of(
           "--abort-on-container-exit",

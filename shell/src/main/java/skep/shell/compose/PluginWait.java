@@ -81,7 +81,8 @@ final class PluginWait {
         return true;
       }
       awaited = Awaited.LEADER;
-      // Other reads would succeed without a leader, and warn of stale data.
+      // Only a leader responds to this small read. Other reads would succeed without one, and warn
+      // of stale data.
       var _ = context.get(IngressApi.unconfirmedNodes());
       awaited = Awaited.NODE;
       return context.get(NodesApi.get(info.id())).status().state() == NodeState.READY;

@@ -143,7 +143,7 @@ public final class ImageCommands {
       }
     }
     if (arguments.isOn("--quiet")) {
-      // Several projects may have a name, and `image rm` takes it once.
+      // Several projects may have built the same name. Print it once, as `image rm` expects.
       var names = new HashSet<String>();
       rows.removeIf(row -> !names.add(row.name()));
     }

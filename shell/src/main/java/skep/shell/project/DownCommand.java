@@ -78,8 +78,8 @@ public final class DownCommand {
     }
   }
 
-  /// Asks the leader by dry runs whether a deployer may do all of a removal, before any of it is
-  /// announced or done. Every version that has users knows these dry runs.
+  /// Checks with dry runs that a deployer may perform the whole removal, before any part is
+  /// announced or performed. Every version of skep that has users supports these dry runs.
   ///
   /// @param staying as for [#remove]
   /// @param deleted as for [#remove]
@@ -96,7 +96,8 @@ public final class DownCommand {
     }
   }
 
-  /// Other obstacles, such as a volume's being in use, end with the earlier steps of the removal.
+  /// Fails only for a lack of rights or a server error. Other refusals, such as for a volume in
+  /// use, are resolved by the earlier steps of the removal.
   private static void requireRight(Runnable dryRun, String advice) {
     try {
       dryRun.run();

@@ -104,8 +104,9 @@ final class StatusReader {
     return all;
   }
 
-  /// Only a rollback brings back a replaced value. A project needs no further request if all of its
-  /// kept releases have come from its files.
+  /// Returns an entry for each replaced variable whose earlier value is deployed. Only a rollback
+  /// causes that, so no request is needed if all kept releases were deployed from the project's
+  /// files.
   private List<StatusEntry> variables(
       Optional<User> user, String stack, List<RevisionInfo> revisions) {
     var causes = revisions.stream().map(it -> it.deployment().map(Deployment::cause));
@@ -125,8 +126,8 @@ final class StatusReader {
     }
   }
 
-  /// Without a project there are no lines to show the swarm's errors, so they become the command's.
-  /// Its exit code is the one that a project would get.
+  /// Fails the command if the swarm has errors, because without a project there is no status to
+  /// show them in. The exit code is the one that a project's status would give.
   private void requireHealthy(SwarmView swarm) {
     var split = ProjectCheck.splitData(swarm, swarm.asOf());
     if (split.isPresent()) {

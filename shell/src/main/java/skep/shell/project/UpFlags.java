@@ -191,7 +191,8 @@ public record UpFlags(
         arguments.isOn("--quiet") || arguments.isOn("--quiet-pull"));
   }
 
-  /// An empty value means this machine, so that the flag can overrule the variable.
+  /// Returns the node that builds, or empty for this machine. `--build-on=` selects this machine
+  /// even if SKEP_BUILD_ON is set.
   public static Optional<String> buildNode(Arguments arguments, Map<String, String> environment) {
     return arguments
         .parsed(BUILD_ON.name(), node -> node)

@@ -70,7 +70,7 @@ final class PurgeLogs {
     return Exit.OK;
   }
 
-  /// The names, and those of the jobs that `run` has made from these services.
+  /// Returns `names` and the names of the jobs that `run` has created from these services.
   private static List<String> withRuns(CommandContext context, List<String> names) {
     var prefixes = names.stream().map(RunOutput::jobPrefix).toList();
     var jobs =

@@ -57,7 +57,7 @@ final class ReplicaCommands {
     }
     var ofProjects = scaled.stream().filter(it -> it.rules().usesProjectFiles()).toList();
     ofProjects.forEach(service -> ScaleNote.print(context, service));
-    // For a service outside a project, Docker's command keeps Docker's text.
+    // For services outside a project, `service scale` keeps Docker's output.
     boolean isDockers = arguments.command().path().contains("service") && ofProjects.isEmpty();
     if (isDockers || arguments.isOn("--detach")) {
       return changed.await(context, arguments);

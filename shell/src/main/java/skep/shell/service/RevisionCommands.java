@@ -215,7 +215,8 @@ public record RevisionCommands(String noun) {
     return changes;
   }
 
-  /// @param release that will return; empty after the rollback of a single service
+  /// @param release the release that the rollback will restore, or empty after the rollback of a
+  ///   single service
   static void warnOfVariables(CommandContext context, String stack, Optional<Long> release) {
     for (var variable : DeployedProject.replacedIn(context, stack, release)) {
       var text = variable.text(release.isPresent() ? "comes" : "is");

@@ -29,7 +29,8 @@ public final class RolloutText {
   private static final int LOG_LINES = 30;
   private static final int LOG_LINES_READ = 200;
 
-  /// Its groups are the first line and the last two.
+  /// Matches an indented block of at least five lines. The groups are its first line and its last
+  /// two lines.
   private static final Pattern STACK_TRACE =
       Pattern.compile("(?m)^(\\h.*\\n)(?:\\h.*\\n){2,}((?:\\h.*\\n){2})");
 
@@ -143,8 +144,8 @@ public final class RolloutText {
         .ifPresent(message -> context.warn("warning: " + SafeText.line(message)));
   }
 
-  /// Says once for each service of `skep up` that a task that this rollout stopped had to be
-  /// killed.
+  /// Warns if a task that this rollout stopped had to be killed. The warning appears once for each
+  /// service, and only for services that `skep up` deployed.
   public void warnOfKills(RolloutRow row) {
     var rollout = row.rollout();
     if (row.health().filter(health -> health.service().rules().handsOver()).isEmpty()) {
@@ -208,8 +209,9 @@ public final class RolloutText {
     return shortened(ServiceWhy.lastLines(context, task.id(), LOG_LINES_READ));
   }
 
-  /// A log that is too long first loses the middle of its indented blocks. These are stack traces,
-  /// and a supervisor such as gunicorn prints its own after the application's error.
+  /// Shortens a log to its last lines. The middle of each indented block is removed first. Such
+  /// blocks are stack traces, and a supervisor such as gunicorn prints its own trace after the
+  /// application's error.
   static List<String> shortened(List<String> log) {
     var text = String.join("\n", log);
     var lines =

@@ -16,8 +16,8 @@ import skep.shell.command.CommandContext;
 import skep.spec.CommandChanges;
 import skep.view.ServiceHealth;
 
-/// Tells a person who has scaled a service where it runs, and that the next `up` will undo the
-/// change. It judges by the files that were deployed last, so it works in any directory.
+/// Tells the user where a scaled service runs, and that the next `up` will undo the change. The
+/// note is based on the files that were deployed last, so it works in any directory.
 final class ScaleNote {
   private ScaleNote() {}
 
@@ -63,7 +63,8 @@ final class ScaleNote {
     context.line(text + tie.map("; its volume %s keeps them all there"::formatted).orElse(""));
   }
 
-  /// A volume with a home that all replicas mount. The name of one slot's volume is a template.
+  /// Returns a local volume that all replicas mount. Per-slot volumes do not match, because their
+  /// mounts have a template as the source.
   private static Optional<String> commonVolume(CommandContext context, Service service) {
     var mounts = service.taskSpec().containerSpec().mounts();
     return new VolumeClient(context)

@@ -131,7 +131,8 @@ public final class ServiceWhy {
     return Exit.OK;
   }
 
-  /// Without a leader, all parts have the same reason.
+  /// Describes the parts of the swarm that could not be read. Without a leader they all have the
+  /// same reason, and share one line.
   private static List<String> notChecked(SwarmView swarm) {
     var parts = swarm.unread().keySet().stream().map(ViewPart::word).toList();
     var stale = ProjectCheck.staleness(swarm);
@@ -162,7 +163,8 @@ public final class ServiceWhy {
             .toList());
   }
 
-  /// The releases only add detail to a problem that is reported anyway.
+  /// Returns the project's releases. A failed read is ignored, because the releases only add detail
+  /// to a problem that is reported anyway.
   private List<RevisionInfo> revisions() {
     var stack = health.service().stack();
     try {
@@ -622,8 +624,8 @@ public final class ServiceWhy {
 
     /// Only the leader knows them.
     private void problems(List<String> networks) {
-      for (var problem :
-          swarm.problems()) { // The list of problems has the blocked paths of this service.
+      for (var problem : swarm.problems()) {
+        // Skip blocked paths, which are printed with the service's other problems.
         if (!problem.isBlockedPath()
             && (problem.network().isEmpty() || networks.contains(problem.network()))) {
           line(

@@ -17,11 +17,12 @@ import skep.project.rollout.RolloutWatch.RolloutRow;
 import skep.shell.command.CommandContext;
 import skep.shell.service.RolloutText;
 
-/// Prints the exit code and the last lines of a new task when it crashes. The lines come from the
-/// task's node, because they may have secrets, which a stored reason must not have. Used for one
-/// wait.
+/// Prints the exit code and the last log lines of a new task that crashes. The lines are read from
+/// the task's node: they may contain secrets, so the swarm does not store them with the failure's
+/// reason. An instance serves one wait.
 final class CrashReport {
-  /// A second output may be the real error of an application that first waited for its database.
+  /// The number of different logs shown for one service. The second may have the real error of an
+  /// application that first crashed while it waited for its database.
   private static final int OUTPUTS_MAX = 2;
 
   private final CommandContext context;
@@ -43,7 +44,8 @@ final class CrashReport {
         .forEachOrdered(this::print);
   }
 
-  /// The version of a crashed task is no longer the service's after an automatic rollback.
+  /// Whether the task has crashed during this rollout. A newer spec version counts even if it is
+  /// not the service's current one, as after an automatic rollback.
   private static boolean isNewCrash(ServiceRollout rollout, RolloutJudge judge, Task task) {
     long since = rollout.since().index();
     return (ReleaseCrashes.isCrash(task) || isRestartedAfterSuccess(task))
@@ -52,7 +54,8 @@ final class CrashReport {
             || judge.health().tasks().stream().anyMatch(it -> it.task().id().equals(task.id())));
   }
 
-  /// A migration that no service waits for ends like this, if it has the policy of the servers.
+  /// Whether the task exited with 0 and will be restarted. This happens to a migration that has a
+  /// server's restart policy and that no service waits for.
   private static boolean isRestartedAfterSuccess(Task task) {
     return task.state() == TaskState.COMPLETE
         && task.spec().restartPolicy().condition() == RestartCondition.ANY;

@@ -31,8 +31,8 @@ import skep.shell.command.CommandContext;
 import skep.view.SafeText;
 import skep.view.TaskHealth;
 
-/// Says once for each URL that it is down during a release, with the cause and the way back. Used
-/// for one wait.
+/// Warns once for each URL that is down during a release, and gives the cause and the rollback
+/// command. An instance serves one wait.
 final class OutageReport {
   /// Requests wait for the new task of a stop-first update, so a shorter gap is no outage.
   private static final Duration BRIEF_GAP = Duration.ofSeconds(10);
@@ -120,7 +120,8 @@ final class OutageReport {
     return url.wasDown() || url.isFailing();
   }
 
-  /// The visitors of a route in maintenance get its page. A failed read is tried again.
+  /// Returns the service's URLs, except those in maintenance, whose visitors get the maintenance
+  /// page. After a failed read, the next observation tries again.
   private List<String> urls(ServiceRollout rollout) {
     try {
       return context.get(IngressApi.routes()).stream()

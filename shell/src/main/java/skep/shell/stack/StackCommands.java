@@ -148,7 +148,7 @@ public final class StackCommands {
         .runs(StackCommands::runRollback);
   }
 
-  /// Those of `all` that belong to the stack of the arguments, and match their filters.
+  /// Restricts `all` to the stack that the arguments name, and applies their `--filter` flags.
   private static <T> ApiRead<T> chosen(
       ApiRead<T> all, Arguments arguments, List<String> filterKeys) {
     return all.filtered(OutputFlags.filters(arguments, filterKeys))

@@ -366,7 +366,8 @@ final class DoctorCommand {
     }
   }
 
-  /// Whether the user is no administrator. Such a user's refused checks would fill the history.
+  /// Whether the user is not an administrator. The checks that such a user may not run are skipped,
+  /// because each refusal would be recorded in the history.
   private boolean isLimited() {
     try {
       return DeployRights.deployer(context).isPresent();

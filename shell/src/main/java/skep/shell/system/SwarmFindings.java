@@ -82,8 +82,8 @@ public final class SwarmFindings {
     return findings;
   }
 
-  /// Whether the daemon reports problems. Only for an earlier daemon, which does not, does this
-  /// class itself fail a manager, a manager's clock or a tunnel.
+  /// Whether the daemon reports problems. Earlier daemons do not, and only for those does this
+  /// class itself report a failing manager, manager's clock or tunnel.
   static boolean listsProblems(SwarmStatus status) {
     return status.health().isPresent();
   }
@@ -257,8 +257,8 @@ public final class SwarmFindings {
     return findings;
   }
 
-  /// Ports that failed and nodes that are down are in the list of problems. What firewalls do with
-  /// a database's port is a finding of its own.
+  /// Returns no rows for failed ports and for nodes that are down, because the list of problems has
+  /// them. Whether firewalls protect a database's port is reported in a separate finding.
   public static List<Finding> ingress(List<IngressPort> ports) {
     var findings = new ArrayList<Finding>();
     boolean isServed = true;

@@ -114,8 +114,9 @@ public record UserCommands(CommandContext context, Arguments arguments) {
     return Exit.OK;
   }
 
-  /// What to replace when this user loses access; empty unless it is an administrator. Ask before
-  /// the change, because callers may remove themselves.
+  /// Returns a note that lists the credentials to replace when an administrator loses access, or
+  /// empty for other users. Call this method before the change, because callers may remove their
+  /// own access.
   private Optional<String> exposed(User user) {
     if (user.role() != UserRole.ADMIN) {
       return Optional.empty();

@@ -77,8 +77,9 @@ record UserEdit(Arguments arguments, List<UserKey> keys, Instant now, ZoneId zon
     return List.copyOf(all.values());
   }
 
-  /// All keys if none has an expiry yet, and the last to expire if all have expired. Otherwise the
-  /// valid keys that have an expiry.
+  /// Returns the keys that `--expires` changes if no key is given. These are all keys if none has
+  /// an expiry, the most recently expired keys if all have expired, and otherwise the valid keys
+  /// that have an expiry.
   private List<UserKey> renewed(List<UserKey> had) {
     var last = had.stream().flatMap(key -> key.expiresAt().stream()).max(Instant::compareTo);
     if (last.isEmpty()) {

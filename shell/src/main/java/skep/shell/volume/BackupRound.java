@@ -124,7 +124,8 @@ public final class BackupRound {
     }
   }
 
-  /// Whether the repository has opened: it has a backup, or one failed only for the data's size.
+  /// Whether the repository is known to work: a backup was made, or one failed only because the
+  /// data is too large.
   public boolean hasRepository() {
     return !made.isEmpty()
         || tried.stream().anyMatch(it -> new BackupClient(context, it).hasMisfit());

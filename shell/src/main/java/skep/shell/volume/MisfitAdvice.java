@@ -23,7 +23,7 @@ import skep.text.GoDuration;
 import skep.text.JsonText;
 import skep.text.Value;
 
-/// The settings that help when data is too large for a frozen copy. Pure.
+/// Suggests backup settings for data that is too large for a frozen copy. The class is pure.
 ///
 /// @param services those that mount the volumes of the failed backup
 record MisfitAdvice(BackupResult failed, List<ServiceSpec> services) {
@@ -38,7 +38,7 @@ record MisfitAdvice(BackupResult failed, List<ServiceSpec> services) {
       Pattern.compile(
           "postg|sql|maria|mongo|redis|valkey|elastic|opensearch|clickhouse|etcd|rabbit|kafka|neo4j|prometheus|db\\b|database");
 
-  /// @param isOfProject whether `x-skep-backup` has the plan, or is about to
+  /// @param isOfProject whether the backup plan comes from `x-skep-backup`, or will after the setup
   String text(boolean isOfProject) {
     var pause = Duration.ofSeconds(Math.ceilDiv(2 * failed.misfitMillis().orElseThrow(), 1000));
     var longer =
@@ -64,7 +64,8 @@ record MisfitAdvice(BackupResult failed, List<ServiceSpec> services) {
     return text.toString().stripTrailing();
   }
 
-  /// Files that change too much for a freeze count as a database, unless their names say otherwise.
+  /// Returns the `dump` and `live` settings. Data that changes too much for a freeze is treated as
+  /// a database, unless the name of its image, service, volume or path suggests uploads.
   private String lines(boolean lacksRoom) {
     var dumps = new TreeMap<String, String>();
     var live = new TreeSet<String>();
@@ -97,7 +98,8 @@ record MisfitAdvice(BackupResult failed, List<ServiceSpec> services) {
                 .formatted(live));
   }
 
-  /// The manual has the same lines, and the reasons for them.
+  /// The kinds of database with their own dump settings. The manual shows and explains the same
+  /// settings.
   private enum DumpKind {
     POSTGRESQL,
     MARIADB,

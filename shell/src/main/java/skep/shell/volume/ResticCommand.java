@@ -26,8 +26,9 @@ import skep.shell.command.Command.Positionals;
 import skep.shell.command.CommandContext;
 import skep.view.SafeText;
 
-/// `skep volume restic`. The leader stores it as a run, so it takes turns with backups. Then the
-/// volume's node runs restic for this client, and sends only its output.
+/// `skep volume restic`. The leader stores the command as a backup run, so that it never overlaps
+/// with the volume's backups. The volume's node then runs restic, and sends only restic's output to
+/// this client.
 final class ResticCommand {
   private static final int INPUT_BYTES_MAX = 16_000;
 
@@ -61,7 +62,8 @@ final class ResticCommand {
           run.get().orElseThrow(() -> new IOException("its run has ended")).source().nodeId();
       var request = new TransferRequest(node, VolumeBackups.RESTIC, Map.of(VolumeBackups.RUN, id));
       var code = relay(context, request, input);
-      // The next command needs the turn, which is free once the leader has heard of the end.
+      // Wait until the leader has recorded the end of the run, so that the next command can start
+      // one.
       var _ =
           new Wait(context.pacer(), END_TIMEOUT, POLL)
               .until(context, "", () -> run.get().isEmpty(), () -> Exit.OK);
@@ -74,7 +76,7 @@ final class ResticCommand {
     }
   }
 
-  /// Only a new key reads anything: its password.
+  /// Returns restic's standard input. Only `key add` needs any: the new key's password.
   private static String input(CommandContext context, List<String> words) {
     if (!words.containsAll(List.of("key", "add")) || words.contains("--help")) {
       return "";
@@ -101,7 +103,8 @@ final class ResticCommand {
       var in = new DataInputStream(stream.in());
       for (int length = in.readInt(); length > 0; length = in.readInt()) {
         var bytes = in.readNBytes(length);
-        // File names and files are the users' text, and must not steer a terminal.
+        // Sanitize the output for a terminal, because file names and contents may contain escape
+        // sequences.
         out.writeBytes(
             context.console().isTerminal()
                 ? SafeText.of(new String(bytes, UTF_8)).getBytes(UTF_8)

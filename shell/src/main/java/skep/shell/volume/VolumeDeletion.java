@@ -73,7 +73,8 @@ public final class VolumeDeletion {
           .filter(standby -> standby.asOf().isPresent())
           .ifPresent(standby -> context.warn("    %s: standby copy".formatted(standby.node())));
       for (var copy : volume.replaced()) {
-        // The log does not name a copy without a version, which may be that of another volume.
+        // A copy without a version is not in the Raft log and may belong to another volume, so it
+        // is not deleted.
         var text = StandbyText.replaced(copy, context.pacer().now());
         context.warn(
             copy.version().equals(Version.NONE)
@@ -192,7 +193,8 @@ public final class VolumeDeletion {
         });
   }
 
-  /// Returns a test for the id of an [OldCopy], which passes all copies unless `--copy` names one.
+  /// Returns a test for the id of an [OldCopy]. The test accepts all copies unless `--copy` names
+  /// one.
   private static Predicate<String> chosenCopies(Arguments arguments, List<VolumeInfo> named) {
     if (!arguments.has("--copy")) {
       return _ -> true;

@@ -122,7 +122,8 @@ final class VolumeRestore {
     }
     var options = repository(arguments);
     client.stored();
-    // Without a plan for the source, the target's repository may have it under an earlier name.
+    // If the source volume has no plan, use the target's repository, which may have the backups
+    // under the volume's earlier name.
     var ofSource = new BackupClient(context, source()).planOwner();
     holder = ofSource.stored().plan().isPresent() ? ofSource : client;
     return arguments.has("--output") ? dump(options) : fromRepository(options);
@@ -188,7 +189,7 @@ final class VolumeRestore {
     var node = target(options, true);
     var snapshot = snapshot(node, options);
     var id = BackupSnapshot.shortId(snapshot.id());
-    // The files have to fit the image that will run on them.
+    // Prefer the target's service for the load, because its image will run on the resulting files.
     var load = snapshot.isDump() ? client.load().or(holder::load) : Optional.<DumpLoad>empty();
     if (snapshot.isDump() && load.isEmpty()) {
       throw new UserError(

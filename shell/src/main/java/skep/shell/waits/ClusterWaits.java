@@ -146,7 +146,8 @@ public record ClusterWaits(Api api, Predicate<MemberInfo> isMeant) {
     }
   }
 
-  /// The fallback for an older leader, which has not applied the flag with the stack's write.
+  /// Applies the flag with separate requests if the leader is too old to have applied it with the
+  /// stack's write.
   public void ignoreIfAsked(Arguments arguments, StackChanges response) {
     if (!response.ignoresClusters()) {
       ignoreIfAsked(arguments);
