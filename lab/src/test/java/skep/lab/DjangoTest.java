@@ -2,6 +2,7 @@ package skep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
+import static skep.lab.DjangoLaptop.LIMIT;
 import static skep.lab.WebApplicationPageTest.LAPTOP_SECTION;
 import static skep.lab.WebApplicationPageTest.PAGE;
 
@@ -30,15 +31,12 @@ import org.junit.jupiter.api.io.TempDir;
 @OrderedSteps
 @SuppressWarnings("NullAway.Init") // set before the first step
 final class DjangoTest {
-  private static final Duration LIMIT = Duration.ofMinutes(8);
-
   /// A release that crashes must not use up the two minutes that a URL has for its first response.
   private static final Duration CRASH_LIMIT = Duration.ofSeconds(90);
 
   private static final String UPLOAD = "An upload that outlives every release.\n".repeat(10_000);
   private static final String WRONG_HOSTS = "skep env set ALLOWED_HOSTS=www.example.com";
   private static final String RIGHT_HOSTS = "skep env set ALLOWED_HOSTS=" + Browser.SITE;
-  private static final String VERSIONED_FILES = "notes/templates/index.html notes/static/notes.*";
 
   /// A job that runs until the test lets it end. It reports through files in the media volume.
   private static final String HELD_JOB =
@@ -66,42 +64,28 @@ final class DjangoTest {
 
   private Browser browser;
   private Path media;
-  private String laptopEngine;
+  private DjangoLaptop laptop;
   private String checksum;
   private int lastVersion = 1;
 
   @BeforeAll
   void prepare(@TempDir Path home) throws IOException {
     operator = Operator.at(home);
-    BuildKit.installFor(home);
+    laptop = DjangoLaptop.create(operator, hosts.lab(), hosts.host(3));
     DockerCompose.installFor(home);
     browser = Browser.of(hosts.lab(), List.of(hosts.host(1), hosts.host(2)));
-    laptopEngine = "unix://" + hosts.host(3).root().resolve("run/docker.sock");
-    run("cp", "-r", "../examples/django", home.toString());
     operator.write("upload.txt", UPLOAD);
     operator.write("job.py", HELD_JOB);
     type("cat ~/job.py >>notes/tasks.py").ok();
-    type("for file in %s; do echo '/* VERSION_1 */' >>$file; done".formatted(VERSIONED_FILES)).ok();
+    laptop.markVersion(lastVersion);
     checksum = type("sha256sum ~/upload.txt").ok().substring(0, 64);
 
-    var images = CompletableFuture.runAsync(this::provideStandIns);
+    var images = CompletableFuture.runAsync(laptop::provideImages);
     type("skep bootstrap apply --yes --open-firewall --ssh-config %s ubuntu@%s"
             .formatted(operator.sshConfig(), String.join(" ubuntu@", browser.addresses())))
         .ok();
     type("skep swarm update --acme-url https://acme.test:14000/dir").ok();
     images.join();
-  }
-
-  /// The hosts take PostgreSQL and Redis from the lab's mirror. The base image gets the name that
-  /// the Dockerfile asks for only in the Engine that builds.
-  private void provideStandIns() {
-    var registry = hosts.lab().registry();
-    run("./example-images", laptopEngine, registry);
-    run("./application-images", "fetch", "django");
-    run("./application-images", "push", registry, "django");
-    type("docker pull -q %1$s && docker tag %1$s $(sed -n 's/^FROM //p' Dockerfile)"
-            .formatted(registry + "/apps/django"))
-        .ok();
   }
 
   @Test
@@ -384,10 +368,8 @@ final class DjangoTest {
   /// Edits the page, the style sheet and the script, and deploys them.
   private Result update() {
     BuildKit.keepImage(hosts.host(3), "notes-web");
-    lastVersion++;
-    return type(
-        "sed -i 's/VERSION_[0-9]*/VERSION_%d/' %s; skep up"
-            .formatted(lastVersion, VERSIONED_FILES));
+    laptop.markVersion(++lastVersion);
+    return type("skep up");
   }
 
   /// Only gunicorn reads that file, so the migration succeeds. gunicorn listens at once, and the
@@ -414,13 +396,7 @@ final class DjangoTest {
   }
 
   private void awaitVersion(int version) {
-    for (var address : browser.addresses()) {
-      Project.eventually(
-          () -> {
-            var page = browser.through(address).open("/");
-            assertThat(PageVisitors.versionOf(page)).as(page.outcome()).contains(version);
-          });
-    }
+    PageVisitors.awaitVersion(browser, version);
   }
 
   /// The worker has computed the checksum from the upload.
@@ -429,34 +405,7 @@ final class DjangoTest {
     assertThat(browser.open("/attachments/1").body()).isEqualTo(UPLOAD);
   }
 
-  private static void run(String... command) {
-    Result.of(LIMIT, List.of(command)).ok();
-  }
-
-  /// Runs a line in the project's directory, and prints it. The result has both streams as its
-  /// output.
   private Result type(String line) {
-    var began = Instant.now();
-    var result =
-        Result.of(
-            LIMIT,
-            List.of(
-                "env",
-                "HOME=" + operator.home(),
-                "DOCKER_HOST=" + laptopEngine,
-                "JAVA_HOME=" + System.getProperty("java.home"),
-                "SKEP_CACHE=" + Path.of("target/aot").toAbsolutePath(),
-                "sh",
-                "-ec",
-                "exec 2>&1; cd ~/django; skep() { \"$0\" \"$@\"; }; " + line,
-                Skep.program().toString()));
-    System.out.printf(
-        "%s $ %s%n%s[exit %d after %d s]%n",
-        began,
-        line,
-        result.stdout(),
-        result.exit(),
-        Duration.between(began, Instant.now()).toSeconds());
-    return result;
+    return laptop.type(line);
   }
 }

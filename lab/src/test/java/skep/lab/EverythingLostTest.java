@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -17,8 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// and the repository.
 @Tag("slow")
 final class EverythingLostTest {
-  private static final Duration LIMIT = Duration.ofMinutes(8);
-
   private static final String PROJECT =
       """
       printf '%s\\n' .env mail.env signing.key >.gitignore
@@ -40,20 +37,20 @@ final class EverythingLostTest {
 
   @TempDir Path home;
 
-  private String directory = "django";
-
   @Test
   void a_fresh_clone_brings_back_rows_files_and_values() throws IOException {
     var operator = Operator.at(home);
     try {
-      prepare(operator);
-      var before = runAndBackUp(operator);
+      var first = DjangoLaptop.create(operator, hosts.lab(), hosts.host(3));
+      first.provideImages();
+      first.type(PROJECT).ok();
+      var before = runAndBackUp(first);
       hosts.host(1).kill();
-      type("git clone -q . ../fresh/notes").ok();
-      directory = "fresh/notes";
+      first.type("git clone -q . ../fresh/notes").ok();
+      var laptop = first.in("fresh/notes");
 
       var steps = ManualBlock.under("runbooks.md", "Everything lost");
-      type(steps.getFirst().text().replaceFirst("root@.*", "--yes " + login(operator, 2))).ok();
+      laptop.type(steps.getFirst().text().replaceFirst("root@.*", "--yes " + login(operator, 2))).ok();
       var restore =
           steps
               .getLast()
@@ -61,75 +58,47 @@ final class EverythingLostTest {
               .replace("shop-", "notes-")
               .replace("s3-key-id ~/s3-key-id.txt", "ssh-key ~/backup-key")
               .replace("s3-key ~/s3-secret-key.txt", "known-hosts ~/backup-host");
-      var refused = type("cp .env.example .env\n" + restore);
+      var refused = laptop.type("cp .env.example .env\n" + restore);
       assertThat(refused.exit()).isEqualTo(4);
       assertThat(refused.stdout())
           .contains("DB_PASSWORD, SECRET_KEY", "--restore-skip")
           .doesNotContain("s3cr3t");
-      type("rm .env\n" + restore.lines().toList().getLast()).ok();
+      laptop.type("rm .env\n" + restore.lines().toList().getLast()).ok();
 
-      assertThat(type(CONTENT).ok()).isEqualTo(before);
-      assertThat(type("git status --short --ignored").ok()).isEmpty();
-      type("echo '# changed' >>notes/views.py; skep up").ok();
-      assertThat(type(CONTENT).ok()).isEqualTo(before);
-      type("skep backup --verify").ok();
+      assertThat(laptop.type(CONTENT).ok()).isEqualTo(before);
+      assertThat(laptop.type("git status --short --ignored").ok()).isEmpty();
+      laptop.type("echo '# changed' >>notes/views.py; skep up").ok();
+      assertThat(laptop.type(CONTENT).ok()).isEqualTo(before);
+      laptop.type("skep backup --verify").ok();
     } finally {
       operator.disconnect();
     }
   }
 
-  private void prepare(Operator operator) throws IOException {
-    BuildKit.installFor(home);
-    run("cp", "-r", "../examples/django", home.toString());
-    var registry = hosts.lab().registry();
-    run("./example-images", laptopEngine(), registry);
-    run("./application-images", "fetch", "django");
-    run("./application-images", "push", registry, "django");
-    type("docker pull -q %1$s && docker tag %1$s $(sed -n 's/^FROM //p' Dockerfile)"
-            .formatted(registry + "/apps/django"))
-        .ok();
-    type(PROJECT).ok();
-    operator.write("restic-password.txt", "hush");
-    type("ssh-keygen -qN '' -t ed25519 -f ~/backup-key; ssh-keyscan %s >~/backup-host"
-            .formatted(hosts.host(3).publicAddress()))
-        .ok();
-    var key = type("cat ~/backup-key.pub").ok();
-    hosts
-        .host(3)
-        .exec(
-            "sh",
-            "-ec",
-            "echo \"$0\" >>~ubuntu/.ssh/authorized_keys; ufw insert 1 allow proto tcp from 0.0.0.0/0",
-            key)
-        .ok();
-  }
-
   /// Returns what the project has.
-  private String runAndBackUp(Operator operator) {
-    type("skep bootstrap apply --yes --open-firewall " + login(operator, 1)).ok();
-    type("skep up").ok();
-    type("""
+  private String runAndBackUp(DjangoLaptop laptop) {
+    laptop.type("skep bootstrap apply --yes --open-firewall " + login(laptop.operator(), 1)).ok();
+    laptop.type("skep up").ok();
+    laptop.type("""
         skep exec -T web python manage.py shell -c "
         from notes.models import Note; from django.core.files.base import ContentFile
         for n in range(20): Note.objects.create(text=f'note {n}', attachment=ContentFile(bytes([n]) * 50000, name=f'{n}.bin'))"
         skep exec -T db psql -c 'create role reader'
         """)
         .ok();
-    type("skep backup --setup --write --repo sftp:ubuntu@%s:backups --password-file ~/restic-password.txt --ssh-key-file ~/backup-key --known-hosts-file ~/backup-host"
-            .formatted(hosts.host(3).publicAddress()))
-        .ok();
+    laptop.type("skep backup --setup --write " + laptop.provideRepository()).ok();
     for (var heading : List.of("Uploads", "PostgreSQL")) {
       var lines = ManualBlock.under("data/large-backups.md", heading).getFirst().text();
-      type("tail -n +2 >>compose.yaml <<'END'\n%sEND".formatted(lines)).ok();
+      laptop.type("tail -n +2 >>compose.yaml <<'END'\n%sEND".formatted(lines)).ok();
     }
-    type("git commit -qam backups; skep up").ok();
-    assertThat(type("skep backup --verify").ok()).contains("dump of notes_data");
-    assertThat(type("skep volume restic notes_media ls latest --tag volume=notes_media").ok())
+    laptop.type("git commit -qam backups; skep up").ok();
+    assertThat(laptop.type("skep backup --verify").ok()).contains("dump of notes_data");
+    assertThat(laptop.type("skep volume restic notes_media ls latest --tag volume=notes_media").ok())
         .contains("/.live/_data/19.bin");
-    assertThat(type("skep status").stdout().lines())
+    assertThat(laptop.type("skep status").stdout().lines())
         .noneMatch(line -> line.matches(" *data +(GAP|FAILING).*"))
         .anyMatch(line -> line.contains("notes_data: backup"));
-    var content = type(CONTENT).ok();
+    var content = laptop.type(CONTENT).ok();
     assertThat(content)
         .contains(
             "note 19|19.bin", "reader", "s3cr3t $key s3cr3t-db s3cr3t-mail", "s3cr3t-signing");
@@ -139,34 +108,5 @@ final class EverythingLostTest {
   private String login(Operator operator, int host) {
     return "--ssh-config %s ubuntu@%s"
         .formatted(operator.sshConfig(), hosts.host(host).publicAddress());
-  }
-
-  private String laptopEngine() {
-    return "unix://" + hosts.host(3).root().resolve("run/docker.sock");
-  }
-
-  private static void run(String... command) {
-    Result.of(LIMIT, List.of(command)).ok();
-  }
-
-  /// Runs lines in the project's directory, and prints them. The result has both streams as its
-  /// output.
-  private Result type(String lines) {
-    var script = "exec 2>&1; cd ~/%s; skep() { \"$0\" \"$@\"; }; %s".formatted(directory, lines);
-    var result =
-        Result.of(
-            LIMIT,
-            List.of(
-                "env",
-                "HOME=" + home,
-                "DOCKER_HOST=" + laptopEngine(),
-                "JAVA_HOME=" + System.getProperty("java.home"),
-                "SKEP_CACHE=" + Path.of("target/aot").toAbsolutePath(),
-                "sh",
-                "-ec",
-                script,
-                Skep.program().toString()));
-    System.out.printf("$ %s%n%s[exit %d]%n", lines, result.stdout(), result.exit());
-    return result;
   }
 }

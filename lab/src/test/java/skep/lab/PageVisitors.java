@@ -1,6 +1,7 @@
 package skep.lab;
 
 import static java.util.concurrent.CompletableFuture.supplyAsync;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.LocalTime;
@@ -52,6 +53,17 @@ final class PageVisitors implements AutoCloseable {
     return response.status() == 200 && version.find()
         ? Optional.of(Integer.valueOf(version.group(1)))
         : Optional.empty();
+  }
+
+  /// Waits until each of the browser's nodes serves the page of this version.
+  static void awaitVersion(Browser browser, int version) {
+    for (var address : browser.addresses()) {
+      Project.eventually(
+          () -> {
+            var page = browser.through(address).open("/");
+            assertThat(versionOf(page)).as(page.outcome()).contains(version);
+          });
+    }
   }
 
   int loads() {
