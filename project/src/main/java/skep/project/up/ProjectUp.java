@@ -3,6 +3,8 @@ package skep.project.up;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import skep.base.Failures;
+import skep.client.ApiException;
 import skep.common.Exit;
 import skep.common.UserError;
 import skep.compose.ComposeFaults.ComposeException;
@@ -66,21 +68,26 @@ public final class ProjectUp {
   public Optional<UpResult> run(Consumer<UpPlan> announce, Consumer<UpPlan> show) {
     try {
       if (options.restore().isPresent()) {
-        var context = target.context();
         restore =
             Optional.of(
                 ProjectRestore.variables(
-                    context,
-                    write -> StepExecutor.deploy(context, write),
+                    target.context(),
+                    executor::storeForRestore,
                     options.restore().get(),
                     target.given(),
                     target.variables()));
       }
       return deploy(announce, show);
     } catch (ComposeException e) {
-      throw withRemovalNote(FileFaults.refused(target.context(), e));
+      throw withEarlierChanges(FileFaults.refused(target.context(), e));
     } catch (UserError e) {
-      throw withRemovalNote(e);
+      throw withEarlierChanges(e);
+    } catch (ApiException e) {
+      throw new ApiException(
+          e.status(),
+          corrected(Failures.message(e)),
+          e.kind().orElse(""),
+          corrected(e.hint().orElse("")));
     }
   }
 
@@ -168,18 +175,21 @@ public final class ProjectUp {
     target.requireCurrent();
   }
 
-  /// Adds to the error which services this run has already removed. Most refusals say "nothing was
-  /// changed", which is no longer true after a removal.
-  private UserError withRemovalNote(UserError e) {
-    if (executor.removed().isEmpty()
-        || e.exit() == Exit.TIMED_OUT
-        || e.exit() == Exit.INTERRUPTED) {
-      return e;
+  /// Corrects the error's text, and adds which services this run has already removed.
+  private UserError withEarlierChanges(UserError e) {
+    var message = corrected(String.valueOf(e.getMessage()));
+    if (!executor.removed().isEmpty() && e.exit() != Exit.TIMED_OUT && e.exit() != Exit.INTERRUPTED) {
+      message =
+          "%s was removed, and its data is kept. Then the next step failed: %s"
+              .formatted(String.join(", ", executor.removed()), message);
     }
-    return new UserError(
-        e.exit(),
-        "%s was removed, and its data is kept. Then the next step failed: %s"
-            .formatted(String.join(", ", executor.removed()), e.getMessage()),
-        e.hint().replace("nothing was changed", "nothing else was changed"));
+    return new UserError(e.exit(), message, corrected(e.hint()));
+  }
+
+  /// Most refusals say "nothing was changed", which is false after a removal or a restore.
+  private String corrected(String text) {
+    return executor.removed().isEmpty() && !executor.hasBegunRestore()
+        ? text
+        : text.replace("nothing was changed", "nothing was deployed");
   }
 }

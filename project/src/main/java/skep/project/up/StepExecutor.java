@@ -52,6 +52,8 @@ public final class StepExecutor {
   /// The leader's response to the last [UpStep.Deploy] step, or empty before the first such step.
   private Optional<StackChanges> changes = Optional.empty();
 
+  private boolean hasBegunRestore;
+
   /// The objects that the executor needs only for the steps of `up`. Other commands have none of
   /// them.
   ///
@@ -93,8 +95,10 @@ public final class StepExecutor {
           up.orElseThrow().images().built().add(build.run(context, false));
       case UpStep.FetchImages(var work, var quiet) ->
           up.orElseThrow().images().addFetched(work.run(context, quiet));
-      case UpStep.RestoreData(var request) ->
-          ProjectRestore.run(context, write -> deploy(context, write), request);
+      case UpStep.RestoreData(var request) -> {
+        hasBegunRestore |= !request.options().isDry();
+        ProjectRestore.run(context, this::storeForRestore, request);
+      }
       case UpStep.PlanAgain _ -> throw new IllegalStateException("that is up to the caller");
       case UpStep.RemoveContainers(var services) -> up.orElseThrow().removal().accept(services);
       case UpStep.SendFiles(var upload) -> upload.send(context);
@@ -129,6 +133,17 @@ public final class StepExecutor {
       case UpStep.Restart(var restarts, var planned) ->
           restarted.putAll(restarts.finish(context, planned.changes(), changes.orElseThrow()));
     }
+  }
+
+  /// Stores credentials, variables or files that a restore needs before the deployment.
+  void storeForRestore(StackWrite write) {
+    deploy(context, write);
+    hasBegunRestore = true;
+  }
+
+  /// Returns whether `--restore` may have changed the swarm.
+  boolean hasBegunRestore() {
+    return hasBegunRestore;
   }
 
   /// Updates the labels of volumes. Unless `isRequired` is set, a failed request only causes a

@@ -82,6 +82,33 @@ final class RestoreTest {
     }
   }
 
+  /// The first refusal is the planner's, after the credentials were stored. The second is the
+  /// leader's, which can check the services only after the restore.
+  @Test
+  void a_refusal_does_not_deny_what_the_restore_has_changed() throws IOException {
+    try (var swarm = new VirtualSwarm()) {
+      runAndBackUp(swarm);
+      swarm.skep(line("down")).exits(0);
+      swarm.skep("volume rm --yes shop_thumbs").exits(0);
+      var staging = ComposeDirectory.create(directory, "staging").compose("services: {x: *base}");
+      swarm.skep(staging.line("up")).exits(0);
+      assertThat(swarm.skep("secret ls").exits(0).out()).doesNotContain("shop_restic");
+
+      var early = up(swarm, "--restore --images-from staging").exits(4);
+      assertThat(swarm.skep("secret ls").exits(0).out()).contains("shop_restic");
+
+      var tooSmall = "networks: {default: {ipam: {config: [{subnet: 10.200.0.0/29}]}}}\n";
+      new ComposeDirectory(directory.resolve("shop"))
+          .compose(SERVICES.replace("[token]", "[token]\n    scale: 9") + tooSmall + backupSettings(directory.resolve("repository")));
+      var late = up(swarm, "--restore").exits(4);
+      assertThat(late.out()).contains("restored shop_thumbs");
+
+      assertThat(List.of(early.err(), late.err()))
+          .allMatch(it -> it.contains("nothing was deployed"))
+          .noneMatch(it -> it.contains("nothing was changed"));
+    }
+  }
+
   /// The leader stores new plans only once a second, so the command first sees the earlier ones.
   @Test
   void a_backup_waits_for_the_plan_that_a_deployment_has_just_asked_for() throws IOException {
