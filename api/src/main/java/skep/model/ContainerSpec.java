@@ -203,8 +203,7 @@ public record ContainerSpec(
     }
 
     public Mount withVolumeLabels(Map<String, Value> labels) {
-      var volume = volumeOptions.with("Labels", new Value.Fields(labels));
-      return withVolumeOptions(volume);
+      return withVolumeOptions(volumeOptions.with("Labels", new Value.Fields(labels)));
     }
 
     /// The options for each type of mount, absent ones too.

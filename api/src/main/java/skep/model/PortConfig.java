@@ -102,7 +102,6 @@ public record PortConfig(
         .targetPort(targetPort)
         .publishedPort(publishedPort)
         .publishMode(mode)
-        .hostIps(List.of())
         .build();
   }
 

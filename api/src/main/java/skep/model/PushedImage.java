@@ -85,8 +85,6 @@ public record PushedImage(
         .name(name)
         .tags(List.of(name))
         .variants(sorted)
-        .builtTags(List.of())
-        .owners(List.of())
         .build();
   }
 

@@ -56,8 +56,7 @@ public record ServiceRevision(
   }
 
   public ServiceRevision asBad() {
-    var mark = Optional.of(true);
-    return withBad(mark);
+    return withBad(Optional.of(true));
   }
 
   public boolean isTrusted() {

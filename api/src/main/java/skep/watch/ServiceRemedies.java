@@ -34,16 +34,16 @@ record ServiceRemedies(ServiceHealth health, List<Node> nodes) {
     var all = new ArrayList<Remedy>();
     var failed = health.trouble().map(TaskHealth::task);
     if (health.service().rollout().isHeld()) {
-      all.add(explanation(health, "repair the service that it waits for, then run `skep up`"));
+      all.add(explanation("repair the service that it waits for, then run `skep up`"));
     } else if (health.isHeld()) {
       all.addAll(ofVolumes.get());
       if (all.stream().noneMatch(remedy -> remedy.rank() == Rank.NEXT)) {
-        all.addFirst(explanation(health, "see the copies of its data, and how to continue"));
+        all.addFirst(explanation("see the copies of its data, and how to continue"));
       }
     } else if (failed.filter(OomText::isFatal).isPresent()) {
       all.add(moreMemory(failed.get()));
     } else if (health.state() == ServiceState.PENDING) {
-      all.add(explanation(health, "provide what it waits for, or let it ask for less"));
+      all.add(explanation("provide what it waits for, or let it ask for less"));
       all.addAll(activations());
       all.addAll(forUnmetConstraints());
     } else {
@@ -65,7 +65,7 @@ record ServiceRemedies(ServiceHealth health, List<Node> nodes) {
   }
 
   /// Returns the remedy that leaves the choice to the user, with the command that tells more.
-  static Remedy explanation(ServiceHealth health, String action) {
+  private Remedy explanation(String action) {
     var name = health.name();
     return Remedy.of(StepKind.EXPLAIN.of(name), action, "skep service why " + name, Consent.BY_HAND)
         .withRank(Rank.NEXT);
@@ -89,7 +89,7 @@ record ServiceRemedies(ServiceHealth health, List<Node> nodes) {
   /// A container that could not start has no log.
   private Remedy search() {
     if (health.state() != ServiceState.FAILING || lacksPort(health)) {
-      return explanation(health, "");
+      return explanation("");
     }
     return Remedy.byHand(
         health.trouble().filter(TaskHealth::isInterrupted).isPresent()

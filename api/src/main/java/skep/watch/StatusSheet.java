@@ -58,8 +58,7 @@ final class StatusSheet {
             .filter(route -> services.contains(route.service()) && !route.route().isEmpty())
             .sorted(BEST_FIRST)
             .toList();
-    var all = swarm.problemList(now);
-    this.allProblems = all;
+    this.allProblems = swarm.problemList(now);
     // Without a working leader no command can cure anything.
     this.diagnoses =
         ProjectCheck.staleness(swarm).isPresent()
@@ -67,7 +66,7 @@ final class StatusSheet {
             : Diagnosis.of(
                 project.services(),
                 services,
-                all,
+                allProblems,
                 swarm.objects().nodes().values(),
                 swarm.data(),
                 records.revisions(),
@@ -75,13 +74,13 @@ final class StatusSheet {
     this.problems =
         Stream.concat(
                 diagnoses.stream().flatMap(diagnosis -> diagnosis.consequences().stream()),
-                all.stream()
+                allProblems.stream()
                     .filter(it -> diagnoses.stream().noneMatch(one -> one.explains(it)))
                     .flatMap(it -> Stream.concat(Stream.of(it), it.effects().stream()))
                     .filter(this::concerns))
             .distinct()
             .toList();
-    this.swarmProblems = all.stream().filter(this::isSwarmLine).toList();
+    this.swarmProblems = allProblems.stream().filter(this::isSwarmLine).toList();
     for (var diagnosis : diagnoses) {
       var text =
           diagnosis.cause() + (diagnosis.remedy().isEmpty() ? "" : ". " + diagnosis.remedy());
