@@ -32,7 +32,7 @@ public final class BackupCalls {
   /// A repository with its credentials.
   ///
   /// @param secrets the data of each secret that the repository names
-  /// @param model for the containers that load or check its data
+  /// @param model the template of the containers that load or check the repository's data
   @Json
   public record RepositoryAccess(
       @Json.Property("Repository") BackupRepository repository,
@@ -58,12 +58,12 @@ public final class BackupCalls {
     }
   }
 
-  /// A task that is not stored, from which a node makes isolated containers.
+  /// The template from which a node creates isolated containers. Its task is not stored.
   ///
-  /// @param files the data of its secrets and configs, by version id
+  /// @param files the data of the task's secrets and configs, by version id
   /// @param mounts where the service has its named volumes
-  /// @param volume the one that is checked or loaded, as the service names it
-  /// @param loadCommand empty if it cannot load a dump
+  /// @param volume the volume that is checked or loaded, as the service names it
+  /// @param loadCommand the shell command that loads a dump; empty if the service has none
   @Json
   public record ScratchModel(
       @Json.Property("Task") Task task,

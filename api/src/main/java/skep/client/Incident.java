@@ -12,7 +12,7 @@ import skep.model.ModelJson;
 ///
 /// @param since start of its first minute in the range
 /// @param until end of its last minute in the range
-/// @param problem as it was at the start of its worst phase; see [PastProblem#isWorseThan]
+/// @param problem the problem at the start of its worst phase; see [PastProblem#isWorseThan]
 @Json
 public record Incident(
     @Json.Property("Since") Instant since,

@@ -71,7 +71,8 @@ public record IngressPort(
   /// @param text reason for the state; empty when serving
   /// @param strangers hosts outside the swarm that tried this port's host port in the last hour and
   ///   were blocked
-  /// @param firewall only for a database's port on all addresses, and a node that has a session
+  /// @param firewall present only if the port is a database's port on all addresses, and the node
+  ///   has a session
   @Json
   public record OnNode(
       @Json.Property("NodeID") String nodeId,
@@ -126,10 +127,10 @@ public record IngressPort(
     }
   }
 
-  /// What ufw or firewalld on a node does with a database's port, from the least protection to the
-  /// most.
+  /// How ufw or firewalld on a node treats a database's port. The constants are ordered from the
+  /// least protection to the most.
   public enum FirewallCover {
-    /// No firewall is active, or it lets everybody in.
+    /// No firewall is active, or the firewall allows all clients.
     OPEN,
     /// The node has not reported yet, or cannot read its firewall.
     UNKNOWN,

@@ -10,7 +10,7 @@ import skep.model.Fields;
 /// @param network name; empty: virtual addresses are not balanced in any network, so names lead to
 ///   the tasks themselves
 /// @param text the reason
-/// @param fix what helps if the node has the network, but a path to other nodes is blocked; empty
+/// @param fix the remedy if the node has the network, but a path to other nodes is blocked; empty
 ///   for other problems
 /// @param services names of the services that a blocked path affects
 @Json

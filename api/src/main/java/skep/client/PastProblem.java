@@ -41,14 +41,14 @@ public record PastProblem(
         problem.services());
   }
 
-  /// Whether the problem can be a phase of a node's outage. The managers may miss one of their
-  /// members before its node is disconnected.
+  /// Whether the problem can be a phase of a node's outage. A manager's error counts, because the
+  /// other managers may find that manager unreachable before its node is disconnected.
   public boolean isOutage() {
     return kind.equals(Subject.NODE.word()) || (isError && kind.equals(Subject.MANAGER.word()));
   }
 
-  /// Whether this phase of an incident is worse than `other`. The worst phase of an outage is that
-  /// the node is down.
+  /// Whether this phase of an incident is worse than `other`. An error is worse than a warning, and
+  /// the worst phase of an outage is the one in which the node is down.
   public boolean isWorseThan(PastProblem other) {
     return (isError && !other.isError) || (isDown() && !other.isDown());
   }

@@ -41,8 +41,8 @@ public record Probe(
   /// A program that copies or backups of volumes need. A node reports a missing one unasked.
   public static final String PROGRAM = "program";
 
-  /// Whether the FORWARD policy of iptables drops what Docker's nftables backend has accepted, or
-  /// its iptables backend would. A node reports it unasked, if it does.
+  /// Whether the FORWARD policy of iptables drops packets that Docker's nftables backend has
+  /// accepted, or that Docker's iptables backend would accept. If so, a node reports it unasked.
   public static final String FORWARD = "forward";
 
   /// The leader's reading of the node's clock. If it is ok, the detail has the milliseconds by
@@ -76,7 +76,7 @@ public record Probe(
     /// The host forwards only what the operator's own rules accept.
     public static final String SOME_FORWARDING = "some forwarding";
 
-    /// The detail of a {@link #FORWARD} if the chain has lost Docker's rules.
+    /// The detail of a {@link #FORWARD} probe if the chain lacks Docker's rules.
     public static final String NO_DOCKER_RULES = "Docker's rules are missing";
 
     public Result {

@@ -16,8 +16,8 @@ import skep.model.Fields;
 /// @param servicesRead for a change of variables: the versions of all the stack's services, by name
 /// @param set variables to store
 /// @param removed names of variables to remove
-/// @param authors the deployers who had set variables of `set` that come from a backup, by name.
-///   Only an administrator's request can name them
+/// @param authors for the variables in `set` that come from a backup, the deployer who had set
+///   each, by variable name. Only an administrator's request can name authors
 @Json
 public record ProjectChange(
     @Json.Property("VariablesRead") Optional<Version> variablesRead,

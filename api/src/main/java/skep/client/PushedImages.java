@@ -38,11 +38,12 @@ public final class PushedImages {
   /// A connection to the API of the target's Docker Engine.
   public static final String ENGINE = "image.engine";
 
-  /// Lasts as long as a client builds through {@link #ENGINE}. The target sends the prefix of the
-  /// temporary tags that the builds may use, and removes these tags when the transfer ends. For
-  /// each tag that the client sends, the target adopts the image as a pushed one, and responds with
-  /// its {@link PushedImage.ImageVariant}. It returns an empty text as it is, or fails the transfer
-  /// if its Engine or disk is in trouble.
+  /// This transfer stays open while a client builds through {@link #ENGINE}. The target sends the
+  /// prefix of the temporary tags that the builds may use, and removes these tags when the transfer
+  /// ends. For each tag that the client sends, the target adopts the image as a pushed one, and
+  /// responds with its {@link PushedImage.ImageVariant}. An empty text is a health check: the
+  /// target echoes it, or fails the transfer if its Engine is unreachable or its disk is nearly
+  /// full.
   public static final String BUILD = "image.build";
 
   /// Parameter: a pinned reference.

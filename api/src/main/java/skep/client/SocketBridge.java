@@ -31,7 +31,7 @@ public final class SocketBridge {
 
   /// Copies until both directions have ended. The caller closes the connection.
   ///
-  /// @param output closes only the connection's output
+  /// @param output half-closes the connection, so that its input stays open
   public static void join(
       DaemonDialer.Connection connection, Closeable output, TransferStream stream)
       throws IOException {

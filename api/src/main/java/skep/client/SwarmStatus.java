@@ -123,8 +123,8 @@ public record SwarmStatus(
     return health.map(ReportedHealth::problems).orElse(List.of());
   }
 
-  /// Whether the answering node reaches a leader that has a majority. A follower still names a dead
-  /// leader for some seconds.
+  /// Whether the responding node reaches a leader that has a quorum. The leader's id alone does not
+  /// prove that, because a follower reports a dead leader for some seconds.
   public boolean hasLeader() {
     return leader.isPresent()
         && reachable >= quorum

@@ -42,9 +42,10 @@ public final class VolumeBackups {
   /// [skep.model.Feature#FILE_BACKUPS].
   public static final String RESTORE_FILE = "backup.restore-file";
 
-  /// The client sends restic's input as text. The node sends restic's output in pieces, each after
-  /// its length in four bytes and the last one empty, and then its exit code and its stderr as
-  /// texts. Needs [skep.model.Feature#RESTIC_RUNS].
+  /// Runs restic for a client. The client sends restic's stdin as text. The node sends restic's
+  /// stdout in chunks, each prefixed with its length in four bytes, and ends them with an empty
+  /// chunk. It then sends restic's exit code and stderr as texts. Needs
+  /// [skep.model.Feature#RESTIC_RUNS].
   public static final String RESTIC = "backup.restic";
 
   /// Parameter of [#RESTIC]: [BackupStarted#runId].
@@ -62,7 +63,7 @@ public final class VolumeBackups {
   /// @param options as the flags of `skep volume backup`, without dashes; empty: the stored plan
   /// @param node for a ticket: the node that is to read the repository
   /// @param load for a ticket: how that node loads a dump
-  /// @param arguments for `.../restic`: those of restic
+  /// @param arguments for `.../restic`: restic's command-line arguments
   @Json
   public record BackupRequest(
       @Json.Property("Options") SortedMap<String, String> options,
@@ -90,8 +91,9 @@ public final class VolumeBackups {
 
   /// How a dump becomes the files of a volume.
   ///
-  /// @param service need not be deployed, but its secrets and configs must exist
-  /// @param volume as the service names it
+  /// @param service the service that loads the dump. It need not be deployed, but its secrets and
+  ///   configs must exist
+  /// @param volume the volume to fill, as the service names it
   @Json
   public record DumpLoad(
       @Json.Property("Service") ServiceSpec service,
@@ -188,7 +190,8 @@ public final class VolumeBackups {
   /// @param lastGood present if retention was stopped when it was made: the short ID of the last
   ///   snapshot before the change
   /// @param isIncomplete whether it lacks data of a file that is mounted by itself
-  /// @param node the name of the one that made it; empty for an earlier version of skep
+  /// @param node the name of the node that made the snapshot; empty if an earlier version of skep
+  ///   made it
   @Json
   @RecordBuilder
   public record BackupSnapshot(
@@ -216,7 +219,8 @@ public final class VolumeBackups {
       node = Fields.text(node);
     }
 
-    /// `1a2b3c4d with node db1`. A swarm has no name of its own.
+    /// Describes the swarm that made the snapshot, as in `1a2b3c4d with node db1`. The node's name
+    /// helps to recognize the swarm, which has no name of its own.
     public String shownSwarm() {
       return shortId(swarm) + (node.isEmpty() ? "" : " with node " + node);
     }

@@ -110,7 +110,7 @@ record BackupRules(ComposeProject project) {
     return file.with("volumes", new Mapping(volumes, file.place()));
   }
 
-  /// By service, its [ProjectBackup#OF_RELEASE] settings, if it has any.
+  /// Returns the [ProjectBackup#OF_RELEASE] settings of each service that has any, by service.
   private Map<String, Map<String, String>> commands(Mapping file, ComposeNode settings) {
     var checks = new TreeMap<String, String>();
     if (settings.mapping(ProjectBackup.VERIFY_COMMAND).isEmpty()) {
@@ -152,7 +152,8 @@ record BackupRules(ComposeProject project) {
     return own;
   }
 
-  /// The commands run in this service's image, also where others mount its volumes.
+  /// Adds the commands and the service's name to the labels. The commands must run in this
+  /// service's image, even if other services mount its volumes.
   private SortedMap<String, String> withCommands(
       SortedMap<String, String> labels, String service, Map<String, String> commands) {
     var own = new TreeMap<>(labels);

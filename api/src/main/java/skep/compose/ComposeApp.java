@@ -74,8 +74,8 @@ public record ComposeApp(
   /// Reads only the project's backup settings and their credentials, for which other variables may
   /// be missing. They are the labels and secrets of one made-up service.
   ///
-  /// @return empty if the project has no such settings, or neither variables nor files of secrets
-  ///   or configs
+  /// @return empty if the project has no such settings, or if it uses neither variables nor secrets
+  ///   or configs from files
   /// @throws ComposeException if something in the settings is wrong
   public static Optional<StackSpecs> backupOfVariables(ProjectOptions options)
       throws ComposeException {

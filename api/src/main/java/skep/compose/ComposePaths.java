@@ -103,8 +103,8 @@ record ComposePaths(String directory, String project, String home, Dialect diale
         volume, "source", staysRelative ? path -> inProject(resolved.apply(path)) : resolved);
   }
 
-  /// An absolute path in a form that is the same in each checkout of the project: `a` or `../a`,
-  /// and as it is if it lies further away.
+  /// Makes an absolute path relative to the project, as `a` or `../a`, so that it is the same in
+  /// each checkout. A path outside the project's parent directory stays absolute.
   static String portable(String project, String path) {
     var relative = new ComposePaths(project, project, "", Dialect.COMPOSE).inProject(path);
     return relative.startsWith("../../") ? path : relative.replaceFirst("^\\./", "");

@@ -4,14 +4,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.model.ProjectVariables;
 
-/// The value that a machine gives a variable of a project, whatever the swarm stores.
+/// The value that the local environment or an env file gives a project's variable, regardless of
+/// what the swarm stores.
 ///
-/// @param file that has it, relative to the project's directory if it is near; empty for the
-///   environment
+/// @param file the env file that defines the variable; empty for the environment. The path is
+///   relative to the project's directory, unless it is outside that directory's parent
 public record GivenValue(String value, String file) {
-  /// All of them, by the names under which the swarm would store them. It leaves out what the swarm
-  /// must not stand in for: the machine's paths, Compose's settings and the repository's
-  /// credentials. Faults of the files are ignored.
+  /// Returns all local values, by the names under which the swarm would store them. The result
+  /// omits what the swarm must never supply: `HOME`, `PWD`, Compose's own settings and the backup
+  /// repository's credentials. Errors in the files are ignored.
   public static SortedMap<String, GivenValue> all(ProjectOptions options) {
     var project = ComposeProject.open(options, Dialect.COMPOSE, _ -> true);
     var directory = project.location().directory();

@@ -92,7 +92,8 @@ public final class ProjectInputs {
                 files.put(
                     path,
                     new String(whole.contains(path) ? bytes : only(needed, bytes), ISO_8859_1)));
-    // The swarm has stood in for a missing one, and may lose its last variable.
+    // Store a missing env file as an empty one. Stored variables have replaced it, and the inputs
+    // must stay readable after the last of those is removed.
     project.log().envFiles.forEach(path -> files.putIfAbsent(path, ""));
     return fields(files);
   }
@@ -174,7 +175,8 @@ public final class ProjectInputs {
         document.get("Dependencies").isTrue());
   }
 
-  /// The variables that the first reading got from its machine, as far as it needs them.
+  /// Returns the values that the original reading took from its machine, limited to the variables
+  /// that the project needs.
   public SortedMap<String, GivenValue> given(String project) {
     return GivenValue.all(options(project));
   }

@@ -31,8 +31,8 @@ public record ProjectOptions(
 
     SortedMap<String, String> of(String project);
 
-    /// Whether the project has its own secret or config of this name, which then stands in for a
-    /// missing file.
+    /// Whether the swarm has a secret or config of this name that belongs to the project. Such an
+    /// object is used in place of a missing file.
     ///
     /// @param kind `secrets` or `configs`
     default boolean hasFile(String project, String kind, String name) {

@@ -110,7 +110,7 @@ record ServiceEnvironment(
     return values;
   }
 
-  /// The stored variables whose names have this scope, without it.
+  /// Returns the stored variables of this scope, with the scope removed from their names.
   private SortedMap<String, String> stored(String scope) {
     var found = new TreeMap<String, String>();
     for (var each : location.stored().entrySet()) {

@@ -147,7 +147,7 @@ public final class SpecDifference {
       return "none";
     }
     var text = value.text().isEmpty() ? "\"\"" : value.text();
-    // These sections are short, and a cut would hide the order, which comes last.
+    // These sections are short, and truncation would hide `Order`, which is their last field.
     boolean isWhole = name.matches("(Update|Rollback)Config");
     return text.length() > SHOWN_MAX && !isWhole ? text.substring(0, SHOWN_MAX) + "..." : text;
   }

@@ -91,7 +91,8 @@ public record StackSpecs(
     private final ComposeNode file;
     private final ComposeFaults faults;
 
-    /// The paths of the secrets and configs that the swarm has in place of their files.
+    /// The key paths, such as `secrets.db`, of the secrets and configs whose files are missing, and
+    /// for which the swarm's objects are used.
     private final Set<String> lost = new TreeSet<>();
 
     Converter(String stack, ComposeProject project) {

@@ -35,10 +35,10 @@ final class VariableLog {
   /// The services that have the project's `.env` as an `env_file`.
   final SortedSet<String> takingAll = new TreeSet<>();
 
-  /// The paths of all services' `env_file`, also of missing ones.
+  /// The paths of all services' `env_file` entries, including files that are missing.
   final SortedSet<String> envFiles = new TreeSet<>();
 
-  /// What the files of variables say, by the names under which the swarm would store it.
+  /// The values from env files, by the names under which the swarm would store them.
   final SortedMap<String, GivenValue> given = new TreeMap<>();
 
   /// Names to which the swarm gives another value than `.env`.

@@ -16,7 +16,7 @@ import skep.model.BackupVerification.VerifyPlan;
 /// @param command a shell command in the task, whose output is the backup; empty: the files are
 /// @param service whose data and task are meant; empty: the only one
 /// @param verify absent: on request, without a command
-/// @param loadCommand a shell command that reads the output of `command` into an empty service
+/// @param loadCommand a shell command that loads the output of `command` into an empty service
 /// @param live present if the files are read in place, without a freeze
 @Json
 @RecordBuilder
@@ -49,9 +49,9 @@ public record BackupPlan(
   public enum BackupMethod {
     /// The output of a command. The snapshot holds one volume.
     DUMP,
-    /// A copy of all volumes that the same tasks write, for which those are frozen.
+    /// A copy of all volumes that the same tasks write, taken while those tasks are frozen.
     FROZEN,
-    /// The files of one volume, while they change.
+    /// The files of one volume, read in place while its tasks keep writing.
     LIVE
   }
 
@@ -62,7 +62,7 @@ public record BackupPlan(
     return live.isPresent() ? BackupMethod.LIVE : BackupMethod.FROZEN;
   }
 
-  /// What the managers and the volume's node have to know.
+  /// Returns the feature that the managers and the volume's node must support for this plan.
   public Feature feature() {
     return loadCommand.isPresent() || live.isPresent()
         ? Feature.BACKUP_METHODS

@@ -16,10 +16,10 @@ import java.util.Optional;
 /// @param sizeBytes of the data, before deduplication
 /// @param isDump whether it is a command's output
 /// @param error why it failed or, beside `takenAt`, why old snapshots were not removed
-/// @param misfitMillis present if it failed because the data is too large for a frozen copy: the
-///   freeze that it needs at least, or 0 if the disk is too small
-/// @param unsaved present if the project's variables and secrets were stored with it: those that
-///   the repository lacks nevertheless, for people
+/// @param misfitMillis present if the backup failed because the data is too large for a frozen
+///   copy: the shortest freeze that the copy would need, or 0 if the disk is too small
+/// @param unsaved present if the project's variables and secrets were stored with the backup:
+///   descriptions of those that could not be stored
 @Json
 @RecordBuilder
 public record BackupResult(
@@ -54,7 +54,7 @@ public record BackupResult(
     return !snapshot.isEmpty() && destination.startsWith("/");
   }
 
-  /// Whether a restore can install it, which for a dump takes the plan's load command.
+  /// Whether a restore can install this backup. A dump needs a plan with a load command.
   public boolean isRestorableWith(Optional<BackupPlan> plan) {
     return withIsDump(isDump && plan.flatMap(BackupPlan::loadCommand).isEmpty()).isRestorable();
   }

@@ -22,17 +22,19 @@ public final class ComposeLabels {
   /// replaced all members. The leader sets and removes it.
   public static final String LEAVES_CLUSTER = MARK + ".leaves-cluster";
 
-  /// The spec has a backup schedule that was kept, and whose repository its files do not name.
+  /// Marks a spec that keeps an earlier backup schedule, although its Compose files name no backup
+  /// repository.
   public static final String OMITS_BACKUPS = MARK + ".omits-backups";
 
-  /// With backup settings: the service's read-only mounts that git does not track, one on each
-  /// line.
+  /// Lists the service's read-only mounts that git does not track, one on each line. Only a project
+  /// with backup settings has this label.
   public static final String UNTRACKED = MARK + ".untracked";
 
-  /// Of a secret or config: it is the copy of a host's file for backups, and so for administrators.
+  /// Marks a secret or config that copies a host's file for backups. Only administrators may use
+  /// it.
   public static final String HOST_COPY = MARK + ".host-copy";
 
-  /// Of a secret or config: it came from a backup, and no file has replaced it since.
+  /// Marks a secret or config that was restored from a backup, and that no file has replaced since.
   public static final String RESTORED = MARK + ".restored";
 
   /// Labels that describe a spec. A change of only these is no update and no revision.

@@ -5,8 +5,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Finds the ports of databases, caches and brokers that a service publishes on all addresses.
-/// Development files have such ports, often without a password. The container's port decides,
-/// whatever number it is published under. Mail, DNS, SSH and games are meant to be public.
+/// Compose files for development often publish such ports, without a password. A port is recognized
+/// by its number in the container, whatever its published number is. The ports of mail, DNS, SSH
+/// and game servers are meant to be public, so they are not listed.
 public final class DatabasePorts {
   /// The label of a service, or of its containers, that lists the container ports which are public
   /// on purpose.
@@ -37,8 +38,8 @@ public final class DatabasePorts {
         .findFirst();
   }
 
-  /// Whether `port` of this service is a database's, is on all addresses of a family, and is not
-  /// declared public.
+  /// Whether `port` is a database's port that the service publishes on all IPv4 or all IPv6
+  /// addresses, without declaring it public.
   public static boolean isExposed(ServiceSpec spec, PortConfig port) {
     return program(port).isPresent()
         && (port.hostIps().isEmpty() || port.hasWildcard())
@@ -50,7 +51,8 @@ public final class DatabasePorts {
     return spec.endpointSpec().ports().stream().filter(port -> isExposed(spec, port)).toList();
   }
 
-  /// `shop_db publishes PostgreSQL's port 5432 on all addresses`, for one of the [#exposed] ports.
+  /// Describes one of the [#exposed] ports: `shop_db publishes PostgreSQL's port 5432 on all
+  /// addresses`.
   public static String text(ServiceSpec spec, PortConfig port) {
     boolean isRenumbered = port.publishedPort() != 0 && port.publishedPort() != port.targetPort();
     return "%s publishes %s's port %d%s on all addresses"
@@ -61,7 +63,7 @@ public final class DatabasePorts {
             isRenumbered ? " as " + port.publishedPort() : "");
   }
 
-  /// A warning for each port that a return from `now` to `earlier` exposes.
+  /// Returns a warning for each port that a rollback from `now` to `earlier` would expose.
   public static List<String> rollbackWarnings(ServiceSpec now, ServiceSpec earlier) {
     return exposed(earlier).stream()
         .filter(port -> !exposed(now).contains(port))
@@ -69,7 +71,7 @@ public final class DatabasePorts {
         .toList();
   }
 
-  /// The entries of the label.
+  /// Returns the ports that [#LABEL] declares public.
   public static List<String> declared(ServiceSpec spec) {
     return Stream.of(spec.labels(), spec.taskTemplate().containerSpec().labels())
         .flatMap(labels -> Stream.of(labels.getOrDefault(LABEL, "").split(",", -1)))
@@ -78,7 +80,7 @@ public final class DatabasePorts {
         .toList();
   }
 
-  /// What is wrong with the label.
+  /// Returns an error message if [#LABEL] has an entry that is not a port number.
   public static Optional<String> problem(ServiceSpec spec) {
     return declared(spec).stream()
         .filter(entry -> !entry.matches("[1-9]\\d{0,4}"))

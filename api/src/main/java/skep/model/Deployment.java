@@ -133,7 +133,7 @@ public record Deployment(
 
   /// How a service was doing when a release began.
   public enum PriorState {
-    /// It had no running task, as when the release creates it.
+    /// The service had no running task, for example because the release creates it.
     ABSENT,
     RUNNING,
     /// A task had crashed within the last minute, or none had run since a crash.
@@ -158,8 +158,9 @@ public record Deployment(
   /// @param canary present if the version has had one
   /// @param comparison present if the version has served beside the one before it
   /// @param deadline when the start timeout ends for a task that is not ready yet
-  /// @param prior present if the leader judges the version's crashes, as it does for skep's own
-  ///   commands. Earlier versions drop it without harm, so it does not raise the log's level
+  /// @param prior the service's state before the release; present if the leader judges the
+  ///   version's crashes, as it does for skep's own commands. Earlier versions drop the field
+  ///   without harm, so it does not raise the log's level
   @Json
   @RecordBuilder
   public record ServiceRollout(

@@ -6,11 +6,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import skep.model.StoredFile.FileSpec;
 
-/// The secrets, configs and variables of a project, as its repository has them.
+/// The secrets, configs and variables of a project, as they are stored in its backup repository.
 ///
 /// @param keptAs the label {@link ComposeLabels#KEPT_AS} of each volume that has it
 /// @param authors see [ProjectVariables#authors]
-/// @param sources of its services, newest first, without their own ids and times
+/// @param sources the sources of the project's services, newest first, without their ids and times
 @Json
 public record ProjectSecrets(
     @Json.Property("Project") String project,

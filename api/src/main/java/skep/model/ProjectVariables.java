@@ -26,8 +26,8 @@ public record ProjectVariables(
       new ObjectKind<>(
           "ProjectVariables", "PROJECT_VARIABLES", ProjectVariables.class, Access.NONE);
 
-  /// As in `.env`. A container takes names that `${...}` does not, such as `node.name`. A path and
-  /// a colon may come first; see [#isScoped].
+  /// Matches a name as in `.env`. A container accepts names that `${...}` does not, such as
+  /// `node.name`. A path and a colon may precede the name; see [#isScoped].
   private static final Pattern NAME =
       Pattern.compile("(?:[^=\\p{Cntrl}]{1,255}:)?[\\p{L}\\p{N}_.\\-\\[\\]]{1,255}");
 
@@ -54,7 +54,7 @@ public record ProjectVariables(
     return NAME.matcher(name).matches();
   }
 
-  /// Whether the variable stands in for a line of an `env_file` other than `.env`, as
+  /// Whether the variable replaces a line of an `env_file` other than `.env`, as
   /// `config/db.env:PASSWORD` does.
   public static boolean isScoped(String name) {
     return name.contains(":");

@@ -19,16 +19,18 @@ import skep.text.Sha256;
 ///
 /// @param id the first 12 digits of its digest
 /// @param name under which it was last pushed
-/// @param tags the names that mean this image now in the whole swarm, such as `app:1`
+/// @param tags the names that refer to this image in the whole swarm, such as `app:1`
 /// @param variants one for each platform
-/// @param builtTags those of `tags` that `skep up` gave before [Feature#STACK_BUILDS]; they go with
-///   the image's last use
-/// @param heldUntil the image, its built tags and its builds stay until then even without a use,
-///   since a deploy is under way
+/// @param builtTags those of `tags` that `skep up` has set in a swarm without
+///   [Feature#STACK_BUILDS]; they are removed when the image's last use ends
+/// @param heldUntil the image, its built tags and its builds are kept until this time even if
+///   nothing uses them, because a deployment is under way
 /// @param owners the deployers who have pushed it, and [#ADMINISTRATORS] if one of these has too;
 ///   empty: only administrators have
-/// @param builds the names that mean this image now in one stack; they go with the image's last use
-/// @param arguments a short hash of each value with which it was built; empty: not known
+/// @param builds the names that refer to this image in one stack each; they are removed when the
+///   image's last use ends
+/// @param arguments a short hash of each build argument and of the build target; empty if they are
+///   unknown
 @Json
 @RecordBuilder
 public record PushedImage(
@@ -120,17 +122,17 @@ public record PushedImage(
         : Optional.empty();
   }
 
-  /// Whether a name without a digest means this image in the whole swarm.
+  /// Whether a name without a digest refers to this image in the whole swarm.
   public boolean hasTag(String image) {
     return tags.contains(ImageName.complete(image));
   }
 
-  /// Whether it is what this stack has last built under a name without a digest.
+  /// Whether this image is the stack's latest build under the name `image`, which has no digest.
   public boolean isBuildOf(String stack, String image) {
     return builds.contains(new StackBuild(stack, ImageName.complete(image)));
   }
 
-  /// The names that mean this image now, in the whole swarm or in a stack.
+  /// Returns the names that refer to this image, in the whole swarm or in one stack.
   public List<String> allTags() {
     return Stream.concat(tags.stream(), builds.stream().map(StackBuild::name)).distinct().toList();
   }
@@ -162,7 +164,7 @@ public record PushedImage(
     return PushedImageBuilder.With.super.withVersion(version);
   }
 
-  /// A name that means an image only in the stack that has built it.
+  /// A name that refers to an image only within the stack that has built the image.
   @Json
   public record StackBuild(
       @Json.Property("Stack") String stack, @Json.Property("Name") String name) {
@@ -171,7 +173,7 @@ public record PushedImage(
       name = Fields.need(name, "Name");
     }
 
-    /// Whether the name begins with the stack's, as that of a build without `image:` does.
+    /// Whether the name begins with the stack's name, as it does for a build without `image:`.
     public boolean isNamedAfterStack() {
       return name.startsWith(stack + "-") || name.startsWith(stack + "_");
     }

@@ -16,8 +16,8 @@ import skep.model.ClusterObject.Version;
 /// @param volumes names of the volumes whose replaced data it has
 /// @param isObsolete whether the node has to delete it
 /// @param divergedAt present if the copy may hold writes that exist nowhere else
-/// @param asOf the time of its data, which for a standby copy is its last round; absent if unknown.
-///   Earlier versions drop it, so it does not raise the log's level
+/// @param asOf the time of the copy's data, which for a standby copy is its last round; absent if
+///   unknown. Earlier versions drop the field, so it does not raise the log's level
 @Json
 public record RetiredCopy(
     @Json.Property("ID") String id,

@@ -28,8 +28,8 @@ public record RolloutLabels(
   /// `false`: the old and the new tasks of an update are not compared.
   public static final String COMPARE = "skep.compose.compare";
 
-  /// `false`: the verdict of a deployment does not depend on the service's URLs. A path: the leader
-  /// asks for that path, which must respond with a status below 400.
+  /// With `false`, the verdict of a deployment does not depend on the service's URLs. With a path,
+  /// the leader requests that path, and the response must have a status below 400.
   public static final String CHECK_URL = "skep.compose.check-url";
 
   /// The settings that exist and name no parallelism, separated by commas. The spec cannot tell
@@ -45,7 +45,8 @@ public record RolloutLabels(
   private static final String STARTED = "started";
   private static final Pattern PORT = Pattern.compile("\\d{1,5}/(?:tcp|udp)");
 
-  /// The characters of a request target, so that the label cannot add a header.
+  /// Allows only the characters of an HTTP request target, so that the label cannot inject a
+  /// header.
   private static final Pattern PATH = Pattern.compile("/[\\w.~%!$&'()*+,;=:@/?-]{0,255}");
 
   public RolloutLabels {

@@ -35,8 +35,9 @@ import skep.model.TaskSpec.RestartPolicy;
 ///   written: they mean a service of this stack, or nothing (skep's field)
 /// @param replacedImages by a deployed image, the id of the image that another tool has put in its
 ///   place on the host (skep's field)
-/// @param openedDatabasePorts the exposed container ports of databases that an earlier version has
-///   deployed, and that skep therefore opens in firewalls; absent: all of them (skep's field)
+/// @param openedDatabasePorts the exposed container ports of databases that an earlier version of
+///   skep has deployed, and that therefore stay open in firewalls; if absent, all exposed ports are
+///   opened (skep's field)
 @Json
 @RecordBuilder
 public record Service(
@@ -136,9 +137,10 @@ public record Service(
         : specVersion;
   }
 
-  /// The spec of new tasks. A task of a job or one-shot that has completed is never started again,
-  /// but a one-shot in place keeps its policy, as under Docker Compose. A scheduled job retries
-  /// only with a limit of attempts: endless retries would block its later runs.
+  /// The spec of new tasks. A completed task of a job or a one-shot service is never restarted,
+  /// except that a one-shot service that runs in place keeps its restart policy, as under Docker
+  /// Compose. A scheduled job retries only with a limit of attempts: endless retries would block
+  /// its later runs.
   public TaskSpec taskSpec() {
     var template = spec.taskTemplate();
     var policy = template.restartPolicy();
@@ -154,7 +156,7 @@ public record Service(
         : template;
   }
 
-  /// Whether `port` is a database's, for which skep adds no rule to the nodes' firewalls.
+  /// Whether `port` is an exposed database port that skep does not open in the nodes' firewalls.
   public boolean leavesClosed(PortConfig port) {
     return DatabasePorts.isExposed(spec, port)
         && openedDatabasePorts.filter(opened -> !opened.contains(port.target())).isPresent();

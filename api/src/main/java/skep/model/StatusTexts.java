@@ -40,7 +40,8 @@ public final class StatusTexts {
   public static final String FREE_PORT =
       "stop the program that has the port (`ss -lnp` names it), or correct the port or its address";
 
-  /// How the message of a task begins that was killed at its stop. The grace period follows.
+  /// The prefix of the message of a task that was killed because it did not stop in time. The grace
+  /// period follows the prefix.
   public static final String KILLED = "killed: it did not stop within ";
 
   /// The message of a running task with the cause [CauseKind#NOT_LISTENING].

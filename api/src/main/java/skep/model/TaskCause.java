@@ -32,7 +32,7 @@ public record TaskCause(
         .orElse(CauseKind.OTHER);
   }
 
-  /// What all managers have to know before this cause is stored.
+  /// Returns the feature that all managers must support before this cause is stored.
   public Feature feature() {
     return switch (kind()) {
       case KILLED -> Feature.KILLED_TASKS;
@@ -93,11 +93,11 @@ public record TaskCause(
     REPLACED_IMAGE_MISSING,
     /// Any other error.
     OTHER,
-    /// Was told to stop, and was killed after the grace period in the subjects. This is no failure,
-    /// so its status has no error.
+    /// The task was told to stop, and was killed after its grace period, which is the cause's
+    /// subject. This is not a failure, so the status has no error.
     KILLED,
-    /// Runs, and gets no connections while another replica serves, because it does not listen yet.
-    /// This is no failure, so its status has no error.
+    /// The task runs but does not listen yet, so it gets no connections while another replica
+    /// serves. This is not a failure, so the status has no error.
     NOT_LISTENING;
 
     private static final List<CauseKind> ALL = List.of(values());

@@ -72,8 +72,8 @@ public record TaskSpec(
   /// Whether both ask for the same container, even if one spells out defaults, has lists in another
   /// order, or has other standby settings on its volumes.
   public boolean isEquivalent(TaskSpec other) {
-    // Most templates that differ have another image or environment, and the whole canonical
-    // form is costly.
+    // Compare the image and the environment first: most changes are in one of them, and the whole
+    // canonical form is costly.
     return containerSpec.image().equals(other.containerSpec.image())
         && (equals(other)
             || (environment().equals(other.environment())

@@ -142,7 +142,8 @@ public record VolumeBackup(
   ///   retention
   /// @param step what the node is doing, for people
   /// @param verify present if it makes no backup, but verifies the newest one
-  /// @param restic present if it makes no backup, but runs restic with these arguments for a client
+  /// @param restic present if the run makes no backup, but runs restic with these arguments for a
+  ///   client
   @Json
   @RecordBuilder
   public record BackupRun(
@@ -166,7 +167,7 @@ public record VolumeBackup(
       restic = Fields.option(restic);
     }
 
-    /// What the managers and the run's node have to know.
+    /// Returns the feature that the managers and the run's node must support for this run.
     public Feature feature() {
       return restic.isPresent() ? Feature.RESTIC_RUNS : plan.feature();
     }
@@ -175,7 +176,7 @@ public record VolumeBackup(
       return verify.isEmpty() && restic.isEmpty();
     }
 
-    /// `backup`, `verification` or `restic command`.
+    /// Names the run in messages: `backup`, `verification` or `restic command`.
     public String noun() {
       return isBackup() ? "backup" : verify.isPresent() ? "verification" : "restic command";
     }

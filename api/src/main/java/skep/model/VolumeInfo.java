@@ -15,8 +15,8 @@ import java.util.SortedMap;
 /// @param services names of the services that mount it
 /// @param copies one for each node that has the volume or is its home, homes first
 /// @param move the running move, promotion or restore, or else the last one of the past day
-/// @param replaced old data in the nodes' copy stores, also if the log does not name it, oldest
-///   first
+/// @param replaced the old copies in the nodes' copy stores, including those that the log does not
+///   list, oldest first
 /// @param backup absent without a backup and without a plan
 /// @param pausedAt since when its standby copy and scheduled backups are paused, because the volume
 ///   was replaced
@@ -150,8 +150,8 @@ public record VolumeInfo(
   /// @param tasks names of the tasks that use this copy or wait for it
   /// @param sizeBytes empty if it was not measured; likewise `changedAt`
   /// @param divergedAt when it ceased to be the home, with writes that the new home may lack
-  /// @param setAsideAt when a decision replaced this copy; absent unless it is set aside
-  /// @param isRedundant whether this copy is set aside, and a move has taken all its writes to the
+  /// @param setAsideAt when this copy was set aside; absent for any other copy
+  /// @param isRedundant whether this copy is set aside, and a move has copied all its writes to the
   ///   home
   @Json
   @RecordBuilder

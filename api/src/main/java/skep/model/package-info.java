@@ -6,8 +6,9 @@
 /// Rules:
 ///
 /// - The module depends only on `base`, and knows nothing of the daemon's code.
-/// - Its public classes are offered to other programs and must stay compatible, except the
-///   deprecated ones. New code that only skep's own clients need goes into the module `common`.
+/// - Its public classes are offered to other programs and must stay compatible. Those marked
+///   `@Internal` are meant only for skep's own modules. New code that only skep's own clients need
+///   goes into the module `common`.
 /// - This package has only records, enums and their JSON: no clocks, threads or I/O. The records
 ///   follow Docker's Engine API and keep its JSON names, with additional fields for skep.
 ///

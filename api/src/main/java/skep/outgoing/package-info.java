@@ -1,5 +1,5 @@
-/// HTTP requests to servers outside the swarm, with the host's CA bundle and proxy settings. Of
-/// skep it imports only `base`.
+/// HTTP requests to servers outside the swarm, with the host's CA bundle and proxy settings. The
+/// package imports no other part of skep than `base`.
 @NullMarked
 package skep.outgoing;
 

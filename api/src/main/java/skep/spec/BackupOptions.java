@@ -52,7 +52,7 @@ public record BackupOptions(String prefix, SortedMap<String, String> values) {
                   "service"))
           .toList();
 
-  /// An option without a flag: `true` reads the files in place.
+  /// With the value `true`, this option reads the files in place. It has no command-line flag.
   public static final String LIVE = "live";
 
   /// The value that ends a schedule.
@@ -78,7 +78,7 @@ public record BackupOptions(String prefix, SortedMap<String, String> values) {
     return Optional.of(under(LABEL_PREFIX, labels)).filter(it -> !it.values.isEmpty());
   }
 
-  /// The labels with this prefix, in a new map.
+  /// Returns the labels with this prefix as options, in a new map that the caller may change.
   static BackupOptions under(String prefix, Map<String, String> labels) {
     var values = new TreeMap<String, String>();
     labels.entrySet().stream()
@@ -120,7 +120,7 @@ public record BackupOptions(String prefix, SortedMap<String, String> values) {
     return !text("schedule").isEmpty() && !text("schedule").equals(OFF);
   }
 
-  /// The end of the backups is also that of their verifications.
+  /// Returns the schedule in the option `name`. `schedule: off` also ends the verifications.
   private Optional<JobSchedule> schedule(String name) {
     return Optional.ofNullable(values.get(name))
         .filter(_ -> !text(name).equals(OFF) && !text("schedule").equals(OFF))

@@ -105,7 +105,7 @@ public final class DataMounts {
   /// @param storage as the mount's own options say
   public record VolumeUse(String name, Scope scope, Storage storage, boolean isWritable) {}
 
-  /// A task of this slot that is not stored, and has no node.
+  /// Returns a model of a new task in this slot. The task is not stored, and has no node.
   public static Task newTask(Service service, int slot) {
     return TaskBuilder.builder()
         .id("task")

@@ -26,9 +26,9 @@ import skep.model.StandbyPolicy;
 import skep.model.Volume.Storage;
 import skep.text.Value;
 
-/// Completes a new spec with the backup schedules and standby copies that it omits, so that only
-/// `off` or a new exclusion ends them. A complete spec stays as it is, so both `up` and the leader
-/// can apply this rule. Pure.
+/// Completes a new spec with the deployed backup schedules and standby copies that it omits, so
+/// that only `off` or a new exclusion ends them. The operation is pure and idempotent, so both `up`
+/// and the leader can apply it.
 @Internal
 public final class KeptBackups {
   private static final String OF_PROJECT = ProjectBackup.LABEL_PREFIX;
@@ -38,19 +38,20 @@ public final class KeptBackups {
   private static final String REPO = OF_PROJECT + "repo";
   private static final String WARNING = "%s keeps its %s, which was omitted; the %s `%s` ends it";
 
-  /// The options that cannot stand without a schedule.
+  /// The options that are valid only with a schedule.
   private static final List<String> OF_SCHEDULE =
       List.of("schedule", "timezone", "keep", "verify-schedule");
 
   private final Map<String, ServiceSpec> byName = new LinkedHashMap<>();
 
-  /// By the source of a writable mount.
+  /// The deployed services that write to each mount source.
   private final Map<String, List<ServiceSpec>> writers = new TreeMap<>();
 
   private final Set<String> listed;
 
   /// @param deployed the services of the stack
-  /// @param listed the names of the services in the files. Any other one may have been renamed
+  /// @param listed the names of the services in the Compose files. A deployed service that is not
+  ///   listed may have been renamed
   public KeptBackups(Collection<ServiceSpec> deployed, Collection<String> listed) {
     this.listed = new TreeSet<>(listed);
     for (var old : deployed.stream().sorted(comparing(this::isListed)).toList()) {
@@ -63,7 +64,7 @@ public final class KeptBackups {
     return listed.contains(old.name());
   }
 
-  /// For the update of one service.
+  /// Returns the rule for an update of a single service.
   public static KeptBackups of(ServiceSpec deployed) {
     return new KeptBackups(List.of(deployed), List.of(deployed.name()));
   }
@@ -101,8 +102,9 @@ public final class KeptBackups {
     return labels;
   }
 
-  /// The service of the same name comes first, and then those that write the same data. A new
-  /// service may follow any other.
+  /// Returns the deployed services from which `spec` may inherit settings: first the service of the
+  /// same name, and then those that write the same data. A new service may also inherit from any
+  /// other service.
   private Stream<ServiceSpec> sources(ServiceSpec spec) {
     var own = byName.get(spec.name());
     var sharing =
@@ -114,8 +116,9 @@ public final class KeptBackups {
         : Stream.concat(Stream.of(own), sharing);
   }
 
-  /// Labels without a repository get all that they lack, and others only the schedule. The commands
-  /// of a project fit one service's image, so they pass only to that service under a new name.
+  /// Copies omitted options from `before` into `labels`. Labels that name no repository inherit all
+  /// options that they lack, and other labels inherit only the schedule. A project's commands
+  /// depend on one service's image, so only that service inherits them, also after a rename.
   private void fill(
       String prefix,
       Map<String, String> labels,
@@ -137,7 +140,8 @@ public final class KeptBackups {
     kept.forEach((name, value) -> labels.putIfAbsent(prefix + name, value));
   }
 
-  /// The spec of an earlier release with the settings of `current`, apart from its own commands.
+  /// Returns the spec of an earlier release with the backup and standby settings of `current`. Only
+  /// the [ProjectBackup#OF_RELEASE] settings are rolled back.
   public static ServiceSpec rolledBack(ServiceSpec target, ServiceSpec current) {
     return relabelled(
         target,
@@ -163,7 +167,8 @@ public final class KeptBackups {
     return labels;
   }
 
-  /// What [#completed] keeps, each with the line that would end it.
+  /// Returns a warning for each schedule or standby copy that [#completed] keeps. Each warning
+  /// names the setting that would end it.
   public List<String> warnings(Collection<ServiceSpec> specs) {
     var lines = new LinkedHashSet<String>();
     for (var spec : specs) {
@@ -194,7 +199,8 @@ public final class KeptBackups {
         .collect(Collectors.joining("", ProjectBackup.KEY + ": {", "schedule: off}"));
   }
 
-  /// Also notes a schedule whose repository a project's files do not name.
+  /// Returns the spec with these service and mount labels. It adds [ComposeLabels#OMITS_BACKUPS] if
+  /// a schedule is kept whose repository the project's files do not name.
   private static ServiceSpec relabelled(
       ServiceSpec spec, Map<String, String> labels, Function<Mount, Map<String, String>> ofMount) {
     boolean isOmitted = hasSchedule(OF_PROJECT, labels) && !spec.labels().containsKey(REPO);
@@ -234,7 +240,8 @@ public final class KeptBackups {
     return mounts(spec).stream().filter(it -> !it.readOnly()).map(Mount::source).toList();
   }
 
-  /// The labels with which a service mounts the same volume, at the same path if it does.
+  /// Returns the labels of the mount through which `spec` uses the volume of `mount`. Among several
+  /// such mounts, the one with the same target is preferred.
   private static Optional<Map<String, String>> labelsIn(ServiceSpec spec, Mount mount) {
     return mounts(spec).stream()
         .filter(it -> DataMounts.isNamedVolume(it) && it.source().equals(mount.source()))

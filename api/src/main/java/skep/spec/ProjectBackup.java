@@ -19,8 +19,8 @@ import skep.text.Value;
 /// project's services, where a change replaces no task.
 ///
 /// @param excluded sources of mounts, and paths of writable directories as in `./cache`
-/// @param live the names of those that are read in place, in the form of `excluded`
-/// @param dumped the name of the one that the commands in `options` dump and load; empty: none
+/// @param live the names of the mounts that are read in place, in the form of `excluded`
+/// @param dumped the name of the mount that the commands in `options` dump and load; empty: none
 @Internal
 public record ProjectBackup(
     BackupOptions options, List<String> excluded, List<String> live, String dumped) {
@@ -30,10 +30,12 @@ public record ProjectBackup(
   public static final String LABEL_PREFIX = ComposeLabels.MARK + ".backup.";
   public static final String EXCLUDE = "exclude";
 
-  /// In a Compose file, the dumps by service. As a label, the volume that the service dumps.
+  /// In a Compose file, this key lists the dumps by service. As a label, it names the volume that
+  /// the service dumps.
   public static final String DUMP = "dump";
 
-  /// The settings that one service has for itself. They fit its image, so they belong to a release.
+  /// The settings that are specific to one service. They depend on the service's image, so they
+  /// belong to a release and are rolled back with it.
   public static final List<String> OF_RELEASE =
       List.of("verify-command", DUMP, "command", "load-command", "service");
 
@@ -81,8 +83,8 @@ public record ProjectBackup(
         new ProjectBackup(new BackupOptions(KEY + ".", values), excluded, live, dumped));
   }
 
-  /// The names that need no backup, with or without a repository. Beside a repository, only its own
-  /// list counts, because deployers may set [#NO_BACKUP_LABEL].
+  /// Returns the names of the data that needs no backup. If the service has backup settings, only
+  /// their exclusions count, because deployers may set [#NO_BACKUP_LABEL].
   ///
   /// @param labels of a service
   public static List<String> exclusions(Map<String, String> labels) {

@@ -2,7 +2,7 @@
 /// durations, amounts of CPU and image names.
 ///
 /// What belongs here: pure conversions between text and values. What does not: what a document
-/// means. Of skep it imports only `base`.
+/// means. The package imports no other part of skep than `base`.
 @NullMarked
 package skep.text;
 

@@ -10,8 +10,8 @@ import skep.model.VolumeInfo;
 import skep.view.ProblemStep.StepKind;
 import skep.view.Remedy.Rank;
 
-/// The remedies of one [Problem], in the order in which to try them: those that lose least come
-/// first. `status`, `why`, `doctor`, the dashboard and the notices only render this list.
+/// The remedies of one [Problem], in the order in which to try them: those that lose the least data
+/// come first. `status`, `why`, `doctor`, the dashboard and the notices only render this list.
 public record Advice(List<Remedy> remedies) {
   public Advice {
     remedies = List.copyOf(remedies);
@@ -59,17 +59,18 @@ public record Advice(List<Remedy> remedies) {
   }
 
   /// Returns the sentences that precede the [#command]: what to try first, what the command does
-  /// and loses, and what remains if it fails. The result is empty if the command says it all.
+  /// and loses, and what to do if it fails. The result is empty if the command needs no
+  /// explanation.
   public String summary() {
     return summary(false);
   }
 
-  /// Returns the [#summary] with the command in its place, for a message of one paragraph.
+  /// Returns the [#summary] with the command inserted, for a message of one paragraph.
   public String text() {
     return summary().isEmpty() ? command() : summary(true);
   }
 
-  /// Whether a remedy's command can be typed as it is, and is not an instruction in prose.
+  /// Whether a remedy's command is a `skep` command line, and not an instruction in prose.
   public static boolean isTypable(String command) {
     return command.matches("skep [^;,`]*");
   }
@@ -95,7 +96,8 @@ public record Advice(List<Remedy> remedies) {
     return lines;
   }
 
-  /// Several volumes may have the same kind of remedy, so only the first of a kind is mentioned.
+  /// Several volumes may have the same kind of remedy, so the summary mentions only the first
+  /// remedy of each kind.
   private String summary(boolean hasCommand) {
     var next = next().filter(remedy -> !remedy.action().isEmpty());
     var sentences = new ArrayList<String>();

@@ -93,7 +93,7 @@ public final class BackupText {
 
   /// Returns the advice for the failing backups of the swarm itself.
   ///
-  /// @param fix of the daemon's warning
+  /// @param fix the fix in the daemon's warning, if it has one
   public static Advice swarmAdvice(Optional<String> fix) {
     var name = VolumeBackup.OF_SWARM;
     return fix.map(text -> Advice.of(Remedy.byHand("", text), resume(name), backUp(name)))
@@ -108,7 +108,8 @@ public final class BackupText {
         Consent.CONFIRM);
   }
 
-  /// A verification of the same snapshot would fail again.
+  /// The remedy makes a new backup first, because the same snapshot would fail its verification
+  /// again.
   private static Remedy verify(String name) {
     var command = "%s && skep volume verify %s".formatted(command("", name), quoted(name));
     return Remedy.of(

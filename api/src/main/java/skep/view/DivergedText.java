@@ -8,7 +8,8 @@ import skep.model.VolumeInfo;
 import skep.model.VolumeInfo.CopyInfo;
 import skep.model.VolumeInfo.NewerCopy;
 
-/// Describes the data on a home that was given up while it was away, or that went back in time.
+/// Describes diverged data: that of a home which was replaced while its node was down, or whose
+/// disk went back in time.
 @Internal
 public final class DivergedText {
   private DivergedText() {}

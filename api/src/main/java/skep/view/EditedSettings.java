@@ -10,7 +10,7 @@ import skep.view.FieldChange.ChangeVerb;
 /// Turns the changes of a spec back into the edits of its Compose file. A spec has defaults that
 /// the file does not name, and labels that record what the file has left out.
 ///
-/// @param changes all that one service has
+/// @param changes all changes of one service
 record EditedSettings(List<FieldChange> changes) {
   private static final String LABELS = "Labels.";
 
@@ -32,7 +32,8 @@ record EditedSettings(List<FieldChange> changes) {
     };
   }
 
-  /// The settings of a section that has come or gone, or the section if it has only defaults.
+  /// Returns the settings of an added or removed section that are not defaults, or the bare section
+  /// if all of them are.
   private Stream<FieldChange> withoutDefaults(FieldChange section) {
     var defaults =
         "Parallelism=1|FailureAction=pause"
@@ -44,7 +45,8 @@ record EditedSettings(List<FieldChange> changes) {
     return given.isEmpty() ? Stream.of(section.withoutValues()) : given.stream();
   }
 
-  /// A spec says stop-first where its file names no order.
+  /// Shows a changed order as added or removed if the file has begun or ceased to name one. A spec
+  /// has stop-first where its file names no order.
   private FieldChange order(FieldChange order) {
     var label = openOrder(order);
     if (label.isEmpty() || !order.hasValues()) {
@@ -55,15 +57,16 @@ record EditedSettings(List<FieldChange> changes) {
         : new FieldChange(order.path(), ChangeVerb.ADDED, FieldChange.NONE, order.after());
   }
 
-  /// The change of the label which says that the section of `change` names no order.
+  /// Returns the change of the label which records that the file names no order in the section of
+  /// `change`.
   private Optional<FieldChange> openOrder(FieldChange change) {
     boolean isUpdate = change.path().startsWith("UpdateConfig");
     var path = LABELS + (isUpdate ? RolloutLabels.UPDATE_ORDER : RolloutLabels.ROLLBACK_ORDER);
     return changes.stream().filter(it -> it.path().equals(path)).findFirst();
   }
 
-  /// Shows a label that records whether the file has a setting as a change of that setting, unless
-  /// another line is about the setting.
+  /// Some labels record whether the file has a setting. This method shows a change of such a label
+  /// as a change of the setting, unless another change already covers that setting.
   private Stream<FieldChange> unlessShown(String setting, FieldChange label) {
     if (changes.stream()
         .anyMatch(it -> setting.startsWith(it.path()) || it.path().startsWith(setting))) {

@@ -67,7 +67,8 @@ public final class NetworkWarnings {
     if (network.spec().driver().options().containsKey(Network.ALLOW_ROUTE_OVERLAP)) {
       return Optional.empty();
     }
-    // A node checks its routes only when it creates the network, which a member may have done.
+    // A node checks its routes only when it creates the network, and a member may already have
+    // created it.
     boolean isMember = network.members().containsKey(node.id());
     var effect = "that host cannot reach both";
     if (network.avoidsRoutes()) {

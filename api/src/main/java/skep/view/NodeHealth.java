@@ -94,7 +94,8 @@ public record NodeHealth(Node node, String role, int running, int others) {
         && List.of(problem.name().split("/")).contains(node.name());
   }
 
-  /// Returns the word by which a command finds the node: its name, unless another node has it too.
+  /// Returns the argument that identifies the node in a command: its name, or its id if another
+  /// node has the same name.
   public static String word(Node node, Collection<Node> nodes) {
     long namesakes = nodes.stream().filter(it -> it.name().equals(node.name())).count();
     return namesakes > 1 ? node.id() : ShellWords.quoted(node.name());
@@ -162,8 +163,8 @@ public record NodeHealth(Node node, String role, int running, int others) {
     return stateWord(isStalled ? "stalled" : node.status().state().wire());
   }
 
-  /// Spells a state or an availability of Docker's JSON for skep's own views: `ready`, and in
-  /// capitals whatever needs attention.
+  /// Formats a state or an availability from Docker's JSON for skep's own views. `ready` stays in
+  /// lower case, and every other value is in capitals.
   public static String stateWord(String wire) {
     return wire.equals(NodeState.READY.wire()) ? wire : wire.toUpperCase(Locale.ROOT);
   }

@@ -19,7 +19,8 @@ import skep.view.Remedy.Consent;
 ///
 /// @param id names the copy for `--copy`: the name of its node, or its id in the node's copy store
 /// @param isInStore whether the copy is in the node's copy store, and not a Docker volume there
-/// @param isReachable false if the copy's node is known to be away
+/// @param isReachable false if the copy's node is known to be disconnected; always true for a copy
+///   in a copy store
 /// @param mayHoldOnlyWrites false only if skep knows that the home has all writes of the copy
 /// @param asOf the time of its data, if that is known
 /// @param since when the copy was set aside, if that is known
@@ -41,12 +42,12 @@ public record OldCopy(
   public enum Kind {
     /// A user has replaced the copy, by a move, a restore or the choice of a home.
     SET_ASIDE,
-    /// The copy may have writes that nobody has chosen to give up.
+    /// The copy may have writes that no user has chosen to discard.
     DIVERGED,
     /// skep has found the copy beside the home, and nobody has chosen between the two.
     LEFTOVER;
 
-    /// `set-aside`
+    /// Returns the kind's name in messages, such as `set-aside`.
     public String word() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
@@ -158,7 +159,7 @@ public record OldCopy(
     return asOf.map(at -> BackupText.ago(at, now)).orElse("unknown");
   }
 
-  /// Returns a sentence about the copy's writes, and how to save, use and delete it, in lines.
+  /// Returns a line about the copy's writes, followed by the commands that save, use and delete it.
   public List<String> description() {
     var lines = new ArrayList<String>();
     lines.add(
@@ -175,7 +176,8 @@ public record OldCopy(
     return lines;
   }
 
-  /// Returns what a command that has replaced the volume's data says about this copy.
+  /// Returns the message about this copy that a command prints after it has replaced the volume's
+  /// data.
   public String notice() {
     if (kind == Kind.SET_ASIDE) {
       return "The data on %s is set aside; `%s` deletes it.".formatted(node, delete().command());

@@ -41,8 +41,8 @@ public final class OomText {
             .formatted(count == 1 ? "a process was" : count + " processes were", cause(task));
   }
 
-  /// The task's error, or that it was killed at its stop, followed by the kills that did not end
-  /// it.
+  /// Returns the task's error, or its message if it was killed because it did not stop in time. The
+  /// OOM kills that the task has survived follow.
   public static String withError(Task task) {
     var status = task.status();
     var error = status.cause().kind() == CauseKind.KILLED ? status.message() : status.err().strip();

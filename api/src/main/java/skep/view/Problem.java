@@ -13,7 +13,7 @@ import skep.view.ProblemStep.StepKind;
 /// @param text a full sentence that includes the name
 /// @param fix the [Advice#fix] of its advice
 /// @param services names of the services that it affects
-/// @param steps what its remedies act on, in their order
+/// @param steps the steps of its remedies, in the same order
 /// @param effects problems that follow from this one, and so are not listed themselves
 public record Problem(
     Subject subject,
@@ -29,7 +29,8 @@ public record Problem(
     List<Problem> effects,
     Advice advice) {
 
-  /// A daemon reports only the command for an unreachable manager, which needs a running host.
+  /// The action for an unreachable manager. A daemon reports only a command as the fix, and that
+  /// command needs the manager's host to be running.
   private static final String START_MANAGER =
       "start its host if that is off, or else ask its daemon";
 

@@ -3,9 +3,10 @@ package skep.view;
 import java.util.Optional;
 import skep.view.ProblemStep.StepKind;
 
-/// One thing that helps with a [Problem]. Every interface shows these words and this command.
+/// One way to fix a [Problem]. Every interface shows the same text and the same command.
 ///
-/// @param action what to do, as an imperative in lower case; empty if the command says it all
+/// @param action what to do, as an imperative in lower case; empty if the command needs no
+///   explanation
 /// @param command a command line that begins with `skep`. With [Consent#BY_HAND] it may also be
 ///   empty or an instruction in prose, and with [Consent#PLACEHOLDER] it ends with a word in
 ///   capitals
@@ -25,7 +26,7 @@ public record Remedy(
   public enum Consent {
     /// The command asks its own question, or changes nothing.
     ASKS,
-    /// The command does not ask, so an interface that runs it asks for a yes.
+    /// The command does not ask, so an interface that runs it asks for confirmation.
     CONFIRM,
     /// An interface that runs the command asks for the name of the problem's object.
     TYPE_NAME,
@@ -43,7 +44,7 @@ public record Remedy(
     NEXT,
     /// The summary mentions the remedy.
     MENTIONED,
-    /// Only the whole list has the remedy.
+    /// Only [Advice#lines] shows the remedy.
     LISTED
   }
 

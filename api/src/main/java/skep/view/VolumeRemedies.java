@@ -23,11 +23,12 @@ import skep.view.ProblemStep.StepKind;
 import skep.view.Remedy.Consent;
 import skep.view.Remedy.Rank;
 
-/// Decides what helps a volume. No other code advises a promotion, a restore or a choice of copies.
+/// Chooses the remedies for a volume. No other code advises a promotion, a restore or a choice of
+/// copies.
 ///
 /// - A remedy that loses nothing comes before one that loses writes.
-/// - Data that is lost continues from the newer of its standby copy and its last backup.
-/// - No copy is advised for data that a move is bringing, or that runs behind a broken link.
+/// - Lost data is recovered from the standby copy or the last backup, whichever is newer.
+/// - No copy is advised while a move is running, or while the home runs behind a broken link.
 /// - A member of a cluster is never offered older data, because the other members have its writes.
 /// - Only the user chooses an old copy or an empty volume, so neither is ever the next command.
 ///
@@ -39,13 +40,14 @@ record VolumeRemedies(
     Collection<Node> nodes,
     Instant now) {
 
-  /// For callers that know nothing but the volume.
+  /// Creates the remedies for a caller that knows only the volume.
   VolumeRemedies(VolumeInfo volume, Instant now) {
     this(volume, List.of(volume), List.of(), List.of(), now);
   }
 
   /// Returns the remedies for a problem of this kind. The problem of a host or a service has other
-  /// remedies too, so it gets no next command unless skep knows which data is best.
+  /// remedies too, so for those kinds the list has a next command only if skep knows which data is
+  /// best.
   List<Remedy> of(ProblemKind kind) {
     var all =
         new ArrayList<>(
@@ -79,8 +81,8 @@ record VolumeRemedies(
         : Stream.concat(forUndecidedCopies().stream(), forDivergedCopies(volume).stream()).toList();
   }
 
-  /// The chain takes only the copies that it can read, so that an old home that is away does not
-  /// stop it.
+  /// Returns the remedies for diverged copies. The chained command covers only reachable copies, so
+  /// that a disconnected node does not make it fail.
   static List<Remedy> forDivergedCopies(VolumeInfo volume) {
     var copies = OldCopy.reachable(volume, OldCopy.Kind.DIVERGED);
     if (copies.isEmpty()) {
@@ -241,8 +243,9 @@ record VolumeRemedies(
     return all;
   }
 
-  /// All volumes that are copied together get the same command. The summary mentions a copy whose
-  /// node is away if it has the newest data, because waiting for that node loses less.
+  /// Returns the remedy that promotes the standby copy. All volumes that are copied together get
+  /// the same command. The summary mentions a copy on a disconnected node if it has the newest
+  /// data, because waiting for that node loses fewer writes.
   Optional<Remedy> promotion() {
     if (!StandbyText.isPromotable(volume)) {
       return Optional.empty();
@@ -286,7 +289,7 @@ record VolumeRemedies(
     return bestBackup().map(this::restore);
   }
 
-  /// The other volumes of the snapshot are restored too, if the snapshot is the best data of each.
+  /// The remedy also restores the snapshot's other volumes, if a backup is the best data of each.
   private Remedy restore(BackupResult last) {
     var lost =
         volumes.stream()
@@ -326,7 +329,8 @@ record VolumeRemedies(
                 .orElse(""));
   }
 
-  /// A home that is down may only be cut off, and skep cannot stop its services.
+  /// Describes the loss of a promotion or a restore. A home that is down may only be partitioned
+  /// from the swarm, and skep cannot stop its services.
   private String loss() {
     boolean mayRun =
         volume.copies(CopyRole.HOME).stream()
@@ -366,7 +370,8 @@ record VolumeRemedies(
         .withNote(VolumeText.copy(copy, now) + ".");
   }
 
-  /// An interface runs this remedy only for lost data, and only if it is the last resort.
+  /// Returns the remedy that starts the volume empty. An interface runs it only for lost data, and
+  /// only as the last resort.
   private Remedy startEmpty(String action, boolean isLastResort) {
     var service = volume.copies(CopyRole.HOME).size() > 1 ? " --service SERVICE" : "";
     var command = "skep volume home --empty%s %s NODE".formatted(service, quoted(volume.name()));
@@ -394,7 +399,7 @@ record VolumeRemedies(
     return "skep volume home %s %s".formatted(quoted(volume), quoted(node));
   }
 
-  /// @param action has a place for the volume's name, or is empty
+  /// @param action a format string with `%s` for the volume's name, or empty
   private Remedy inspection(String action, Rank rank) {
     var command = "skep volume inspect --pretty " + quoted(volume.name());
     return remedy(action.formatted(volume.name()), command, Consent.BY_HAND).withRank(rank);

@@ -56,7 +56,7 @@ public final class VolumeText {
     return nodes(volume.copies(CopyRole.HOME));
   }
 
-  /// Returns the [#otherCopies] for people, who need no second word for a set-aside copy.
+  /// Returns the [#otherCopies] for display, where a replaced copy is also called set-aside.
   public static String shownCopies(VolumeInfo volume) {
     return otherCopies(volume).replace("(replaced)", "(set-aside)");
   }
@@ -219,12 +219,12 @@ public final class VolumeText {
         ",", pairs.entrySet().stream().map(pair -> pair.getKey() + "=" + pair.getValue()).toList());
   }
 
-  /// Returns everything about a volume in lines, for a caller that knows no other objects.
+  /// Describes a volume in lines, for a caller that knows no other volumes, services or nodes.
   public static List<String> description(VolumeInfo volume, Instant now) {
     return description(volume, new Advice(new VolumeRemedies(volume, now).all()), now);
   }
 
-  /// Returns everything about a volume in lines.
+  /// Describes a volume in lines, with these remedies.
   public static List<String> description(VolumeInfo volume, Advice advice, Instant now) {
     var fields = new LinkedHashMap<String, String>();
     fields.put("Name:", volume.name());
@@ -251,7 +251,7 @@ public final class VolumeText {
     return lines;
   }
 
-  /// Returns the [#details] for a caller that knows no other objects.
+  /// Returns the [#details] for a caller that knows no other volumes, services or nodes.
   public static List<String> details(VolumeInfo volume, Instant now) {
     return details(volume, new Advice(new VolumeRemedies(volume, now).all()), now);
   }

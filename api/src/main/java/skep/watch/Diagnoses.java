@@ -115,7 +115,8 @@ record Diagnoses(
     return Optional.of(new Diagnosis(cause, advice, consequences, Optional.of(problem)));
   }
 
-  /// Returns the advice for a host with the remedies of these volumes alone, in their order.
+  /// Returns a host's advice without the remedies of other volumes than `volumes`. The remaining
+  /// volume remedies are in the order of `volumes`.
   private static Advice limitedTo(List<String> volumes, Advice advice) {
     var all = new ArrayList<>(advice.remedies());
     var ofVolumes =
@@ -231,7 +232,8 @@ record Diagnoses(
             Optional.empty()));
   }
 
-  /// Explains failing routes by a blocked path. A task's failure names its own cause.
+  /// Attributes failing routes to a blocked overlay path. Failing tasks are left out, because they
+  /// report their own causes.
   private Optional<Diagnosis> blockedPath(List<Problem> failures) {
     var routes = failures.stream().filter(it -> it.kind() == ProblemKind.ROUTE_FAILING).toList();
     return problems.stream()
@@ -276,8 +278,8 @@ record Diagnoses(
                     Optional.empty()));
   }
 
-  /// Explains the failures of a service's route or dependents by its being stopped, starting or
-  /// taken over.
+  /// Attributes the failures of a service's route or dependents to that service, if it is stopped,
+  /// is starting, or has been taken over by another tool.
   private Optional<Diagnosis> absence(ServiceHealth row, List<Problem> failures) {
     var own = List.of(row.name());
     var caused = new ArrayList<>(failures);

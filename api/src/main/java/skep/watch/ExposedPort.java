@@ -15,13 +15,15 @@ import skep.model.DatabasePorts;
 import skep.model.PortConfig;
 import skep.model.ServiceSpec;
 
-/// A database's port on all addresses, in the words that `up`, `status` and `doctor` share.
+/// A database's port that is published on all addresses, with the messages that `up`, `status` and
+/// `doctor` share.
 ///
 /// @param nodes the reports of the nodes that have a session; none before the port is deployed
 public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.OnNode> nodes) {
   private static final int NODES_NAMED = 3;
 
-  /// The exposed ports of a service, without those that the owner's rules restrict on every node.
+  /// Returns the exposed ports of a service, except those that the host owner's firewall rules
+  /// restrict on every node.
   ///
   /// @param published the swarm's ports
   public static List<ExposedPort> of(ServiceSpec spec, List<IngressPort> published) {
@@ -53,13 +55,14 @@ public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.On
         && nodes.stream().allMatch(it -> it.firewall().orElseThrow() == FirewallCover.RESTRICTED);
   }
 
-  /// `shop_db publishes PostgreSQL's port 5432 on all addresses`, and what firewalls do about it.
+  /// Returns `shop_db publishes PostgreSQL's port 5432 on all addresses`, followed by what the
+  /// firewalls do with the port.
   public String text() {
     return DatabasePorts.text(spec, port) + firewalls("it").map(text -> "; " + text).orElse("");
   }
 
-  /// What the nodes' firewalls do with the port, which the text calls `name`. Empty if no node has
-  /// reported on it.
+  /// Describes what the nodes' firewalls do with the port, which the text calls `name`. The result
+  /// is empty for an ingress port on which no node has reported.
   public Optional<String> firewalls(String name) {
     if (port.isHostMode()) {
       return Optional.of("with mode: host, %s bypasses ufw and firewalld".formatted(name));
@@ -94,7 +97,7 @@ public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.On
         : "%s and %d other nodes".formatted(sorted.getFirst(), sorted.size() - 1);
   }
 
-  /// How the port is made private, and how it is declared public.
+  /// Explains how to make the port private, and how to declare it public.
   public String advice() {
     var declared = new ArrayList<>(DatabasePorts.declared(spec));
     declared.add(String.valueOf(port.targetPort()));
@@ -108,7 +111,8 @@ public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.On
             String.join(",", declared));
   }
 
-  /// The command that moves the port to the loopback address at once, from any directory.
+  /// Returns the command that publishes the port on the loopback address instead. The command needs
+  /// no Compose file.
   public String command() {
     return "skep service update --publish-rm %s --publish-add %s %s"
         .formatted(
@@ -119,7 +123,8 @@ public record ExposedPort(ServiceSpec spec, PortConfig port, List<IngressPort.On
             spec.name());
   }
 
-  /// The port on the loopback address, as a Compose file and `--publish` take it.
+  /// Returns the port mapping for the loopback address, in the syntax of Compose files and
+  /// `--publish`.
   private String loopback() {
     return "127.0.0.1:%d:%s"
         .formatted(

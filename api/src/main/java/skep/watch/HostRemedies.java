@@ -22,18 +22,18 @@ import skep.view.ServiceHealth;
 import skep.view.StandbyText;
 import skep.view.TaskHealth;
 
-/// Decides what helps a node that takes no work.
+/// Chooses the remedies for a node that cannot run tasks.
 ///
-/// - A host that is expected back gets no remedy that loses data: it is rebooting, only its Engine
-///   or its link fails, or it does not count as down yet.
+/// - A host that is expected back gets no remedy that loses data. That applies if the host is
+///   rebooting, if only its Engine or its link has failed, or if it does not count as down yet.
 /// - For a dead host, the remedies that lose nothing come first, and then the rescue of its data.
 ///   Giving up the node is last, because that abandons whatever was not rescued.
 record HostRemedies(
     Node node, List<Node> nodes, List<ServiceHealth> services, SwarmData data, Instant now) {
 
   /// @param waiting the services that cannot run without the node
-  /// @param caused the problems that follow from its absence
-  /// @param linkFix repairs the link to the node, if the node is cut off
+  /// @param caused the problems that follow from the node's absence
+  /// @param linkFix the fix for the broken link, which is used if the node is cut off
   Advice advice(List<ServiceHealth> waiting, List<Problem> caused, String linkFix) {
     var engineFix = NodeHealth.engineFix(node);
     var lost = data.volumes().stream().filter(it -> ProblemList.hasHomeOn(it, node)).toList();

@@ -150,7 +150,8 @@ public final class ProblemList {
         && !effects.containsKey(node.id());
   }
 
-  /// Only a leader has sessions, so without one a broken session says nothing about the node.
+  /// Whether the node is disconnected while the swarm has no leader. Only a leader has sessions, so
+  /// a missing session then says nothing about the node.
   private boolean waitsForLeader(Node node) {
     return node.status().state() == NodeState.DISCONNECTED
         && reports.reported().stream()
@@ -408,7 +409,7 @@ public final class ProblemList {
             List.of()));
   }
 
-  /// Lists a service that runs, but has lost a task or a process to the kernel.
+  /// Lists a service that runs, but has lost a task or a process to the kernel's OOM killer.
   private void oomKill(ServiceHealth health, TaskHealth row) {
     var task = row.task();
     var cause =

@@ -104,7 +104,8 @@ public final class ProjectCheck {
     return swarm.problemList(now).stream().filter(StatusSheet::splitsData).findFirst();
   }
 
-  /// Whether the problem is a gap in the status of every project that it does not stop.
+  /// Whether the problem is an error of the whole swarm. The status of every project shows such an
+  /// error, at least as a gap.
   public static boolean isErrorOfSwarm(Problem problem) {
     return problem.isError()
         && problem.kind() != ProblemKind.LOGIN_REFUSED

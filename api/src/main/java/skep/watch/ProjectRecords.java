@@ -13,7 +13,8 @@ import skep.view.ProjectStatus.StatusTopic;
 /// @param revisions of the project, oldest first
 /// @param numbers of a range that ends now; they may include other projects
 /// @param unread for each topic whose data could not be read, the reason
-/// @param gaps that the reader has found itself, because they need the project's secrets
+/// @param gaps status lines that the caller has computed itself, because they need the project's
+///   variables
 public record ProjectRecords(
     List<RevisionInfo> revisions,
     Optional<StatsHistory> numbers,

@@ -180,7 +180,8 @@ record ReleaseBlame(
     var ports = row.service().spec().endpointSpec();
     boolean needsSamePorts =
         row.service().previousSpec().filter(it -> it.endpointSpec().equals(ports)).isPresent();
-    // A release that has succeeded has excused its crashes, such as those before its database ran.
+    // Do not blame a successful release for crashes before its verdict, such as those before its
+    // database was running.
     boolean isExcused =
         !release.stack().isEmpty()
             && !release.unproven().contains(row.name())

@@ -24,7 +24,7 @@ import skep.view.ServiceHealth;
 import skep.view.ServiceHealth.ServiceState;
 import skep.view.TaskHealth;
 
-/// Decides what helps a service that fails, waits or is paused. [ReleaseBlame] alone advises a
+/// Chooses the remedies for a service that fails, waits or is paused. Only [ReleaseBlame] advises a
 /// rollback.
 record ServiceRemedies(ServiceHealth health, List<Node> nodes) {
   private static final String NODE_LABEL = "node.labels.";
@@ -64,7 +64,7 @@ record ServiceRemedies(ServiceHealth health, List<Node> nodes) {
     return new Advice(all);
   }
 
-  /// Returns the remedy that leaves the choice to the user, with the command that tells more.
+  /// Returns a remedy that leaves the choice to the user, with `skep service why` as its command.
   private Remedy explanation(String action) {
     var name = health.name();
     return Remedy.of(StepKind.EXPLAIN.of(name), action, "skep service why " + name, Consent.BY_HAND)
@@ -86,7 +86,8 @@ record ServiceRemedies(ServiceHealth health, List<Node> nodes) {
             "Its tasks are replaced. If the Compose file sets the limit, raise it there too. If it leaks memory, a higher limit only delays the next kill.");
   }
 
-  /// A container that could not start has no log.
+  /// Returns the remedy that finds the cause: the log of a failing service, or else `service why`.
+  /// A container that could not bind its port has not started, and so has no log.
   private Remedy search() {
     if (health.state() != ServiceState.FAILING || lacksPort(health)) {
       return explanation("");
@@ -154,7 +155,7 @@ record ServiceRemedies(ServiceHealth health, List<Node> nodes) {
         .withNote("Then %s can run there.".formatted(health.name()));
   }
 
-  /// @param words those after `service update`, with a place for the service's name
+  /// @param words the arguments after `service update`, with `%s` for the service's name
   private Remedy update(StepKind kind, String action, String words, Consent consent) {
     var command = "skep service update --detach " + words.formatted(quoted(health.name()));
     return Remedy.of(kind.of(health.name()), action, command, consent);

@@ -149,7 +149,8 @@ final class StatusSheet {
   }
 
   /// Returns the line of a volume with the command of its incident, or else of its worst problem.
-  /// The line keeps its own command only for a gap that is no problem, such as a missing backup.
+  /// The line keeps its own command only for a gap that is not a [Problem], such as a missing
+  /// backup.
   StatusEntry explained(StatusEntry volume) {
     Predicate<Problem> isOwn =
         it ->

@@ -207,7 +207,8 @@ final class SwarmFollower implements AutoCloseable {
       var latency = Duration.ofNanos(System.nanoTime() - begun);
       var via = status.source().isEmpty() ? "this node" : status.source();
       var live = new DaemonConnection.Live(via, latency, withheld);
-      // Without a leader, the requests for its reports would wait for an election.
+      // Do not wait for the leader's reports if there is no leader: those requests block until an
+      // election ends.
       return new Observation(
           status.writable()
               ? observed.apply(status, live)

@@ -46,7 +46,8 @@ public record SwarmReports(
     return new SwarmReports(unjudged, ports, routes, networks, data, problems, suspects);
   }
 
-  /// A manager that is stopped, or cut off from the leader, cannot say that the swarm has none.
+  /// Returns the problem of a swarm without a leader. A manager that is stopped, or that is only
+  /// cut off from the leader, reports no such problem.
   private static Optional<ReportedProblem> noLeader(SwarmStatus status) {
     boolean isLost =
         switch (status.quorumState()) {

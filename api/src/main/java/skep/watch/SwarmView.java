@@ -43,8 +43,8 @@ import skep.view.Tone;
 /// @param events newest last, a limited number of them
 /// @param placed when a task was first seen on its node, for tasks that were placed recently
 /// @param asOf when the daemon last answered; [Instant#EPOCH]: never
-/// @param unread the parts that the daemon has refused, with its reasons. Their problems are
-///   missing from the [#problemList]
+/// @param unread the parts that the daemon has refused to send, with its reasons. The problems of
+///   these parts are missing from the [#problemList]
 @RecordBuilder
 public record SwarmView(
     SwarmObjects objects,
@@ -205,8 +205,8 @@ public record SwarmView(
         now);
   }
 
-  /// A warning for each [unread][#unread] part, so that a short list of problems is not taken for a
-  /// healthy swarm.
+  /// Returns a warning for each [unread][#unread] part, so that an incomplete list of problems does
+  /// not suggest a healthy swarm.
   public List<Problem> unreadWarnings() {
     var warnings = new ArrayList<Problem>();
     unread.forEach(

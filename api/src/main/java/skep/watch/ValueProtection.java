@@ -16,7 +16,8 @@ import skep.view.ProjectStatus.StatusTopic;
 record ValueProtection(String project, List<Service> services, ProjectData data) {
   private static final String ALL = "the project's variables and secrets";
 
-  /// Empty also without any planned backup, which is a gap of each volume.
+  /// Returns a gap if the project's backups lack variables or secrets. The result is empty if no
+  /// planned backup has been made, because each volume's own line reports that.
   Optional<StatusEntry> gap(SwarmView swarm) {
     var backups =
         data.items().stream()
@@ -53,7 +54,8 @@ record ValueProtection(String project, List<Service> services, ProjectData data)
     return data.settings().stream().anyMatch(it -> it.options().values().containsValue(location));
   }
 
-  /// A spec does not tell which of its variables the Compose file spells out.
+  /// Whether the service may use stored values. A spec does not show which of its variables are
+  /// literals in the Compose file, so any variable counts.
   private static boolean hasValues(Service service) {
     var container = service.taskSpec().containerSpec();
     return service.labels().containsKey(ComposeLabels.SOURCE)

@@ -3,8 +3,8 @@ package skep.watch;
 import java.util.Locale;
 import skep.view.ProjectStatus.StatusTopic;
 
-/// A list of a [SwarmView] that a daemon may refuse while it still gives the services, tasks and
-/// nodes. Later versions add parts.
+/// One of the lists in a [SwarmView] that a daemon may refuse to send while it still sends the
+/// services, tasks and nodes. Later versions may add parts.
 public enum ViewPart {
   CERTIFICATES(StatusTopic.CERTIFICATE),
   NETWORKS(StatusTopic.HEALTH),
@@ -25,7 +25,7 @@ public enum ViewPart {
     return topic;
   }
 
-  /// `data warnings`
+  /// Returns the part's name in messages, such as `data warnings`.
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }

@@ -39,7 +39,7 @@ public final class ViewReader {
 
   /// Sends GET requests, several in one round trip.
   public interface Requests {
-    /// Sends the request. The result waits for the body of its response.
+    /// Sends the request. The returned supplier waits for the response, and returns its body.
     Supplier<String> begin(ApiPath path);
   }
 
@@ -47,8 +47,8 @@ public final class ViewReader {
     this.requests = requests;
   }
 
-  /// Reads a view once. Its time is the manager's, so that a wrong clock on this machine makes
-  /// nothing overdue. Both suppliers are called after all other requests have been sent.
+  /// Reads a view once. The view has the manager's time, so that a wrong clock on this machine
+  /// makes nothing overdue. Both suppliers are called after all other requests have been sent.
   ///
   /// @param objects the services, tasks and nodes
   public SwarmView read(Supplier<List<ClusterObject>> objects, Supplier<SwarmStatus> status) {

@@ -34,13 +34,15 @@ final class VolumePoller {
     this.client = client;
   }
 
-  /// Empty if the daemon refuses the volumes, so that the view keeps the last known ones.
+  /// Returns nothing if the daemon refuses to list the volumes, so that the view keeps the last
+  /// known ones.
   Optional<SwarmData> poll() {
     var data = reader.beginData().get();
     if (reader.unread().containsKey(ViewPart.VOLUMES)) {
       return Optional.empty();
     }
-    // A copy that has just become old was last measured while a service still wrote to it.
+    // Measure again when the old copies change: a new old copy was last measured while a service
+    // still wrote to it.
     var found = data.oldCopies();
     if (!found.equals(oldCopies)) {
       oldCopies = found;

@@ -129,7 +129,8 @@ record VolumeProblems(
             .anyMatch(health -> health.isHeld() && volume.services().contains(health.name()));
   }
 
-  /// Diverged data stops no service, so its problem names none.
+  /// Returns a problem of the volume. Diverged data stops no service, so that kind of problem names
+  /// no services.
   private Problem volume(ProblemKind kind, VolumeInfo volume, Tone tone, String text) {
     var affected = kind == ProblemKind.VOLUME_DIVERGED ? List.<String>of() : volume.services();
     var advice = Advice.ofVolume(kind, volume, data.volumes(), services, nodes, now);

@@ -35,8 +35,8 @@ import skep.view.StandbyText;
 import skep.view.VolumeText;
 
 /// The part of [ProjectCheck] about one volume. Its line has the ages first, then the place, then
-/// the causes. State and command are those of the first of its worst findings. A finding that is
-/// also a problem has no remedy here: [StatusSheet#explained] puts in that of the problem.
+/// the causes. State and command are those of the first of its worst findings. If a finding is also
+/// a problem, [StatusSheet#explained] replaces the command with that problem's remedy.
 final class VolumeProtection {
   private final VolumeInfo volume;
   private final String inspection;

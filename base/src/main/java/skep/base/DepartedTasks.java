@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 public final class DepartedTasks<T> {
   public static final Duration PROBE_TIMEOUT = Duration.ofMillis(300);
 
-  /// How long connections wait for a silent task if no other task could take their clients. Its
-  /// host may only have lost its network for a moment.
+  /// How long connections wait for an unresponsive task if no other task could take their clients.
+  /// The task's host may have lost its network only briefly.
   public static final Duration OUTAGE = Duration.ofMinutes(1);
 
   private static final Duration LONGEST_DRAIN = Duration.ofMinutes(15);
@@ -36,7 +36,8 @@ public final class DepartedTasks<T> {
     return departed.isEmpty();
   }
 
-  /// Whether `task` has departed less than [#OUTAGE] ago.
+  /// Whether `task` departed less than [#OUTAGE] ago. This is also true for a task that is not
+  /// listed as departed.
   public boolean isRecent(T task) {
     return System.nanoTime() - departed.getOrDefault(task, System.nanoTime()) < OUTAGE.toNanos();
   }
@@ -49,8 +50,8 @@ public final class DepartedTasks<T> {
     return dead;
   }
 
-  /// The tasks that do not answer. All are probed at the same time, because a dead host may have
-  /// had many.
+  /// Returns the tasks that do not respond. All tasks are probed concurrently, because a dead host
+  /// may have had many.
   public static <T> List<T> silent(Collection<T> tasks, Predicate<T> answers) {
     var probes = new LinkedHashMap<T, CompletableFuture<Boolean>>();
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -10,7 +10,7 @@ import skep.client.SwarmReads;
 import skep.text.JsonText;
 import skep.text.Value;
 
-/// A request that changes nothing, with the type of its response and the meaning of its 404.
+/// A request that changes nothing. It defines the type of its response, and how a 404 is handled.
 /// Immutable.
 public final class ApiRead<T> {
   private final CallPath target;
@@ -29,8 +29,8 @@ public final class ApiRead<T> {
     this.notFound = notFound;
   }
 
-  /// The same request, whose response keeps the fields that this version does not know. It has no
-  /// fallback for a 404.
+  /// Returns this request with a raw JSON result, which keeps the fields that this version does not
+  /// know. The new request throws on a 404.
   public ApiRead<Value> json() {
     return new ApiRead<>(
         target,
@@ -41,12 +41,12 @@ public final class ApiRead<T> {
         });
   }
 
-  /// The same list with Docker's filters. An object must match one value of each key.
+  /// Returns this list request with Docker's filters. An object must match one value of each key.
   public ApiRead<T> filtered(Map<String, List<String>> filters) {
     return new ApiRead<>(target.filtered(filters), postedBody, parser, notFound);
   }
 
-  /// The same request, whose result is empty for a 404.
+  /// Returns this request with an optional result, which is empty for a 404.
   public ApiRead<Optional<T>> ifFound() {
     return map(Optional::of).orElse(Optional.empty());
   }

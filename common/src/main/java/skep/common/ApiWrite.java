@@ -8,7 +8,8 @@ import skep.client.ApiClient;
 import skep.client.ApiException;
 import skep.client.ApiPath;
 
-/// A POST or DELETE, with the type of its response and the meaning of its 404. Immutable.
+/// A POST or DELETE request. It defines the type of its response, and how a 404 is handled.
+/// Immutable.
 public final class ApiWrite<T> {
   private final CallPath target;
   private final Optional<String> postedBody;
@@ -26,13 +27,14 @@ public final class ApiWrite<T> {
     this.notFound = notFound;
   }
 
-  /// The same request, which the leader only checks. Its result is the body of the response.
+  /// Returns this request as a dry run, which the leader only validates. The new request returns
+  /// the response's body, and throws on a 404.
   public ApiWrite<String> dryRun() {
     var dry = target.flag("dryRun", true);
     return postedBody.map(dry::post).orElseGet(dry::delete);
   }
 
-  /// The same request, whose result is empty for a 404.
+  /// Returns this request with an optional result, which is empty for a 404.
   public ApiWrite<Optional<T>> ifFound() {
     return map(Optional::of).orElseGet(_ -> Optional.empty());
   }

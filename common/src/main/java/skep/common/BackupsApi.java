@@ -25,7 +25,7 @@ public final class BackupsApi {
                     : "the swarm's version of skep does not back up volumes"));
   }
 
-  /// @param isDump empty: as in the plan
+  /// @param isDump whether the backup is a dump; empty: the stored plan decides
   public static ApiRead<BackupSource> source(
       String volume, Optional<String> service, Optional<Boolean> isDump) {
     return CallPath.of("skep", "volume-backups", volume, "source")
@@ -83,7 +83,8 @@ public final class BackupsApi {
     return CallPath.of("skep", "volume-backups", volume, "file").post(result);
   }
 
-  /// Why these services could not run on the node. An older leader cannot tell.
+  /// Asks why these services could not run on the node. The result is empty if they could, or if
+  /// the leader is too old to tell.
   public static ApiWrite<Optional<String>> restoreRefusal(
       String nodeId, List<ServiceSpec> services) {
     return CallPath.of("skep", "restore-nodes", nodeId)

@@ -84,7 +84,7 @@ record CallPath(Supplier<ApiPath> paths) {
     };
   }
 
-  /// Sends a request, and gives its 404 to `notFound`.
+  /// Sends a request, and passes a 404 to `notFound`.
   static <T> T call(Supplier<T> request, Function<ApiException, T> notFound) {
     try {
       return request.get();

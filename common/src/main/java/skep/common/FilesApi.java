@@ -26,7 +26,7 @@ public record FilesApi<T extends StoredFile>(String collection, Class<T> type) {
     return CallPath.of(collection, name).one(type);
   }
 
-  /// The result is the new id.
+  /// Creates the secret or config, and returns its id.
   public ApiWrite<String> create(Value spec) {
     return CallPath.of(collection, "create")
         .post(spec)
@@ -37,7 +37,7 @@ public record FilesApi<T extends StoredFile>(String collection, Class<T> type) {
     return CallPath.of(collection, name).delete();
   }
 
-  /// What uses each secret and config.
+  /// Lists the users of each secret and config.
   public static ApiRead<Value> users() {
     return CallPath.of("skep", "file-users").text().json();
   }

@@ -22,7 +22,7 @@ public final class ImagesApi {
     return CallPath.of("skep", "images").list(ImageUse.class);
   }
 
-  /// The image of this name that others have built, if the stack may use it.
+  /// Finds the image that another stack has built under this name, if `stack` may use it.
   public static ApiRead<List<ImageUse>> lentTo(String stack, String name) {
     return CallPath.of("skep", "images")
         .with("stack", stack)
@@ -49,7 +49,7 @@ public final class ImagesApi {
     return CallPath.of("skep", "images").with("name", name).with("stack", stack).delete();
   }
 
-  /// Empty from an older daemon, which uses all tags as they are.
+  /// The list is empty for an older daemon, which does not resolve tags.
   public static ApiRead<List<ResolvedImage>> resolve(
       List<TaggedImage> images, boolean ignoresPushed) {
     return CallPath.of("skep", "images", "resolve")
@@ -59,7 +59,7 @@ public final class ImagesApi {
         .orElse(List.of());
   }
 
-  /// Has the leader give the node the swarm's login for the image, if there is one.
+  /// Asks the leader to send the node the swarm's registry login for the image, if there is one.
   public static ApiRead<String> sendLogin(String nodeId, String image) {
     return CallPath.of("skep", "registry-pull").with("node", nodeId).with("image", image).query("");
   }
@@ -83,7 +83,7 @@ public final class ImagesApi {
         .orElseGet(NewerManagers.know("registry logins"));
   }
 
-  /// Empty from an older daemon.
+  /// The result is empty for an older daemon.
   public static ApiWrite<Optional<CheckedLogins>> checkLogins() {
     return CallPath.of("skep", "registry-check").post("{}", CheckedLogins.class).ifFound();
   }

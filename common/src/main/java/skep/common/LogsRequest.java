@@ -24,7 +24,7 @@ public final class LogsRequest extends ApiStream {
     return ofContainers(CallPath.of("skep", "logs")).withList("of", ids);
   }
 
-  /// The requests that the proxies have served.
+  /// Requests the proxies' access log.
   ///
   /// @param route empty: all
   public static LogsRequest ofRoute(Optional<String> route) {
@@ -57,7 +57,8 @@ public final class LogsRequest extends ApiStream {
     return withList(SavedLogs.PARAMETER, names);
   }
 
-  /// @param names of the sources, by which the stream finds a service that is created again
+  /// @param names the names of the sources, so that the stream can follow a service that is removed
+  ///   and created again
   public LogsRequest following(List<String> names) {
     return new LogsRequest(target.flag("follow", true)).withList("names", names);
   }

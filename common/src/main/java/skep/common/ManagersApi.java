@@ -35,7 +35,7 @@ public final class ManagersApi {
     return CallPath.of("skep", "status").one(SwarmStatus.class);
   }
 
-  /// The status after the leader has tried a write.
+  /// Requests the status after the leader has attempted a test write.
   public static ApiRead<SwarmStatus> checkedStatus() {
     return CallPath.of("skep", "status").flag("check", true).one(SwarmStatus.class);
   }

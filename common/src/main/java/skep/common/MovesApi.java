@@ -41,7 +41,8 @@ public final class MovesApi {
         .post(order, VolumeMove.class);
   }
 
-  /// The move that the order would begin, or the refusal that it would get.
+  /// Requests the move that the order would start, without starting it. An order that the leader
+  /// would refuse fails with the same error.
   public static ApiRead<VolumeMove> planMove(String volume, MoveOrder order) {
     return plan(volume, "move-plan", order);
   }

@@ -7,7 +7,7 @@ import skep.client.ApiException;
 public final class NewerManagers {
   private NewerManagers() {}
 
-  /// For a route that also responds with 404 to an unknown name.
+  /// Returns a 404 handler for a route that also responds with 404 to an unknown name.
   ///
   /// @param feature for people: `revisions`
   static <T> Function<ApiException, T> know(String feature) {
@@ -18,7 +18,7 @@ public final class NewerManagers {
     };
   }
 
-  /// For a route that responds with 404 only where it is unknown.
+  /// Returns a 404 handler for a route that responds with 404 only if the daemon lacks the route.
   static <T> Function<ApiException, T> orSay(String message) {
     return _ -> {
       throw tooOld(message);

@@ -32,7 +32,7 @@ public final class NodesApi {
     return CallPath.of("skep", "nodes", name, "writes").delete();
   }
 
-  /// The state of each task's container by the task's id, as the node's Engine has it now.
+  /// Requests the current state of each task's container from the node's Engine, by task id.
   public static ApiRead<Value> containers(String id) {
     return CallPath.of("skep", "nodes", id, "containers").text().json();
   }
@@ -54,7 +54,7 @@ public final class NodesApi {
     return CallPath.of("skep", "nodes", id, "rejoin-ticket").post("");
   }
 
-  /// The hosts that `skep bootstrap` manages. Empty from an older daemon.
+  /// Lists the hosts that `skep bootstrap` manages. The list is empty for an older daemon.
   public static ApiRead<HostList> hosts() {
     return CallPath.of("skep", "hosts").one(HostList.class).orElse(HostList.EMPTY);
   }

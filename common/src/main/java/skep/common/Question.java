@@ -43,7 +43,7 @@ public interface Question<T> {
 
   /// Whether the project may be deployed in spite of a warning.
   ///
-  /// @param how such as `with compose.override.yaml`, or `it anyway`
+  /// @param how the end of the question, such as `with compose.override.yaml` or `it anyway`
   record Deploy(String how) implements Question<Boolean> {
     @Override
     public Boolean ask(ProjectContext context) {

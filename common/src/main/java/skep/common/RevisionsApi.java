@@ -11,14 +11,14 @@ import skep.text.GoDuration;
 /// @param noun `service` or `stack`
 /// @param feature what the user calls these versions: `releases`
 public record RevisionsApi(String noun, String name, String feature) {
-  /// Oldest first.
+  /// Lists the revisions, oldest first.
   public ApiRead<List<RevisionInfo>> list() {
     return CallPath.of("skep", noun + "s", name, "revisions")
         .list(RevisionInfo.class)
         .orElseGet(NewerManagers.know(feature));
   }
 
-  /// What a rollback would change.
+  /// Requests the changes that a rollback would make.
   public ApiRead<StackChanges> preview(long revision) {
     return rollbackTo(revision).one(StackChanges.class).orElseGet(NewerManagers.know(feature));
   }

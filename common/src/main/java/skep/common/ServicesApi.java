@@ -23,7 +23,7 @@ public final class ServicesApi {
     return CallPath.of("services").list(Service.class);
   }
 
-  /// Each service has its task counts.
+  /// Lists the services with their task counts.
   public static ApiRead<List<Service>> withStatus() {
     return CallPath.of("services").with("status", true).list(Service.class);
   }
@@ -53,7 +53,8 @@ public final class ServicesApi {
     return CallPath.of("services", "create").post(spec, ServiceCreated.class);
   }
 
-  /// Fails if the service has changed in any way since `read` was its document.
+  /// Replaces the spec. The request fails if the service has changed in any way since the document
+  /// `read` was read.
   public static ApiWrite<String> update(Value read, Value spec) {
     return CallPath.of("services", read.get("ID").text(), "update")
         .with("version", read.at("Version.Index").text())
@@ -71,8 +72,8 @@ public final class ServicesApi {
         .post("", ServiceUpdated.class);
   }
 
-  /// Where the service's slots left data that has no home, in slot order. Empty from an older
-  /// daemon.
+  /// Lists the nodes on which the service's slots have left data without a home, in slot order. The
+  /// list is empty for an older daemon.
   public static ApiRead<List<SlotNode>> lastNodes(String id) {
     return CallPath.of("skep", "services", id, "last-nodes").list(SlotNode.class).orElse(List.of());
   }
@@ -81,7 +82,7 @@ public final class ServicesApi {
     return CallPath.of("skep", "services", id, "data-warnings").list(DataWarning.class);
   }
 
-  /// Empty from an older daemon.
+  /// The list is empty for an older daemon.
   public static ApiRead<List<ClusterInfo>> clusters() {
     return CallPath.of("skep", "clusters").list(ClusterInfo.class).orElse(List.of());
   }

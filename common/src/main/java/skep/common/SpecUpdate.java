@@ -57,27 +57,27 @@ public final class SpecUpdate {
     return to(update.flag("dryRun", true));
   }
 
-  /// For a service, which keeps the registry login that its spec has.
+  /// Makes the update of a service keep the registry login in its spec.
   public SpecUpdate keepingLogin() {
     return to(update.with("registryAuthFrom", "spec"));
   }
 
-  /// For a service, which returns to its previous spec.
+  /// Makes the update of a service roll back to its previous spec.
   public SpecUpdate rollingBack() {
     return to(update.with("rollback", "previous"));
   }
 
-  /// For a secret or config, whose services get new tasks.
+  /// If `rolls`, makes the update of a secret or config replace the tasks that use it.
   public SpecUpdate rolling(boolean rolls) {
     return to(update.flag("roll", rolls));
   }
 
-  /// For the swarm.
+  /// Makes the update of the swarm rotate this key.
   public SpecUpdate rotating(SwarmKey key) {
     return to(update.with(key.parameter, true));
   }
 
-  /// For the swarm.
+  /// Makes the update of the swarm set its default address pool.
   public SpecUpdate withAddressPool(Optional<String> ranges, Optional<Long> subnetSize) {
     return to(
         update.withIfPresent("defaultAddrPool", ranges).withIfPresent("subnetSize", subnetSize));

@@ -46,7 +46,7 @@ public final class StackRequest {
     return target.post(document, StackChanges.class).orElseGet(StackRequest::explained);
   }
 
-  /// What the leader would change.
+  /// Requests the changes that the leader would make, as a dry run.
   public ApiRead<StackChanges> preview(String document) {
     return target
         .flag("dryRun", true)

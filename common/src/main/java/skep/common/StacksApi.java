@@ -24,7 +24,7 @@ public final class StacksApi {
     return Map.of("label", List.of(ClusterObject.STACK_LABEL + "=" + stack));
   }
 
-  /// Empty if the managers keep no deployments.
+  /// The result is empty if the managers are too old to store deployments.
   public static ApiRead<Optional<StackState>> state(String stack) {
     return CallPath.of("skep", "stacks", stack).one(StackState.class).ifFound();
   }
@@ -35,7 +35,8 @@ public final class StacksApi {
         .orElseGet(NewerManagers.know("deployments"));
   }
 
-  /// Oldest first. An older daemon responds with 404, like one that lacks the stack.
+  /// Lists the revisions, oldest first. An older daemon responds with 404, as it does for an
+  /// unknown stack.
   public static ApiRead<List<RevisionInfo>> revisions(String stack) {
     return CallPath.of("skep", "stacks", stack, "revisions").list(RevisionInfo.class);
   }
@@ -45,7 +46,7 @@ public final class StacksApi {
     return CallPath.of("skep", "stack-origins").list(StackOrigin.class);
   }
 
-  /// An older swarm has none.
+  /// The result has no variables if the swarm is too old to store them.
   public static ApiRead<ProjectVariables> variables(String stack) {
     return CallPath.of("skep", "stacks", stack, "variables")
         .one(ProjectVariables.class)
@@ -62,7 +63,7 @@ public final class StacksApi {
     return CallPath.of("skep", "stacks", stack, "sources").list(ProjectSource.class);
   }
 
-  /// Empty from an older daemon.
+  /// The list is empty for an older daemon.
   ///
   /// @param release empty: the services as they are now
   public static ApiRead<List<ServicesSource>> sourcesOfRelease(
@@ -73,7 +74,7 @@ public final class StacksApi {
         .orElse(List.of());
   }
 
-  /// Empty from an older daemon.
+  /// The list is empty for an older daemon.
   public static ApiRead<List<KeptImage>> keptImages(String stack) {
     return CallPath.of("skep", "stacks", stack, "kept-images")
         .list(KeptImage.class)
@@ -94,7 +95,7 @@ public final class StacksApi {
     return new ApiStream(CallPath.of("skep", "progress").with("deployment", deployment));
   }
 
-  /// A question to the leader whether these services may be deployed. It refuses with 403.
+  /// Asks the leader whether these services may be deployed. The leader refuses with 403.
   ///
   /// @param built the names of the images that the project builds
   public record AccessCheck(String stack, List<String> built, Value services) {

@@ -14,21 +14,21 @@ import skep.watch.ViewReader;
 /// Reads the view from which `status`, `why` and `doctor` take their problems, in one round trip.
 /// [ViewReader] has the rules, which the dashboard follows too.
 public record SwarmViews(Api api) {
-  /// @param project empty: the services of the whole swarm
+  /// @param project the project whose services are read; empty: all services of the swarm
   public SwarmView of(Optional<String> project) {
     return of(
         begin(project.map(ServicesApi::ofStack).orElse(ServicesApi.list())),
         project.map(TasksApi::ofStack).orElse(TasksApi.list()));
   }
 
-  /// The service with the rest of its project, on which its problems may depend.
+  /// Reads the service with the rest of its project, on which its problems may depend.
   public SwarmView around(Service service) {
     return service.stack().isEmpty()
         ? of(() -> List.of(service), TasksApi.ofService(service.id()))
         : of(Optional.of(service.stack()));
   }
 
-  /// The whole swarm, with a status that the caller has read.
+  /// Reads the whole swarm, and uses a status that the caller has already read.
   public SwarmView with(SwarmStatus status) {
     return read(begin(ServicesApi.list()), TasksApi.list(), () -> status);
   }

@@ -13,7 +13,7 @@ import skep.client.OutgoingCheck;
 import skep.client.StatsHistory;
 import skep.model.ModelJson;
 
-/// The routes about the daemon, its checks, and its records of the past.
+/// The routes about the daemon, its checks, and its history and statistics.
 public final class SystemApi {
   private SystemApi() {}
 
@@ -55,7 +55,7 @@ public final class SystemApi {
             .flag("follow", follows));
   }
 
-  /// The daemon responds with 410 if it no longer has them all.
+  /// The daemon responds with 410 if it has discarded some of these events.
   public static ApiStream eventsAfter(long revision) {
     return new ApiStream(CallPath.of("skep", "events").with("since", revision));
   }
@@ -72,7 +72,8 @@ public final class SystemApi {
         .orElseGet(NewerManagers.know("recorded numbers"));
   }
 
-  /// One point for the last hour by the manager's clock. An older daemon responds with 404.
+  /// Requests one data point for the last hour, by the manager's clock. An older daemon responds
+  /// with 404.
   public static ApiRead<StatsHistory> lastHour(String name) {
     return CallPath.of("skep", "stats", "history")
         .with("name", name)
@@ -80,7 +81,7 @@ public final class SystemApi {
         .one(StatsHistory.class);
   }
 
-  /// Empty from an older daemon.
+  /// The list is empty for an older daemon.
   public static ApiRead<List<Incident>> incidents(long sinceSeconds) {
     return CallPath.of("skep", "stats", "incidents")
         .with("since", sinceSeconds)

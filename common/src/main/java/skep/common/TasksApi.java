@@ -57,7 +57,7 @@ public final class TasksApi {
     return CallPath.of("skep", "tasks", id, "restart").post("");
   }
 
-  /// Lets a member of a cluster stop although another member is unwell.
+  /// Lets a member of a cluster stop although another member is unhealthy.
   public static ApiWrite<String> ignoreCluster(String id, boolean restarts) {
     return CallPath.of("skep", "tasks", id, "ignore-cluster").flag("restart", restarts).post("");
   }

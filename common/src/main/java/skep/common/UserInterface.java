@@ -38,7 +38,8 @@ public interface UserInterface {
   /// swarm.
   boolean confirmsOrigin(String command, String stack, String swarm);
 
-  /// Whether the project may be deployed in spite of a warning, as `with compose.override.yaml`.
+  /// Whether the project may be deployed in spite of a warning. `how` ends the question, as in
+  /// `with compose.override.yaml`.
   boolean confirmsDeployment(String how);
 
   /// Whether an unusual amount of files may be sent.

@@ -9,7 +9,7 @@ import skep.model.User;
 public final class UsersApi {
   private UsersApi() {}
 
-  /// Empty in an older swarm, which has no users.
+  /// The result is empty for an older swarm, which has no users.
   public static ApiRead<Optional<User>> caller() {
     return CallPath.of("skep", "whoami").one(User.class).ifFound();
   }
@@ -26,7 +26,7 @@ public final class UsersApi {
     return CallPath.of("skep", "users", name).delete().orElseGet(NewerManagers.know("users"));
   }
 
-  /// Empty from an older daemon.
+  /// The list is empty for an older daemon.
   public static ApiRead<List<LoginCheck>> logins() {
     return CallPath.of("skep", "logins").list(LoginCheck.class).orElse(List.of());
   }

@@ -18,7 +18,7 @@ import skep.model.VolumeInfo.CopySize;
 public final class VolumesApi {
   private VolumesApi() {}
 
-  /// Empty from an older daemon, or if a filter names an unknown object.
+  /// The list is empty for an older daemon, or if a filter names an unknown object.
   public static ApiRead<List<VolumeInfo>> list() {
     return CallPath.of("skep", "volumes").list(VolumeInfo.class).orElse(List.of());
   }
@@ -50,7 +50,7 @@ public final class VolumesApi {
     return CallPath.of("skep", "volume-sizes").withIfPresent("name", name).list(CopySize.class);
   }
 
-  /// What each node has at these paths and in these images.
+  /// Asks each node what it has at these paths and in these images.
   public static ApiRead<List<NodeSources>> mountSources(MountSources question) {
     return CallPath.of("skep", "mount-sources")
         .query(question)
