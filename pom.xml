@@ -68,8 +68,8 @@
     <!-- set by the profile `coverage` -->
     <skep.test.agent />
     <!-- C1 only, and no bytecode verification: most tests end before C2 has paid for its work,
-         and spend much of their time loading classes. C1 alone gets a code cache of 48 MB, which
-         a few dozen classes of `shell` nearly fill. -->
+         and spend much of their time loading classes. With C1 only, the default code cache is
+         48 MB, which a few dozen test classes of `shell` nearly fill. -->
     <skep.test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m
       -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</skep.test.jit>
     <!-- For a module whose tests encrypt much: C2 for the ciphers alone, because C1 lacks their

@@ -8,7 +8,7 @@ SECRET_KEY = os.environ.get("SECRET_KEY", "")
 ALLOWED_HOSTS = os.environ.get("ALLOWED_HOSTS", "").split(",")
 DEBUG = os.environ.get("DEBUG") == "1"
 
-# skep's proxy ends TLS, and sets this header. Without the setting, every page redirects to itself.
+# skep's proxy terminates TLS and sets this header. Without the setting, every page redirects to itself.
 SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")
 SECURE_SSL_REDIRECT = not DEBUG
 CSRF_COOKIE_SECURE = not DEBUG

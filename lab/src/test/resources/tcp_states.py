@@ -12,7 +12,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 PORT = 9000
-# Longer than conntrack's timeouts for closing connections, and than a container retransmits.
+# The pause outlasts conntrack's timeouts for closing connections, and a container's retransmissions.
 PAUSE = 130
 LARGE = 16 << 20
 TCP_REPAIR, TCP_REPAIR_QUEUE, TCP_QUEUE_SEQ = 19, 20, 21

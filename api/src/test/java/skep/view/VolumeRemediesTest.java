@@ -21,7 +21,7 @@ final class VolumeRemediesTest {
 
   private static final String DIVERGED = "'DivergedAt':'2026-01-01T04:00:00Z'";
 
-  /// The standby copy is of 03:00.
+  /// The standby copy was made at 03:00.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

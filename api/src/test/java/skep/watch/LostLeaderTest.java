@@ -17,8 +17,8 @@ class LostLeaderTest {
 
   @ParameterizedTest
   @CsvSource({
-    // The columns are the state, the managers that answer, and the role, flag and reachability of
-    // m2.
+    // The columns are the swarm's state, the number of reachable managers, the role of m2, whether
+    // m2 leads, whether m2 is reachable, and the names of the expected problems.
     "NO QUORUM,   1, voter,  false, false, quorum n4 m2",
     "DEGRADED,    1, voter,  false, false, quorum n4 m2",
     "DEGRADED,    1, leader, true,  false, quorum n4 m2",

@@ -38,8 +38,8 @@ import skep.model.CanaryCounts;
 import skep.model.ClusterObject.Version;
 import skep.model.RouteLabels;
 
-/// While two versions run, a file that one of them lacks is asked of the other. The test plays both
-/// tasks: `first` serves the route, and `other` runs another version.
+/// While two versions run, the proxy requests a file that one version lacks from the other version.
+/// The test plays both tasks: `first` serves the route, and `other` runs another version.
 class MissingFilesTest extends ScriptedRouteFixture {
   private static final String GET = "GET /app.js HTTP/1.1";
   private static final String NOT_FOUND = "HTTP/1.1 404 Not Found|Content-Length: 4||none";
@@ -119,7 +119,7 @@ class MissingFilesTest extends ScriptedRouteFixture {
     assertThat(read(client, body.length())).isEqualTo(body);
   }
 
-  /// The next release may begin while the tasks of the release before the last one linger.
+  /// Three versions run if a release begins while the tasks that the last release replaced linger.
   @Test
   void of_three_versions_one_that_serves_is_asked_and_else_the_oldest() throws IOException {
     var lingering = backend("lingering", other);

@@ -20,7 +20,7 @@ record Browser(List<String> addresses, Path issuer) {
 
   /// @param status 0 if no whole response came by HTTP/2
   /// @param cookies those that the response sets, as the value of a `Cookie` header
-  /// @param body with the status 0, what has gone wrong
+  /// @param body the body, or the error if the status is 0
   record Response(int status, String cookies, String body) {
     /// The status, or the error.
     String outcome() {
@@ -33,14 +33,14 @@ record Browser(List<String> addresses, Path issuer) {
         nodes.stream().map(Host::publicAddress).toList(), lab.tlsDirectory().resolve("issuer.pem"));
   }
 
-  /// The same browser, which reaches only one of the nodes.
+  /// Returns a browser that sends all requests to `address`.
   Browser through(String address) {
     return new Browser(List.of(address), issuer);
   }
 
   /// Navigates to `path`.
   ///
-  /// @param options of curl, such as the fields of a form
+  /// @param options further options for curl, such as the fields of a form
   Response open(String path, String... options) {
     return send(path, "document", "text/html,*/*;q=0.8", List.of(options));
   }

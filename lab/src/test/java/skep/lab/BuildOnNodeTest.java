@@ -37,7 +37,7 @@ final class BuildOnNodeTest {
       export DOCKER_CONTEXT=desktop BUILDX_BUILDER=cloud DOCKER_TLS_VERIFY=1 PATH=~/bin:$PATH
       """;
 
-  /// Its base has zstd layers, and `app` is built on the image of `base`.
+  /// The project `parts`. The image of `base` has zstd layers, and `app` is built on that image.
   private static final String PARTS =
       """
       services:
@@ -100,7 +100,7 @@ final class BuildOnNodeTest {
         .ok();
   }
 
-  /// The workers pull all bases themselves, from the lab's mirror of Docker Hub.
+  /// Pushes stand-in images to the lab's mirror of Docker Hub, from which the workers pull them.
   private void provideStandIns() {
     var registry = hosts.lab().registry();
     var engine = "unix://" + hosts.host(1).root().resolve("run/docker.sock");
@@ -142,7 +142,7 @@ final class BuildOnNodeTest {
         .contains("notes is up to date");
   }
 
-  /// By this machine, from the lab.
+  /// Returns how many bytes this machine has received from the lab's network.
   private long receivedBytes() throws IOException {
     var name = NetworkInterface.getByInetAddress(InetAddress.ofLiteral(hosts.lab().address()));
     var counter = Path.of("/sys/class/net", name.getName(), "statistics/rx_bytes");
@@ -240,7 +240,8 @@ final class BuildOnNodeTest {
     hosts.host(3).kill();
     assertThat(cutOff.join().stdout()).contains("cannot build on " + CLASSIC, "no service was");
     restart(3);
-    // The cut spared the cache of this new image, so the test empties its file.
+    // The power cut cannot damage an image that is built after it, so the test empties a file of
+    // that image in the build cache.
     sh("mkdir lone; cd lone; echo 'services: {app: {build: .}}' >compose.yaml").ok();
     sh("cd lone; printf 'FROM scratch\\nCOPY marked /\\n' >Dockerfile; date >marked").ok();
     sh("cd lone; unset DOCKER_CONTEXT BUILDX_BUILDER DOCKER_TLS_VERIFY; docker -H unix://%s build ."

@@ -37,7 +37,8 @@ final class DatabasePortsTest {
   @Test
   void a_databases_port_stays_closed_unless_it_is_public_or_was_open() {
     var all = hosts.lab().hosts();
-    all.forEach(host -> sh(host, "ufw allow 22/tcp")); // Its limit allows too few bootstraps.
+    // ufw's rate limit for SSH allows too few connections for this test's bootstraps.
+    all.forEach(host -> sh(host, "ufw allow 22/tcp"));
     var old = operator.with(new Release(48));
     old.type("bootstrap apply --yes --open-firewall ubuntu@" + hosts.host(1).publicAddress()).ok();
     old.type(up("old", EARLIER, "")).ok();

@@ -23,10 +23,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `examples/django` with the packaged program and its defaults, on two hosts like rented servers,
-/// with a certificate from pebble. The first step follows all code blocks of its page in the
-/// manual. Then good releases break no page of its [PageVisitors], and bad ones fail and say why.
-/// The third host is the laptop's Engine, which has a base image with Debian's Django.
+/// Deploys `examples/django` with the packaged program and its defaults to two hosts that resemble
+/// rented servers, with a certificate from pebble. The first step follows all code blocks of the
+/// example's page in the manual. The later steps check that good releases break no page load of
+/// [PageVisitors], and that bad releases fail and say why. The third host is the laptop's Engine,
+/// which has a base image with Debian's Django.
 @Tag("slow")
 @OrderedSteps
 @SuppressWarnings("NullAway.Init") // set before the first step
@@ -145,7 +146,8 @@ final class DjangoTest {
     return type(line.replaceFirst("^docker compose ", "DOCKER_BUILDKIT=0 $0")).ok() + "\n";
   }
 
-  /// The laptop's Engine looks for `.` in its own host, so it gets a copy, with one more file.
+  /// The laptop's Engine resolves the bind mount of `.` on its own host. So that host gets a copy
+  /// of the source, with one static file that the image lacks.
   private void showSourceToLaptop() {
     var copy = "%s$PWD".formatted(hosts.host(3).root());
     type("mkdir -p %1$s; cp -R . %1$s; echo mounted >%1$s/notes/static/new.txt".formatted(copy))
@@ -372,8 +374,8 @@ final class DjangoTest {
     return type("skep up");
   }
 
-  /// Only gunicorn reads that file, so the migration succeeds. gunicorn listens at once, and the
-  /// pause stands for the imports of a large application: it crashes only after the 5 s of
+  /// Only gunicorn reads `wsgi.py`, so the migration succeeds. gunicorn listens at once. The sleep
+  /// simulates the imports of a large application, so the task crashes only after the 5 s of
   /// `monitor`.
   private Result updateWithMissingModule() {
     type("echo 'import time; time.sleep(6); import forgotten_module' >>notes/wsgi.py").ok();

@@ -75,7 +75,7 @@ final class EverythingLostTest {
     }
   }
 
-  /// Returns what the project has.
+  /// Deploys the project, fills it with data, backs it up, and returns the output of `CONTENT`.
   private String runAndBackUp(DjangoLaptop laptop) {
     laptop.type("skep bootstrap apply --yes --open-firewall " + login(laptop.operator(), 1)).ok();
     laptop.type("skep up").ok();

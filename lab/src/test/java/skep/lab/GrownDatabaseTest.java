@@ -9,8 +9,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A busy PostgreSQL outgrows the freeze, and the printed lines bring its backups back. Uploads
-/// outgrow the disk. `-Dskep.scale=N` multiplies the size of both.
+/// A busy PostgreSQL gets too large to back up within `max-pause`, and uploads get too large for
+/// the disk. The settings that skep prints make the backups work again. `-Dskep.scale=N` multiplies
+/// the size of both volumes.
 @Tag("slow")
 @Tag("long")
 final class GrownDatabaseTest {
@@ -37,7 +38,7 @@ final class GrownDatabaseTest {
       "psql -U shop -XAtc 'select count(*) from pgbench_accounts';"
           + " PGPASSWORD=read psql -h $(hostname) -U reader -d archive -XAtc 'table years'";
 
-  /// Prints the most that the node's store of copies holds while the command runs, in KiB.
+  /// Runs `skep backup`, and prints the peak size of the node's copy store in KiB.
   private static final String WATCHED =
       "skep backup & most=0; while kill -0 $! 2>/dev/null; do"
           + " now=$(du -s --exclude=home "

@@ -58,7 +58,7 @@ final class MariaDbDumpTest {
   private static final String DAMAGED = "1000\t500500\n00FF0A27\t4";
   private static final String RESTORE = "skep volume restore -y shop_data";
 
-  /// Holds the load until the test has seen it. Its second half then never comes.
+  /// Passes on the first 3 MB of the dump, creates `/tmp/half`, and then stalls the load.
   private static final String HALTING = "head -c 3000000; touch /tmp/half; sleep 600;";
 
   @SuppressWarnings("UnusedVariable") // JUnit closes it

@@ -100,7 +100,7 @@ final class PageVisitors implements AutoCloseable {
     }
   }
 
-  /// Returns what has broken the load.
+  /// Loads the page and its files, and returns the cause if the load is broken.
   private Optional<String> load() {
     var page = browser.open("/");
     var version = versionOf(page);
@@ -132,7 +132,7 @@ final class PageVisitors implements AutoCloseable {
                         versionOf(file).map(other -> "version " + other).orElse(file.outcome())));
   }
 
-  /// Lets the loads that have begun end.
+  /// Stops the visitors, and waits for their running loads.
   @Override
   public void close() {
     isOver = true;

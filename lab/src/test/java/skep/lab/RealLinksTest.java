@@ -143,7 +143,8 @@ final class RealLinksTest {
     // Unlike the first addresses, these lead a host back to itself.
     nat(111, 122, 123);
 
-    // The change may cause an election, and a manager follows its address only while another leads.
+    // The change may cause an election, and a manager's new address is recorded only while another
+    // manager leads.
     Await.within(
         TIMEOUT,
         "h2 has its new address",

@@ -19,8 +19,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import skep.base.testing.Obeys;
 
-/// A project's connections through what a rented network does. PostgreSQL and Redis run on host 2.
-/// Their clients on host 3 have a pool, an advisory lock, a running query and a subscription.
+/// Tests a project's connections under the faults of a provider's network. PostgreSQL and Redis run
+/// on host 2. Their clients on host 3 have a connection pool, an advisory lock, a running query and
+/// a subscription.
 @Tag("slow")
 @OrderedSteps
 @Timeout(600)
@@ -148,7 +149,8 @@ final class RentedNetworkTest {
     awaitReplicas(3);
 
     var crashed = shop.hosts("api").getFirst();
-    // Connections to the crashed task fail until its end is known, so the client starts after that.
+    // Connections to the crashed task fail until the swarm notices the crash, so the client starts
+    // after that.
     crashed.exec("sh", "-c", "docker kill $(docker ps -qf name=api | head -1)").ok();
     eventually(() -> assertThat(shop.type("skep ps api --no-trunc").ok()).contains("137"));
     eventually(() -> assertThat(shop.containers("api")).hasSize(3));
@@ -231,7 +233,7 @@ final class RentedNetworkTest {
         .contains("has lost Docker's rules", fix)
         .doesNotContain("allow 4789/udp");
 
-    // The clients are to stay on this host.
+    // Pausing host 1 keeps the clients on host 3 while its Docker restarts.
     shop.type("skep node pause docker-node01").ok();
     host.exec("systemctl", "restart", "docker").ok();
 
@@ -312,7 +314,7 @@ final class RentedNetworkTest {
     return shop.type("skep status");
   }
 
-  /// The different responses of `api`, in enough requests to reach each replica.
+  /// Sends enough requests to reach each replica of `api`, and returns the distinct responses.
   private List<String> pages() {
     var script = "for i in $(seq 8); do timeout 2 wget -qO- http://api || echo failed; done";
     return shop.in("proxy", script).lines().distinct().toList();

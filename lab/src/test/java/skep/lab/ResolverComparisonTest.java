@@ -11,9 +11,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The same DNS clients in a network of skep and in a bridge network of Docker, on one host with a
-/// stand-in for the provider's resolvers. The class also shows that one-off containers find their
-/// own project's `db` in a network that two projects share.
+/// Runs the same DNS clients in a network of skep and in a bridge network of Docker, on one host
+/// with a stand-in for the provider's resolvers. The class also shows that one-off containers find
+/// their own project's `db` in a network that two projects share.
 @Tag("lab")
 @Tag("slow")
 @SharedSwarm("worker")

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A swarm comes back on another host from a backup that is older than its project's, and then gets
-/// that project's data from a clone without the ignored files.
+/// Restores a swarm on another host, from a backup that is older than the project's backup. Then
+/// `up --restore` restores the project's data in a clone that lacks the files which git ignores.
 @Tag("slow")
 final class RestoredSwarmTest {
   private static final String FILE =

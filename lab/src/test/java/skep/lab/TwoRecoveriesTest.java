@@ -120,7 +120,7 @@ final class TwoRecoveriesTest {
     hosts.await(1, save);
 
     hosts.sh(1, "cd /root && " + hosts.sh(1, save));
-    // The leftover copy has all its writes, so the standby copy has not diverged.
+    // The leftover copy has every write of the standby copy, so the standby copy has not diverged.
     hosts.sh(1, "skep volume prune --yes");
 
     assertThat(hosts.sh(1, "tar -xOf /root/data-standby-*.tar --wildcards '*side'"))

@@ -18,7 +18,7 @@ final class TypedCallsTest {
           .filter(each -> each.name().matches("skep\\.(shell|project)\\..*"))
           .toList();
 
-  /// A connection, or a wrapper of one, passes paths on.
+  /// An implementation of [Api] is a connection or wraps one, so it has to pass paths on.
   @Test
   void only_implementations_of_the_api_send_paths() {
     var senders =
@@ -29,7 +29,7 @@ final class TypedCallsTest {
     assertThat(senders).isNotEmpty().allMatch(Api.class::isAssignableFrom);
   }
 
-  /// `SwarmSnapshot` names the responses that come with a stack's state.
+  /// `SwarmSnapshot` is the exception: it caches the responses in a stack's state by their paths.
   @Test
   void no_command_builds_a_path() {
     assertThat(OwnersTest.calls(ApiPath.class.getName(), "of"))

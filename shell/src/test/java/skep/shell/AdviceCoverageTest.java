@@ -160,8 +160,7 @@ final class AdviceCoverageTest {
     var kinds =
         SAMPLES.stream().filter(it -> advice(it) == Advice.CHANGES).map(Problem::kind).toList();
 
-    // A whole fix, the end of a sentence, the second of two quoted commands, and only a listed
-    // remedy.
+    // A command counts whether it is in the problem's text or in its list of remedies.
     assertThat(kinds)
         .contains(
             ProblemKind.ROUTE_FAILING,

@@ -110,7 +110,7 @@ class CommandLineFuzzTest {
     System.setIn(InputStream.nullInputStream());
   }
 
-  /// Flags that are combined by chance may rightly stay unread.
+  /// A command may have no reason to read some flags of a random combination.
   @BeforeEach
   void allowUnreadFlags() {
     System.setProperty(Shell.REQUIRES_READS, "false");

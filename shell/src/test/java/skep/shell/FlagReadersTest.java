@@ -38,7 +38,7 @@ final class FlagReadersTest {
           "ProxyFlags",
           "SetupAnswers");
 
-  /// Such flags that other classes declare.
+  /// The flags that are also read in a loop, but are declared outside those classes.
   private static final Set<String> OTHERS_IN_LOOPS =
       Set.of("--load-command", "--max-pause", "--networks", "--timezone");
 
@@ -83,7 +83,8 @@ final class FlagReadersTest {
         .exits(0);
   }
 
-  /// This finds flags that no test gives. It cannot tell which command reads a name.
+  /// This search of the source also covers the flags that no test passes. It cannot tell which
+  /// command reads a flag.
   @Test
   void the_code_names_each_flag_outside_its_declaration() throws IOException {
     var unread = new TreeSet<String>();

@@ -190,8 +190,8 @@ public final class Operator {
     return new Visit(End.CIRCLE, screens, obeyed);
   }
 
-  /// Types the remedies themselves, as a user of the dashboard does: those of each error in their
-  /// order, up to the one that it advises as the next command.
+  /// Types the commands of the problems' remedies, as a user of the dashboard does. For each error,
+  /// the operator takes the remedies in order, up to and including the advised next one.
   ///
   /// @param problems returns the swarm's present problems
   public Visit takeRemedies(Supplier<List<Problem>> problems) {
@@ -233,7 +233,8 @@ public final class Operator {
     return new Visit(End.CIRCLE, screens, obeyed);
   }
 
-  /// Returns the commands without `skep` that are complete and change something.
+  /// Returns the remedies' commands that are complete and change something, without the word
+  /// `skep`.
   private static Stream<String> changes(Stream<Remedy> remedies) {
     return remedies
         .filter(it -> it.consent() != Consent.BY_HAND && it.consent() != Consent.PLACEHOLDER)

@@ -59,7 +59,7 @@ final class PlanWordsTest {
     return skep("up --project-directory " + directory + " " + flags);
   }
 
-  /// The details of a plan about one service, without those on its restart.
+  /// Returns a plan's detail lines for one service, except those about its restart.
   private static String details(String plan, String service) {
     var own = plan.replaceFirst("(?s).*?service +" + service + " +", " ").lines();
     return own.takeWhile(line -> line.startsWith(" "))

@@ -236,8 +236,8 @@ final class RepairEndsTest {
     assertThat(it.running("db").file("/data/rows")).hasContent("copied");
   }
 
-  /// A restore leaves two diverged copies: the dead home's, and the standby copy. The repair can
-  /// save only the standby copy, and must keep the other one.
+  /// A restore leaves two diverged copies: one on the dead home, and the standby copy. While the
+  /// home is down, the repair can save only the standby copy, and must keep the home's copy.
   private static void divergedWhileHomeIsDown(Repaired it) throws IOException {
     it.skep("volume create --node node2 orders");
     it.skep(CREATE + "--name db --mount src=orders,dst=/data db");

@@ -13,12 +13,12 @@ public final class ExpectedText {
 
   private ExpectedText() {}
 
-  /// @param test the class that rewrites the file
+  /// @param test the arguments of `./test` that choose the test which rewrites the file
   public static void check(String file, String committed, String actual, String test) {
     check(Map.of(file, committed), Map.of(file, actual), test);
   }
 
-  /// Compares sets of files. Both maps have the texts by the files' names.
+  /// Compares two sets of files. Each map leads from a file's name to its text.
   public static void check(Map<String, String> committed, Map<String, String> actual, String test) {
     var files = new TreeSet<>(committed.keySet());
     files.addAll(actual.keySet());

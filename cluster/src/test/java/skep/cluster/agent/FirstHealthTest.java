@@ -118,7 +118,8 @@ class FirstHealthTest extends AgentFixture {
     assertStatus(TaskState.FAILED, "not ready within 1m0s: not listening on 80/tcp");
   }
 
-  /// Starts a replica without a health check whose connections wait for port 80.
+  /// Starts a replica that has no health check, and gets no connections until it listens on port
+  /// 80.
   private void startWithheld(TaskProbe probe) {
     measure(probe);
     var ports = new AwaitedPorts(List.of("80/tcp"));

@@ -24,7 +24,7 @@ import skep.model.PushedImage.ImageVariant;
 import skep.oci.ImageConfig;
 import skep.oci.LayerExchange;
 
-/// A node with the containerd store makes the image of a build a pushed one.
+/// A node with the containerd store adopts an image that it has built as a pushed image.
 class AdoptionTest {
   private static final String BUILD = "skep.invalid/node-build:1";
   private static final String LAYER = "sha256:" + "1".repeat(64);
@@ -71,7 +71,8 @@ class AdoptionTest {
     assertThat(store.held()).hasSize(1);
   }
 
-  /// The store has the layer only in compressed form, which no archive of a load names.
+  /// The containerd store keeps a built layer under its compressed digest, but an image archive
+  /// names the uncompressed one. So the sender has to send the layer.
   @Test
   void a_later_load_does_not_count_on_the_layers_of_a_build() throws Exception {
     new LayerSizes(directory.resolve("sizes")).put(LAYER, 1);
@@ -81,7 +82,7 @@ class AdoptionTest {
     var reference = "app@sha256:" + "a".repeat(48) + "736b65702d696d67";
     var pair = Connections.pair();
 
-    // The executor is closed last, and so waits for the receiver before its directory is deleted.
+    // Closing the executor last waits for the receiver, before JUnit deletes the directory.
     try (var executor = Executors.newVirtualThreadPerTaskExecutor();
         var sender = TransferStream.over(pair.near(), "receiver");
         var receiver = TransferStream.over(pair.far(), "sender")) {

@@ -64,7 +64,7 @@ class BlockedPathsTest {
     publisher.served(node, new OverlayServed(1, new TreeMap<>()));
   }
 
-  /// Returns every text that was a problem at any moment.
+  /// Plays `count` rounds of pings, and returns the text of each problem that appeared meanwhile.
   private List<String> rounds(int count, BiPredicate<String, String> isBlocked) {
     var seen = new TreeSet<String>();
     for (int round = 0; round < count; round++) {

@@ -490,7 +490,8 @@ class IngressPublisherTest {
             .withSpecVersion(service.specVersion()));
   }
 
-  /// A node of the current level, which serves the current ingress table and every overlay table.
+  /// Connects a node of the current feature level, which confirms the current ingress table and
+  /// every overlay table.
   private FakeLink current(String nodeId) {
     var link = new FakeLink(nodeId, loop, dispatcher);
     link.say(new Hello(described()));

@@ -6,7 +6,7 @@ import java.util.List;
 public final class ListedLabels {
   private ListedLabels() {}
 
-  /// A label of each row of the table, also of those that are closed to deployers.
+  /// Returns one label for each row of [KnownLabel], including those that deployers may not set.
   public static List<String> all() {
     return KnownLabel.ALL.stream()
         .map(row -> row.name() + (row.name().endsWith(".") ? "exclude" : ""))

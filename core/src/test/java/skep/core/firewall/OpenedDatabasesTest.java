@@ -28,7 +28,7 @@ import skep.model.ServiceMode;
 import skep.model.ServiceSpec;
 import skep.model.ServiceSpec.EndpointSpec;
 
-/// From the requests that change a service to the ports that nodes open in their firewalls.
+/// Changes a service by requests, and checks which ports the nodes open in their firewalls.
 class OpenedDatabasesTest {
   private static final PortConfig POSTGRES = PortConfig.of("tcp", 5432, 15432, "ingress");
   private static final PortConfig LOOPBACK = POSTGRES.withHostIps(List.of("127.0.0.1"));

@@ -22,7 +22,7 @@ import skep.model.StatusTexts;
 import skep.model.Task;
 import skep.model.Task.PortStatus;
 
-/// Which tasks get new connections, and which keep their old ones.
+/// Tests which tasks get new connections, and which tasks keep their open connections.
 final class ConnectionsTest {
   private static final String UP = "'skep.compose':'true'";
 

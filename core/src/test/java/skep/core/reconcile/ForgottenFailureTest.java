@@ -10,7 +10,7 @@ import skep.model.Task.TaskState;
 import skep.view.CauseText;
 import skep.view.ServiceHealth;
 
-/// What people read about a service whose failed task is no longer in the history.
+/// Tests the cause that is shown for a service whose failed task is missing from the task history.
 final class ForgottenFailureTest {
   private final World world = new World().nodes("n1");
 

@@ -27,8 +27,8 @@ import skep.model.VolumeBackup;
 import skep.spec.BackupOptions;
 import skep.spec.ProjectData;
 
-/// A deployer cannot leave data in service without its backups. `DeployerBackupsTest` has the
-/// routes.
+/// A deployer cannot make a service use a volume without that volume's backups.
+/// `DeployerBackupsTest` checks this rule for each API route.
 final class DueBackupsTest extends DeployerFixture {
   private static final String SETTINGS =
       "'skep.compose.backup.repo':'/mnt/b','skep.compose.backup.password-secret':'shop_restic','skep.compose.backup.schedule':'0 3 * * *'";
@@ -42,7 +42,7 @@ final class DueBackupsTest extends DeployerFixture {
     world.settle();
   }
 
-  /// The plan that the leader's scheduler stores.
+  /// Runs the leader's backup scheduler, and returns the stored plan of `shop_data`.
   private Optional<BackupPlan> plan() {
     new BackupRuns(new VolumeFacts(world.state()), world.now(), () -> "run")
         .changes()

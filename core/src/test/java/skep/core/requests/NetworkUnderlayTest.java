@@ -140,7 +140,7 @@ class NetworkUnderlayTest {
         .isEqualTo(before);
   }
 
-  /// `earlier` has no stored MTU yet, and `upgraded` has got one from the leader.
+  /// The network of the kind `earlier` has no stored MTU. The leader has given one to `upgraded`.
   @ParameterizedTest
   @CsvSource({
     "new,false,'that node refuses the network, so tasks cannot start, move or fail over there'",

@@ -89,7 +89,8 @@ class StackBuildsTest extends DeployerFixture {
         terms);
   }
 
-  /// As the leader's loop does it.
+  /// Handles the request, and then lets image names follow their services, as the leader's loop
+  /// does.
   private void askAndFollow(Caller caller, ControlRequest request) {
     var before = world.state();
     ask(caller, request);
@@ -103,7 +104,8 @@ class StackBuildsTest extends DeployerFixture {
     return new ImageNames(world.state(), stack).findShared(name, true).map(PushedImage::id);
   }
 
-  /// What each name means for each other stack, and what their services run.
+  /// Returns the image that each name resolves to in each other stack, and the specs of those
+  /// stacks' services.
   private Map<String, Object> ofOthers(boolean onlyIfRun) {
     var all = new TreeMap<String, Object>();
     for (var stack : OTHERS) {

@@ -28,7 +28,7 @@ class SharedBuildTest {
     assertThat(ignored).containsExactly("image", "tags");
   }
 
-  /// A build in which only this component has a value.
+  /// Returns a build in which only the record component `name` has a value.
   private static ComposeBuild with(String name) throws ReflectiveOperationException {
     var types = Stream.of(COMPONENTS).map(RecordComponent::getType).toArray(Class<?>[]::new);
     var values = Stream.of(COMPONENTS).map(it -> value(it.getType(), it.getName().equals(name)));

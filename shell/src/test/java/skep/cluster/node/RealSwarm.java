@@ -28,9 +28,9 @@ import skep.shell.waits.SystemPacer;
 /// Real daemons in real time, with Raft, TLS and the proxy: the leader `node1`, the worker `node2`,
 /// and the manager `node3`, which takes the commands and serves the published ports.
 ///
-/// All tests of a class share one, which they get from [Shared]. Each uses names of its own, and
-/// leaves the swarm as it found it. The swarm ends with the class, because idle daemons would use
-/// more CPU time during the other classes than a new swarm needs.
+/// All tests of a class share one swarm, which they get from [Shared]. Each test uses names of its
+/// own, and leaves the swarm as it found it. The swarm is closed after the class, because its idle
+/// daemons would use more CPU time during the other classes than starting a new swarm does.
 public final class RealSwarm extends ScriptedSwarm {
   private final List<NodeSettings> settings = new ArrayList<>();
 

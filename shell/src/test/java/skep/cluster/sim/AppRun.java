@@ -211,7 +211,8 @@ final class AppRun {
 
   /// What was broken before is reported, and is not held against a good version.
   private void checkAdvice(Ended up) {
-    // While a release has a working site down, `up` has to say how to go back, and blames nobody.
+    // If a stop-first release interrupts a working site, `up` prints how to roll back. That hint
+    // does not blame the version, so the check ignores it.
     var wayBack = "(?m)(^warning: http://shop.test is down: .*)\\n  to go back .*";
     boolean mayHaveGap = !cell.startsFirst() && !cell.isHomeDown();
     var output = mayHaveGap ? up.output().replaceAll(wayBack, "$1") : up.output();
@@ -299,7 +300,7 @@ final class AppRun {
     return up((UP + " " + flags).strip());
   }
 
-  /// Returns a list that gets the service's running versions after that time.
+  /// Returns an empty list, which is filled with the service's running versions after `time`.
   List<Integer> versionsAfter(String service, Duration time) {
     var versions = new ArrayList<Integer>();
     world.schedule(time, () -> versions.addAll(tasks.versions(service)));

@@ -67,7 +67,7 @@ final class AppTasks implements SimProxy.Tasks {
     return hasOldVersionReturned;
   }
 
-  /// Each task of this image asks `life` when it starts.
+  /// Makes each task of `image` take its behaviour from `life` when it starts.
   void script(String image, Supplier<Life> life) {
     livesByImage.put(image, life);
   }
@@ -77,7 +77,7 @@ final class AppTasks implements SimProxy.Tasks {
         .anyMatch(it -> it.service.equals(service) && it.isRunning && it.isListening);
   }
 
-  /// The running tasks of the service have work that they finish before they exit.
+  /// Gives the service's tasks work for `time`, which they finish before they exit.
   void keepBusy(String service, Duration time) {
     byTask.values().stream()
         .filter(it -> it.service.equals(service))

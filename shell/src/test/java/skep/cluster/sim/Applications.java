@@ -163,8 +163,8 @@ final class Applications {
               .with(SHARED_FAULT, RELOADS)
               .pausing(75));
 
-  /// Real frameworks fail like this. The proxy counts no visitor's 403 as a failure, so only the
-  /// leader's request shows that flaw.
+  /// These rows fail as real frameworks do. The proxy does not count a 403 for a visitor as a
+  /// failure, so only the leader's probe detects `always-403`.
   static final List<Application> OF_FRAMEWORKS =
       List.of(
           bad("always-403", "Rails with a host that config.hosts lacks", status(403), 1, 0, 0)

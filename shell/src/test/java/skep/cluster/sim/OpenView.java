@@ -88,7 +88,7 @@ final class OpenView {
     world.schedule(HEARTBEAT, this::beat);
   }
 
-  /// Returns the problems that a dashboard would show if it were opened now; none without a leader.
+  /// Returns the problems that a newly opened dashboard would show, or none without a leader.
   List<Problem> problems() {
     try (var fresh = new SteppedWatch(client, world::now, (_, _) -> () -> {})) {
       var seen = fresh.beat();

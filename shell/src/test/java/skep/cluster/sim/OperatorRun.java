@@ -31,7 +31,7 @@ import skep.shell.Operator.Visit;
 final class OperatorRun implements Operator.Terminal {
   private static final String STATUS = "status shop";
 
-  /// In place of a command's text, the operator takes the problems' lists of remedies.
+  /// This entry of `LOOKS` is no command: the operator follows the problems' lists of remedies.
   private static final String REMEDIES = "remedies";
 
   private static final List<String> LOOKS =

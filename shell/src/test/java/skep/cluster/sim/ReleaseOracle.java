@@ -191,7 +191,7 @@ final class ReleaseOracle {
     var web = service(state, WEB).map(it -> code(it).image()).orElse("");
     if (url.equals(Optional.of(UrlOutcome.FAILED))) {
       script.saw(Situation.URL_FAILED);
-      // The requests have reached an earlier version if this one is still held.
+      // While the rollout is held, the failed requests went to an earlier version.
       if (project.quality(web) == Quality.GOOD
           && service(state, WEB).filter(it -> it.rollout().isHeld()).isEmpty()
           && deployment.urlCheck().get().reason().contains("requests failed")) {

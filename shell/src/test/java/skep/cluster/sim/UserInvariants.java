@@ -504,7 +504,7 @@ final class UserInvariants implements SimContainers.Listener {
     boolean isGood =
         up.scope().stream()
             .allMatch(name -> project.quality(up.release.image(name)) == Quality.GOOD);
-    // A URL at which an earlier release has failed also fails a release that leaves it alone.
+    // A release without `web` also fails its URL check if an earlier, failing `web` still serves.
     isGood &=
         up.scope().contains(WEB)
             || containers

@@ -50,8 +50,8 @@ public final class VirtualSwarm extends ScriptedSwarm {
   /// A wait that takes longer than this goes on in real time, for work of real threads.
   private static final Duration SKIPPED_MAX = Duration.ofMinutes(10);
 
-  /// All swarms share the keys of this entry, because making them costs more than the rest of a
-  /// swarm's start. Each has an id of its own.
+  /// All swarms share the keys of this log entry, because generating keys takes longer than the
+  /// rest of a swarm's start. Each swarm has its own id.
   private static final InitCluster FIRST =
       Founding.of(
               new InitRequest(
@@ -73,9 +73,10 @@ public final class VirtualSwarm extends ScriptedSwarm {
     this(true, List.of(roles), Set.of());
   }
 
-  /// The same for a test that asks a manager which is cut off from the leader for good. That node
-  /// refuses at once a request that needs the leader. Any other node waits for an election in real
-  /// time, because simulated managers always count as reachable.
+  /// Starts a swarm for a test that sends requests to a manager which stays cut off from the
+  /// leader. The manager `node` has an election timeout of zero, so it refuses at once a request
+  /// that needs the leader. Any other node waits for an election in real time, because simulated
+  /// managers always count as reachable.
   public static VirtualSwarm withImpatient(int node, String... roles) throws IOException {
     return new VirtualSwarm(true, List.of(roles), Set.of(node));
   }

@@ -57,7 +57,7 @@ class WebReleaseTest {
     return new Life(Optional.of(Duration.ofSeconds(seconds)), Optional.empty());
   }
 
-  /// @param deploy the keys of `deploy` of a `web` that has a volume, and so stops first
+  /// @param deploy the `deploy` section of `web`, which has a volume and so is updated stop-first
   private static String file(int version, String deploy, String... others) {
     return """
         name: shop
@@ -111,7 +111,8 @@ class WebReleaseTest {
           assertThat(output(run.skep("status shop"), 1))
               .containsPattern("url +FAILING .*status 400");
 
-          // A stack keeps only ten deployments, so the status has to outlast the good one.
+          // A stack keeps only ten deployments, so the good release's HTTP status has to be
+          // remembered after its deployment is dropped.
           for (int version = 2; version < 14; version++) {
             assertThat(run.up(file(version, ""), "--timeout 10s").exit()).isEqualTo(1);
           }
@@ -251,7 +252,7 @@ class WebReleaseTest {
               .contains("shop_mailer.1 has crashed 3 times")
               .doesNotContain(DOWN);
 
-          // Each repetition begins while a task runs that lives longer than the usual observation.
+          // Each repeated `up` begins while a task is running, and must wait for that task's crash.
           for (int seconds : List.of(4, 7, 12)) {
             life.set(seconds);
             run.awaitTask("mailer");

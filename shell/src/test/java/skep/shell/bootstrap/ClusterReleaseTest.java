@@ -382,7 +382,8 @@ final class ClusterReleaseTest {
     db.write(3, "idle");
   }
 
-  /// A client of a leader that does not know this query parameter.
+  /// Returns a client that renames the query parameter `name`, to simulate a leader that ignores
+  /// it.
   private ApiClient withoutParameter(String name) {
     var daemon = DaemonDialer.unix(db.swarm.socket(1));
     DaemonDialer dialer =

@@ -42,7 +42,8 @@ final class MembersSimulationTest {
   /// The node that is being rebooted; 0 for none.
   private int rebooting;
 
-  /// By default each shape has one seed, and health follows a primary in two of them.
+  /// By default each shape has one seed. In two of the shapes, the members' health depends on a
+  /// primary.
   static IntStream seeds() {
     int first = Integer.getInteger("skep.first", 2);
     return IntStream.range(first, first + Integer.getInteger("skep.seeds", 4));

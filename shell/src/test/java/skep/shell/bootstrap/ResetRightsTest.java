@@ -13,7 +13,8 @@ import skep.bootstrap.host.RemoteHost;
 import skep.bootstrap.host.Script;
 import skep.common.UserError;
 
-/// Which hosts stop `bootstrap reset` before it changes any. `MixedHostsTest` has a real sudo.
+/// Tests which failures to become root stop `bootstrap reset` before it changes any host.
+/// `MixedHostsTest` covers this with a real sudo.
 final class ResetRightsTest {
   /// A host that runs scripts only as the login's user.
   private record RootlessHost(Reason reason) implements RemoteHost {

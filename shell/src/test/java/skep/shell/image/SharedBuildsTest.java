@@ -59,7 +59,7 @@ final class SharedBuildsTest {
     return swarm.skep(Map.of("HOME", "/nowhere", "PWD", directory.toString(), "PATH", path), line);
   }
 
-  /// The builds and exports since the last call.
+  /// Returns the calls of `docker build` and `docker save` since this method last ran.
   private List<String> calls() throws IOException {
     var calls = Files.readAllLines(directory.resolve("log"));
     Files.delete(directory.resolve("log"));

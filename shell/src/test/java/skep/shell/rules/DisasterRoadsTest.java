@@ -17,8 +17,8 @@ import skep.cluster.data.copier.InProcessCopier;
 import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 
-/// `up --restore` and `volume restore` beside lost hosts, small nodes and other swarms. The last
-/// node takes the commands.
+/// Tests `up --restore` and `volume restore` with lost hosts, nodes that are too small, and backups
+/// of other swarms. The last node takes the commands.
 final class DisasterRoadsTest {
   @TempDir Path directory;
   private ComposeDirectory shop;
@@ -67,7 +67,7 @@ final class DisasterRoadsTest {
     compose("deploy: {placement: {constraints: [node.labels.away!=1]}}", settings);
   }
 
-  /// Types the one command that the error of `up --restore` names first.
+  /// Expects `up --restore` to be refused, and runs the first command that the error names.
   private void obeyRefusal(VirtualSwarm swarm, String expected, String flags) {
     var refusal = skep(swarm, "up --restore").exits(4).err();
     assertThat(refusal).contains(expected);

@@ -21,14 +21,15 @@ import skep.core.routing.IngressRouter;
 import skep.ingress.table.IngressTable.Backend;
 import skep.model.Task.TaskState;
 
-/// A version offers its files for 5 s after its last page, and no command waits for that.
+/// A replaced version still serves its static files for 5 s after it has left the route's backends.
+/// No command waits for that time.
 final class LingeringTasksTest {
   private static final Duration PROMISED = Duration.ofSeconds(5);
 
   @TempDir Path directory;
   @AutoClose private VirtualSwarm swarm;
 
-  /// By the value of `VERSION`.
+  /// When each version last served pages, and last offered files. The keys are `VERSION=n`.
   private final Map<String, Instant> lastPage = new ConcurrentHashMap<>();
 
   private final Map<String, Instant> lastFile = new ConcurrentHashMap<>();
@@ -41,7 +42,7 @@ final class LingeringTasksTest {
     swarm.every(Duration.ofMillis(50), this::sample);
   }
 
-  /// The clock still runs while the managers stop.
+  /// Sampling has to end first, because the clock still runs while the managers stop.
   @AfterEach
   void stopSampling() {
     isSampling = false;

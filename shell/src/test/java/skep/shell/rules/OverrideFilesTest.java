@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 
-/// `up` deploys no override file that it has found by itself without saying so first.
+/// `up` tells the user before it deploys an override file that it has found automatically.
 final class OverrideFilesTest {
   private static final String OVERRIDE = "compose.override.yaml";
   private static final String HINT =

@@ -25,7 +25,8 @@ import skep.view.Problem;
 import skep.watch.SteppedWatch;
 import skep.watch.ViewPart;
 
-/// No interface reports as healthy what it could not read.
+/// Neither a command nor the dashboard reports a part of the swarm as healthy if it could not read
+/// that part.
 final class RefusedPartsTest {
   private static final String REASON = "the leader is too busy";
   private static final Map<String, String> HOME = Map.of("HOME", "/nowhere");
@@ -118,7 +119,8 @@ final class RefusedPartsTest {
         .contains("\"Healthy\":true");
   }
 
-  /// The dashboard follows certificates and networks as objects, and has no view without them.
+  /// Certificates and networks are left out, because the dashboard watches them as objects and
+  /// shows no view without them.
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,

@@ -20,7 +20,7 @@ import skep.model.ContainerSpec;
 import skep.shell.Run;
 import skep.shell.user.SampleKeys;
 
-/// Nobody undoes a replaced variable or another's commit without being told.
+/// A command warns before it restores a replaced variable, or undoes somebody else's commit.
 final class TakenBackChangesTest {
   private static final String REPLACED = "PASSWORD was replaced, but its earlier value";
   private static final String STALE = "has commits that this checkout lacks";
@@ -60,7 +60,8 @@ final class TakenBackChangesTest {
     return skep(shop, line);
   }
 
-  /// Once the old tasks have gone. A spec names the version of each secret and config.
+  /// Waits until the old tasks have ended, and returns the specs of the running tasks. A spec names
+  /// the version of each secret and config.
   private List<ContainerSpec> runningSpecs() {
     swarm.pass(Duration.ofMinutes(1));
     return swarm.running("shop_web").stream().map(it -> it.task().spec().containerSpec()).toList();

@@ -39,7 +39,7 @@ class ServiceToolsTest {
     return web(new FakeApi(), tasks);
   }
 
-  /// @param first its responses are given first
+  /// @param first an API whose queued responses come before those that this method adds
   private static FakeApi web(FakeApi first, String... tasks) {
     return first
         .on("GET /services/web", SERVICE)

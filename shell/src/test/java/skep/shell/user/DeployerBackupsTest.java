@@ -21,8 +21,8 @@ import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 import skep.text.JsonText;
 
-/// What a deployer's key can do to a project with backups, by real commands. The backups are due
-/// only on 29 February.
+/// Tests with real commands what a deployer's key can do to a project with backups. The backups are
+/// due only on 29 February.
 final class DeployerBackupsTest {
   private static final String SETTINGS =
       "x-skep-backup: {repo: /mnt/backups, password-secret: restic, schedule: '0 3 29 2 *', standby: 5m}\n";
@@ -36,10 +36,11 @@ final class DeployerBackupsTest {
 
   private static final String ONE_VOLUME = PROJECT.replaceFirst(", /cache.*]", "]");
 
-  /// For each route that a deployer may write, the attempts on the project `shop`, in order: the
-  /// route, whether the attempt is carried out, and its command or its path and body. `plain.yaml`
-  /// is the project without its backups, which was also its first release. What omits them is
-  /// carried out as long as a service has settings to keep.
+  /// A deployer's attempts on the project `shop`, in order, with at least one for each route that a
+  /// deployer may write. The columns are the route, whether the attempt succeeds, and the command
+  /// or the path and body. `plain.yaml` is the project without backup settings, which was also its
+  /// first release. A change that omits the settings succeeds as long as a deployed service has
+  /// settings that the leader can keep.
   private static final String ATTEMPTS =
       """
       POST /skep/services/{id}/rollback    | yes | service rollback -d --to 1 shop_db
@@ -140,7 +141,7 @@ final class DeployerBackupsTest {
     Files.writeString(root.resolve("checkout/compose.yaml"), text);
   }
 
-  /// After the leader has had time to store plans and standbys.
+  /// Lets the leader store backup plans and standby settings, and returns a field of the volume.
   private static String volume(String name, String field) {
     swarm.pass(Duration.ofSeconds(3));
     return JsonText.read(swarm.client().get("/skep/volumes/" + name).body()).at(field).toString();

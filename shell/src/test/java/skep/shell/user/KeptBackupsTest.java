@@ -28,8 +28,8 @@ import skep.shell.Run;
 import skep.spec.ProjectBackup;
 import skep.text.JsonText;
 
-/// What files and releases without backup settings do to a project that has them. The backups are
-/// due only on 29 February.
+/// Tests what happens to a project's backup settings when a file or a rollback omits them. The
+/// backups are due only on 29 February.
 final class KeptBackupsTest {
   private static final String CRON = "0 3 29 2 *";
   private static final String REPOSITORY = "repo: /mnt/backups, password-secret: restic";
@@ -350,7 +350,7 @@ final class KeptBackupsTest {
     receiver.start();
     try {
       skep("swarm update --webhook http://127.0.0.1:" + receiver.getAddress().getPort()).exits(0);
-      // The task's plan is that of shop_a at first.
+      // At first, the backup plan for all volumes of the task is stored under `shop_a`.
       up(key(ALL) + PROJECT.replace("[", "['a:/a', ").replace("{data:", "{a: {}, data:"));
       up(key(ALL) + PROJECT);
       skep("down").exits(0);

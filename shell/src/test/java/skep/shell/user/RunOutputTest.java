@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
 
-/// Who reads the output of `run`, while its job exists and afterwards.
+/// Tests who may read the output of `run`, while its job exists and afterwards.
 final class RunOutputTest {
   private static final int VIEWER = 1;
   private static final int DEPLOYER = 2;
@@ -51,7 +51,7 @@ final class RunOutputTest {
     return swarm.skep("service ps -q --no-trunc " + name).out().strip();
   }
 
-  /// Returns when the node has removed the container, and so has saved what it saves.
+  /// Removes the service, and waits until its node has saved the container's log.
   private void remove(String name) {
     swarm.skep("service rm " + name).exits(0);
     swarm.pass(Duration.ofSeconds(15));

@@ -49,7 +49,7 @@ final class DaemonClientTest {
     assertThat(copy()).isEqualTo(code);
   }
 
-  /// Returns the client that the built launcher has.
+  /// Returns the Perl client that the build has inserted into the launcher.
   private static String copy() {
     return FactsScript.resource("launch.sh").split("\ndaemon_client='", 2)[1].split("'", 2)[0];
   }

@@ -58,7 +58,7 @@ final class TimelineTest {
             "· web  service scaled: replicas 1 -> 2, by bob as root@m1");
   }
 
-  /// The incident has the minutes 10 and 11.
+  /// The incident covers minutes 10 and 11. An expected row begins with `START:LENGTH` in minutes.
   @ParameterizedTest
   @CsvSource({
     "DISCONNECTED, 11, 10:2 ✖ DOWN: heartbeat failure",

@@ -12,7 +12,7 @@ public final class ListedRoles {
     return Set.copyOf(RouteRoles.RULES.keySet());
   }
 
-  /// The routes other than reads that a deployer may call.
+  /// Returns the routes that a deployer may call with a method other than GET and HEAD.
   public static List<String> ofDeployers() {
     return RouteRoles.RULES.entrySet().stream()
         .filter(rule -> rule.getValue().role() != UserRole.ADMIN)

@@ -442,7 +442,7 @@ class NodeBackupsTest {
     assertVerificationFailsAfter("rm $file");
   }
 
-  /// @param damage a script that gets the `$file` with the snapshot's root directory
+  /// @param damage a script that damages `$file`, the pack file with the snapshot's root tree
   private void assertVerificationFailsAfter(String damage) {
     run(order("first", "swarm", Map.of()));
     assertThat(verify("good", "swarm").error()).isEmpty();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Which Engine a daemon takes. No test here connects.
+/// Tests which Docker Engine a daemon chooses. No test connects to an Engine.
 final class EngineChoiceTest {
   private static final String DEFAULT = "unix:///var/run/docker.sock";
 

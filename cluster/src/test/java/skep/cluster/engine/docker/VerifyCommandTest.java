@@ -71,7 +71,7 @@ class VerifyCommandTest {
     return result.get().error();
   }
 
-  /// A service with a host directory.
+  /// Returns the model for the scratch container: a task with a read-only bind mount.
   private ScratchModel model() {
     var task =
         ModelJson.read(

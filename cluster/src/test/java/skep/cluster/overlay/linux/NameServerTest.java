@@ -316,7 +316,7 @@ class NameServerTest {
         .isEmpty();
   }
 
-  /// The task of `skep run store_web`, whose first network has another project's `db`.
+  /// Returns the task of `skep run store_web`. Its first network has another project's `db`.
   private Task oneOffBesideTwoDatabases() {
     service("store_web", 1, "", "balancer", "store");
     service("store_db", 1, "", "store");
@@ -406,7 +406,8 @@ class NameServerTest {
     return answer(task, name, DnsQuery.A);
   }
 
-  /// Adds the task to the clients as its node saves it. Without a table, no socket is opened.
+  /// Adds the task to the DNS clients, in the form that its node saves. [NetworkServices] opens no
+  /// socket here, because it gets no overlay table.
   private void join(Task task, boolean isInternal) throws IOException {
     var file = directory.resolve(LinuxOverlay.CLIENTS_FILE);
     try (var services = new NetworkServices("n1", directory.resolve("none"), file, _ -> {})) {

@@ -263,8 +263,8 @@ class VirtualIpsTest {
     }
   }
 
-  /// As in [PortTunnel], the connection is translated and has no mark, and here its server speaks
-  /// first after the change.
+  /// As with [PortTunnel], the connection goes through DNAT and has no mark. After each change of
+  /// the rules, the server sends first.
   @Test
   @Tag("lab")
   void the_first_task_of_a_service_breaks_no_connection_to_an_encrypted_port() throws Exception {

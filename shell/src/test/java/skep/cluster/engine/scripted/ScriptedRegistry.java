@@ -29,12 +29,12 @@ public final class ScriptedRegistry implements EngineDialer {
   private volatile boolean isListening = true;
   private volatile Consumer<String> builder = _ -> {};
 
-  /// @param action gets the tag of each build
+  /// @param action is called with the tag of each build request
   public void onBuild(Consumer<String> action) {
     builder = action;
   }
 
-  /// As if the Engine had stopped.
+  /// Refuses all further connections, as a stopped Engine does.
   public void refuseConnections() {
     isListening = false;
   }
