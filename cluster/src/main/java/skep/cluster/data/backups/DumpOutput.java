@@ -65,6 +65,9 @@ final class DumpOutput extends InputStream {
     return new FilterOutputStream(OutputStream.nullOutputStream()) {
       @Override
       public void write(byte[] bytes, int offset, int length) throws IOException {
+        if (isComplete) {
+          throw EngineException.refused("the command has ended");
+        }
         try {
           process.write(Arrays.copyOfRange(bytes, offset, offset + length));
         } catch (InterruptedException e) {

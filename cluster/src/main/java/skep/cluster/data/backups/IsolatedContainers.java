@@ -8,8 +8,12 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.commons.io.function.IOConsumer;
+import org.apache.commons.io.function.IORunnable;
 import skep.base.Failures;
 import skep.client.BackupCalls.ScratchModel;
 import skep.client.VolumeBackups.BackupSnapshot;
@@ -28,6 +32,7 @@ import skep.text.GoDuration;
 /// to load a dump into the service. The methods block, and an interrupt cancels them.
 record IsolatedContainers(ScratchStarter starter, InstantSource clock) {
   private static final Duration POLL = Duration.ofSeconds(1);
+  private static final Duration RESTIC_EXIT_TIMEOUT = Duration.ofMinutes(1);
   private static final int OUTPUT_CHARS_MAX = 400;
 
   /// The timeout is long, because a database flushes its cache when it stops.
@@ -73,7 +78,10 @@ record IsolatedContainers(ScratchStarter starter, InstantSource clock) {
     }
     try (var container = starter.start(model, List.of(), mounts)) {
       try {
-        feed(container.exec(DumpOutput.request(model.loadCommand(), true)), restic, dump, scratch);
+        feed(
+            container.exec(DumpOutput.request(model.loadCommand(), true)),
+            input -> restic.dump(scratch::run, dump.id(), Restic.DUMP_FILE, input),
+            () -> requireRoom(scratch));
         container.stop();
       } catch (IOException | EngineException e) {
         var exit = container.exit();
@@ -97,21 +105,28 @@ record IsolatedContainers(ScratchStarter starter, InstantSource clock) {
 
   /// Pipes the dump into the load command, and fails unless the command receives the whole dump and
   /// exits with 0.
-  private static void feed(
-      ExecProcess process, Restic restic, BackupSnapshot dump, CopyDirectory scratch)
+  ///
+  /// @param dump writes the dump to the command's input
+  /// @param roomCheck is repeated from the end of the dump until the command exits
+  static void feed(ExecProcess process, IOConsumer<OutputStream> dump, IORunnable roomCheck)
       throws IOException {
     var isFed = new AtomicBoolean();
+    var dumpEnded = new CountDownLatch(1);
     var failure = new AtomicReference<Optional<IOException>>(Optional.empty());
     try (var output = new DumpOutput(process, false)) {
       Runnable feeding =
           () -> {
             try {
-              restic.dump(scratch::run, dump.id(), Restic.DUMP_FILE, output.input());
-              isFed.set(true);
+              try {
+                dump.accept(output.input());
+                isFed.set(true);
+              } finally {
+                dumpEnded.countDown();
+              }
               process.closeInput();
               while (true) {
                 Thread.sleep(POLL);
-                requireRoom(scratch);
+                roomCheck.run();
               }
             } catch (IOException e) {
               failure.set(Optional.of(e));
@@ -123,6 +138,10 @@ record IsolatedContainers(ScratchStarter starter, InstantSource clock) {
       var feeder = Thread.ofPlatform().daemon().name("skep-load").start(feeding);
       try {
         output.transferTo(OutputStream.nullOutputStream());
+        // A command that stops at the dump's end marker can exit before restic does.
+        var _ = dumpEnded.await(RESTIC_EXIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      } catch (InterruptedException _) {
+        throw Failures.interrupted("the load was cancelled");
       } catch (IOException e) {
         throw new IOException(
             "cannot load the dump: " + Failures.message(failure.get().orElse(e)), e);
