@@ -165,11 +165,12 @@ public final class HttpProbe {
     }
   }
 
-  private static List<Object> normalized(URI url) {
-    int usualPort = "https".equalsIgnoreCase(url.getScheme()) ? 443 : 80;
+  /// Uses the authority, because [URI] has no host and no port for a name with an underscore.
+  private static List<String> normalized(URI url) {
+    var usualPort = "https".equalsIgnoreCase(url.getScheme()) ? ":443$" : ":80$";
+    var authority = Objects.toString(url.getRawAuthority(), "").replaceFirst(usualPort, "");
     return List.of(
-        (url.getScheme() + "://" + url.getHost()).toLowerCase(Locale.ROOT),
-        url.getPort() < 0 ? usualPort : url.getPort(),
+        (url.getScheme() + "://" + authority).toLowerCase(Locale.ROOT),
         Objects.toString(url.getRawPath(), "").replaceFirst("^/", ""),
         Objects.toString(url.getRawQuery(), ""));
   }

@@ -83,6 +83,8 @@ final class HttpProbeTest {
           shop.test     | 80         | /login                   | false
           shop.test     | 80         | not a URL                | false
           shop.test     | 80         | mailto:ann@shop.test     | false
+          my_shop.test  | 80         | https://my_shop.test:443 | true
+          my_shop.test  | 80         | https://w.my_shop.test/  | false
           shop.test/app | 80         | /app/                    | false
           shop.test/app | 80         | https://shop.test/app    | true
           shop.test/app | 80,strip   | /                        | false
