@@ -151,6 +151,10 @@ public final class KeptBackups {
 
   private static Map<String, String> rolledBack(Mount mount, Map<String, String> current) {
     var labels = rolledBack(OF_VOLUME, labels(mount), current);
+    // A volume has one method, so the earlier release's dump replaces a live backup.
+    if (labels.containsKey(OF_VOLUME + "command")) {
+      labels.remove(OF_VOLUME + BackupOptions.LIVE);
+    }
     OF_STANDBY.forEach(label -> labels.compute(label, (_, _) -> current.get(label)));
     return labels;
   }

@@ -300,6 +300,20 @@ final class KeptBackupsTest {
   }
 
   @Test
+  void a_rollback_from_a_live_backup_to_a_dump_keeps_the_schedule() throws IOException {
+    up(LABELLED.replace("skep.standby", "skep.backup.command: save, skep.standby"));
+    up(
+        LABELLED
+            .replace("skep.standby", "skep.backup.live: 'true', skep.standby")
+            .replace("/db,", "/db:2,"));
+
+    skep("rollback").exits(0);
+
+    assertProtected();
+    assertThat(volume("Backup.Plan")).contains("save");
+  }
+
+  @Test
   void an_automatic_rollback_keeps_what_the_failed_release_has_set_up() throws IOException {
     var project =
         PROJECT.replace(
