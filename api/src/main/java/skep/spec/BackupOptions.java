@@ -154,11 +154,16 @@ public record BackupOptions(String prefix, SortedMap<String, String> values) {
     return duration("max-pause", DEFAULT_MAX_PAUSE, Duration.ofMinutes(10));
   }
 
+  /// Returns the option `repo` without trailing slashes. Unlike [#repository], it never throws.
+  public String location() {
+    return text("repo").replaceFirst("(?<=[^/:])/+$", "");
+  }
+
   public BackupRepository repository() {
     values.forEach(this::checkOption);
     var repository =
         new BackupRepository(
-            text("repo").replaceFirst("(?<=[^/:])/+$", ""),
+            location(),
             text("password-secret"),
             text("s3-key-id-secret"),
             text("s3-key-secret"),

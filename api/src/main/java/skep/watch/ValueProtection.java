@@ -51,7 +51,7 @@ record ValueProtection(String project, List<Service> services, ProjectData data)
 
   private boolean isInProjectRepository(BackupInfo backup) {
     var location = backup.plan().orElseThrow().repository().location();
-    return data.settings().stream().anyMatch(it -> it.options().values().containsValue(location));
+    return data.settings().stream().anyMatch(it -> it.options().location().equals(location));
   }
 
   /// Whether the service may use stored values. A spec does not show which of its variables are

@@ -365,6 +365,8 @@ final class RestoredValuesTest {
 
   @Test
   void files_in_place_that_the_swarm_has_not_stored_yet_are_a_gap() throws IOException {
+    // A trailing slash names the same repository.
+    shop.compose(SERVICES + settings().replace("/repository,", "/repository/,"));
     try (var swarm = new VirtualSwarm()) {
       swarm.shareFiles(1);
       deployAndBackUp(swarm, "--in-place");
