@@ -443,7 +443,7 @@ public final class ProjectRestore {
     if (StandbyText.isPromotable(volume)
         && volume.standby().flatMap(StandbyInfo::asOf).filter(backedUp::isAfter).isEmpty()) {
       return Optional.of(
-          "its host is lost, and its standby copy is newer than its backup; run `%s` first"
+          "its host is lost, and its standby copy is newer than the last backup that this swarm knows; run `%s` first"
               .formatted(StandbyText.promoteCommand(volume)));
     }
     return volume.copies(CopyRole.HOME).stream()

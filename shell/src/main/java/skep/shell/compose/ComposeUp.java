@@ -136,19 +136,22 @@ final class ComposeUp {
   }
 
   private static Exit run(CommandContext context, Arguments arguments) {
-    for (var flags : CONFLICTS) {
-      for (var other : flags.subList(1, flags.size())) {
-        if (isGiven(arguments.untracked(), flags.getFirst())
+    for (var conflict : CONFLICTS) {
+      for (var other : conflict.subList(1, conflict.size())) {
+        if (isGiven(arguments.untracked(), conflict.getFirst())
             && isGiven(arguments.untracked(), other)) {
           throw UserError.usage(
-              "%s and %s exclude each other".formatted(flags.getFirst(), other), "use one of them");
+              "%s and %s exclude each other".formatted(conflict.getFirst(), other),
+              "use one of them");
         }
       }
     }
     if (arguments.isOn("--menu")) {
       throw UserError.usage("skep compose up has no menu", "use `skep dash`");
     }
-    if (arguments.isOn("--always-recreate-deps") && !arguments.isOn("--force-recreate")) {
+    boolean renews = arguments.isOn(RENEW);
+    var flags = renews ? ComposeArguments.with(arguments, "--force-recreate", "true") : arguments;
+    if (arguments.isOn("--always-recreate-deps") && !flags.isOn("--force-recreate")) {
       if (!arguments.positionals().isEmpty()) {
         throw UserError.usage(
             "--always-recreate-deps needs --force-recreate",
@@ -163,8 +166,6 @@ final class ComposeUp {
         context.warn("warning: %s has no effect with %s".formatted(flag, detaching.getFirst()));
       }
     }
-    boolean renews = arguments.isOn(RENEW);
-    var flags = renews ? ComposeArguments.with(arguments, "--force-recreate", "true") : arguments;
     var deploy = ComposeDeploy.open(context, flags, arguments.positionals());
     if (renews) {
       requireNoAnonymousVolumes(deploy.stack());

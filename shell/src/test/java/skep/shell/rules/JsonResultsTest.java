@@ -142,6 +142,14 @@ final class JsonResultsTest {
   }
 
   @Test
+  void a_flag_that_takes_effect_through_another_flag_gets_no_warning() throws IOException {
+    var line = "compose up -d --dry-run --always-recreate-deps --renew-anon-volumes";
+
+    assertThat(swarm.skep(project("renewed", "command: idle").line(line)).exits(0).err())
+        .doesNotContain("has no effect");
+  }
+
+  @Test
   void the_start_of_a_kept_service_is_a_pending_change() throws IOException {
     var kept = project("kept", "command: idle");
     var check = "compose up --no-recreate --dry-run --exit-code";
