@@ -29,8 +29,7 @@ final class DjangoUpgradeTest {
       """;
 
   @AutoClose
-  private final BareHosts hosts =
-      BareHosts.many(4, "--rough", "--containerd-store", "h1,h2,h3,h4");
+  private final BareHosts hosts = BareHosts.many(4, "--rough", "--containerd-store", "h1,h2,h3,h4");
 
   private final Project project = new Project(hosts.lab(), "notes");
   private final Browser browser = Browser.of(hosts.lab(), hosts.lab().hosts().subList(0, 3));
@@ -101,8 +100,7 @@ final class DjangoUpgradeTest {
 
     assertThat(visitors.broken()).as("of %d loads", visitors.loads()).isEmpty();
     assertThat(visitors.versions()).containsExactly(1, 2);
-    assertThat(List.of(project.containers("db"), project.containers("redis")))
-        .isEqualTo(databases);
+    assertThat(List.of(project.containers("db"), project.containers("redis"))).isEqualTo(databases);
   }
 
   @Test

@@ -50,7 +50,9 @@ final class EverythingLostTest {
       var laptop = first.in("fresh/notes");
 
       var steps = ManualBlock.under("runbooks.md", "Everything lost");
-      laptop.type(steps.getFirst().text().replaceFirst("root@.*", "--yes " + login(operator, 2))).ok();
+      laptop
+          .type(steps.getFirst().text().replaceFirst("root@.*", "--yes " + login(operator, 2)))
+          .ok();
       var restore =
           steps
               .getLast()
@@ -79,7 +81,9 @@ final class EverythingLostTest {
   private String runAndBackUp(DjangoLaptop laptop) {
     laptop.type("skep bootstrap apply --yes --open-firewall " + login(laptop.operator(), 1)).ok();
     laptop.type("skep up").ok();
-    laptop.type("""
+    laptop
+        .type(
+            """
         skep exec -T web python manage.py shell -c "
         from notes.models import Note; from django.core.files.base import ContentFile
         for n in range(20): Note.objects.create(text=f'note {n}', attachment=ContentFile(bytes([n]) * 50000, name=f'{n}.bin'))"
@@ -93,7 +97,8 @@ final class EverythingLostTest {
     }
     laptop.type("git commit -qam backups; skep up").ok();
     assertThat(laptop.type("skep backup --verify").ok()).contains("dump of notes_data");
-    assertThat(laptop.type("skep volume restic notes_media ls latest --tag volume=notes_media").ok())
+    assertThat(
+            laptop.type("skep volume restic notes_media ls latest --tag volume=notes_media").ok())
         .contains("/.live/_data/19.bin");
     assertThat(laptop.type("skep status").stdout().lines())
         .noneMatch(line -> line.matches(" *data +(GAP|FAILING).*"))

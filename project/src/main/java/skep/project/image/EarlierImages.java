@@ -59,7 +59,7 @@ public final class EarlierImages {
 
   /// Whether a digest of this tag is kept for the service.
   public static boolean has(PlanContext context, String stack, String service, String tagged) {
-    return read(context, stack).stream()
+    return context.get(StacksApi.keptImages(stack)).stream()
         .anyMatch(
             kept -> kept.service().equals(service) && ImageName.isPinned(kept.image(), tagged));
   }

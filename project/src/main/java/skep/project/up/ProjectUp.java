@@ -178,7 +178,9 @@ public final class ProjectUp {
   /// Corrects the error's text, and adds which services this run has already removed.
   private UserError withEarlierChanges(UserError e) {
     var message = corrected(String.valueOf(e.getMessage()));
-    if (!executor.removed().isEmpty() && e.exit() != Exit.TIMED_OUT && e.exit() != Exit.INTERRUPTED) {
+    if (!executor.removed().isEmpty()
+        && e.exit() != Exit.TIMED_OUT
+        && e.exit() != Exit.INTERRUPTED) {
       message =
           "%s was removed, and its data is kept. Then the next step failed: %s"
               .formatted(String.join(", ", executor.removed()), message);

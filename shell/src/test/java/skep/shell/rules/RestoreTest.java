@@ -99,7 +99,10 @@ final class RestoreTest {
 
       var tooSmall = "networks: {default: {ipam: {config: [{subnet: 10.200.0.0/29}]}}}\n";
       new ComposeDirectory(directory.resolve("shop"))
-          .compose(SERVICES.replace("[token]", "[token]\n    scale: 9") + tooSmall + backupSettings(directory.resolve("repository")));
+          .compose(
+              SERVICES.replace("[token]", "[token]\n    scale: 9")
+                  + tooSmall
+                  + backupSettings(directory.resolve("repository")));
       var late = up(swarm, "--restore").exits(4);
       assertThat(late.out()).contains("restored shop_thumbs");
 
