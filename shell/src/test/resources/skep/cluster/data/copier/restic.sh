@@ -30,7 +30,8 @@ repo=/${repo#*/}
 
 case $command in
   help) exec echo --sparse ;;
-  init) mkdir -p "$repo" && exec cp "$password" "$repo/password" ;;
+  # The nodes of a test share one file system, so another node may read the password meanwhile.
+  init) mkdir -p "$repo" && cp "$password" "$repo/new.$$" && exec mv -f "$repo/new.$$" "$repo/password" ;;
 esac
 [ -e "$repo/password" ] ||
   fail "no such file or directory. Is there a repository at the following location?"
