@@ -109,7 +109,7 @@ final class DjangoUpgradeTest {
     laptop.type(ADD_NOTE.formatted("late")).ok();
     assertThat(browser.open("/").body()).contains("early note", "late note");
 
-    laptop.type("skep down --volumes --yes").ok();
+    laptop.type("skep down; skep volume rm --yes notes_data notes_media notes_queue").ok();
     laptop.type("skep up --restore --restore-at " + backedUpAt).ok();
 
     PageVisitors.awaitVersion(browser, 2);
