@@ -131,14 +131,7 @@ fi
 exec_installed_maven() {
   installed=$(mvn --version 2>/dev/null | sed -n 's/.*Apache Maven \([0-9][0-9.]*\).*/\1/p') || installed=
   case "$installed" in
-  3.8.[7-9])
-    verbose "using the installed Maven $installed"
-    # 3.8 does not read MAVEN_ARGS itself, and its libraries make JDK 25 warn on every run
-    export MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS-}"
-    # shellcheck disable=SC2086 # several options in one variable
-    exec mvn ${MAVEN_ARGS-} "$@"
-    ;;
-  3.9.*)
+  3.[1-9][0-9].*)
     verbose "using the installed Maven $installed"
     exec mvn "$@"
     ;;
@@ -147,7 +140,7 @@ exec_installed_maven() {
 
 fetch_failed() {
   echo "mvnw: cannot download Maven from $(printf %s "$distributionUrl" | sed 's|//[^/]*@|//|')" >&2
-  die "hint: check the network and https_proxy, set MVNW_REPOURL to a Maven repository that can be reached, or install Maven 3.9"
+  die "hint: check the network and https_proxy, set MVNW_REPOURL to a Maven repository that can be reached, or install Maven 3.10"
 }
 
 # parse distributionUrl and optional distributionSha256Sum, requires .mvn/wrapper/maven-wrapper.properties

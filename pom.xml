@@ -37,8 +37,8 @@
     <jackson.version>2.23.1</jackson.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jetty.version>12.1.16</jetty.version>
-    <jsch.version>2.28.8</jsch.version>
-    <jgroups.version>5.5.7.Final</jgroups.version>
+    <jsch.version>2.28.10</jsch.version>
+    <jgroups.version>5.5.9.Final</jgroups.version>
     <jline.version>3.30.17</jline.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jsr305.version>3.0.2</jsr305.version>
@@ -49,14 +49,14 @@
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml.engine.version>3.2</snakeyaml.engine.version>
-    <record.builder.version>52</record.builder.version>
+    <record.builder.version>53</record.builder.version>
     <slf4j.version>2.0.20</slf4j.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
-    <errorprone.version>2.52.0</errorprone.version>
-    <jacoco.version>0.8.15</jacoco.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <junit.version>6.1.3</junit.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <!-- tests with one of these tags do not run; see the profiles `lab` and `slow` -->
     <skep.excluded.tags>lab,slow</skep.excluded.tags>
     <!-- only ends a test that hangs, so that the run names it -->
@@ -422,7 +422,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -432,27 +432,27 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -462,7 +462,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.9.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -476,7 +476,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>house-rules</id>
@@ -490,7 +490,7 @@
                   <message>skep is built with a JDK 25; ./mvnw finds or fetches one by itself.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8.7,4)</version>
+                  <version>[3.10,4)</version>
                 </requireMavenVersion>
                 <requirePluginVersions />
                 <requireUpperBoundDeps />
@@ -511,12 +511,11 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <googleJavaFormat>
-              <!-- 1.37.0 fails with this Spotless: a reflection error -->
-              <version>1.36.1</version>
+              <version>2.0.0</version>
             </googleJavaFormat>
           </java>
         </configuration>
@@ -546,7 +545,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- -Dskep.seed=N and -Dskep.rewrite=true on Maven's command line reach the tests as they are:
                Surefire hands on every property given there -->

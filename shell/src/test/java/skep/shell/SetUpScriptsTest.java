@@ -40,7 +40,7 @@ final class SetUpScriptsTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath();
   private static final String INDEX = "/v3/assets/latest/25/hotspot";
   private static final String MAVEN =
-      "/org/apache/maven/apache-maven/3.9.0/apache-maven-3.9.0-bin.zip";
+      "/org/apache/maven/apache-maven/3.10.0/apache-maven-3.10.0-bin.zip";
   private static final int TIMEOUT_SECONDS = 120;
 
   @TempDir Path home;
@@ -238,7 +238,7 @@ final class SetUpScriptsTest {
   private void checkOut(String installed) throws Exception {
     var zip = new ByteArrayOutputStream();
     try (var out = new ZipOutputStream(zip)) {
-      out.putNextEntry(new ZipEntry("apache-maven-3.9.0/bin/mvn"));
+      out.putNextEntry(new ZipEntry("apache-maven-3.10.0/bin/mvn"));
       out.write("#!/bin/sh\necho pinned \"$@\"\n".getBytes(UTF_8));
     }
     served.put("/mirror" + MAVEN, zip.toByteArray());
@@ -248,22 +248,22 @@ final class SetUpScriptsTest {
     }
     Files.writeString(
         home.resolve(".mvn/wrapper/maven-wrapper.properties"),
-        "distributionUrl=%s/apache-maven-3.9.0-bin.zip\ndistributionSha256Sum=%s\n"
+        "distributionUrl=%s/apache-maven-3.10.0-bin.zip\ndistributionSha256Sum=%s\n"
             .formatted(url(), sha256(zip.toByteArray())));
     script("bin/mvn", "echo Apache Maven " + installed + " \"$@\"");
   }
 
   @Test
   void an_installed_maven_is_used_without_any_download() throws Exception {
-    checkOut("3.8.7");
+    checkOut("3.10.1");
 
-    assertThat(start("sh", "mvnw", "verify").exits(0)).isEqualTo("Apache Maven 3.8.7 verify\n");
+    assertThat(start("sh", "mvnw", "verify").exits(0)).isEqualTo("Apache Maven 3.10.1 verify\n");
     assertThat(requests).isEmpty();
   }
 
   @Test
   void without_one_the_pinned_maven_comes_from_the_configured_mirror_once() throws Exception {
-    checkOut("3.6.3");
+    checkOut("3.9.16");
     environment.put("MIRROR", url());
     Files.writeString(
         Files.createDirectories(home.resolve(".m2")).resolve("settings.xml"),
