@@ -62,17 +62,16 @@ class PublicApiTest {
     var released = released();
     assertThat(released).hasSizeGreaterThan(400);
     var gone = new ArrayList<String>();
-    released.forEach(
-        (type, members) -> {
-          var present = PRESENT.get(type);
-          if (present == null) {
-            gone.add(type);
-          } else {
-            members.stream()
-                .filter(member -> !present.contains(member))
-                .forEach(member -> gone.add(type + ": " + member));
-          }
-        });
+    released.forEach((type, members) -> {
+      var present = PRESENT.get(type);
+      if (present == null) {
+        gone.add(type);
+      } else {
+        members.stream()
+            .filter(member -> !present.contains(member))
+            .forEach(member -> gone.add(type + ": " + member));
+      }
+    });
     assertThat(gone)
         .as("released signatures that are gone; a new enum constant goes last")
         .isEmpty();
@@ -146,11 +145,10 @@ class PublicApiTest {
     var inherited =
         Arrays.stream(type.getMethods()).filter(it -> hasWithers(it.getDeclaringClass()));
     Stream.concat(offered(type.getDeclaredMethods()), inherited)
-        .forEach(
-            method ->
-                lines.add(
-                    prefix(method, method.getGenericReturnType())
-                        + list(method.getGenericParameterTypes())));
+        .forEach(method ->
+            lines.add(
+                prefix(method, method.getGenericReturnType())
+                    + list(method.getGenericParameterTypes())));
     if (type.isEnum()) {
       var constants = type.getEnumConstants();
       for (int i = 0; i < constants.length; i++) {
@@ -203,11 +201,10 @@ class PublicApiTest {
     PRESENT.forEach(
         (type, members) -> types.computeIfAbsent(type, _ -> new TreeSet<>()).addAll(members));
     var lines = new ArrayList<String>();
-    types.forEach(
-        (type, members) -> {
-          lines.add(type);
-          members.forEach(member -> lines.add("  " + member));
-        });
+    types.forEach((type, members) -> {
+      lines.add(type);
+      members.forEach(member -> lines.add("  " + member));
+    });
     Files.write(RELEASED, lines);
     Files.writeString(ADDED, "");
   }

@@ -55,12 +55,11 @@ public final class ApiPath {
 
   private String filtersJson() {
     var json = new StringJoiner(",", "{", "}");
-    filters.forEach(
-        (name, values) -> {
-          var list = new StringJoiner(",", "[", "]");
-          values.forEach(value -> list.add(ModelJson.write(value)));
-          json.add(ModelJson.write(name) + ":" + list);
-        });
+    filters.forEach((name, values) -> {
+      var list = new StringJoiner(",", "[", "]");
+      values.forEach(value -> list.add(ModelJson.write(value)));
+      json.add(ModelJson.write(name) + ":" + list);
+    });
     return json.toString();
   }
 

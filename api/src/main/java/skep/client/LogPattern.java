@@ -47,11 +47,10 @@ public record LogPattern(Pattern pattern) {
     try {
       return pattern
           .matcher(new CountedText(text))
-          .replaceAll(
-              found ->
-                  found.group().isEmpty()
-                      ? ""
-                      : Matcher.quoteReplacement(before + found.group() + after));
+          .replaceAll(found ->
+              found.group().isEmpty()
+                  ? ""
+                  : Matcher.quoteReplacement(before + found.group() + after));
     } catch (TooManyStepsException | StackOverflowError _) {
       return text;
     }

@@ -19,11 +19,10 @@ record AddressedPorts(ComposeFaults refusals) {
     // The entries for the other addresses of a port change too, so that they stay one port.
     var changed =
         ports.stream()
-            .map(
-                port ->
-                    port instanceof Mapping fields && bound.contains(key(port))
-                        ? fields.with("mode", ComposeNode.text("host", port.place()))
-                        : port)
+            .map(port ->
+                port instanceof Mapping fields && bound.contains(key(port))
+                    ? fields.with("mode", ComposeNode.text("host", port.place()))
+                    : port)
             .toList();
     return service.with("ports", new Sequence(changed, service.get("ports").orElseThrow().place()));
   }

@@ -42,9 +42,8 @@ record BackupRules(ComposeProject project) {
     }
     try {
       ProjectBackup.of(labels).orElseThrow().options().plan();
-      commands.forEach(
-          (name, own) ->
-              ProjectBackup.of(withCommands(labels, name, own)).orElseThrow().options().plan());
+      commands.forEach((name, own) ->
+          ProjectBackup.of(withCommands(labels, name, own)).orElseThrow().options().plan());
     } catch (IllegalArgumentException e) {
       project.faults().fault(place, "", e);
     }
@@ -83,30 +82,28 @@ record BackupRules(ComposeProject project) {
     var excluded = ProjectBackup.of(labels).orElseThrow().excluded();
     var ofMembers =
         file.fields("services").values().stream()
-            .filter(
-                service ->
-                    Stream.concat(Stream.of(service), service.mapping("deploy").stream())
-                        .anyMatch(part -> part.fields("labels").containsKey(ClusterInfo.LABEL)))
+            .filter(service ->
+                Stream.concat(Stream.of(service), service.mapping("deploy").stream())
+                    .anyMatch(part -> part.fields("labels").containsKey(ClusterInfo.LABEL)))
             .flatMap(service -> service.items("volumes").stream())
             .map(mount -> mount.text("source"))
             .toList();
     var volumes = new LinkedHashMap<>(file.fields("volumes"));
-    volumes.replaceAll(
-        (name, volume) -> {
-          var own = new LinkedHashMap<>(volume.fields("labels"));
-          if (StackSpecs.isExternal(volume)
-              || ofMembers.contains(name)
-              || volume
-                  .mapping("labels")
-                  .filter(it -> it.text(Volume.SCRATCH_LABEL).equalsIgnoreCase("true"))
-                  .isPresent()
-              || excluded.contains(scoped(file, "volumes", name))) {
-            return volume;
-          }
-          own.putIfAbsent(label, ComposeNode.text(interval, place));
-          return new Mapping(new LinkedHashMap<>(volume.asFields()), volume.place())
-              .with("labels", new Mapping(own, place));
-        });
+    volumes.replaceAll((name, volume) -> {
+      var own = new LinkedHashMap<>(volume.fields("labels"));
+      if (StackSpecs.isExternal(volume)
+          || ofMembers.contains(name)
+          || volume
+              .mapping("labels")
+              .filter(it -> it.text(Volume.SCRATCH_LABEL).equalsIgnoreCase("true"))
+              .isPresent()
+          || excluded.contains(scoped(file, "volumes", name))) {
+        return volume;
+      }
+      own.putIfAbsent(label, ComposeNode.text(interval, place));
+      return new Mapping(new LinkedHashMap<>(volume.asFields()), volume.place())
+          .with("labels", new Mapping(own, place));
+    });
     return file.with("volumes", new Mapping(volumes, file.place()));
   }
 

@@ -254,25 +254,24 @@ public record ComposeApp(
     var name = project.location().name();
     project.tree().fields("services").entrySet().stream()
         .max(Comparator.comparingInt(service -> service.getKey().length()))
-        .ifPresent(
-            longest -> {
-              int room = NAME_LENGTH_MAX - StackSpecs.serviceName("", longest.getKey()).length();
-              if (name.length() > room) {
-                project
-                    .faults()
-                    .fault(
-                        longest.getValue().place(),
-                        "services." + longest.getKey(),
-                        "its name in the swarm, %s, is longer than the %d characters of a DNS name; %s"
-                            .formatted(
-                                StackSpecs.serviceName(name, longest.getKey()),
-                                NAME_LENGTH_MAX,
-                                room < 1
-                                    ? "shorten the service's name"
-                                    : "choose a project name of at most %d characters with -p or name:"
-                                        .formatted(room)));
-              }
-            });
+        .ifPresent(longest -> {
+          int room = NAME_LENGTH_MAX - StackSpecs.serviceName("", longest.getKey()).length();
+          if (name.length() > room) {
+            project
+                .faults()
+                .fault(
+                    longest.getValue().place(),
+                    "services." + longest.getKey(),
+                    "its name in the swarm, %s, is longer than the %d characters of a DNS name; %s"
+                        .formatted(
+                            StackSpecs.serviceName(name, longest.getKey()),
+                            NAME_LENGTH_MAX,
+                            room < 1
+                                ? "shorten the service's name"
+                                : "choose a project name of at most %d characters with -p or name:"
+                                    .formatted(room)));
+          }
+        });
   }
 
   private static void checkName(ProjectLocation location, ComposeFaults faults) {

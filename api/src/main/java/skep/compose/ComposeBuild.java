@@ -67,14 +67,13 @@ public record ComposeBuild(
     var args = new TreeMap<String, String>();
     build
         .fields("args")
-        .forEach(
-            (key, value) -> {
-              if (value.isNull()) {
-                project.variable(key).ifPresent(set -> args.put(key, set));
-              } else {
-                args.put(key, value.toValue().text());
-              }
-            });
+        .forEach((key, value) -> {
+          if (value.isNull()) {
+            project.variable(key).ifPresent(set -> args.put(key, set));
+          } else {
+            args.put(key, value.toValue().text());
+          }
+        });
     var fields = project.log().ofService(name);
     var ssh = new ArrayList<String>();
     texts(build, "ssh").forEach((id, path) -> ssh.add(path.isEmpty() ? id : id + "=" + path));
@@ -101,10 +100,9 @@ public record ComposeBuild(
             ? build.texts("platforms").stream().filter(each -> !each.isEmpty()).toList()
             : List.of(service.text("platform")),
         args.keySet().stream()
-            .filter(
-                key ->
-                    isStored(project, fields.get("build.args." + key))
-                        || isStored(project, fields.get("build.args." + VariableLog.ANY_NAME)))
+            .filter(key ->
+                isStored(project, fields.get("build.args." + key))
+                    || isStored(project, fields.get("build.args." + VariableLog.ANY_NAME)))
             .toList(),
         build.items("secrets").stream()
             .filter(use -> isStored(project, variablesOfSecret(project, use)))

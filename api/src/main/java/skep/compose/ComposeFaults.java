@@ -140,16 +140,15 @@ public final class ComposeFaults {
         ? message
         : QUOTED
             .matcher(message)
-            .replaceAll(
-                quoted -> {
-                  var text = quoted.group();
-                  for (var each : hidden.entrySet()) {
-                    if (each.getValue().length() >= HIDDEN_LENGTH_MIN) {
-                      text = text.replace(each.getValue(), "${" + each.getKey() + "}");
-                    }
-                  }
-                  return Matcher.quoteReplacement(text);
-                });
+            .replaceAll(quoted -> {
+              var text = quoted.group();
+              for (var each : hidden.entrySet()) {
+                if (each.getValue().length() >= HIDDEN_LENGTH_MIN) {
+                  text = text.replace(each.getValue(), "${" + each.getKey() + "}");
+                }
+              }
+              return Matcher.quoteReplacement(text);
+            });
   }
 
   void fault(ComposeNode.Place place, String path, String message) {

@@ -116,12 +116,10 @@ final class ComposeLoader {
     var file =
         checked(reading)
             .map(own -> withIncluded(own, reading))
-            .map(
-                whole ->
-                    eachService(
-                        whole,
-                        (name, service) ->
-                            extended(reading, whole, name, service, new TreeSet<>())));
+            .map(whole ->
+                eachService(
+                    whole,
+                    (name, service) -> extended(reading, whole, name, service, new TreeSet<>())));
     including.pop();
     loaded.put(reading, file);
     return file;

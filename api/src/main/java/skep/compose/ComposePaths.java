@@ -63,13 +63,12 @@ record ComposePaths(String directory, String project, String home, Dialect diale
       if (service.get(key).orElse(service) instanceof Sequence(var items, var place)) {
         var absolute =
             items.stream()
-                .map(
-                    item ->
-                        item instanceof Scalar(var path, var at) && !key.equals("volumes")
-                            ? ComposeNode.text(resolved.apply(path.text()), at)
-                            : key.equals("volumes")
-                                ? bind(item, resolved)
-                                : changed(item, "path", resolved))
+                .map(item ->
+                    item instanceof Scalar(var path, var at) && !key.equals("volumes")
+                        ? ComposeNode.text(resolved.apply(path.text()), at)
+                        : key.equals("volumes")
+                            ? bind(item, resolved)
+                            : changed(item, "path", resolved))
                 .toList();
         changed = changed.with(key, new Sequence(absolute, place));
       }

@@ -115,10 +115,9 @@ public final class ComposeProject {
     this.tree = wanted(complete);
     var near = new LinkedHashMap<>(complete.fields("services"));
     near.entrySet()
-        .removeIf(
-            each ->
-                !tree.fields("services").containsKey(each.getKey())
-                    && !isActive(each.getValue().texts("profiles"), profiles()));
+        .removeIf(each ->
+            !tree.fields("services").containsKey(each.getKey())
+                && !isActive(each.getValue().texts("profiles"), profiles()));
     this.neighbours = complete.with("services", new Mapping(near, complete.place()));
     ComposeKeys.file(location.variables().dialect()).refuse(neighbours, "", faults);
     References.check(tree, faults);
@@ -245,10 +244,9 @@ public final class ComposeProject {
     services
         .get()
         .fields()
-        .forEach(
-            (name, service) ->
-                changed.put(
-                    name, service instanceof Mapping known ? change.apply(name, known) : service));
+        .forEach((name, service) ->
+            changed.put(
+                name, service instanceof Mapping known ? change.apply(name, known) : service));
     return file.with(
         "services", new Mapping(changed, services.get().replaced(), services.get().place()));
   }

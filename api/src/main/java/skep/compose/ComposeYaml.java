@@ -74,11 +74,10 @@ final class ComposeYaml {
       var charset = TextFile.isUtf16(bytes) ? UTF_16 : UTF_8;
       var text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
       TextFile.yamlNoBreakSpace(text)
-          .ifPresent(
-              line ->
-                  faults.suspect(
-                      new ComposeNode.Place(file, line, 1),
-                      TextFile.NO_BREAK_SPACE + "; use a normal space"));
+          .ifPresent(line ->
+              faults.suspect(
+                  new ComposeNode.Place(file, line, 1),
+                  TextFile.NO_BREAK_SPACE + "; use a normal space"));
       var root = new ComposeYaml(file, faults).root(text);
       if (root.isPresent() && root.get() instanceof Mapping mapping) {
         return Optional.of(mapping);

@@ -69,13 +69,12 @@ final class EnvFile {
           ? read(file, bytes, client, new TreeMap<>(), faults)
           : raw(file, bytes, client, faults);
     }
-    raw.values.forEach(
-        (name, value) -> {
-          if (!value.equals(compose.values.get(name))) {
-            faults.warn(
-                raw.places.getOrDefault(name, ComposeNode.Place.NOWHERE), name, difference(value));
-          }
-        });
+    raw.values.forEach((name, value) -> {
+      if (!value.equals(compose.values.get(name))) {
+        faults.warn(
+            raw.places.getOrDefault(name, ComposeNode.Place.NOWHERE), name, difference(value));
+      }
+    });
     return raw.values;
   }
 
@@ -106,12 +105,11 @@ final class EnvFile {
     if (client.dialect() == Dialect.STACK) {
       var ofCompose = new Variables(client.values(), Dialect.COMPOSE, client.project());
       var compose = read(file, bytes, ofCompose, earlier, new ComposeFaults());
-      reader.places.forEach(
-          (name, place) -> {
-            if (!Objects.equals(reader.values.get(name), compose.get(name))) {
-              faults.warn(place, name, STACK_DIFFERS);
-            }
-          });
+      reader.places.forEach((name, place) -> {
+        if (!Objects.equals(reader.values.get(name), compose.get(name))) {
+          faults.warn(place, name, STACK_DIFFERS);
+        }
+      });
     }
     return reader.values;
   }

@@ -73,14 +73,13 @@ public record FixedAddresses(
         }
       }
     }
-    chosen.forEach(
-        (name, service) -> {
-          var path = "services." + name;
-          dns(path, service, owners, without);
-          for (var key : KEYS) {
-            service.get(key).ifPresent(node -> mentions(path + "." + key, node, owners, without));
-          }
-        });
+    chosen.forEach((name, service) -> {
+      var path = "services." + name;
+      dns(path, service, owners, without);
+      for (var key : KEYS) {
+        service.get(key).ifPresent(node -> mentions(path + "." + key, node, owners, without));
+      }
+    });
     var ipv6 = ipv6Networks(stack, project.tree(), without);
     return new FixedAddresses(all, ipv6, without.faults(), without.warnings(), portFaults);
   }
@@ -88,16 +87,15 @@ public record FixedAddresses(
   private static List<String> ipv6Networks(String stack, ComposeNode file, ComposeFaults faults) {
     var names = new ArrayList<String>();
     file.fields("networks")
-        .forEach(
-            (key, network) -> {
-              if (StackSpecs.lacksIpv6Subnet(network)) {
-                names.add(StackSpecs.scoped(stack, file, "networks", key));
-                faults.warn(
-                    network.get("enable_ipv6").orElseThrow().place(),
-                    "networks." + key + ".enable_ipv6",
-                    "has no effect: the network needs an IPv6 subnet under ipam.config");
-              }
-            });
+        .forEach((key, network) -> {
+          if (StackSpecs.lacksIpv6Subnet(network)) {
+            names.add(StackSpecs.scoped(stack, file, "networks", key));
+            faults.warn(
+                network.get("enable_ipv6").orElseThrow().place(),
+                "networks." + key + ".enable_ipv6",
+                "has no effect: the network needs an IPv6 subnet under ipam.config");
+          }
+        });
     return names;
   }
 
@@ -125,17 +123,16 @@ public record FixedAddresses(
   /// The value is not shown: it may hold a password.
   private static void mentions(
       String path, ComposeNode node, Map<String, String> owners, ComposeFaults faults) {
-    owners.forEach(
-        (address, owner) -> {
-          var whole = Pattern.compile("(?<![\\w.])" + Pattern.quote(address) + "(?!\\w|\\.\\d)");
-          if (contains(node, whole)) {
-            faults.warn(
-                node.place(),
-                path,
-                "%s is the fixed address of %s, which its tasks get only in place; use the name %s"
-                    .formatted(address, owner, owner));
-          }
-        });
+    owners.forEach((address, owner) -> {
+      var whole = Pattern.compile("(?<![\\w.])" + Pattern.quote(address) + "(?!\\w|\\.\\d)");
+      if (contains(node, whole)) {
+        faults.warn(
+            node.place(),
+            path,
+            "%s is the fixed address of %s, which its tasks get only in place; use the name %s"
+                .formatted(address, owner, owner));
+      }
+    });
   }
 
   private static boolean contains(ComposeNode node, Pattern pattern) {

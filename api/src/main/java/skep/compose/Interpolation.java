@@ -113,10 +113,8 @@ record Interpolation(
       case '-' -> value.orElseGet(() -> inner(text, depth));
       case '+' -> value.isPresent() ? inner(text, depth) : "";
       default ->
-          value.orElseThrow(
-              () ->
-                  new MissingVariable(
-                      name.group(), text.isEmpty() ? "" : ": " + inner(text, depth)));
+          value.orElseThrow(() ->
+              new MissingVariable(name.group(), text.isEmpty() ? "" : ": " + inner(text, depth)));
     };
   }
 

@@ -96,9 +96,8 @@ final class LongForms {
     var fields = new LinkedHashMap<String, ComposeNode>();
     environment(node)
         .asFields()
-        .forEach(
-            (name, value) ->
-                fields.put(name, value.isNull() ? ComposeNode.text("", value.place()) : value));
+        .forEach((name, value) ->
+            fields.put(name, value.isNull() ? ComposeNode.text("", value.place()) : value));
     return node instanceof Mapping(_, var replaced, var place)
         ? new Mapping(fields, replaced, place)
         : new Mapping(fields, node.place());
@@ -109,13 +108,11 @@ final class LongForms {
   static ComposeNode hosts(ComposeNode node) {
     var hosts = new ArrayList<ComposeNode>();
     new TreeMap<>(node.asFields())
-        .forEach(
-            (host, addresses) ->
-                addresses
-                    .items()
-                    .forEach(
-                        address ->
-                            hosts.add(host(host, address.toValue().text(), address.place()))));
+        .forEach((host, addresses) ->
+            addresses
+                .items()
+                .forEach(
+                    address -> hosts.add(host(host, address.toValue().text(), address.place()))));
     for (var item : node.items()) {
       var text = item.toValue().text();
       if (text.isEmpty()) {

@@ -29,11 +29,10 @@ final class OrderLabels {
     services.forEach(
         (name, service) -> waits.put(name, new TreeSet<>(service.fields("depends_on").keySet())));
     // Services that link to each other have always been accepted, and must not wait in a circle.
-    services.forEach(
-        (name, service) ->
-            implied(service).keySet().stream()
-                .filter(other -> !leadsTo(other, name))
-                .forEach(other -> waits.computeIfAbsent(name, _ -> new TreeSet<>()).add(other)));
+    services.forEach((name, service) ->
+        implied(service).keySet().stream()
+            .filter(other -> !leadsTo(other, name))
+            .forEach(other -> waits.computeIfAbsent(name, _ -> new TreeSet<>()).add(other)));
   }
 
   /// The dependencies that Compose derives from other keys, and for each whether the service

@@ -51,12 +51,11 @@ public final class ProjectInputs {
     needed.addAll(log.withParts(SETTINGS));
     // Services that are left out are still read, and may require variables.
     log.under("")
-        .forEach(
-            (field, names) -> {
-              if (!OF_BUILD.test(field) && !field.matches("secrets\\..*\\.environment")) {
-                needed.addAll(names);
-              }
-            });
+        .forEach((field, names) -> {
+          if (!OF_BUILD.test(field) && !field.matches("secrets\\..*\\.environment")) {
+            needed.addAll(names);
+          }
+        });
     return new ProjectInputs(
         Value.noFields()
             .with("ComposeFiles", Value.ofTexts(source.composeFiles()))
@@ -77,21 +76,18 @@ public final class ProjectInputs {
     project
         .log()
         .serviceFiles
-        .forEach(
-            (service, paths) -> {
-              if (project.tree().fields("services").containsKey(service)) {
-                whole.addAll(paths);
-              }
-            });
+        .forEach((service, paths) -> {
+          if (project.tree().fields("services").containsKey(service)) {
+            whole.addAll(paths);
+          }
+        });
     var files = new TreeMap<String, String>();
     project
         .sourceFiles()
         .contents()
-        .forEach(
-            (path, bytes) ->
-                files.put(
-                    path,
-                    new String(whole.contains(path) ? bytes : only(needed, bytes), ISO_8859_1)));
+        .forEach((path, bytes) ->
+            files.put(
+                path, new String(whole.contains(path) ? bytes : only(needed, bytes), ISO_8859_1)));
     // Store a missing env file as an empty one. Stored variables have replaced it, and the inputs
     // must stay readable after the last of those is removed.
     project.log().envFiles.forEach(path -> files.putIfAbsent(path, ""));
@@ -102,10 +98,9 @@ public final class ProjectInputs {
   private static List<String> unstorable(ComposeProject project) {
     var files = new UpFiles(project);
     return List.of("secrets", "configs").stream()
-        .flatMap(
-            kind ->
-                project.complete().fields(kind).values().stream()
-                    .filter(object -> !files.fits(kind, object)))
+        .flatMap(kind ->
+            project.complete().fields(kind).values().stream()
+                .filter(object -> !files.fits(kind, object)))
         .map(object -> object.text("file"))
         .toList();
   }

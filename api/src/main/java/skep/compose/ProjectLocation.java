@@ -89,13 +89,12 @@ record ProjectLocation(
     values.keySet().removeIf(ProjectVariables::isSetting);
     variables
         .values()
-        .forEach(
-            (key, plain) -> {
-              var value = values.computeIfAbsent(key, _ -> plain);
-              if (value.equals(data.get(key)) && !value.equals(plain)) {
-                reader.log.overridden.add(key);
-              }
-            });
+        .forEach((key, plain) -> {
+          var value = values.computeIfAbsent(key, _ -> plain);
+          if (value.equals(data.get(key)) && !value.equals(plain)) {
+            reader.log.overridden.add(key);
+          }
+        });
     return new ProjectLocation(
         files,
         directory,

@@ -23,23 +23,21 @@ final class References {
     var references = new References(file, faults);
     var waits = new TreeMap<String, List<String>>();
     file.fields("services")
-        .forEach(
-            (name, service) -> {
-              references.service("services." + name, service);
-              waits.put(name, List.copyOf(service.fields("depends_on").keySet()));
-            });
+        .forEach((name, service) -> {
+          references.service("services." + name, service);
+          waits.put(name, List.copyOf(service.fields("depends_on").keySet()));
+        });
     waits.keySet().forEach(name -> references.circle(name, waits));
   }
 
   private void service(String path, ComposeNode service) {
     service
         .fields("networks")
-        .forEach(
-            (name, use) -> {
-              if (!name.equals("default")) {
-                known("networks", "network", name, path + ".networks", use);
-              }
-            });
+        .forEach((name, use) -> {
+          if (!name.equals("default")) {
+            known("networks", "network", name, path + ".networks", use);
+          }
+        });
     for (var volume : service.items("volumes")) {
       if (volume.text("type").equals("volume") && volume.has("source")) {
         known("volumes", "volume", volume.text("source"), path + ".volumes", volume);
@@ -53,14 +51,12 @@ final class References {
     }
     service
         .fields("depends_on")
-        .forEach(
-            (name, use) -> {
-              if (!file.fields("services").containsKey(name)
-                  && !use.text("required").equals("false")) {
-                faults.warn(
-                    use.place(), path + ".depends_on", "there is no service %s".formatted(name));
-              }
-            });
+        .forEach((name, use) -> {
+          if (!file.fields("services").containsKey(name) && !use.text("required").equals("false")) {
+            faults.warn(
+                use.place(), path + ".depends_on", "there is no service %s".formatted(name));
+          }
+        });
   }
 
   private void known(String kind, String one, String name, String path, ComposeNode use) {

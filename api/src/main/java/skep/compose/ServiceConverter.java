@@ -122,16 +122,15 @@ final class ServiceConverter {
     var conditions = new TreeMap<String, Value>();
     service
         .fields("depends_on")
-        .forEach(
-            (other, dependency) -> {
-              var condition = dependency.text("condition");
-              // One that is not required may be missing.
-              if (project.neighbours().fields("services").containsKey(other)) {
-                conditions.put(
-                    StackSpecs.serviceName(stack, other),
-                    Value.of(condition.isEmpty() ? "service_started" : condition));
-              }
-            });
+        .forEach((other, dependency) -> {
+          var condition = dependency.text("condition");
+          // One that is not required may be missing.
+          if (project.neighbours().fields("services").containsKey(other)) {
+            conditions.put(
+                StackSpecs.serviceName(stack, other),
+                Value.of(condition.isEmpty() ? "service_started" : condition));
+          }
+        });
     return new Value.Fields(conditions);
   }
 
@@ -145,14 +144,13 @@ final class ServiceConverter {
             .always("Networks", networks.attachments(aliases));
     service
         .get("logging")
-        .ifPresent(
-            logging ->
-                task.always(
-                    "LogDriver",
-                    new Document()
-                        .with("Name", logging.text("driver"))
-                        .with("Options", texts(logging, "options"))
-                        .value()));
+        .ifPresent(logging ->
+            task.always(
+                "LogDriver",
+                new Document()
+                    .with("Name", logging.text("driver"))
+                    .with("Options", texts(logging, "options"))
+                    .value()));
     return task.always("ForceUpdate", Value.of(0)).value();
   }
 
@@ -229,9 +227,8 @@ final class ServiceConverter {
     deploy
         .get("resources")
         .flatMap(resources -> resources.get("reservations"))
-        .ifPresent(
-            reserved ->
-                reserved.items("devices").forEach(each -> devices.add(deviceRequest(each))));
+        .ifPresent(reserved ->
+            reserved.items("devices").forEach(each -> devices.add(deviceRequest(each))));
     if (!devices.isEmpty()) {
       options.put("DeviceRequests", new Value.Items(devices));
     }
@@ -314,18 +311,17 @@ final class ServiceConverter {
   /// `seccomp:FILE` becomes the file's text, since the file is not on the nodes.
   private List<String> securityOptions() {
     return service.texts("security_opt").stream()
-        .map(
-            option -> {
-              var profile = SECCOMP.matcher(option);
-              if (!profile.matches()) {
-                return option;
-              }
-              var data = project.files().data(profile.group(1));
-              if (data.isEmpty()) {
-                reader.fault("security_opt", "there is no file " + profile.group(1));
-              }
-              return "seccomp=" + new String(data.orElse(new byte[0]), UTF_8);
-            })
+        .map(option -> {
+          var profile = SECCOMP.matcher(option);
+          if (!profile.matches()) {
+            return option;
+          }
+          var data = project.files().data(profile.group(1));
+          if (data.isEmpty()) {
+            reader.fault("security_opt", "there is no file " + profile.group(1));
+          }
+          return "seccomp=" + new String(data.orElse(new byte[0]), UTF_8);
+        })
         .toList();
   }
 
@@ -377,11 +373,10 @@ final class ServiceConverter {
   private Value ulimits() {
     var limits = new ArrayList<Value>();
     new TreeMap<>(service.fields("ulimits"))
-        .forEach(
-            (limit, amounts) ->
-                limits.add(
-                    ServiceParts.ulimit(
-                        limit, texts(amounts, "soft").number(), texts(amounts, "hard").number())));
+        .forEach((limit, amounts) ->
+            limits.add(
+                ServiceParts.ulimit(
+                    limit, texts(amounts, "soft").number(), texts(amounts, "hard").number())));
     return new Value.Items(limits);
   }
 

@@ -121,16 +121,15 @@ final class ServiceDeployRules {
     var resources = new ArrayList<Value>();
     for (var each : reservations.items("generic_resources")) {
       each.get("discrete_resource_spec")
-          .ifPresent(
-              spec ->
-                  resources.add(
-                      Value.noFields()
-                          .with(
-                              "DiscreteResourceSpec",
-                              new Document()
-                                  .with("Kind", spec.text("kind"))
-                                  .with("Value", texts(spec, "value"))
-                                  .value())));
+          .ifPresent(spec ->
+              resources.add(
+                  Value.noFields()
+                      .with(
+                          "DiscreteResourceSpec",
+                          new Document()
+                              .with("Kind", spec.text("kind"))
+                              .with("Value", texts(spec, "value"))
+                              .value())));
     }
     return new Value.Items(resources);
   }

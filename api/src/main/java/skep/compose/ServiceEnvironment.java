@@ -35,20 +35,18 @@ record ServiceEnvironment(
   /// The key `environment`, where a name without a value takes that of the variable.
   private Map<String, ComposeNode> own(String name, Mapping service, Variables variables) {
     var own = new LinkedHashMap<>(service.fields("environment"));
-    own.forEach(
-        (key, value) -> {
-          if (value.isNull()) {
-            files.log.add("services." + name + ".environment." + key, key);
-          }
-        });
-    own.replaceAll(
-        (key, value) ->
-            value.isNull()
-                ? variables
-                    .value(key)
-                    .map(set -> (ComposeNode) ComposeNode.text(set, value.place()))
-                    .orElse(value)
-                : value);
+    own.forEach((key, value) -> {
+      if (value.isNull()) {
+        files.log.add("services." + name + ".environment." + key, key);
+      }
+    });
+    own.replaceAll((key, value) ->
+        value.isNull()
+            ? variables
+                .value(key)
+                .map(set -> (ComposeNode) ComposeNode.text(set, value.place()))
+                .orElse(value)
+            : value);
     return own;
   }
 
@@ -94,16 +92,15 @@ record ServiceEnvironment(
                   ? EnvFile.forStack(shown, bytes.get(), variables, faults)
                   : EnvFile.read(shown, bytes.get(), known, texts(values), faults);
       files.log.serviceFile(serviceName, "environment", path, bytes.get());
-      read.forEach(
-          (name, value) -> {
-            files.log.given.putIfAbsent(scope + name, new GivenValue(value, path));
-            if (!isDotEnv) {
-              uses.accept(name);
-            }
-            if (!value.equals(stored.getOrDefault(name, value))) {
-              files.log.overridden.add(scope + name);
-            }
-          });
+      read.forEach((name, value) -> {
+        files.log.given.putIfAbsent(scope + name, new GivenValue(value, path));
+        if (!isDotEnv) {
+          uses.accept(name);
+        }
+        if (!value.equals(stored.getOrDefault(name, value))) {
+          files.log.overridden.add(scope + name);
+        }
+      });
       read.putAll(stored);
       read.forEach((name, value) -> values.put(name, ComposeNode.text(value, file.place())));
     }
@@ -141,12 +138,11 @@ record ServiceEnvironment(
 
   private static SortedMap<String, String> texts(Map<String, ComposeNode> values) {
     var texts = new TreeMap<String, String>();
-    values.forEach(
-        (name, value) -> {
-          if (!value.isNull()) {
-            texts.put(name, value.toValue().text());
-          }
-        });
+    values.forEach((name, value) -> {
+      if (!value.isNull()) {
+        texts.put(name, value.toValue().text());
+      }
+    });
     return texts;
   }
 

@@ -268,11 +268,10 @@ record Shape(
     try {
       return checked
           .map(longForm)
-          .map(
-              known ->
-                  known instanceof Sequence(var all, var place)
-                      ? new Sequence(unique(all), place)
-                      : known);
+          .map(known ->
+              known instanceof Sequence(var all, var place)
+                  ? new Sequence(unique(all), place)
+                  : known);
     } catch (IllegalArgumentException e) {
       if (!faults.isWrong(path)) {
         faults.fault(node.place(), path, e);
@@ -327,18 +326,17 @@ record Shape(
     var checked = new LinkedHashMap<String, ComposeNode>();
     mapping
         .fields()
-        .forEach(
-            (name, field) -> {
-              var at = path.isEmpty() ? name : path + "." + name;
-              var shape = of(name);
-              if (shape.isPresent()) {
-                shape.get().check(field, at, faults).ifPresent(good -> checked.put(name, good));
-              } else if (!name.startsWith("x-")) {
-                faults.fault(field.place(), at, "unknown key" + meant(name));
-              }
-              Optional.ofNullable(keys.get(name))
-                  .ifPresent(key -> warn(key, checked.getOrDefault(name, field), at, faults));
-            });
+        .forEach((name, field) -> {
+          var at = path.isEmpty() ? name : path + "." + name;
+          var shape = of(name);
+          if (shape.isPresent()) {
+            shape.get().check(field, at, faults).ifPresent(good -> checked.put(name, good));
+          } else if (!name.startsWith("x-")) {
+            faults.fault(field.place(), at, "unknown key" + meant(name));
+          }
+          Optional.ofNullable(keys.get(name))
+              .ifPresent(key -> warn(key, checked.getOrDefault(name, field), at, faults));
+        });
     return new Mapping(checked, mapping.replaced(), mapping.place());
   }
 
@@ -420,10 +418,9 @@ record Shape(
     later.replaced().forEach(merged::remove);
     later
         .fields()
-        .forEach(
-            (name, field) ->
-                merged.merge(
-                    name, field, (before, after) -> of(name).orElse(ANY).merge(before, after)));
+        .forEach((name, field) ->
+            merged.merge(
+                name, field, (before, after) -> of(name).orElse(ANY).merge(before, after)));
     return new Mapping(merged, new TreeSet<>(), earlier.place());
   }
 
@@ -433,10 +430,9 @@ record Shape(
       return all;
     }
     var byIdentity = new LinkedHashMap<String, ComposeNode>();
-    all.forEach(
-        item ->
-            byIdentity.put(
-                hasVariable(item) ? item.toValue().text() : identity.get().apply(item), item));
+    all.forEach(item ->
+        byIdentity.put(
+            hasVariable(item) ? item.toValue().text() : identity.get().apply(item), item));
     return List.copyOf(byIdentity.values());
   }
 

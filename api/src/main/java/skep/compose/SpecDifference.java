@@ -85,11 +85,10 @@ public final class SpecDifference {
   private static Value networks(Value list, UnaryOperator<String> names) {
     var byName = new TreeMap<String, Value>();
     list.items()
-        .forEach(
-            network ->
-                byName.put(
-                    names.apply(network.get("Target").text()),
-                    network.with("Target", Value.nothing())));
+        .forEach(network ->
+            byName.put(
+                names.apply(network.get("Target").text()),
+                network.with("Target", Value.nothing())));
     return new Value.Fields(byName);
   }
 
@@ -101,10 +100,8 @@ public final class SpecDifference {
     if (before instanceof Value.Fields(var old) && after instanceof Value.Fields(var now)) {
       var names = new TreeSet<>(old.keySet());
       names.addAll(now.keySet());
-      names.forEach(
-          name ->
-              differences(
-                  path + "." + name, before.get(name), after.get(name), hidesTexts, details));
+      names.forEach(name ->
+          differences(path + "." + name, before.get(name), after.get(name), hidesTexts, details));
       return;
     }
     var name = path.replaceFirst("^\\.(?:TaskTemplate\\.)?(?:ContainerSpec\\.)?", "");

@@ -107,27 +107,26 @@ public record StackSpecs(
       var used = new TreeSet<String>();
       var aliases = linked();
       file.fields("services")
-          .forEach(
-              (name, service) -> {
-                if (!name.matches("[a-zA-Z0-9._-]+")) {
-                  faults.fault(
-                      service.place(),
-                      "services",
-                      "'%s' is not a name; it may have letters, digits, . _ -".formatted(name));
-                }
-                var converter = new ServiceConverter(stack, name, service, project);
-                if (services.containsKey(serviceName(stack, name))) {
-                  faults.fault(
-                      service.place(),
-                      "services." + name,
-                      "another service is named %s in the swarm too; rename one"
-                          .formatted(serviceName(stack, name)));
-                }
-                services.put(
-                    serviceName(stack, name),
-                    converter.convert(aliases.getOrDefault(name, new TreeSet<>())));
-                used.addAll(converter.networks());
-              });
+          .forEach((name, service) -> {
+            if (!name.matches("[a-zA-Z0-9._-]+")) {
+              faults.fault(
+                  service.place(),
+                  "services",
+                  "'%s' is not a name; it may have letters, digits, . _ -".formatted(name));
+            }
+            var converter = new ServiceConverter(stack, name, service, project);
+            if (services.containsKey(serviceName(stack, name))) {
+              faults.fault(
+                  service.place(),
+                  "services." + name,
+                  "another service is named %s in the swarm too; rename one"
+                      .formatted(serviceName(stack, name)));
+            }
+            services.put(
+                serviceName(stack, name),
+                converter.convert(aliases.getOrDefault(name, new TreeSet<>())));
+            used.addAll(converter.networks());
+          });
       if (services.isEmpty() && faults.isEmpty()) {
         faults.fault(file.place(), "services", "there is no service");
       }
@@ -189,14 +188,13 @@ public record StackSpecs(
             "has no effect: tasks are on several nodes, so the network is an overlay");
         network
             .fields("driver_opts")
-            .forEach(
-                (option, value) ->
-                    faults.warn(
-                        value.place(),
-                        "networks." + key + ".driver_opts." + option,
-                        option.endsWith(".host_binding_ipv4")
-                            ? "has no effect, so ports are open on all addresses; write the address in each entry of ports"
-                            : "has no effect: it is an option of the driver bridge"));
+            .forEach((option, value) ->
+                faults.warn(
+                    value.place(),
+                    "networks." + key + ".driver_opts." + option,
+                    option.endsWith(".host_binding_ipv4")
+                        ? "has no effect, so ports are open on all addresses; write the address in each entry of ports"
+                        : "has no effect: it is an option of the driver bridge"));
       }
       return new Document()
           .with("Name", name)
@@ -258,16 +256,15 @@ public record StackSpecs(
     private SortedMap<String, Value> stored(String kind, int max) {
       var all = new TreeMap<String, Value>();
       file.fields(kind)
-          .forEach(
-              (name, object) -> {
-                if (!isExternal(object)) {
-                  var scoped = scoped(stack, file, kind, name);
-                  var spec = stored(scoped, kind + "." + name, object, max);
-                  if (!lost.contains(kind + "." + name)) {
-                    all.put(scoped, spec);
-                  }
-                }
-              });
+          .forEach((name, object) -> {
+            if (!isExternal(object)) {
+              var scoped = scoped(stack, file, kind, name);
+              var spec = stored(scoped, kind + "." + name, object, max);
+              if (!lost.contains(kind + "." + name)) {
+                all.put(scoped, spec);
+              }
+            }
+          });
       return all;
     }
 

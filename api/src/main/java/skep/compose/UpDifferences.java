@@ -12,40 +12,33 @@ final class UpDifferences {
 
   static void check(ComposeNode file, ComposeFaults faults) {
     file.get(ProjectBackup.KEY)
-        .ifPresent(
-            settings ->
-                faults.warn(
-                    settings.place(),
-                    ProjectBackup.KEY,
-                    "has no effect: use `skep up`, or put the labels skep.backup.* on each volume"));
+        .ifPresent(settings ->
+            faults.warn(
+                settings.place(),
+                ProjectBackup.KEY,
+                "has no effect: use `skep up`, or put the labels skep.backup.* on each volume"));
     file.fields("services")
-        .forEach(
-            (name, service) -> {
-              var path = "services." + name;
-              service
-                  .get(CanaryRule.KEY)
-                  .ifPresent(
-                      canary ->
+        .forEach((name, service) -> {
+          var path = "services." + name;
+          service
+              .get(CanaryRule.KEY)
+              .ifPresent(canary ->
+                  faults.warn(
+                      canary.place(), path + "." + CanaryRule.KEY, "has no effect: use `skep up`"));
+          service.items("volumes").forEach(mount -> mount(path + ".volumes", mount, faults));
+          service
+              .fields("depends_on")
+              .forEach((other, use) ->
+                  use.get("restart")
+                      .ifPresent(restart ->
                           faults.warn(
-                              canary.place(),
-                              path + "." + CanaryRule.KEY,
-                              "has no effect: use `skep up`"));
-              service.items("volumes").forEach(mount -> mount(path + ".volumes", mount, faults));
-              service
-                  .fields("depends_on")
-                  .forEach(
-                      (other, use) ->
-                          use.get("restart")
-                              .ifPresent(
-                                  restart ->
-                                      faults.warn(
-                                          restart.place(),
-                                          path + ".depends_on." + other + ".restart",
-                                          "has no effect: services are updated by their own update_config")));
-              service
-                  .fields("environment")
-                  .forEach((key, value) -> template(path + ".environment." + key, value, faults));
-            });
+                              restart.place(),
+                              path + ".depends_on." + other + ".restart",
+                              "has no effect: services are updated by their own update_config")));
+          service
+              .fields("environment")
+              .forEach((key, value) -> template(path + ".environment." + key, value, faults));
+        });
   }
 
   private static void mount(String path, ComposeNode mount, ComposeFaults faults) {

@@ -357,12 +357,10 @@ final class UpRules {
       return service;
     }
     var values = new LinkedHashMap<>(environment.get().fields());
-    values.replaceAll(
-        (_, node) ->
-            node instanceof Scalar(var value, var place) && value.text().contains("{{")
-                ? ComposeNode.text(
-                    LITERAL_BRACES.matcher(value.text()).replaceAll("{{\"{{\"}}"), place)
-                : node);
+    values.replaceAll((_, node) ->
+        node instanceof Scalar(var value, var place) && value.text().contains("{{")
+            ? ComposeNode.text(LITERAL_BRACES.matcher(value.text()).replaceAll("{{\"{{\"}}"), place)
+            : node);
     return service.with("environment", new Mapping(values, environment.get().place()));
   }
 

@@ -57,13 +57,12 @@ final class VariableLog {
         }
       }
       case Mapping(var keys, _, _) ->
-          keys.forEach(
-              (name, field) -> {
-                var at = path.isEmpty() ? name : path + "." + name;
-                if (Variables.isFilled(name, at)) {
-                  scan(field, at);
-                }
-              });
+          keys.forEach((name, field) -> {
+            var at = path.isEmpty() ? name : path + "." + name;
+            if (Variables.isFilled(name, at)) {
+              scan(field, at);
+            }
+          });
     }
   }
 
@@ -107,9 +106,8 @@ final class VariableLog {
     for (var each : closure(bases, List.of(service))) {
       var prefix = "services." + each + ".";
       under(prefix)
-          .forEach(
-              (field, names) ->
-                  names.forEach(name -> put(found, field.substring(prefix.length()), name)));
+          .forEach((field, names) ->
+              names.forEach(name -> put(found, field.substring(prefix.length()), name)));
     }
     return found;
   }

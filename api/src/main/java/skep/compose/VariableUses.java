@@ -53,9 +53,8 @@ public final class VariableUses {
       takingAll.put(name, key);
     }
     log.ofService(key)
-        .forEach(
-            (field, names) ->
-                add(names, name, "services." + key + "." + field, VariableEffect.of(field)));
+        .forEach((field, names) ->
+            add(names, name, "services." + key + "." + field, VariableEffect.of(field)));
     for (var kind : List.of("include.", "networks.", "volumes.", PageFiles.KEY + ".")) {
       log.under(kind).forEach((field, names) -> add(names, name, field, VariableEffect.LAYOUT));
     }
@@ -76,12 +75,11 @@ public final class VariableUses {
   /// @param object the path of a secret or config
   private void addFile(VariableLog log, String service, String object, boolean isOfBuild) {
     log.under(object + ".")
-        .forEach(
-            (field, names) -> {
-              boolean isData = field.endsWith(".environment") || field.endsWith(".content");
-              var effect = isData ? VariableEffect.RUNTIME : VariableEffect.LAYOUT;
-              add(names, service, field, isOfBuild ? VariableEffect.BUILD : effect);
-            });
+        .forEach((field, names) -> {
+          boolean isData = field.endsWith(".environment") || field.endsWith(".content");
+          var effect = isData ? VariableEffect.RUNTIME : VariableEffect.LAYOUT;
+          add(names, service, field, isOfBuild ? VariableEffect.BUILD : effect);
+        });
   }
 
   private void add(SortedSet<String> names, String service, String field, VariableEffect effect) {
@@ -95,14 +93,13 @@ public final class VariableUses {
     if (ProjectVariables.isScoped(variable)) {
       return found;
     }
-    takingAll.forEach(
-        (name, key) ->
-            found.add(
-                new VariableUse(
-                    variable,
-                    name,
-                    "services." + key + ".environment." + variable,
-                    VariableEffect.RUNTIME)));
+    takingAll.forEach((name, key) ->
+        found.add(
+            new VariableUse(
+                variable,
+                name,
+                "services." + key + ".environment." + variable,
+                VariableEffect.RUNTIME)));
     return found;
   }
 
@@ -115,9 +112,8 @@ public final class VariableUses {
   public List<VariableUse> shapedByStored() {
     var shadowed = shadowed();
     return stored.keySet().stream()
-        .flatMap(
-            name ->
-                of(name).stream().filter(use -> !shadowed.contains(name) || !uses.contains(use)))
+        .flatMap(name ->
+            of(name).stream().filter(use -> !shadowed.contains(name) || !uses.contains(use)))
         .toList();
   }
 

@@ -59,11 +59,9 @@ record Variables(SortedMap<String, String> values, Dialect dialect, String proje
       case Mapping(var fields, var replaced, var place) -> {
         var filled = new LinkedHashMap<String, ComposeNode>();
         var prefix = path.isEmpty() ? "" : path + ".";
-        fields.forEach(
-            (name, field) ->
-                filled.put(
-                    name,
-                    isFilled(name, prefix + name) ? fill(field, prefix + name, faults) : field));
+        fields.forEach((name, field) ->
+            filled.put(
+                name, isFilled(name, prefix + name) ? fill(field, prefix + name, faults) : field));
         yield new Mapping(filled, replaced, place);
       }
     };

@@ -22,27 +22,24 @@ final class VolumeLabels {
 
   static void check(ComposeNode file, ComposeFaults faults) {
     file.fields("services")
-        .forEach(
-            (name, service) -> {
-              check("services." + name, service, List.of(), faults);
-              service
-                  .get("deploy")
-                  .ifPresent(
-                      deploy ->
-                          check(
-                              "services." + name + ".deploy",
-                              deploy,
-                              List.of(Volume.WRITERS_LABEL),
-                              faults));
-            });
+        .forEach((name, service) -> {
+          check("services." + name, service, List.of(), faults);
+          service
+              .get("deploy")
+              .ifPresent(deploy ->
+                  check(
+                      "services." + name + ".deploy",
+                      deploy,
+                      List.of(Volume.WRITERS_LABEL),
+                      faults));
+        });
     file.fields("volumes")
-        .forEach(
-            (name, volume) ->
-                check(
-                    "volumes." + name,
-                    volume,
-                    StackSpecs.isExternal(volume) ? List.of() : OF_VOLUMES,
-                    faults));
+        .forEach((name, volume) ->
+            check(
+                "volumes." + name,
+                volume,
+                StackSpecs.isExternal(volume) ? List.of() : OF_VOLUMES,
+                faults));
   }
 
   /// @param effective the labels that have an effect here
@@ -50,24 +47,22 @@ final class VolumeLabels {
       String path, ComposeNode owner, List<String> effective, ComposeFaults faults) {
     owner
         .fields("labels")
-        .forEach(
-            (label, value) -> {
-              if (label.startsWith(BackupOptions.LABEL_PREFIX)) {
-                if (!effective.equals(OF_VOLUMES)) {
-                  faults.warn(value.place(), path + ".labels", label + BACKUP_ADVICE);
-                }
-              } else if (label.toLowerCase(Locale.ROOT).startsWith("skep")
-                  && !effective.contains(label)) {
-                LABELS.stream()
-                    .filter(known -> isSimilar(label, known))
-                    .forEach(
-                        meant ->
-                            faults.warn(
-                                value.place(),
-                                path + ".labels",
-                                label + " has no effect: " + advice(meant, effective)));
-              }
-            });
+        .forEach((label, value) -> {
+          if (label.startsWith(BackupOptions.LABEL_PREFIX)) {
+            if (!effective.equals(OF_VOLUMES)) {
+              faults.warn(value.place(), path + ".labels", label + BACKUP_ADVICE);
+            }
+          } else if (label.toLowerCase(Locale.ROOT).startsWith("skep")
+              && !effective.contains(label)) {
+            LABELS.stream()
+                .filter(known -> isSimilar(label, known))
+                .forEach(meant ->
+                    faults.warn(
+                        value.place(),
+                        path + ".labels",
+                        label + " has no effect: " + advice(meant, effective)));
+          }
+        });
   }
 
   private static boolean isSimilar(String label, String known) {

@@ -51,10 +51,9 @@ public enum ClientAddress {
   public static Optional<String> problem(ServiceSpec spec) {
     return label(spec)
         .filter(_ -> asked(spec).isEmpty())
-        .map(
-            word ->
-                "label %s is '%s': must be one of keep, node, gateway"
-                    .formatted(LABEL, Limits.shortened(word)));
+        .map(word ->
+            "label %s is '%s': must be one of keep, node, gateway"
+                .formatted(LABEL, Limits.shortened(word)));
   }
 
   private static Optional<String> label(ServiceSpec spec) {

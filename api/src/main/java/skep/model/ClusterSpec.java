@@ -151,17 +151,15 @@ public record ClusterSpec(
     public Optional<String> problem() {
       return numbers().entrySet().stream()
           .filter(given -> given.getValue() < 0)
-          .map(
-              given ->
-                  "Raft.%s is %d: must not be negative".formatted(given.getKey(), given.getValue()))
+          .map(given ->
+              "Raft.%s is %d: must not be negative".formatted(given.getKey(), given.getValue()))
           .findFirst()
-          .or(
-              () ->
-                  electionTick > heartbeatTick
-                      ? Optional.empty()
-                      : Optional.of(
-                          "Raft.ElectionTick is %d: must be greater than HeartbeatTick, which is %d"
-                              .formatted(electionTick, heartbeatTick)));
+          .or(() ->
+              electionTick > heartbeatTick
+                  ? Optional.empty()
+                  : Optional.of(
+                      "Raft.ElectionTick is %d: must be greater than HeartbeatTick, which is %d"
+                          .formatted(electionTick, heartbeatTick)));
     }
   }
 

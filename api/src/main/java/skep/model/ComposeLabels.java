@@ -108,10 +108,9 @@ public final class ComposeLabels {
   public static Optional<String> unhealthyProblem(Map<String, String> labels) {
     return Optional.ofNullable(labels.get(UNHEALTHY))
         .filter(value -> !List.of("keep", "replace").contains(value))
-        .map(
-            value ->
-                "invalid value \"%s\" for the label %s: use keep or replace"
-                    .formatted(value, UNHEALTHY));
+        .map(value ->
+            "invalid value \"%s\" for the label %s: use keep or replace"
+                .formatted(value, UNHEALTHY));
   }
 
   /// @param labels of a service

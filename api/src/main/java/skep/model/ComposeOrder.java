@@ -52,11 +52,9 @@ public record ComposeOrder(SortedMap<String, Dependency> dependencies, OrderRole
     var optional = names(labels, OPTIONAL);
     var restarting = names(labels, RESTART_WITH);
     var dependencies = new TreeMap<String, Dependency>();
-    conditions.forEach(
-        (name, condition) ->
-            dependencies.put(
-                name,
-                new Dependency(condition, !optional.contains(name), restarting.contains(name))));
+    conditions.forEach((name, condition) ->
+        dependencies.put(
+            name, new Dependency(condition, !optional.contains(name), restarting.contains(name))));
     var role =
         switch (labels.getOrDefault(ONE_SHOT, "")) {
           case ONCE -> OrderRole.ONCE;
@@ -87,10 +85,9 @@ public record ComposeOrder(SortedMap<String, Dependency> dependencies, OrderRole
       return Optional.of("label %s must be %s or %s".formatted(ONE_SHOT, ONCE, RETRY));
     }
     return Stream.of(AFTER, OPTIONAL, RESTART_WITH)
-        .filter(
-            label ->
-                names(labels, label).stream()
-                    .anyMatch(name -> !name.matches("[\\w-]+") || name.equals(spec.name())))
+        .filter(label ->
+            names(labels, label).stream()
+                .anyMatch(name -> !name.matches("[\\w-]+") || name.equals(spec.name())))
         .map("label %s must list other services, separated by commas"::formatted)
         .findFirst();
   }

@@ -85,9 +85,8 @@ public final class DatabasePorts {
     return declared(spec).stream()
         .filter(entry -> !entry.matches("[1-9]\\d{0,4}"))
         .findFirst()
-        .map(
-            entry ->
-                "label %s has '%s': it must list ports of the container, such as 5432,6379"
-                    .formatted(LABEL, Limits.shortened(entry)));
+        .map(entry ->
+            "label %s has '%s': it must list ports of the container, such as 5432,6379"
+                .formatted(LABEL, Limits.shortened(entry)));
   }
 }

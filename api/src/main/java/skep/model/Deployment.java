@@ -317,11 +317,8 @@ public record Deployment(
     }
     return urlCheck
         .flatMap(UrlCheck::deadline)
-        .or(
-            () ->
-                services.stream()
-                    .flatMap(each -> each.waitsUntil().stream())
-                    .min(Instant::compareTo));
+        .or(() ->
+            services.stream().flatMap(each -> each.waitsUntil().stream()).min(Instant::compareTo));
   }
 
   /// Names the release with its commit and author: `release 7 (1a2b3c4 by Ann)`. A rollback, and a

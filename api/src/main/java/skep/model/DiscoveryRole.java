@@ -34,9 +34,8 @@ public enum DiscoveryRole {
   public static Optional<String> problem(Map<String, String> labels) {
     return Optional.ofNullable(labels.get(LABEL))
         .filter(_ -> of(labels).isEmpty())
-        .map(
-            word ->
-                "invalid value \"%s\" for label %s (valid: watcher, target, off)"
-                    .formatted(Limits.shortened(word), LABEL));
+        .map(word ->
+            "invalid value \"%s\" for label %s (valid: watcher, target, off)"
+                .formatted(Limits.shortened(word), LABEL));
   }
 }

@@ -21,10 +21,9 @@ public final class ErrorThreshold {
   public static Optional<String> problem(Map<String, String> labels) {
     return Optional.ofNullable(labels.get(LABEL))
         .filter(text -> parse(text).isEmpty())
-        .map(
-            text ->
-                "invalid value \"%s\" for label %s: must be a percentage from 0%% to 100%%"
-                    .formatted(Limits.shortened(text), LABEL));
+        .map(text ->
+            "invalid value \"%s\" for label %s: must be a percentage from 0%% to 100%%"
+                .formatted(Limits.shortened(text), LABEL));
   }
 
   private static Optional<Double> parse(String text) {

@@ -46,13 +46,12 @@ public final class Fields {
           : Value.nothing();
     }
     var filled = new TreeMap<String, Value>();
-    values.forEach(
-        (name, value) -> {
-          var field = part(value);
-          if (field.isPresent()) {
-            filled.put(name, field);
-          }
-        });
+    values.forEach((name, value) -> {
+      var field = part(value);
+      if (field.isPresent()) {
+        filled.put(name, field);
+      }
+    });
     return filled.isEmpty() ? Value.nothing() : new Value.Fields(filled);
   }
 

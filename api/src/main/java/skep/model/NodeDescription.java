@@ -84,15 +84,14 @@ public record NodeDescription(
   /// Why connections to the node's published ports cannot be encrypted; empty if they can.
   public String tunnelObstacle() {
     return dataPath
-        .map(
-            path -> {
-              if (path.tunnelKey().isEmpty()) {
-                return "needs Linux 5.6 with WireGuard, and the package wireguard-tools";
-              }
-              return path.isTunnelInKernel()
-                  ? ""
-                  : "has no WireGuard in its kernel, or an earlier version of skep";
-            })
+        .map(path -> {
+          if (path.tunnelKey().isEmpty()) {
+            return "needs Linux 5.6 with WireGuard, and the package wireguard-tools";
+          }
+          return path.isTunnelInKernel()
+              ? ""
+              : "has no WireGuard in its kernel, or an earlier version of skep";
+        })
         .orElse("cannot have overlay networks");
   }
 

@@ -57,11 +57,8 @@ public record PortConfig(
   public static List<String> union(List<String> hostIps) {
     var needed =
         hostIps.stream()
-            .filter(
-                ip ->
-                    isWildcard(ip)
-                        || !hostIps.contains(wildcardOf(ip))
-                        || IpRange.parse(ip).isEmpty())
+            .filter(ip ->
+                isWildcard(ip) || !hostIps.contains(wildcardOf(ip)) || IpRange.parse(ip).isEmpty())
             .distinct()
             .sorted()
             .toList();

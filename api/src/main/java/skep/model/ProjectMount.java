@@ -105,14 +105,13 @@ public record ProjectMount(String path, String subpath, Optional<Content> conten
     if (!subpath.isEmpty()) {
       labels.put(SUBPATH, Value.of(subpath));
     }
-    content.ifPresent(
-        given -> {
-          labels.put(VERSION, Value.of(String.valueOf(given.version())));
-          labels.put(TREE, Value.of(given.tree()));
-          if (!given.seed().equals(given.tree())) {
-            labels.put(SEED, Value.of(given.seed()));
-          }
-        });
+    content.ifPresent(given -> {
+      labels.put(VERSION, Value.of(String.valueOf(given.version())));
+      labels.put(TREE, Value.of(given.tree()));
+      if (!given.seed().equals(given.tree())) {
+        labels.put(SEED, Value.of(given.seed()));
+      }
+    });
     return new Value.Fields(labels);
   }
 

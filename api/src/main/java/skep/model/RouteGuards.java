@@ -192,10 +192,9 @@ public record RouteGuards(
     /// @throws IllegalArgumentException if it is not an HTTP URL
     public static AuthAddress parse(String url) {
       return of(url)
-          .orElseThrow(
-              () ->
-                  new IllegalArgumentException(
-                      "the address of an auth server is a URL such as http://authelia:9091/api/verify"));
+          .orElseThrow(() ->
+              new IllegalArgumentException(
+                  "the address of an auth server is a URL such as http://authelia:9091/api/verify"));
     }
 
     public static Optional<AuthAddress> of(String url) {

@@ -91,14 +91,12 @@ public final class RouteLabels {
       urls.addAll(GuardOptions.values(KeyValue.list(value), GuardOptions.FORWARD_AUTH));
     }
     beginningWith(TraefikLabels.PREFIX, labels)
-        .forEach(
-            (name, value) -> {
-              var lower = name.toLowerCase(Locale.ROOT);
-              if (lower.endsWith(".forwardauth.address")
-                  || lower.endsWith(".auth.forward.address")) {
-                urls.add(value.strip());
-              }
-            });
+        .forEach((name, value) -> {
+          var lower = name.toLowerCase(Locale.ROOT);
+          if (lower.endsWith(".forwardauth.address") || lower.endsWith(".auth.forward.address")) {
+            urls.add(value.strip());
+          }
+        });
     return urls.stream().flatMap(url -> AuthAddress.of(url).stream()).toList();
   }
 
@@ -117,19 +115,18 @@ public final class RouteLabels {
     var own = beginningWith(PREFIX, labels);
     var routes = new TreeMap<Match, RouteSpec>();
     var faults = new ArrayList<String>();
-    own.forEach(
-        (label, value) -> {
-          try {
-            var route = parsed(label.substring(PREFIX.length()), value);
-            if (routes.putIfAbsent(route.match(), route) != null) {
-              throw new IllegalArgumentException("the service has it twice");
-            }
-            // Earlier versions accepted these invalid values, so the route is kept despite them.
-            checkValues(route, value);
-          } catch (IllegalArgumentException e) {
-            faults.add("label " + label + ": " + e.getMessage());
-          }
-        });
+    own.forEach((label, value) -> {
+      try {
+        var route = parsed(label.substring(PREFIX.length()), value);
+        if (routes.putIfAbsent(route.match(), route) != null) {
+          throw new IllegalArgumentException("the service has it twice");
+        }
+        // Earlier versions accepted these invalid values, so the route is kept despite them.
+        checkValues(route, value);
+      } catch (IllegalArgumentException e) {
+        faults.add("label " + label + ": " + e.getMessage());
+      }
+    });
     var others = TraefikLabels.read(labels, shared);
     others.routes().forEach(route -> routes.putIfAbsent(route.match(), route));
     return new Read(List.copyOf(routes.values()), faults, others.notes());

@@ -119,10 +119,9 @@ public record Service(
         taskSpec().containerSpec().mounts().stream()
             .flatMap(mount -> mount.volumeOptions().get("Labels").fields().keySet().stream());
     return Stream.concat(labels().keySet().stream(), ofMounts)
-        .anyMatch(
-            label ->
-                label.startsWith("skep.")
-                    && (label.endsWith(".backup.live") || label.endsWith(".backup.load-command")));
+        .anyMatch(label ->
+            label.startsWith("skep.")
+                && (label.endsWith(".backup.live") || label.endsWith(".backup.load-command")));
   }
 
   private boolean usesTimeLimit() {
@@ -188,11 +187,10 @@ public record Service(
   public ServiceSpec reachedSpec() {
     return rollout()
         .keptByHold()
-        .filter(
-            old ->
-                !containerPorts(withSpec(old).taskEndpoint()).equals(containerPorts(taskEndpoint()))
-                    || (RouteLabels.areIn(old.labels()) && !RouteLabels.areIn(spec.labels()))
-                    || !old.taskTemplate().networkIds().equals(spec.taskTemplate().networkIds()))
+        .filter(old ->
+            !containerPorts(withSpec(old).taskEndpoint()).equals(containerPorts(taskEndpoint()))
+                || (RouteLabels.areIn(old.labels()) && !RouteLabels.areIn(spec.labels()))
+                || !old.taskTemplate().networkIds().equals(spec.taskTemplate().networkIds()))
         .orElse(spec);
   }
 
@@ -264,11 +262,10 @@ public record Service(
   /// for it, and how, changes without a new container.
   private static List<String> containerPorts(EndpointSpec endpoint) {
     return endpoint.ports().stream()
-        .map(
-            port ->
-                port.isHostMode()
-                    ? port.hostIps() + port.published() + ":" + port.target()
-                    : port.target())
+        .map(port ->
+            port.isHostMode()
+                ? port.hostIps() + port.published() + ":" + port.target()
+                : port.target())
         .sorted()
         .distinct()
         .toList();

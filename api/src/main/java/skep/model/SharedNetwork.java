@@ -25,25 +25,24 @@ public final class SharedNetwork {
   public static Optional<String> problem(ServiceSpec spec) {
     var template = spec.taskTemplate();
     return owner(template.containerSpec())
-        .flatMap(
-            owner -> {
-              var networks = template.networks().stream().map(NetworkTarget::target).toList();
-              if (owner.isEmpty() || owner.equals(spec.name())) {
-                return Optional.of("container label %s must name another service".formatted(LABEL));
-              }
-              boolean isApart =
-                  !networks.equals(List.of("none"))
-                      || !spec.endpointSpec().ports().isEmpty()
-                      || !RouteLabels.read(spec.labels(), Fields.map(null)).routes().isEmpty();
-              if (isApart) {
-                return Optional.of(
-                    "a service in the network of %1$s has no networks, ports or routes of its own; give them to %1$s"
-                        .formatted(Limits.shortened(owner)));
-              }
-              return spec.mode().isReplicated()
-                  ? Optional.empty()
-                  : Optional.of(
-                      "a global service cannot use the network of " + Limits.shortened(owner));
-            });
+        .flatMap(owner -> {
+          var networks = template.networks().stream().map(NetworkTarget::target).toList();
+          if (owner.isEmpty() || owner.equals(spec.name())) {
+            return Optional.of("container label %s must name another service".formatted(LABEL));
+          }
+          boolean isApart =
+              !networks.equals(List.of("none"))
+                  || !spec.endpointSpec().ports().isEmpty()
+                  || !RouteLabels.read(spec.labels(), Fields.map(null)).routes().isEmpty();
+          if (isApart) {
+            return Optional.of(
+                "a service in the network of %1$s has no networks, ports or routes of its own; give them to %1$s"
+                    .formatted(Limits.shortened(owner)));
+          }
+          return spec.mode().isReplicated()
+              ? Optional.empty()
+              : Optional.of(
+                  "a global service cannot use the network of " + Limits.shortened(owner));
+        });
   }
 }

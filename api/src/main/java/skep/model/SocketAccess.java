@@ -45,15 +45,14 @@ public enum SocketAccess {
   public static Optional<String> problem(Map<String, String> labels) {
     return Optional.ofNullable(labels.get(LABEL))
         .filter(word -> find(word).isEmpty())
-        .map(
-            word ->
-                "label %s is '%s': must be one of %s"
-                    .formatted(
-                        LABEL,
-                        Limits.shortened(word),
-                        Arrays.stream(values())
-                            .map(SocketAccess::wire)
-                            .collect(Collectors.joining(", "))));
+        .map(word ->
+            "label %s is '%s': must be one of %s"
+                .formatted(
+                    LABEL,
+                    Limits.shortened(word),
+                    Arrays.stream(values())
+                        .map(SocketAccess::wire)
+                        .collect(Collectors.joining(", "))));
   }
 
   /// Whether the Docker Engine listens at this path.

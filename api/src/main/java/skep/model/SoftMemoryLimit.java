@@ -22,9 +22,8 @@ public final class SoftMemoryLimit {
   public static Optional<String> problem(Map<String, String> labels) {
     return Optional.ofNullable(labels.get(LABEL))
         .filter(_ -> of(labels) == 0)
-        .map(
-            text ->
-                "invalid value \"%s\" for label %s: must be a number of bytes"
-                    .formatted(Limits.shortened(text), LABEL));
+        .map(text ->
+            "invalid value \"%s\" for label %s: must be a number of bytes"
+                .formatted(Limits.shortened(text), LABEL));
   }
 }

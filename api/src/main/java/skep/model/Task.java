@@ -400,11 +400,10 @@ public record Task(
     public TaskStatus asEnded() {
       return RunState.of(this)
           .exit()
-          .map(
-              error ->
-                  error.isEmpty()
-                      ? withState(TaskState.COMPLETE).withMessage("finished").withErr("")
-                      : withState(TaskState.FAILED).withMessage("started").withErr(error))
+          .map(error ->
+              error.isEmpty()
+                  ? withState(TaskState.COMPLETE).withMessage("finished").withErr("")
+                  : withState(TaskState.FAILED).withMessage("started").withErr(error))
           .orElse(this);
     }
 

@@ -228,14 +228,11 @@ final class TraefikLabels {
   private RouteSpec withService(RouteSpec route, String service) {
     var prefix = SERVICES + service + ".loadbalancer.";
     RouteLabels.beginningWith(prefix, labels)
-        .forEach(
-            (label, value) -> {
-              if (!SERVICE_OPTION
-                  .matcher(label.substring(prefix.length()) + "=" + value)
-                  .matches()) {
-                middlewares.leftOut(label);
-              }
-            });
+        .forEach((label, value) -> {
+          if (!SERVICE_OPTION.matcher(label.substring(prefix.length()) + "=" + value).matches()) {
+            middlewares.leftOut(label);
+          }
+        });
     var scheme = label(prefix + "server.scheme");
     return route
         .withTargetPort(portOf(prefix + "server.port"))

@@ -69,12 +69,11 @@ record TraefikWwwRedirect(String label, Pattern regex, String replacement) {
   private String expanded(MatchResult found) {
     return GROUP
         .matcher(replacement)
-        .replaceAll(
-            reference -> {
-              int group = Integer.parseInt(reference.group(reference.start(1) >= 0 ? 1 : 2));
-              return group > found.groupCount() || found.start(group) < 0
-                  ? ""
-                  : Matcher.quoteReplacement(found.group(group));
-            });
+        .replaceAll(reference -> {
+          int group = Integer.parseInt(reference.group(reference.start(1) >= 0 ? 1 : 2));
+          return group > found.groupCount() || found.start(group) < 0
+              ? ""
+              : Matcher.quoteReplacement(found.group(group));
+        });
   }
 }

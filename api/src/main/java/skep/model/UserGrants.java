@@ -71,11 +71,10 @@ public record UserGrants(
     var asked = lowerCase(host).split("\\.", 2);
     return hosts.stream()
         .map(grant -> grant.split("\\.", 2))
-        .anyMatch(
-            grant ->
-                grant.length == asked.length
-                    && isNamed(grant[0], asked[0])
-                    && (grant.length == 1 || grant[1].equals(asked[1])));
+        .anyMatch(grant ->
+            grant.length == asked.length
+                && isNamed(grant[0], asked[0])
+                && (grant.length == 1 || grant[1].equals(asked[1])));
   }
 
   /// @param image in any form that Docker takes, with or without tag and digest

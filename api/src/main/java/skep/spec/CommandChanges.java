@@ -80,12 +80,11 @@ public record CommandChanges(Value spec, List<ServiceSetting> kept, List<Overrul
     var settings = ServiceSetting.of(read(file), name -> name);
     settings
         .values()
-        .removeIf(
-            setting ->
-                setting.kind() != SettingKind.ROUTE
-                    && !(setting.kind() == SettingKind.PORT
-                        && setting.value().get("PublishedPort").isTrue()
-                        && !setting.value().get("PublishMode").text().equals("host")));
+        .removeIf(setting ->
+            setting.kind() != SettingKind.ROUTE
+                && !(setting.kind() == SettingKind.PORT
+                    && setting.value().get("PublishedPort").isTrue()
+                    && !setting.value().get("PublishMode").text().equals("host")));
     return new TreeSet<>(settings.keySet());
   }
 

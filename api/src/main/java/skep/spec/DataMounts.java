@@ -274,10 +274,7 @@ public final class DataMounts {
   public static boolean isSingleWriter(ServiceSpec spec) {
     return !allowsManyWriters(spec.labels())
         && volumes(Service.created("service", Instant.EPOCH, spec, Version.NONE), 1).stream()
-            .anyMatch(
-                use ->
-                    use.isWritable()
-                        && use.scope() != Scope.NODE
-                        && use.storage() != Storage.SCRATCH);
+            .anyMatch(use ->
+                use.isWritable() && use.scope() != Scope.NODE && use.storage() != Storage.SCRATCH);
   }
 }

@@ -121,14 +121,13 @@ final class DataSurvey {
     long replicas = spec.mode().replicated().isPresent() ? spec.mode().replicas() : 0;
     int last = Math.clamp(replicas, first, Short.MAX_VALUE);
     return IntStream.rangeClosed(first, last)
-        .mapToObj(
-            slot ->
-                new DataUse(
-                    mount.source().replace(SLOT, String.valueOf(slot)),
-                    mount,
-                    spec.name(),
-                    slot,
-                    constraints))
+        .mapToObj(slot ->
+            new DataUse(
+                mount.source().replace(SLOT, String.valueOf(slot)),
+                mount,
+                spec.name(),
+                slot,
+                constraints))
         .toList();
   }
 
@@ -155,11 +154,10 @@ final class DataSurvey {
     var ofSlot = pattern(source.split(Pattern.quote(SLOT), -1), "\\d+");
     var ofAny = pattern(source.split("\\{\\{.*?}}", -1), ".+");
     return known.values().stream()
-        .filter(
-            volume ->
-                (volume.services().contains(found.service().name()) ? ofAny : ofSlot)
-                    .matcher(volume.name())
-                    .matches())
+        .filter(volume ->
+            (volume.services().contains(found.service().name()) ? ofAny : ofSlot)
+                .matcher(volume.name())
+                .matches())
         .map(VolumeInfo::name)
         .toList();
   }

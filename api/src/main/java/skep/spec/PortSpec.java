@@ -85,10 +85,9 @@ public record PortSpec(
       }
     }
     return names.entrySet().stream()
-        .map(
-            each ->
-                "%s does not restrict port %s, which another entry opens on more addresses; remove that entry"
-                    .formatted(each.getKey(), String.join(", ", each.getValue())))
+        .map(each ->
+            "%s does not restrict port %s, which another entry opens on more addresses; remove that entry"
+                .formatted(each.getKey(), String.join(", ", each.getValue())))
         .toList();
   }
 

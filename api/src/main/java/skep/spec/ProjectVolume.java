@@ -61,10 +61,8 @@ public record ProjectVolume(String path, boolean isFile) {
         segments.add(
             ESCAPES
                 .matcher(segment)
-                .replaceAll(
-                    found ->
-                        Matcher.quoteReplacement(
-                            new String(hex().parseHex(found.group()), UTF_8))));
+                .replaceAll(found ->
+                    Matcher.quoteReplacement(new String(hex().parseHex(found.group()), UTF_8))));
       }
       var path = String.join("/", segments);
       var volume =

@@ -21,14 +21,13 @@ public final class ServiceLinks {
   /// Names of services by alias, both in lower case.
   public static SortedMap<String, String> of(SortedMap<String, String> containerLabels) {
     var links = new TreeMap<String, String>();
-    containerLabels.forEach(
-        (label, service) -> {
-          if (label.startsWith(PREFIX)) {
-            links.put(
-                label.substring(PREFIX.length()).toLowerCase(Locale.ROOT),
-                service.toLowerCase(Locale.ROOT));
-          }
-        });
+    containerLabels.forEach((label, service) -> {
+      if (label.startsWith(PREFIX)) {
+        links.put(
+            label.substring(PREFIX.length()).toLowerCase(Locale.ROOT),
+            service.toLowerCase(Locale.ROOT));
+      }
+    });
     return links;
   }
 }

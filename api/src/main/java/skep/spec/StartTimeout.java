@@ -35,10 +35,9 @@ public final class StartTimeout {
   public static Optional<String> problem(Map<String, String> serviceLabels) {
     return Optional.ofNullable(serviceLabels.get(LABEL))
         .filter(value -> parse(value).isEmpty())
-        .map(
-            value ->
-                "invalid value \"%s\" for the label %s: use a positive duration such as 90s or 2h"
-                    .formatted(value, LABEL));
+        .map(value ->
+            "invalid value \"%s\" for the label %s: use a positive duration such as 90s or 2h"
+                .formatted(value, LABEL));
   }
 
   private static Optional<Duration> parse(String text) {

@@ -189,10 +189,9 @@ public final class TaskTemplate implements UnaryOperator<String> {
         .flatMap(use -> Optional.ofNullable(data.get(use.dataId())).stream())
         .map(spec -> new String(spec.bytes(), ISO_8859_1))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new TemplateException(
-                    "template: the task has no %s of that target".formatted(function)));
+        .orElseThrow(() ->
+            new TemplateException(
+                "template: the task has no %s of that target".formatted(function)));
   }
 
   private String expand(String source, Functions functions, Budget budget) {

@@ -49,15 +49,14 @@ public final class YamlText {
     var out = new StringBuilder();
     object
         .fields()
-        .forEach(
-            (name, field) -> {
-              out.append(text(name)).append(':');
-              if (field.items().isEmpty()) {
-                out.append(' ').append(line(field));
-              }
-              field.items().forEach(item -> out.append("\n  - ").append(line(item)));
-              out.append('\n');
-            });
+        .forEach((name, field) -> {
+          out.append(text(name)).append(':');
+          if (field.items().isEmpty()) {
+            out.append(' ').append(line(field));
+          }
+          field.items().forEach(item -> out.append("\n  - ").append(line(item)));
+          out.append('\n');
+        });
     return out.toString();
   }
 
@@ -77,24 +76,22 @@ public final class YamlText {
   private void block(StringBuilder out, Value value, int depth) {
     switch (value) {
       case Value.Fields(var fields) ->
-          fields.forEach(
-              (name, field) -> {
-                out.repeat("  ", depth).append(quoting.apply(name)).append(':');
-                rest(out, field, depth + 1);
-              });
+          fields.forEach((name, field) -> {
+            out.repeat("  ", depth).append(quoting.apply(name)).append(':');
+            rest(out, field, depth + 1);
+          });
       case Value.Items(var items) ->
-          items.forEach(
-              item -> {
-                if (item instanceof Value.Fields(var fields) && !fields.isEmpty()) {
-                  var inner = new StringBuilder();
-                  block(inner, item, depth + 1);
-                  // the first line begins with the dash instead of its indentation
-                  out.repeat("  ", depth).append("- ").append(inner.substring(2 * (depth + 1)));
-                } else {
-                  out.repeat("  ", depth).append('-');
-                  rest(out, item, depth + 1);
-                }
-              });
+          items.forEach(item -> {
+            if (item instanceof Value.Fields(var fields) && !fields.isEmpty()) {
+              var inner = new StringBuilder();
+              block(inner, item, depth + 1);
+              // the first line begins with the dash instead of its indentation
+              out.repeat("  ", depth).append("- ").append(inner.substring(2 * (depth + 1)));
+            } else {
+              out.repeat("  ", depth).append('-');
+              rest(out, item, depth + 1);
+            }
+          });
       default -> out.append(scalar(value)).append('\n');
     }
   }

@@ -61,33 +61,30 @@ public final class BackupText {
     var own = volume.backup().filter(backup -> backup.volume().equals(name));
     var problems = new ArrayList<Problem>();
     trouble(volume, now)
-        .ifPresent(
-            text ->
-                problems.add(
-                    problem(ProblemKind.BACKUP_FAILING, name, "", text, Advice.of(backUp(name)))));
+        .ifPresent(text ->
+            problems.add(
+                problem(ProblemKind.BACKUP_FAILING, name, "", text, Advice.of(backUp(name)))));
     own.flatMap(BackupInfo::verification)
         .filter(verification -> !verification.failure().isEmpty())
         .map(verification -> "failed verification: " + verification.failure())
-        .ifPresent(
-            text ->
-                problems.add(
-                    problem(
-                        ProblemKind.VERIFICATION_FAILED,
-                        name,
-                        "/verify",
-                        text,
-                        Advice.of(verify(name)))));
+        .ifPresent(text ->
+            problems.add(
+                problem(
+                    ProblemKind.VERIFICATION_FAILED,
+                    name,
+                    "/verify",
+                    text,
+                    Advice.of(verify(name)))));
     own.flatMap(BackupText::hold)
         .map(hold -> "removes no old snapshots: " + hold)
-        .ifPresent(
-            text ->
-                problems.add(
-                    problem(
-                        ProblemKind.RETENTION_STOPPED,
-                        name,
-                        "/retention",
-                        text,
-                        Advice.of(Remedy.byHand("", resumption(name)), resume(name)))));
+        .ifPresent(text ->
+            problems.add(
+                problem(
+                    ProblemKind.RETENTION_STOPPED,
+                    name,
+                    "/retention",
+                    text,
+                    Advice.of(Remedy.byHand("", resumption(name)), resume(name)))));
     return problems;
   }
 
@@ -155,12 +152,11 @@ public final class BackupText {
     return backup
         .retention()
         .filter(BackupRetention::isHeld)
-        .filter(
-            _ ->
-                backup
-                    .plan()
-                    .filter(plan -> plan.schedule().isPresent() && !plan.keep().isEmpty())
-                    .isPresent())
+        .filter(_ ->
+            backup
+                .plan()
+                .filter(plan -> plan.schedule().isPresent() && !plan.keep().isEmpty())
+                .isPresent())
         .map(BackupRetention::hold);
   }
 
@@ -197,12 +193,11 @@ public final class BackupText {
   public static Optional<String> swarmWarning(VolumeBackup backup, Instant now) {
     var info = ofSwarm(backup);
     return trouble(info, now)
-        .or(
-            () ->
-                hold(info)
-                    .map(
-                        "removes no old snapshots: %s; `skep swarm backup --resume-retention` accepts that"
-                            ::formatted))
+        .or(() ->
+            hold(info)
+                .map(
+                    "removes no old snapshots: %s; `skep swarm backup --resume-retention` accepts that"
+                        ::formatted))
         .map(text -> "the backup of the swarm " + text);
   }
 
@@ -273,12 +268,10 @@ public final class BackupText {
         .ifPresent(
             removed -> lines.add("    retention last removed " + String.join(", ", removed)));
     hold(backup)
-        .ifPresent(
-            hold ->
-                lines.addAll(
-                    List.of(
-                        "    retention is stopped: " + hold,
-                        "    " + resumption(backup.volume()))));
+        .ifPresent(hold ->
+            lines.addAll(
+                List.of(
+                    "    retention is stopped: " + hold, "    " + resumption(backup.volume()))));
     backup.verification().ifPresent(it -> describe(it, backup, now, lines));
   }
 
@@ -303,15 +296,13 @@ public final class BackupText {
   public static String plan(VerifyPlan plan, Optional<Instant> nextRun) {
     var when =
         plan.schedule()
-            .flatMap(
-                schedule ->
-                    nextRun.map(
-                        next ->
-                            "at '%s', next %s %s"
-                                .formatted(
-                                    schedule.cron(),
-                                    ScheduleText.time(schedule.timeZone(), next),
-                                    schedule.timeZone())));
+            .flatMap(schedule ->
+                nextRun.map(next ->
+                    "at '%s', next %s %s"
+                        .formatted(
+                            schedule.cron(),
+                            ScheduleText.time(schedule.timeZone(), next),
+                            schedule.timeZone())));
     return when.orElse("on request")
         + (plan.command().isEmpty() ? "" : ", with the command: " + SafeText.line(plan.command()));
   }

@@ -126,10 +126,9 @@ public final class DifferenceText {
         parts.computeIfAbsent("", _ -> new ArrayList<>()).add(change);
       }
     }
-    parts.forEach(
-        (name, changes) ->
-            texts.addAll(
-                name.isEmpty() ? fields(changes, isBrief) : List.of(part(name, changes, isBrief))));
+    parts.forEach((name, changes) ->
+        texts.addAll(
+            name.isEmpty() ? fields(changes, isBrief) : List.of(part(name, changes, isBrief))));
     texts.addAll(remarks);
     return texts;
   }

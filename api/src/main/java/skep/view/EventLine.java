@@ -75,17 +75,16 @@ public record EventLine(
           default -> object.name();
         };
     var node = object instanceof Task task ? task.nodeId().map(names::nodeName).orElse("") : "";
-    return summary.map(
-        words ->
-            new EventLine(
-                0,
-                change.time(),
-                object.kind().word(),
-                object.id(),
-                subject,
-                node,
-                words.text(),
-                words.tone()));
+    return summary.map(words ->
+        new EventLine(
+            0,
+            change.time(),
+            object.kind().word(),
+            object.id(),
+            subject,
+            node,
+            words.text(),
+            words.tone()));
   }
 
   /// Lines for services that began to fail, or that now run as desired.

@@ -58,12 +58,11 @@ public record JsonLogLine(String time, String level, String message) {
     var level = take(fields, LEVELS).orElse(isSerilog ? "info" : "");
     return take(fields, MESSAGES)
         .or(() -> take(fields, TEMPLATES).map(template -> filled(template, fields)))
-        .map(
-            message ->
-                new JsonLogLine(
-                    SafeText.line(time),
-                    SafeText.line(level(level)),
-                    SafeText.line(message + rest(fields))));
+        .map(message ->
+            new JsonLogLine(
+                SafeText.line(time),
+                SafeText.line(level(level)),
+                SafeText.line(message + rest(fields))));
   }
 
   /// Time, level and message.
@@ -92,25 +91,23 @@ public record JsonLogLine(String time, String level, String message) {
     }
     var values = new LinkedHashMap<>(fields);
     return HOLE.matcher(template)
-        .replaceAll(
-            hole -> {
-              fields.remove(hole.group(1));
-              return Matcher.quoteReplacement(
-                  values.getOrDefault(hole.group(1), Value.of(hole.group())).text());
-            });
+        .replaceAll(hole -> {
+          fields.remove(hole.group(1));
+          return Matcher.quoteReplacement(
+              values.getOrDefault(hole.group(1), Value.of(hole.group())).text());
+        });
   }
 
   private static String rest(Map<String, Value> fields) {
     return fields.entrySet().stream()
-        .map(
-            field ->
-                " %s=%s"
-                    .formatted(
-                        field.getKey(),
-                        field.getValue() instanceof Value.Text text
-                                && WORD.matcher(text.text()).matches()
-                            ? text.text()
-                            : JsonText.write(field.getValue())))
+        .map(field ->
+            " %s=%s"
+                .formatted(
+                    field.getKey(),
+                    field.getValue() instanceof Value.Text text
+                            && WORD.matcher(text.text()).matches()
+                        ? text.text()
+                        : JsonText.write(field.getValue())))
         .collect(Collectors.joining());
   }
 

@@ -63,13 +63,12 @@ public record NetworkHealth(
         ? Stream.empty()
         : task.task().networks().stream()
             .filter(attachment -> attachment.network().id().equals(id))
-            .map(
-                attachment ->
-                    new TaskInNetwork(
-                        task,
-                        String.join(
-                            " ",
-                            attachment.addresses().stream().map(IpRange::withoutLength).toList())));
+            .map(attachment ->
+                new TaskInNetwork(
+                    task,
+                    String.join(
+                        " ",
+                        attachment.addresses().stream().map(IpRange::withoutLength).toList())));
   }
 
   private static List<String> names(ServiceHealth row, String id) {

@@ -44,10 +44,9 @@ public record NodeData(String nodeId, String node, List<VolumeInfo> volumes, Lis
   /// One line for each volume and bind mount that the swarm loses with the node.
   public List<String> removalEffects() {
     var lines =
-        effects(
-            volume ->
-                "until the host joins again or you follow `skep volume inspect --pretty %s`"
-                    .formatted(volume.name()));
+        effects(volume ->
+            "until the host joins again or you follow `skep volume inspect --pretty %s`"
+                .formatted(volume.name()));
     if (volumes.stream().anyMatch(it -> home(it).isPresent() && StandbyText.isCutOff(it))) {
       lines.addFirst(node + " still runs behind a broken link; see `skep swarm status`");
     }
@@ -61,10 +60,8 @@ public record NodeData(String nodeId, String node, List<VolumeInfo> volumes, Lis
       volume
           .copyOn(nodeId)
           .filter(copy -> home(volume).isEmpty() && copy.tasks().isEmpty())
-          .filter(
-              copy ->
-                  isOnDisk(volume)
-                      && (copy.role() != CopyRole.COPY || !volume.services().isEmpty()))
+          .filter(copy ->
+              isOnDisk(volume) && (copy.role() != CopyRole.COPY || !volume.services().isEmpty()))
           .ifPresent(
               _ -> lines.add("a copy of volume %s stays on %s".formatted(volume.name(), node)));
     }

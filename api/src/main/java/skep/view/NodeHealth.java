@@ -82,10 +82,9 @@ public record NodeHealth(Node node, String role, int running, int others) {
   public static Optional<String> linkAdvice(Node node) {
     return node.status()
         .reachedBy()
-        .map(
-            manager ->
-                "%s still reaches %s, so see `skep swarm status` for the broken link"
-                    .formatted(manager, node.name()));
+        .map(manager ->
+            "%s still reaches %s, so see `skep swarm status` for the broken link"
+                .formatted(manager, node.name()));
   }
 
   /// Whether `problem` is a broken link of `node`. A link is named after its ends: `m1/m3`.

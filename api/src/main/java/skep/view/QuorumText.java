@@ -101,12 +101,11 @@ public final class QuorumText {
   /// `m2 unreachable (last seen 41s ago), m3 unreachable (not seen since this manager started)`.
   public static String missing(List<GroupView.Member> missing, Function<String, String> nameOf) {
     return missing.stream()
-        .map(
-            member ->
-                nameOf.apply(member.id())
-                    + (isConnected(member)
-                        ? " is connected, but takes no part"
-                        : " unreachable (" + seen(member.sinceHeard()) + ")"))
+        .map(member ->
+            nameOf.apply(member.id())
+                + (isConnected(member)
+                    ? " is connected, but takes no part"
+                    : " unreachable (" + seen(member.sinceHeard()) + ")"))
         .collect(Collectors.joining(", "));
   }
 

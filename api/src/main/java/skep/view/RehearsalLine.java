@@ -139,12 +139,11 @@ public record RehearsalLine(Effect effect, String subject, String reason) {
       groups.computeIfAbsent(key, _ -> new ArrayList<>()).add(line);
     }
     return groups.values().stream()
-        .map(
-            same ->
-                new RehearsalLine(
-                    same.getFirst().effect,
-                    same.stream().map(RehearsalLine::subject).distinct().collect(joining(", ")),
-                    same.getFirst().reason))
+        .map(same ->
+            new RehearsalLine(
+                same.getFirst().effect,
+                same.stream().map(RehearsalLine::subject).distinct().collect(joining(", ")),
+                same.getFirst().reason))
         .toList();
   }
 

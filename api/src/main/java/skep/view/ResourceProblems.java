@@ -29,22 +29,20 @@ final class ResourceProblems {
         .filter(use -> use.kind() == ResourceKind.INODES)
         .findFirst()
         .map(use -> problem(ProblemKind.DISK_FULL, node, List.of(wording(use))))
-        .or(
-            () ->
-                node.description()
-                    .fullDisk()
-                    .map(NodeHealth::diskProblem)
-                    .map(
-                        cause ->
-                            new Problem(
-                                ProblemKind.DISK_FULL,
-                                node.id(),
-                                node.name(),
-                                Tone.BAD,
-                                cause + ": see `skep node df`",
-                                node.name() + " " + cause,
-                                List.of(),
-                                withPruning(node, NodeHealth.FREE_DISK))));
+        .or(() ->
+            node.description()
+                .fullDisk()
+                .map(NodeHealth::diskProblem)
+                .map(cause ->
+                    new Problem(
+                        ProblemKind.DISK_FULL,
+                        node.id(),
+                        node.name(),
+                        Tone.BAD,
+                        cause + ": see `skep node df`",
+                        node.name() + " " + cause,
+                        List.of(),
+                        withPruning(node, NodeHealth.FREE_DISK))));
   }
 
   /// One problem for all other shortages of the node.

@@ -40,11 +40,9 @@ public record RunningImages(List<String> lines, boolean isDoubtful) {
       }
     }
     var lines = new ArrayList<String>();
-    nodes.forEach(
-        (image, names) ->
-            lines.add(
-                "%s: on %s, %s is %s"
-                    .formatted(health.name(), String.join(", ", names), tag, image)));
+    nodes.forEach((image, names) ->
+        lines.add(
+            "%s: on %s, %s is %s".formatted(health.name(), String.join(", ", names), tag, image)));
     return new RunningImages(lines, hasError || versions.size() > 1);
   }
 

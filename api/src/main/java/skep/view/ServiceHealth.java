@@ -214,15 +214,12 @@ public record ServiceHealth(
     var trouble =
         failed
             .or(() -> waiting)
-            .or(
-                () ->
-                    idle.stream()
-                        .map(List::getFirst)
-                        .filter(
-                            row ->
-                                row.awaitsHealth()
-                                    || (row.task().isStopped() && !row.error().isEmpty()))
-                        .findFirst());
+            .or(() ->
+                idle.stream()
+                    .map(List::getFirst)
+                    .filter(row ->
+                        row.awaitsHealth() || (row.task().isStopped() && !row.error().isEmpty()))
+                    .findFirst());
     return new ServiceHealth(service, tasks, running, desired, 0, updated, state, trouble);
   }
 
@@ -329,13 +326,12 @@ public record ServiceHealth(
 
   private static long starting(List<TaskHealth> tasks) {
     return tasks.stream()
-        .filter(
-            row ->
-                row.isCurrent()
-                    && row.task().isLive()
-                    && !row.hasRunningContainer()
-                    && !row.isStoppedByHand()
-                    && !row.isLost())
+        .filter(row ->
+            row.isCurrent()
+                && row.task().isLive()
+                && !row.hasRunningContainer()
+                && !row.isStoppedByHand()
+                && !row.isLost())
         .count();
   }
 
@@ -397,15 +393,13 @@ public record ServiceHealth(
         .filter(row -> row.isCurrent() || isCrashBefore(row, current.task()))
         .filter(row -> row.task().specVersion().equals(current.task().specVersion()))
         .findFirst()
-        .or(
-            () ->
-                Optional.of(current)
-                    .filter(row -> row.task().attempt() > 0 && !row.isLost())
-                    .filter(row -> row.task().containerState() == row.task().state())
-                    .filter(
-                        _ ->
-                            lastEnded(slot)
-                                .noneMatch(row -> row.isInterrupted() || hasEndedWithHost(row))));
+        .or(() ->
+            Optional.of(current)
+                .filter(row -> row.task().attempt() > 0 && !row.isLost())
+                .filter(row -> row.task().containerState() == row.task().state())
+                .filter(_ ->
+                    lastEnded(slot)
+                        .noneMatch(row -> row.isInterrupted() || hasEndedWithHost(row))));
   }
 
   /// The task that the current one replaces. It need not be the newest of the others, because an
@@ -442,14 +436,12 @@ public record ServiceHealth(
     var failed =
         slot.stream()
             .skip(1)
-            .takeWhile(
-                row ->
-                    row.isFailed()
-                        && !row.isInterrupted()
-                        && !hasEndedWithHost(row)
-                        && row.task().specVersion().equals(current.specVersion())
-                        && runTime(row.task(), row.task().status().timestamp()).compareTo(LONG_RUN)
-                            < 0)
+            .takeWhile(row ->
+                row.isFailed()
+                    && !row.isInterrupted()
+                    && !hasEndedWithHost(row)
+                    && row.task().specVersion().equals(current.specVersion())
+                    && runTime(row.task(), row.task().status().timestamp()).compareTo(LONG_RUN) < 0)
             .toList();
     if (!current.isLive() || (current.attempt() == 0 && failed.size() < 2)) {
       return Optional.empty();
@@ -583,15 +575,13 @@ public record ServiceHealth(
   /// `8080->80/tcp, 53->53/udp`; empty when nothing is published.
   public String ports() {
     return service.ports().stream()
-        .flatMap(
-            port ->
-                port.hosts().stream()
-                    .map(
-                        host ->
-                            (port.hostIps().isEmpty() ? "" : host + ":")
-                                + port.publishedPort()
-                                + "->"
-                                + port.target()))
+        .flatMap(port ->
+            port.hosts().stream()
+                .map(host ->
+                    (port.hostIps().isEmpty() ? "" : host + ":")
+                        + port.publishedPort()
+                        + "->"
+                        + port.target()))
         .collect(Collectors.joining(", "));
   }
 

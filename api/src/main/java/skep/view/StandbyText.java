@@ -33,18 +33,17 @@ public final class StandbyText {
   public static String brief(VolumeInfo volume, Instant now) {
     return volume
         .standby()
-        .map(
-            standby -> {
-              var parts = new ArrayList<>(List.of(standby.node()));
-              parts.add(standby.asOf().map(at -> age(at, now) + " old").orElse("no copy yet"));
-              if (!standby.error().isEmpty()) {
-                parts.add("FAILING");
-              } else if (standby.isLate(now)) {
-                parts.add("LATE");
-              }
-              parts.removeIf(String::isEmpty);
-              return String.join(", ", parts);
-            })
+        .map(standby -> {
+          var parts = new ArrayList<>(List.of(standby.node()));
+          parts.add(standby.asOf().map(at -> age(at, now) + " old").orElse("no copy yet"));
+          if (!standby.error().isEmpty()) {
+            parts.add("FAILING");
+          } else if (standby.isLate(now)) {
+            parts.add("LATE");
+          }
+          parts.removeIf(String::isEmpty);
+          return String.join(", ", parts);
+        })
         .orElse("");
   }
 
@@ -52,17 +51,16 @@ public final class StandbyText {
   public static String full(VolumeInfo volume, Instant now) {
     return volume
         .standby()
-        .map(
-            standby -> {
-              var others =
-                  standby.volumes().stream().filter(name -> !name.equals(volume.name())).toList();
-              return "%s; every %s, pause at most %s%s"
-                  .formatted(
-                      brief(volume, now),
-                      GoDuration.format(standby.interval()),
-                      GoDuration.format(standby.maxPause()),
-                      others.isEmpty() ? "" : "; together with " + String.join(", ", others));
-            })
+        .map(standby -> {
+          var others =
+              standby.volumes().stream().filter(name -> !name.equals(volume.name())).toList();
+          return "%s; every %s, pause at most %s%s"
+              .formatted(
+                  brief(volume, now),
+                  GoDuration.format(standby.interval()),
+                  GoDuration.format(standby.maxPause()),
+                  others.isEmpty() ? "" : "; together with " + String.join(", ", others));
+        })
         .orElse("");
   }
 
@@ -79,19 +77,17 @@ public final class StandbyText {
     return volume
         .standby()
         .filter(standby -> !standby.error().isEmpty() || standby.isLate(now))
-        .map(
-            standby -> {
-              var names = String.join(", ", standby.volumes());
-              var state =
-                  standby
-                      .asOf()
-                      .map(
-                          at ->
-                              "the standby copy of volume %s on %s is %s old"
-                                  .formatted(names, standby.node(), age(at, now)))
-                      .orElse("volume %s has no standby copy yet".formatted(names));
-              return state + cause(standby);
-            });
+        .map(standby -> {
+          var names = String.join(", ", standby.volumes());
+          var state =
+              standby
+                  .asOf()
+                  .map(at ->
+                      "the standby copy of volume %s on %s is %s old"
+                          .formatted(names, standby.node(), age(at, now)))
+                  .orElse("volume %s has no standby copy yet".formatted(names));
+          return state + cause(standby);
+        });
   }
 
   private static String cause(StandbyInfo standby) {
@@ -136,14 +132,12 @@ public final class StandbyText {
         .flatMap(BackupInfo::last)
         .filter(last -> needsOlderData(volume))
         .filter(last -> last.isRestorableWith(volume.backup().flatMap(BackupInfo::plan)))
-        .filter(
-            last ->
-                !last.isOnNode()
-                    || volume.copies().stream()
-                        .anyMatch(
-                            copy ->
-                                copy.node().equals(last.node())
-                                    && copy.nodeState().equals(CopyInfo.READY)));
+        .filter(last ->
+            !last.isOnNode()
+                || volume.copies().stream()
+                    .anyMatch(copy ->
+                        copy.node().equals(last.node())
+                            && copy.nodeState().equals(CopyInfo.READY)));
   }
 
   /// The last snapshot of a lost volume's files that a node can read, unless the standby copy is at

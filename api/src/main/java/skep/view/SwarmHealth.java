@@ -73,17 +73,16 @@ public record SwarmHealth(
         .forEach(row -> idsOf(row.service().id(), ids));
     var groups = byService();
     var tasks = new TreeMap<String, List<Task>>();
-    ids.forEach(
-        (service, changed) -> {
-          var its = new ArrayList<Task>();
-          for (var row : groups.getOrDefault(service, List.of())) {
-            if (!changed.contains(row.task().id())) {
-              its.add(row.task());
-            }
-          }
-          changed.forEach(id -> swarm.task(id).ifPresent(its::add));
-          tasks.put(service, its);
-        });
+    ids.forEach((service, changed) -> {
+      var its = new ArrayList<Task>();
+      for (var row : groups.getOrDefault(service, List.of())) {
+        if (!changed.contains(row.task().id())) {
+          its.add(row.task());
+        }
+      }
+      changed.forEach(id -> swarm.task(id).ifPresent(its::add));
+      tasks.put(service, its);
+    });
     return after(swarm, groups, tasks, leader, now);
   }
 
@@ -108,18 +107,17 @@ public record SwarmHealth(
             && groups.keySet().containsAll(changed.keySet());
     var running = new TreeMap<String, Integer>();
     var others = new TreeMap<String, Integer>();
-    changed.forEach(
-        (id, its) -> {
-          var group = TaskHealth.of(its, swarm::node);
-          count(groups.getOrDefault(id, List.of()), -1, running, others);
-          count(group, 1, running, others);
-          groups.put(id, group);
-          swarm
-              .service(id)
-              .ifPresentOrElse(
-                  service -> rows.put(id, ServiceHealth.of(service, group, swarm::node, now)),
-                  () -> rows.remove(id));
-        });
+    changed.forEach((id, its) -> {
+      var group = TaskHealth.of(its, swarm::node);
+      count(groups.getOrDefault(id, List.of()), -1, running, others);
+      count(group, 1, running, others);
+      groups.put(id, group);
+      swarm
+          .service(id)
+          .ifPresentOrElse(
+              service -> rows.put(id, ServiceHealth.of(service, group, swarm::node, now)),
+              () -> rows.remove(id));
+    });
     var sortedGroups = new ArrayList<>(groups.values());
     sortedGroups.removeIf(List::isEmpty);
     var sortedRows = new ArrayList<>(rows.values());
@@ -133,13 +131,12 @@ public record SwarmHealth(
         allTasks,
         sortedRows,
         nodes.stream()
-            .map(
-                row ->
-                    NodeHealth.of(
-                        row.node(),
-                        leader,
-                        row.running() + running.getOrDefault(row.node().id(), 0),
-                        row.others() + others.getOrDefault(row.node().id(), 0)))
+            .map(row ->
+                NodeHealth.of(
+                    row.node(),
+                    leader,
+                    row.running() + running.getOrDefault(row.node().id(), 0),
+                    row.others() + others.getOrDefault(row.node().id(), 0)))
             .toList());
   }
 

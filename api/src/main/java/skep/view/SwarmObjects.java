@@ -44,10 +44,9 @@ public record SwarmObjects(
     public static Optional<ObjectChange> of(
         long revision, Instant time, boolean isRemoval, String kind, String json, String cause) {
       return ObjectKind.named(kind.toUpperCase(Locale.ROOT))
-          .map(
-              known ->
-                  new ObjectChange(
-                      revision, time, isRemoval, ModelJson.read(known.type(), json), cause));
+          .map(known ->
+              new ObjectChange(
+                  revision, time, isRemoval, ModelJson.read(known.type(), json), cause));
     }
   }
 
@@ -75,20 +74,16 @@ public record SwarmObjects(
   }
 
   private Task sharing(Task task) {
-    return task.with(
-        shared -> {
-          task.nodeId()
-              .flatMap(this::node)
-              .ifPresent(node -> shared.nodeId(Optional.of(node.id())));
-          service(task.serviceId())
-              .ifPresent(
-                  service -> {
-                    shared.serviceId(service.id());
-                    if (service.spec().taskTemplate().equals(task.spec())) {
-                      shared.spec(service.spec().taskTemplate());
-                    }
-                  });
-        });
+    return task.with(shared -> {
+      task.nodeId().flatMap(this::node).ifPresent(node -> shared.nodeId(Optional.of(node.id())));
+      service(task.serviceId())
+          .ifPresent(service -> {
+            shared.serviceId(service.id());
+            if (service.spec().taskTemplate().equals(task.spec())) {
+              shared.spec(service.spec().taskTemplate());
+            }
+          });
+    });
   }
 
   public boolean isEmpty() {

@@ -32,11 +32,8 @@ public record TaskHealth(Task task, String name, String node, boolean isCurrent,
   /// Groups the tasks of a slot, the current one first.
   private static final Comparator<TaskHealth> BY_SLOT =
       Comparator.comparingInt((TaskHealth row) -> row.task().number())
-          .thenComparing(
-              (one, other) ->
-                  one.task().number() > 0
-                      ? 0
-                      : NaturalOrder.ORDER.compare(one.node(), other.node()))
+          .thenComparing((one, other) ->
+              one.task().number() > 0 ? 0 : NaturalOrder.ORDER.compare(one.node(), other.node()))
           .thenComparingInt(row -> row.task().isLive() ? 0 : 1)
           .thenComparing(row -> row.task().createdAt(), Comparator.reverseOrder())
           .thenComparing(row -> row.task().id());

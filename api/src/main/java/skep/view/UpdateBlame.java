@@ -72,10 +72,9 @@ public final class UpdateBlame {
     return service
         .previousSpec()
         .map(before -> before.taskTemplate())
-        .filter(
-            before ->
-                !before.placement().equals(now.placement())
-                    || !before.resources().equals(now.resources()))
+        .filter(before ->
+            !before.placement().equals(now.placement())
+                || !before.resources().equals(now.resources()))
         .isPresent();
   }
 }

@@ -293,9 +293,8 @@ record VolumeRemedies(
   private Remedy restore(BackupResult last) {
     var lost =
         volumes.stream()
-            .filter(
-                it ->
-                    new VolumeRemedies(it, volumes, services, nodes, now).bestBackup().isPresent())
+            .filter(it ->
+                new VolumeRemedies(it, volumes, services, nodes, now).bestBackup().isPresent())
             .map(VolumeInfo::name)
             .toList();
     boolean isWhole = last.volumes().contains(volume.name()) && lost.containsAll(last.volumes());
@@ -308,13 +307,11 @@ record VolumeRemedies(
             .formatted(
                 String.join(", ", names), node.map(it -> " on " + it.name()).orElse(""), age(last));
     var remedy =
-        node.map(
-                it ->
-                    remedy(
-                        action,
-                        "skep volume restore --node %s %s"
-                            .formatted(NodeHealth.word(it, nodes), words),
-                        Consent.ASKS))
+        node.map(it ->
+                remedy(
+                    action,
+                    "skep volume restore --node %s %s".formatted(NodeHealth.word(it, nodes), words),
+                    Consent.ASKS))
             .orElse(
                 remedy(
                     action,

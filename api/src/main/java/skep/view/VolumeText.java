@@ -76,9 +76,8 @@ public final class VolumeText {
         .filter(copy -> copy.divergedAt().isPresent())
         .forEach(copy -> parts.add(copy.node() + " (diverged)"));
     volume.replaced().stream()
-        .map(
-            copy ->
-                copy.nodeName() + (copy.divergedAt().isPresent() ? " (diverged)" : " (replaced)"))
+        .map(copy ->
+            copy.nodeName() + (copy.divergedAt().isPresent() ? " (diverged)" : " (replaced)"))
         .distinct()
         .forEach(parts::add);
     return String.join(", ", parts);
@@ -126,15 +125,9 @@ public final class VolumeText {
   public static String standbyAge(VolumeInfo volume, Instant now) {
     return volume
         .standby()
-        .map(
-            standby ->
-                standby
-                        .asOf()
-                        .map(at -> "standby " + StandbyText.age(at, now))
-                        .orElse("no standby yet")
-                    + (!standby.error().isEmpty()
-                        ? " FAILING"
-                        : standby.isLate(now) ? " LATE" : ""))
+        .map(standby ->
+            standby.asOf().map(at -> "standby " + StandbyText.age(at, now)).orElse("no standby yet")
+                + (!standby.error().isEmpty() ? " FAILING" : standby.isLate(now) ? " LATE" : ""))
         .orElse("");
   }
 
@@ -190,9 +183,8 @@ public final class VolumeText {
     }
     return volume
         .pausedAt()
-        .map(
-            _ ->
-                "the volume was replaced, so its standby copy and scheduled backups are paused and keep the earlier data");
+        .map(_ ->
+            "the volume was replaced, so its standby copy and scheduled backups are paused and keep the earlier data");
   }
 
   /// The command that ends the [#pause].

@@ -239,13 +239,12 @@ record Diagnoses(
     return problems.stream()
         .filter(it -> it.kind() == ProblemKind.PATH_BLOCKED && isOwn(it) && !routes.isEmpty())
         .findFirst()
-        .map(
-            it ->
-                new Diagnosis(
-                    "an overlay path of %s is blocked".formatted(it.name()),
-                    it.advice(),
-                    Stream.concat(Stream.of(it), routes.stream()).toList(),
-                    Optional.empty()));
+        .map(it ->
+            new Diagnosis(
+                "an overlay path of %s is blocked".formatted(it.name()),
+                it.advice(),
+                Stream.concat(Stream.of(it), routes.stream()).toList(),
+                Optional.empty()));
   }
 
   /// Explains failures of services or routes by a host that is not Down yet, or by new data in a
@@ -267,15 +266,13 @@ record Diagnoses(
         .filter(volume -> volume.services().stream().anyMatch(this::isOwn))
         .filter(volume -> ReleaseBlame.hasNewDataSince(volume, recently))
         .findFirst()
-        .map(
-            volume ->
-                new Diagnosis(
-                    "the data of %s is being replaced, or was a moment ago"
-                        .formatted(volume.name()),
-                    "Its services stop for that.",
-                    "skep volume inspect --pretty " + volume.name(),
-                    failures,
-                    Optional.empty()));
+        .map(volume ->
+            new Diagnosis(
+                "the data of %s is being replaced, or was a moment ago".formatted(volume.name()),
+                "Its services stop for that.",
+                "skep volume inspect --pretty " + volume.name(),
+                failures,
+                Optional.empty()));
   }
 
   /// Attributes the failures of a service's route or dependents to that service, if it is stopped,
@@ -326,10 +323,9 @@ record Diagnoses(
     var broken =
         open.stream()
             .filter(it -> it.isError() && isOwn(it))
-            .filter(
-                it ->
-                    it.kind() == ProblemKind.SERVICE_FAILING
-                        || it.kind() == ProblemKind.SERVICE_PENDING)
+            .filter(it ->
+                it.kind() == ProblemKind.SERVICE_FAILING
+                    || it.kind() == ProblemKind.SERVICE_PENDING)
             .toList();
     return broken.contains(problem)
         && !failsWithout(problem, broken.stream().map(Problem::name).toList());

@@ -67,18 +67,17 @@ public final class ForeignContainers {
     var name = health.name();
     return waiting(health, CauseKind.REPLACED_IMAGE_MISSING)
         .map(row -> row.task().status().err())
-        .map(
-            cause ->
-                new Problem(
-                    ProblemKind.SERVICE_PENDING,
-                    health.service().id(),
-                    name,
-                    Tone.BAD,
-                    cause,
-                    name + " " + cause,
-                    "skep service why " + name,
-                    List.of(name),
-                    List.of(StepKind.EXPLAIN.of(name))));
+        .map(cause ->
+            new Problem(
+                ProblemKind.SERVICE_PENDING,
+                health.service().id(),
+                name,
+                Tone.BAD,
+                cause,
+                name + " " + cause,
+                "skep service why " + name,
+                List.of(name),
+                List.of(StepKind.EXPLAIN.of(name))));
   }
 
   private static Optional<TaskHealth> waiting(ServiceHealth health, CauseKind cause) {

@@ -32,9 +32,8 @@ final class HalfWrittenNetworks {
       Node node, List<ServiceHealth> unwell, List<NetworkProblem> reports) {
     var blocked =
         unwell.stream()
-            .filter(
-                it ->
-                    rejected(it).flatMap(row -> row.task().nodeId()).equals(Optional.of(node.id())))
+            .filter(it ->
+                rejected(it).flatMap(row -> row.task().nodeId()).equals(Optional.of(node.id())))
             .toList();
     var names = blocked.stream().map(ServiceHealth::name).toList();
     var cause =
@@ -46,18 +45,17 @@ final class HalfWrittenNetworks {
         .flatMap(error -> StatusTexts.damagedNetworkStore(error).stream())
         .findFirst()
         .map(file -> fix(node, file))
-        .map(
-            fix ->
-                new Problem(
-                    ProblemKind.NETWORK_HALF_WRITTEN,
-                    node.id(),
-                    node.name(),
-                    Tone.BAD,
-                    cause,
-                    node.name() + " " + cause,
-                    fix,
-                    names,
-                    List.of()));
+        .map(fix ->
+            new Problem(
+                ProblemKind.NETWORK_HALF_WRITTEN,
+                node.id(),
+                node.name(),
+                Tone.BAD,
+                cause,
+                node.name() + " " + cause,
+                fix,
+                names,
+                List.of()));
   }
 
   private static String fix(Node node, String file) {

@@ -122,9 +122,8 @@ record IngressProblems(
           .forEach(faults::add);
     }
     faults.removeIf(fault -> isAbsent(fault.nodeId()));
-    faults.removeIf(
-        fault ->
-            !fault.isError() && !fault.isProxyDown() && isChangedWithin(SETTLING, fault.service()));
+    faults.removeIf(fault ->
+        !fault.isError() && !fault.isProxyDown() && isChangedWithin(SETTLING, fault.service()));
     return faults;
   }
 

@@ -67,18 +67,17 @@ record NetworkProblems(
 
   private void dataPath(Node node) {
     NetworkWarnings.lostDataPath(node)
-        .map(
-            lost ->
-                new Problem(
-                    ProblemKind.DATA_PATH_LOST,
-                    node.id(),
-                    node.name(),
-                    Tone.WARNING,
-                    "no longer has its data path address",
-                    lost.text(),
-                    lost.hint(),
-                    List.of(),
-                    List.of()))
+        .map(lost ->
+            new Problem(
+                ProblemKind.DATA_PATH_LOST,
+                node.id(),
+                node.name(),
+                Tone.WARNING,
+                "no longer has its data path address",
+                lost.text(),
+                lost.hint(),
+                List.of(),
+                List.of()))
         .ifPresent(this::add);
   }
 

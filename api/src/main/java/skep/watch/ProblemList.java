@@ -381,10 +381,8 @@ public final class ProblemList {
   private List<Remedy> remediesOfVolumes(String service) {
     var data = reports.data();
     return data.volumesOf(service).stream()
-        .map(
-            it ->
-                Advice.ofVolume(
-                    ProblemKind.SERVICE_PENDING, it, data.volumes(), services, nodes, now))
+        .map(it ->
+            Advice.ofVolume(ProblemKind.SERVICE_PENDING, it, data.volumes(), services, nodes, now))
         .flatMap(advice -> advice.remedies().stream())
         .toList();
   }
@@ -509,9 +507,8 @@ public final class ProblemList {
   private boolean hasCause(Problem stall) {
     return services.stream()
         .filter(row -> row.service().id().equals(stall.id()))
-        .flatMap(
-            own ->
-                services.stream().filter(it -> it.service().stack().equals(own.service().stack())))
+        .flatMap(own ->
+            services.stream().filter(it -> it.service().stack().equals(own.service().stack())))
         .anyMatch(row -> isUnwell(row) && awaitedServices(row).isEmpty());
   }
 

@@ -167,13 +167,12 @@ public final class ProjectCheck {
   private String serving(boolean isForPerson) {
     return records.revisions().reversed().stream()
         .filter(revision -> !revision.serving().isEmpty())
-        .map(
-            revision ->
-                (isForPerson ? "; %s still %s release %s" : "; %s %s %s")
-                    .formatted(
-                        String.join(", ", revision.serving()),
-                        revision.serving().size() == 1 ? "runs" : "run",
-                        revision.name()))
+        .map(revision ->
+            (isForPerson ? "; %s still %s release %s" : "; %s %s %s")
+                .formatted(
+                    String.join(", ", revision.serving()),
+                    revision.serving().size() == 1 ? "runs" : "run",
+                    revision.name()))
         .collect(joining());
   }
 
@@ -198,10 +197,9 @@ public final class ProjectCheck {
   private void replacedImage(ServiceHealth row) {
     row.service()
         .replacedImage(row.service().spec().taskTemplate())
-        .map(
-            id ->
-                "another tool gave %s the image %s; restarts keep it until the next `up` or `rollback`"
-                    .formatted(row.name(), TaskImage.shortId(id)))
+        .map(id ->
+            "another tool gave %s the image %s; restarts keep it until the next `up` or `rollback`"
+                .formatted(row.name(), TaskImage.shortId(id)))
         .ifPresent(line -> sheet.add(StatusTopic.RELEASE, row.name(), NOTE, line, ""));
   }
 
@@ -224,13 +222,12 @@ public final class ProjectCheck {
     var unusual =
         project.services().stream()
             .filter(row -> !row.state().isSettled() || row.state() == ServiceState.STOPPED)
-            .map(
-                row ->
-                    "; "
-                        + row.name()
-                        + (row.hasFailedInRollback()
-                            ? " failed in the rollback, see `skep logs " + row.name() + "`"
-                            : " is " + row.word()))
+            .map(row ->
+                "; "
+                    + row.name()
+                    + (row.hasFailedInRollback()
+                        ? " failed in the rollback, see `skep logs " + row.name() + "`"
+                        : " is " + row.word()))
             .collect(joining());
     var text =
         "%d/%d tasks run, %d service%s%s"

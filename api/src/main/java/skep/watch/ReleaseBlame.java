@@ -272,10 +272,8 @@ record ReleaseBlame(
   /// Whether a restore or a promotion has replaced the volume's data, or a move stops its services.
   static boolean hasNewDataSince(VolumeInfo volume, Instant since) {
     return volume.move().stream()
-        .anyMatch(
-            move ->
-                move.phase().isHolding()
-                    || (move.cause() != VolumeMove.MoveCause.MOVE
-                        && move.updatedAt().isAfter(since)));
+        .anyMatch(move ->
+            move.phase().isHolding()
+                || (move.cause() != VolumeMove.MoveCause.MOVE && move.updatedAt().isAfter(since)));
   }
 }

@@ -116,10 +116,8 @@ final class RouteCheck {
     return sheet
         .problemOf(route)
         .map(sheet::command)
-        .or(
-            () ->
-                sheet.cure(
-                    it -> it.subject() == Subject.SERVICE && it.name().equals(route.service())))
+        .or(() ->
+            sheet.cure(it -> it.subject() == Subject.SERVICE && it.name().equals(route.service())))
         .orElse(otherwise);
   }
 
@@ -238,9 +236,8 @@ final class RouteCheck {
     long count = valid.stream().distinct().count();
     valid.stream()
         .min(Comparator.comparing(certificate -> certificate.notAfter().orElseThrow()))
-        .ifPresent(
-            first ->
-                sheet.add(StatusTopic.CERTIFICATE, first.name(), OK, validity(first, count), ""));
+        .ifPresent(first ->
+            sheet.add(StatusTopic.CERTIFICATE, first.name(), OK, validity(first, count), ""));
   }
 
   /// @param first the one of `count` that expires first

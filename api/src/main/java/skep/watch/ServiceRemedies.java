@@ -115,14 +115,13 @@ record ServiceRemedies(ServiceHealth health, List<Node> nodes) {
     return readyNodes()
         .filter(node -> node.spec().availability() != Availability.ACTIVE)
         .filter(node -> Constraint.allMet(constraints(), node))
-        .map(
-            node ->
-                Remedy.of(
-                        StepKind.ACTIVATE_NODE.of(health.name()),
-                        "activate " + node.name(),
-                        "skep node activate " + NodeHealth.word(node, nodes),
-                        Consent.CONFIRM)
-                    .withNote("It takes tasks again, of other services too."))
+        .map(node ->
+            Remedy.of(
+                    StepKind.ACTIVATE_NODE.of(health.name()),
+                    "activate " + node.name(),
+                    "skep node activate " + NodeHealth.word(node, nodes),
+                    Consent.CONFIRM)
+                .withNote("It takes tasks again, of other services too."))
         .toList();
   }
 
@@ -188,9 +187,8 @@ record ServiceRemedies(ServiceHealth health, List<Node> nodes) {
       return health.hasGivenUp();
     }
     return health.trouble().stream()
-        .anyMatch(
-            failed ->
-                health.tasks().stream()
-                    .noneMatch(row -> row.task().isLive() && row.isInSlotOf(failed.task())));
+        .anyMatch(failed ->
+            health.tasks().stream()
+                .noneMatch(row -> row.task().isLive() && row.isInSlotOf(failed.task())));
   }
 }

@@ -140,10 +140,8 @@ final class StatusSheet {
   /// Returns the command of the incident that has a consequence like this.
   Optional<String> cure(Predicate<Problem> isConsequence) {
     return diagnoses.stream()
-        .filter(
-            it ->
-                Stream.concat(it.node().stream(), it.consequences().stream())
-                    .anyMatch(isConsequence))
+        .filter(it ->
+            Stream.concat(it.node().stream(), it.consequences().stream()).anyMatch(isConsequence))
         .map(Diagnosis::command)
         .findFirst();
   }
@@ -157,13 +155,12 @@ final class StatusSheet {
             List.of(Subject.VOLUME, Subject.BACKUP).contains(it.subject())
                 && it.name().equals(volume.subject());
     return cure(isOwn)
-        .or(
-            () ->
-                allProblems.stream()
-                    .filter(isOwn)
-                    .filter(it -> it.isError() || volume.state() != FAILING)
-                    .findFirst()
-                    .map(this::ownCommand))
+        .or(() ->
+            allProblems.stream()
+                .filter(isOwn)
+                .filter(it -> it.isError() || volume.state() != FAILING)
+                .findFirst()
+                .map(this::ownCommand))
         .map(next -> withNext(volume, next))
         .orElse(volume);
   }

@@ -101,11 +101,10 @@ final class SwarmFollower implements AutoCloseable {
     this.client = client;
     this.driver = driver;
     this.reader =
-        new ViewReader(
-            path -> {
-              var response = client.begin(path.toString());
-              return () -> response.get().body();
-            });
+        new ViewReader(path -> {
+          var response = client.begin(path.toString());
+          return () -> response.get().body();
+        });
     this.volumePoller = new VolumePoller(client, reader, isDetailed);
     this.isDetailed = isDetailed;
   }

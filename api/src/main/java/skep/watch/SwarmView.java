@@ -209,21 +209,20 @@ public record SwarmView(
   /// not suggest a healthy swarm.
   public List<Problem> unreadWarnings() {
     var warnings = new ArrayList<Problem>();
-    unread.forEach(
-        (part, reason) -> {
-          var cause = "could not be read: " + reason;
-          var text = "the %s %s".formatted(part.word(), cause);
-          warnings.add(
-              new Problem(
-                  ProblemKind.UNKNOWN,
-                  part.word(),
-                  part.word(),
-                  Tone.WARNING,
-                  cause,
-                  text,
-                  List.of(),
-                  Advice.of(Remedy.byHand("", "skep doctor"))));
-        });
+    unread.forEach((part, reason) -> {
+      var cause = "could not be read: " + reason;
+      var text = "the %s %s".formatted(part.word(), cause);
+      warnings.add(
+          new Problem(
+              ProblemKind.UNKNOWN,
+              part.word(),
+              part.word(),
+              Tone.WARNING,
+              cause,
+              text,
+              List.of(),
+              Advice.of(Remedy.byHand("", "skep doctor"))));
+    });
     return warnings;
   }
 
@@ -275,16 +274,14 @@ public record SwarmView(
                 .filter(manager -> unreachable.contains(manager.raftId()))
                 .isPresent();
     return health.services().stream()
-        .filter(
-            service -> {
-              var running =
-                  service.tasks().stream().filter(TaskHealth::hasRunningContainer).toList();
-              boolean isWanted =
-                  service.desired() > 0
-                      && !service.state().isSettled()
-                      && !service.service().spec().mode().isJob();
-              return running.isEmpty() ? isWanted : running.stream().allMatch(isOutOfReach);
-            })
+        .filter(service -> {
+          var running = service.tasks().stream().filter(TaskHealth::hasRunningContainer).toList();
+          boolean isWanted =
+              service.desired() > 0
+                  && !service.state().isSettled()
+                  && !service.service().spec().mode().isJob();
+          return running.isEmpty() ? isWanted : running.stream().allMatch(isOutOfReach);
+        })
         .map(ServiceHealth::name)
         .toList();
   }

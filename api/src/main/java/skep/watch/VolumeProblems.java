@@ -115,10 +115,8 @@ record VolumeProblems(
     for (var problem : BackupText.problems(volume, now)) {
       sink.accept(
           problem,
-          absentNodes(
-              node ->
-                  problem.kind() == ProblemKind.BACKUP_FAILING
-                      && ProblemList.hasHomeOn(volume, node)));
+          absentNodes(node ->
+              problem.kind() == ProblemKind.BACKUP_FAILING && ProblemList.hasHomeOn(volume, node)));
     }
   }
 

@@ -83,7 +83,8 @@ class ComposeAppTest {
         .isEqualTo(
             """
             {"PostStart":[{"Command":["chown","-R","1","/my data"],"User":"root","Privileged":true}],\
-            "PreStop":[{"Command":["flush"],"Dir":"/srv","Env":["A=b"]}]}""");
+            "PreStop":[{"Command":["flush"],"Dir":"/srv","Env":["A=b"]}]}\
+            """);
     assertThatThrownBy(() -> up(file.replace("command: [flush], ", "")))
         .hasMessageContaining("services.web.pre_stop: each hook needs a command:");
   }
@@ -109,12 +110,12 @@ class ComposeAppTest {
   void labels_tell_an_open_order_and_the_exposed_ports() throws ComposeException {
     var specs =
         up("""
-            services:
-              web:
-                image: nginx
-                expose: [8000, "53/udp", "9000-9010"]
-                deploy: {update_config: {parallelism: 2}, rollback_config: {order: stop-first}}
-            """)
+        services:
+          web:
+            image: nginx
+            expose: [8000, "53/udp", "9000-9010"]
+            deploy: {update_config: {parallelism: 2}, rollback_config: {order: stop-first}}
+        """)
             .specs();
     var labels = new TreeMap<String, String>();
     at(specs, "web", "Labels").fields().forEach((key, value) -> labels.put(key, value.text()));
@@ -225,22 +226,18 @@ class ComposeAppTest {
 
   @Test
   void a_name_that_is_too_long_says_how_long_the_project_name_may_be() {
-    assertThatThrownBy(
-            () ->
-                up(
-                    "name: %s\nservices: {a: {image: a}, worker: {image: a}}"
-                        .formatted("x".repeat(57))))
+    assertThatThrownBy(() ->
+            up("name: %s\nservices: {a: {image: a}, worker: {image: a}}".formatted("x".repeat(57))))
         .hasMessageContaining("choose a project name of at most 56 characters with -p");
   }
 
   private static List<String> mounts(StackSpecs specs, String service) {
     return at(specs, service, CONTAINER + "Mounts").items().stream()
-        .map(
-            mount ->
-                mount.get("Source").text()
-                    + " "
-                    + mount.get("Target").text()
-                    + (mount.get("ReadOnly").isTrue() ? " ro" : ""))
+        .map(mount ->
+            mount.get("Source").text()
+                + " "
+                + mount.get("Target").text()
+                + (mount.get("ReadOnly").isTrue() ? " ro" : ""))
         .toList();
   }
 
@@ -613,10 +610,9 @@ class ComposeAppTest {
             "{repo: /b, password-secret: pw, verify-command: {wbe: x}}", "'wbe' is not a key",
             "{repo: /b, password-secret: pw, shedule: x}", "did you mean schedule",
             "{repo: /b, password-secret: pw, exclude: nope}", "'nope' is not a key")
-        .forEach(
-            (wrong, message) ->
-                assertThatThrownBy(() -> up(plain + "x-skep-backup: " + wrong))
-                    .hasMessageContaining(message));
+        .forEach((wrong, message) ->
+            assertThatThrownBy(() -> up(plain + "x-skep-backup: " + wrong))
+                .hasMessageContaining(message));
   }
 
   @Test

@@ -116,17 +116,14 @@ class ComposeComparisonTest {
   private static String summary(String name, Value config) {
     var lines = new ArrayList<>(List.of("project " + name));
     new TreeMap<>(config.get("services").fields())
-        .forEach(
-            (service, keys) -> {
-              lines.add(
-                  "%s %s %s"
-                      .formatted(service, keys.get("image").text(), keys.get("command").texts()));
-              for (var key : List.of("environment", "labels")) {
-                new TreeMap<>(keys.get(key).fields())
-                    .forEach(
-                        (k, v) -> lines.add("  %s %s=%s".formatted(key, k, JsonText.write(v))));
-              }
-            });
+        .forEach((service, keys) -> {
+          lines.add(
+              "%s %s %s".formatted(service, keys.get("image").text(), keys.get("command").texts()));
+          for (var key : List.of("environment", "labels")) {
+            new TreeMap<>(keys.get(key).fields())
+                .forEach((k, v) -> lines.add("  %s %s=%s".formatted(key, k, JsonText.write(v))));
+          }
+        });
     return String.join("\n", lines);
   }
 

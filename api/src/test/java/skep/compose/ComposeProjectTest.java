@@ -108,13 +108,13 @@ class ComposeProjectTest {
     var warnings =
         faults(
             """
-    services:
-      db: {image: db, labels: [skep.volume-writers=many]}
-      web: {image: web, deploy: {labels: {skep.volume-writers: many}}}
-    volumes:
-      right: {labels: {skep.scratch: true}}
-      typo: {labels: {skep.scrach: true}}
-    """);
+            services:
+              db: {image: db, labels: [skep.volume-writers=many]}
+              web: {image: web, deploy: {labels: {skep.volume-writers: many}}}
+            volumes:
+              right: {labels: {skep.scratch: true}}
+              typo: {labels: {skep.scrach: true}}
+            """);
 
     assertThat(warnings)
         .hasLineCount(2)

@@ -130,11 +130,10 @@ final class DockerStackClient {
     var names = filters.isEmpty() ? Value.noFields() : JsonText.read(filters).get("name");
     return new TreeSet<>(names.fields().keySet())
         .stream()
-            .map(
-                name ->
-                    Value.noFields()
-                        .with("ID", Value.of("id of " + name))
-                        .with("Spec.Name", Value.of(name)))
+            .map(name ->
+                Value.noFields()
+                    .with("ID", Value.of("id of " + name))
+                    .with("Spec.Name", Value.of(name)))
             .toList();
   }
 

@@ -103,11 +103,10 @@ class PublicStacksTest {
       }
       var fields = new TreeSet<String>();
       StackComparison.differences(deployed.document(), specs.get().toValue())
-          .forEach(
-              line ->
-                  fields.add(
-                      line.replaceAll(": .*|\\.\\d+(?=:)|(?<=\\.selinux)\\./.*", "")
-                          .replaceAll(".*\\.", "")));
+          .forEach(line ->
+              fields.add(
+                  line.replaceAll(": .*|\\.\\d+(?=:)|(?<=\\.selinux)\\./.*", "")
+                      .replaceAll(".*\\.", "")));
       if (Files.readString(directory.resolve(file)).contains(" tmpfs:")
           && fields.remove("Mounts")) {
         fields.add("tmpfs");

@@ -13,7 +13,8 @@ class SpecDifferenceTest {
     return ModelJson.read(
         ServiceSpec.class,
         """
-        {"Name":"web","TaskTemplate":{"Networks":[{"Target":"id1"}],"ContainerSpec":{%s}}}"""
+        {"Name":"web","TaskTemplate":{"Networks":[{"Target":"id1"}],"ContainerSpec":{%s}}}\
+        """
             .formatted(container.replace('\'', '"')));
   }
 
@@ -50,7 +51,8 @@ class SpecDifferenceTest {
             ServiceSpec.class,
             """
             {"Name":"web","TaskTemplate":{"Networks":[{"Target":"id1"}],"ContainerSpec":{}},
-             "EndpointSpec":{"Ports":[{"Protocol":"tcp","TargetPort":80,"PublishedPort":8080}]}}""");
+             "EndpointSpec":{"Ports":[{"Protocol":"tcp","TargetPort":80,"PublishedPort":8080}]}}\
+            """);
 
     assertThat(SpecDifference.of(published, spec(""), id -> id))
         .containsExactly("EndpointSpec.Ports.8080->80/tcp removed");

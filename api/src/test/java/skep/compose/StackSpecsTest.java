@@ -125,16 +125,15 @@ class StackSpecsTest {
     if (node instanceof Mapping mapping) {
       mapping
           .fields()
-          .forEach(
-              (name, field) -> {
-                var key = shape.keys().get(name);
-                if (key != null) {
-                  used.add(path + name);
-                  collect(path + name + ".", key.shape(), field, used);
-                } else {
-                  shape.others().ifPresent(each -> collect(path + "*.", each, field, used));
-                }
-              });
+          .forEach((name, field) -> {
+            var key = shape.keys().get(name);
+            if (key != null) {
+              used.add(path + name);
+              collect(path + name + ".", key.shape(), field, used);
+            } else {
+              shape.others().ifPresent(each -> collect(path + "*.", each, field, used));
+            }
+          });
     }
   }
 
@@ -142,13 +141,12 @@ class StackSpecsTest {
     var honoured = new ArrayList<String>();
     shape
         .keys()
-        .forEach(
-            (name, key) -> {
-              if (key.use() == Use.DONE) {
-                honoured.add(path + name);
-                honoured.addAll(honoured(path + name + ".", key.shape()));
-              }
-            });
+        .forEach((name, key) -> {
+          if (key.use() == Use.DONE) {
+            honoured.add(path + name);
+            honoured.addAll(honoured(path + name + ".", key.shape()));
+          }
+        });
     shape.items().ifPresent(each -> honoured.addAll(honoured(path, each)));
     shape.others().ifPresent(each -> honoured.addAll(honoured(path + "*.", each)));
     return honoured;

@@ -13,11 +13,10 @@ class GenericResourceTest {
     return Arrays.stream(text.split(" "))
         .filter(each -> !each.isEmpty())
         .map(each -> each.split("="))
-        .map(
-            each ->
-                each[1].matches("\\d+")
-                    ? GenericResource.amount(each[0], Long.parseLong(each[1]))
-                    : GenericResource.piece(each[0], each[1]))
+        .map(each ->
+            each[1].matches("\\d+")
+                ? GenericResource.amount(each[0], Long.parseLong(each[1]))
+                : GenericResource.piece(each[0], each[1]))
         .toList();
   }
 

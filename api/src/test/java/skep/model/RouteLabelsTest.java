@@ -54,9 +54,8 @@ class RouteLabelsTest {
     route
         .guards()
         .rateLimits()
-        .forEach(
-            limit ->
-                add(text, "rate", limit.average() + "/" + limit.period() + "/" + limit.burst()));
+        .forEach(limit ->
+            add(text, "rate", limit.average() + "/" + limit.period() + "/" + limit.burst()));
     route
         .guards()
         .forwardAuths()
@@ -89,10 +88,9 @@ class RouteLabelsTest {
         TraefikGuards.add(RouteLabels.route("a.test", "80"), "forwardauth", traefik, leftOut::add);
 
     assertThat(List.of(own, translated))
-        .allSatisfy(
-            route ->
-                assertThat(route.guards().forwardAuths().getFirst().responseCookies())
-                    .containsExactly("Sid", "csrf"));
+        .allSatisfy(route ->
+            assertThat(route.guards().forwardAuths().getFirst().responseCookies())
+                .containsExactly("Sid", "csrf"));
     assertThat(leftOut).isEmpty();
   }
 

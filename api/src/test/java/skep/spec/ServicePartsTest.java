@@ -175,10 +175,8 @@ class ServicePartsTest {
       })
   void ports(String text, String ports) {
     assertThat(PortSpec.parse(text))
-        .extracting(
-            port ->
-                "%d:%d/%s %s"
-                    .formatted(port.published(), port.target(), port.protocol(), port.mode()))
+        .extracting(port ->
+            "%d:%d/%s %s".formatted(port.published(), port.target(), port.protocol(), port.mode()))
         .containsExactly(ports.split(", "));
   }
 

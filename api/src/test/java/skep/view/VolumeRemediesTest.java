@@ -141,9 +141,9 @@ final class VolumeRemediesTest {
 
   private static String backup(String repository, String hour, String volumes, String hold) {
     return """
-           'Backup':{'Retention':{'Hold':'%s'},'Last':{'Destination':'%s','Node':'n1',
-             'Volumes':[%s],'Snapshot':'1a2b','TakenAt':'2026-01-01T%s:00:00Z'}},
-           """
+    'Backup':{'Retention':{'Hold':'%s'},'Last':{'Destination':'%s','Node':'n1',
+      'Volumes':[%s],'Snapshot':'1a2b','TakenAt':'2026-01-01T%s:00:00Z'}},
+    """
         .formatted(hold, repository, volumes, hour);
   }
 
@@ -159,9 +159,9 @@ final class VolumeRemediesTest {
   private static Node node(String name, String state) {
     var json =
         """
- {'ID':'%1$s','Spec':{'Role':'worker','Availability':'active'},
-  'Description':{'Hostname':'%1$s'},'Status':{'State':'%2$s'}}
- """
+        {'ID':'%1$s','Spec':{'Role':'worker','Availability':'active'},
+         'Description':{'Hostname':'%1$s'},'Status':{'State':'%2$s'}}
+        """
             .formatted(name, state);
     return ModelJson.read(Node.class, json.replace('\'', '"'));
   }

@@ -27,10 +27,9 @@ class CopiedHostsTest {
             ProblemList.of(List.of(), List.of(node), List.of(), SwarmReports.NONE, Instant.EPOCH))
         .filteredOn(problem -> problem.kind() == ProblemKind.HOST_COPIED)
         .singleElement()
-        .satisfies(
-            problem -> {
-              assertThat(problem.text()).contains("n3", "10.0.0.3", "10.0.0.4", "may differ");
-              assertThat(problem.fix()).contains("10.0.0.4", "skep swarm leave --force");
-            });
+        .satisfies(problem -> {
+          assertThat(problem.text()).contains("n3", "10.0.0.3", "10.0.0.4", "may differ");
+          assertThat(problem.fix()).contains("10.0.0.4", "skep swarm leave --force");
+        });
   }
 }

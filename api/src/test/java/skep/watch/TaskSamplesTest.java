@@ -16,9 +16,8 @@ class TaskSamplesTest {
   /// @param cpu by the tasks' ids
   private static List<TaskUsage> used(Map<String, Double> cpu) {
     return cpu.entrySet().stream()
-        .map(
-            task ->
-                new TaskUsage(task.getKey(), "", "s", task.getValue(), MEMORY, 0, 100, 50, 0, 0, 1))
+        .map(task ->
+            new TaskUsage(task.getKey(), "", "s", task.getValue(), MEMORY, 0, 100, 50, 0, 0, 1))
         .toList();
   }
 

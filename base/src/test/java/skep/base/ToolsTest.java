@@ -96,11 +96,10 @@ class ToolsTest {
     var file = directory.resolve("file");
     AtomicFile.at(file)
         .concurrent()
-        .fill(
-            temporary -> {
-              Files.writeString(temporary, "last");
-              AtomicFile.at(file).concurrent().write("first");
-            });
+        .fill(temporary -> {
+          Files.writeString(temporary, "last");
+          AtomicFile.at(file).concurrent().write("first");
+        });
     assertThat(file).hasContent("last");
   }
 

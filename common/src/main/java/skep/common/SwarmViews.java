@@ -46,11 +46,10 @@ public record SwarmViews(Api api) {
       Supplier<List<Service>> services, ApiRead<List<Task>> tasks, Supplier<SwarmStatus> status) {
     api.prefetch(tasks, NodesApi.list());
     var reader =
-        new ViewReader(
-            path -> {
-              api.prefetch(path);
-              return () -> api.get(path);
-            });
+        new ViewReader(path -> {
+          api.prefetch(path);
+          return () -> api.get(path);
+        });
     return reader.read(
         () -> {
           var objects = new ArrayList<ClusterObject>(services.get());

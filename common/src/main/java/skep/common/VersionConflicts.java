@@ -19,11 +19,10 @@ public final class VersionConflicts {
   /// Repeats a read and the write that is made from it, until the write is not outdated.
   public static void retry(Runnable readAndWrite) {
     var _ =
-        retried(
-            () -> {
-              readAndWrite.run();
-              return true;
-            });
+        retried(() -> {
+          readAndWrite.run();
+          return true;
+        });
   }
 
   /// The same with a result.

@@ -39,10 +39,8 @@ public final class NodeReadiness {
     var served =
         routes.stream()
             .filter(route -> route.requests().rotation().hasTasks())
-            .filter(
-                route ->
-                    route.requests().rotation().reachesAny()
-                        || !route.requests().hold().isOpen(now))
+            .filter(route ->
+                route.requests().rotation().reachesAny() || !route.requests().hold().isOpen(now))
             .toList();
     // Tasks are expected to fail during maintenance.
     if (served.stream().allMatch(ServedRoute::isInMaintenance)

@@ -155,11 +155,9 @@ public final class ServedRoutes {
   /// The content under an id never changes.
   private void decodePages(SortedMap<String, String> encoded) {
     pages.keySet().retainAll(encoded.keySet());
-    encoded.forEach(
-        (id, data) ->
-            pages.computeIfAbsent(
-                id,
-                _ -> new String(Base64.getDecoder().decode(data), StandardCharsets.ISO_8859_1)));
+    encoded.forEach((id, data) ->
+        pages.computeIfAbsent(
+            id, _ -> new String(Base64.getDecoder().decode(data), StandardCharsets.ISO_8859_1)));
   }
 
   private static Routing<ServedRoute> routing(

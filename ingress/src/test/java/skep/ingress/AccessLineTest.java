@@ -33,12 +33,10 @@ class AccessLineTest extends DataPathFixture {
   /// Serves `quiet.test` without the option, and `host` with it.
   private void serveLogged(String host, String options) throws IOException {
     var web =
-        new LoopbackWeb(
-            exchange -> {
-              exchange.sendResponseHeaders(
-                  exchange.getRequestMethod().equals("ODD") ? 999 : 200, -1);
-              exchange.close();
-            });
+        new LoopbackWeb(exchange -> {
+          exchange.sendResponseHeaders(exchange.getRequestMethod().equals("ODD") ? 999 : 200, -1);
+          exchange.close();
+        });
     var tasks = List.of(TcpTask.backend("t1", started(web).port()));
     var routes =
         List.of(

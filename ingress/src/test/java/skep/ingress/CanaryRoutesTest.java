@@ -42,14 +42,13 @@ class CanaryRoutesTest extends DataPathFixture {
 
   private Backend web(String name, int status) throws IOException {
     var web =
-        new LoopbackWeb(
-            exchange -> {
-              exchange.getResponseHeaders().add("X-Task", name);
-              exchange.getResponseHeaders().add("Cache-Control", "public, max-age=60, s-maxage=90");
-              exchange.getResponseHeaders().add("CDN-Cache-Control", "max-age=90");
-              exchange.sendResponseHeaders(status, -1);
-              exchange.close();
-            });
+        new LoopbackWeb(exchange -> {
+          exchange.getResponseHeaders().add("X-Task", name);
+          exchange.getResponseHeaders().add("Cache-Control", "public, max-age=60, s-maxage=90");
+          exchange.getResponseHeaders().add("CDN-Cache-Control", "max-age=90");
+          exchange.sendResponseHeaders(status, -1);
+          exchange.close();
+        });
     return TcpTask.backend(name, started(web).port());
   }
 

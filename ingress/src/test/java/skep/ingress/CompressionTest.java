@@ -32,29 +32,29 @@ class CompressionTest extends ScriptedRouteFixture {
       delimiter = '~',
       textBlock =
           """
-      GET / HTTP/1.1|Accept-Encoding: br, GZIP ; q=0.5 ~ 200 OK|Content-Type: TEXT/html; charset=utf-8 ~ true ~ vary: accept-encoding
-      GET / HTTP/1.1|Accept-Encoding: * ~ 404 No|Content-Type: application/problem+json|Vary: Cookie|Vary: Origin ~ true ~ vary: cookie, origin, accept-encoding
-      GET / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK|Content-Type: image/svg+xml|ETag: "a"|Accept-Ranges: bytes ~ true ~ etag: w/"a"
-      GET / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK|Content-Type: text/css|ETag: W/"a" ~ true ~ etag: w/"a"
-      GET / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK|Content-Type: text/css|Vary: * ~ true ~ vary: *
-      GET / HTTP/1.1|Accept-Encoding: gzip|If-None-Match: W/"a" ~ 304 Same|ETag: "a" ~ false ~ etag: w/"a"
-      GET / HTTP/1.1|Accept-Encoding: gzip|If-None-Match: "a" ~ 304 Same|ETag: "a" ~ false ~ etag: "a"
-      GET / HTTP/1.1|Accept-Encoding: gzip ~ 304 Same|Vary: Cookie ~ false ~ vary: cookie, accept-encoding
-      GET / HTTP/1.1 ~ 200 OK|Content-Type: text/html ~ false ~ vary: accept-encoding
-      GET / HTTP/1.1|Accept-Encoding: *, gzip;q=0.0 ~ 200 OK|Content-Type: text/html|ETag: "a" ~ false ~ etag: "a"
-      GET / HTTP/1.1|Accept-Encoding: identity, gzip;q=0.1 ~ 200 OK|Content-Type: text/html ~ false ~ vary: accept-encoding
-      GET / HTTP/1.0|Accept-Encoding: gzip ~ 200 OK|Content-Type: text/html ~ false ~ vary: accept-encoding
-      HEAD / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK|Content-Type: text/html ~ false ~ vary: accept-encoding
-      GET / HTTP/1.1|Accept-Encoding: gzip|Range: bytes=5- ~ 206 Part|Content-Type: text/html|ETag: "a" ~ false ~ etag: "a"
-      GET / HTTP/1.1|Accept-Encoding: gzip|Cache-Control: no-transform ~ 200 OK|Content-Type: text/html ~ false ~ content-length: 900
-      GET / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK|Content-Type: text/html|Cache-Control: public, No-Transform ~ false ~ content-length: 900
-      GET / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK|Content-Type: text/html|Content-Encoding: br ~ false ~ content-encoding: br
-      GET / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK|Content-Type: text/html|Content-Digest: x ~ false ~ content-length: 900
-      GET / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK|Content-Type: text/event-stream ~ false ~ content-length: 900
-      GET / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK|Content-Type: application/grpc+json ~ false ~ content-length: 900
-      GET / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK|Content-Type: image/png ~ false ~ content-length: 900
-      GET / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK ~ false ~ content-length: 900
-      """)
+          GET / HTTP/1.1|Accept-Encoding: br, GZIP ; q=0.5 ~ 200 OK|Content-Type: TEXT/html; charset=utf-8 ~ true ~ vary: accept-encoding
+          GET / HTTP/1.1|Accept-Encoding: * ~ 404 No|Content-Type: application/problem+json|Vary: Cookie|Vary: Origin ~ true ~ vary: cookie, origin, accept-encoding
+          GET / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK|Content-Type: image/svg+xml|ETag: "a"|Accept-Ranges: bytes ~ true ~ etag: w/"a"
+          GET / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK|Content-Type: text/css|ETag: W/"a" ~ true ~ etag: w/"a"
+          GET / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK|Content-Type: text/css|Vary: * ~ true ~ vary: *
+          GET / HTTP/1.1|Accept-Encoding: gzip|If-None-Match: W/"a" ~ 304 Same|ETag: "a" ~ false ~ etag: w/"a"
+          GET / HTTP/1.1|Accept-Encoding: gzip|If-None-Match: "a" ~ 304 Same|ETag: "a" ~ false ~ etag: "a"
+          GET / HTTP/1.1|Accept-Encoding: gzip ~ 304 Same|Vary: Cookie ~ false ~ vary: cookie, accept-encoding
+          GET / HTTP/1.1 ~ 200 OK|Content-Type: text/html ~ false ~ vary: accept-encoding
+          GET / HTTP/1.1|Accept-Encoding: *, gzip;q=0.0 ~ 200 OK|Content-Type: text/html|ETag: "a" ~ false ~ etag: "a"
+          GET / HTTP/1.1|Accept-Encoding: identity, gzip;q=0.1 ~ 200 OK|Content-Type: text/html ~ false ~ vary: accept-encoding
+          GET / HTTP/1.0|Accept-Encoding: gzip ~ 200 OK|Content-Type: text/html ~ false ~ vary: accept-encoding
+          HEAD / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK|Content-Type: text/html ~ false ~ vary: accept-encoding
+          GET / HTTP/1.1|Accept-Encoding: gzip|Range: bytes=5- ~ 206 Part|Content-Type: text/html|ETag: "a" ~ false ~ etag: "a"
+          GET / HTTP/1.1|Accept-Encoding: gzip|Cache-Control: no-transform ~ 200 OK|Content-Type: text/html ~ false ~ content-length: 900
+          GET / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK|Content-Type: text/html|Cache-Control: public, No-Transform ~ false ~ content-length: 900
+          GET / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK|Content-Type: text/html|Content-Encoding: br ~ false ~ content-encoding: br
+          GET / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK|Content-Type: text/html|Content-Digest: x ~ false ~ content-length: 900
+          GET / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK|Content-Type: text/event-stream ~ false ~ content-length: 900
+          GET / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK|Content-Type: application/grpc+json ~ false ~ content-length: 900
+          GET / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK|Content-Type: image/png ~ false ~ content-length: 900
+          GET / HTTP/1.1|Accept-Encoding: gzip ~ 200 OK ~ false ~ content-length: 900
+          """)
   void the_heads_decide(String asked, String given, boolean isCompressed, String line)
       throws IOException {
     var server = listen(LABEL);

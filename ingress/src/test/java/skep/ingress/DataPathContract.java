@@ -455,11 +455,10 @@ abstract class DataPathContract extends DataPathFixture {
 
       assertThat(applied.problems())
           .singleElement()
-          .satisfies(
-              problem -> {
-                assertThat(problem.port()).isEqualTo(PublishedPort.tcp(port));
-                assertThat(problem.kind()).isEqualTo(PortProblem.Kind.ADDRESS_IN_USE);
-              });
+          .satisfies(problem -> {
+            assertThat(problem.port()).isEqualTo(PublishedPort.tcp(port));
+            assertThat(problem.kind()).isEqualTo(PortProblem.Kind.ADDRESS_IN_USE);
+          });
       assertThat(Client.ask(free, "")).isEqualTo("a");
     }
 

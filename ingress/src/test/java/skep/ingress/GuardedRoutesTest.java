@@ -59,43 +59,39 @@ class GuardedRoutesTest extends DataPathFixture {
   void servers() throws IOException {
     tlsPort = Client.freePort();
     var web =
-        new LoopbackWeb(
-            exchange -> {
-              seenByTask.add(LoopbackWeb.request(exchange));
-              respond(exchange, 200, seenByTask.getLast());
-            });
+        new LoopbackWeb(exchange -> {
+          seenByTask.add(LoopbackWeb.request(exchange));
+          respond(exchange, 200, seenByTask.getLast());
+        });
     task = TcpTask.backend("t1", started(web).port());
     var sso =
-        new LoopbackWeb(
-            exchange -> {
-              seenByAuth.add(LoopbackWeb.request(exchange));
-              switch (exchange.getRequestHeaders().getOrDefault("Cookie", List.of("")).getFirst()) {
-                case "ann" ->
-                    respond(
-                        exchange, 200, "ok", "Remote-User: ann", "Set-Cookie: ann", "X-Other: 1");
-                case "old" ->
-                    respond(
-                        exchange,
-                        200,
-                        "",
-                        "Set-Cookie: sid=new; Path=/; HttpOnly",
-                        "Set-Cookie: sid2=private",
-                        "Set-Cookie: csrf=; Max-Age=0");
-                case "challenge" ->
-                    respond(exchange, 401, "", "WWW-Authenticate: Basic realm=\"sso\"");
-                case "huge" -> respond(exchange, 200, "x".repeat(1 << 20));
-                case "crash" -> exchange.close();
-                default ->
-                    respond(
-                        exchange,
-                        302,
-                        "<a>login</a>",
-                        "Location: /login",
-                        "Content-Type: text/html",
-                        "Set-Cookie: a=1",
-                        "Set-Cookie: b=2");
-              }
-            });
+        new LoopbackWeb(exchange -> {
+          seenByAuth.add(LoopbackWeb.request(exchange));
+          switch (exchange.getRequestHeaders().getOrDefault("Cookie", List.of("")).getFirst()) {
+            case "ann" ->
+                respond(exchange, 200, "ok", "Remote-User: ann", "Set-Cookie: ann", "X-Other: 1");
+            case "old" ->
+                respond(
+                    exchange,
+                    200,
+                    "",
+                    "Set-Cookie: sid=new; Path=/; HttpOnly",
+                    "Set-Cookie: sid2=private",
+                    "Set-Cookie: csrf=; Max-Age=0");
+            case "challenge" -> respond(exchange, 401, "", "WWW-Authenticate: Basic realm=\"sso\"");
+            case "huge" -> respond(exchange, 200, "x".repeat(1 << 20));
+            case "crash" -> exchange.close();
+            default ->
+                respond(
+                    exchange,
+                    302,
+                    "<a>login</a>",
+                    "Location: /login",
+                    "Content-Type: text/html",
+                    "Set-Cookie: a=1",
+                    "Set-Cookie: b=2");
+          }
+        });
     auth = TcpTask.backend("a1", started(sso).port());
   }
 

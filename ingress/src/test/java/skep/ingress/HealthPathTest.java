@@ -60,11 +60,10 @@ class HealthPathTest extends DataPathFixture {
 
   private int application() throws IOException {
     var web =
-        new LoopbackWeb(
-            exchange -> {
-              exchange.sendResponseHeaders(418, -1);
-              exchange.close();
-            });
+        new LoopbackWeb(exchange -> {
+          exchange.sendResponseHeaders(418, -1);
+          exchange.close();
+        });
     return started(web).port();
   }
 

@@ -352,17 +352,16 @@ class Http2RoutesTest extends DataPathFixture {
     server.setReceiveBufferSize(100_000);
     server.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 1000);
     Thread.ofVirtual()
-        .start(
-            () -> {
-              try {
-                while (true) {
-                  var client = server.accept();
-                  Thread.ofVirtual().start(() -> answerLater(client));
-                }
-              } catch (IOException _) {
-                // The test is over.
-              }
-            });
+        .start(() -> {
+          try {
+            while (true) {
+              var client = server.accept();
+              Thread.ofVirtual().start(() -> answerLater(client));
+            }
+          } catch (IOException _) {
+            // The test is over.
+          }
+        });
     return TcpTask.backend("slow", server.getLocalPort());
   }
 

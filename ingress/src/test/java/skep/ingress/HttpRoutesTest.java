@@ -147,19 +147,18 @@ class HttpRoutesTest extends DataPathFixture {
 
     var requests = log.from(0, 0).requests();
     assertThat(requests)
-        .extracting(
-            logged -> {
-              var request = logged.request();
-              return "%s %s %s%s %d %s%s"
-                  .formatted(
-                      request.client(),
-                      request.method(),
-                      request.host(),
-                      request.path(),
-                      request.status(),
-                      logged.taskId(),
-                      request.isCut() ? " cut" : "");
-            })
+        .extracting(logged -> {
+          var request = logged.request();
+          return "%s %s %s%s %d %s%s"
+              .formatted(
+                  request.client(),
+                  request.method(),
+                  request.host(),
+                  request.path(),
+                  request.status(),
+                  logged.taskId(),
+                  request.isCut() ? " cut" : "");
+        })
         .containsExactly(
             "127.0.0.1 GET a.test/x 200 t1",
             "127.0.0.1 GET c.test/ 404 ",

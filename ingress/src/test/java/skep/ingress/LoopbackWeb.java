@@ -37,9 +37,8 @@ final class LoopbackWeb implements AutoCloseable {
     var lines = new TreeSet<String>();
     exchange
         .getRequestHeaders()
-        .forEach(
-            (name, values) ->
-                lines.add(name.toLowerCase(Locale.ROOT) + ": " + String.join(" + ", values)));
+        .forEach((name, values) ->
+            lines.add(name.toLowerCase(Locale.ROOT) + ": " + String.join(" + ", values)));
     return "%s %s\n%s\n%s"
         .formatted(
             exchange.getRequestMethod(),

@@ -52,12 +52,11 @@ class MaintenancePagesTest extends DataPathFixture {
   void startTask() throws IOException {
     tlsPort = Client.freePort();
     var web =
-        new LoopbackWeb(
-            exchange -> {
-              exchange.sendResponseHeaders(
-                  exchange.getRequestURI().getPath().equals("/own") ? 503 : 204, -1);
-              exchange.close();
-            });
+        new LoopbackWeb(exchange -> {
+          exchange.sendResponseHeaders(
+              exchange.getRequestURI().getPath().equals("/own") ? 503 : 204, -1);
+          exchange.close();
+        });
     task = TcpTask.backend("t1", started(web).port());
   }
 
@@ -76,12 +75,10 @@ class MaintenancePagesTest extends DataPathFixture {
 
   private HttpRoute withPages(HttpRoute route, Map<String, String> own) {
     var ids = new TreeMap<String, String>();
-    own.forEach(
-        (key, text) -> {
-          ids.put(key, "v" + text.hashCode());
-          pages.put(
-              "v" + text.hashCode(), Base64.getEncoder().encodeToString(text.getBytes(UTF_8)));
-        });
+    own.forEach((key, text) -> {
+      ids.put(key, "v" + text.hashCode());
+      pages.put("v" + text.hashCode(), Base64.getEncoder().encodeToString(text.getBytes(UTF_8)));
+    });
     return SampleRoutes.withPages(route, route.maintenance(), ids);
   }
 

@@ -418,13 +418,9 @@ class MissingFilesTest extends ScriptedRouteFixture {
     var asked = new AtomicInteger();
     var auth =
         started(
-            new LoopbackWeb(
-                exchange ->
-                    LoopbackWeb.respond(
-                        exchange,
-                        asked.incrementAndGet() == 1 ? 200 : 403,
-                        "",
-                        "Remote-User: ann")));
+            new LoopbackWeb(exchange ->
+                LoopbackWeb.respond(
+                    exchange, asked.incrementAndGet() == 1 ? 200 : 403, "", "Remote-User: ann")));
     serve(
         "80/http,auth-header=Remote-User,forward-auth=http://127.0.0.1:" + auth.port(),
         backend("other", other));

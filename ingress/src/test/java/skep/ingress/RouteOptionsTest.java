@@ -14,10 +14,8 @@ import skep.ingress.table.IngressTable.Backend;
 class RouteOptionsTest extends ScriptedRouteFixture {
   private Backend web(String name) throws IOException {
     var web =
-        new LoopbackWeb(
-            it ->
-                LoopbackWeb.respond(
-                    it, 200, "", "X-Task: " + name, "X-Path: " + it.getRequestURI()));
+        new LoopbackWeb(it ->
+            LoopbackWeb.respond(it, 200, "", "X-Task: " + name, "X-Path: " + it.getRequestURI()));
     return TcpTask.backend(name, started(web).port());
   }
 
@@ -60,15 +58,14 @@ class RouteOptionsTest extends ScriptedRouteFixture {
   void an_auth_server_sees_a_protected_path_as_the_route_spells_it() throws IOException {
     var auth =
         started(
-            new LoopbackWeb(
-                it ->
-                    LoopbackWeb.respond(
-                        it,
-                        401,
-                        "",
-                        "X-Seen: "
-                            + "/admin/A?B"
-                                .equals(it.getRequestHeaders().getFirst("X-Forwarded-Uri")))));
+            new LoopbackWeb(it ->
+                LoopbackWeb.respond(
+                    it,
+                    401,
+                    "",
+                    "X-Seen: "
+                        + "/admin/A?B"
+                            .equals(it.getRequestHeaders().getFirst("X-Forwarded-Uri")))));
     var task = web("web");
     serveRoutes(
         httpRoute("a", "80/http", "web", task),

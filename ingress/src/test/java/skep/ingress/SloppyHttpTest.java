@@ -73,11 +73,10 @@ class SloppyHttpTest extends DataPathFixture {
   @ValueSource(booleans = {false, true})
   void a_response_may_have_bare_line_feeds_and_a_thousand_lines(boolean isHttp2)
       throws IOException {
-    serve(
-        _ ->
-            "HTTP/1.1 200 OK\n"
-                + "x-line: abcdefghijklmnopqrstuvwxyz0123456789\n".repeat(1000)
-                + "\nEND");
+    serve(_ ->
+        "HTTP/1.1 200 OK\n"
+            + "x-line: abcdefghijklmnopqrstuvwxyz0123456789\n".repeat(1000)
+            + "\nEND");
 
     // The border between two frames may cut a name.
     assertThat(get(isHttp2, "/").split("x-line", -1)).hasSizeGreaterThan(995);

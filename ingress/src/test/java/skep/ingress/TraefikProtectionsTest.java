@@ -117,10 +117,8 @@ class TraefikProtectionsTest extends DataPathFixture {
     assumeTrue(!program.isEmpty(), "-Dskep.traefik=PATH names the program of Traefik 3");
     var task =
         started(
-            new LoopbackWeb(
-                exchange ->
-                    respond(
-                        exchange, 200, TASK + exchange.getRequestHeaders().get("Remote-User"))));
+            new LoopbackWeb(exchange ->
+                respond(exchange, 200, TASK + exchange.getRequestHeaders().get("Remote-User"))));
     var auth = started(new LoopbackWeb(TraefikProtectionsTest::authorize));
     var sets = new TreeMap<Long, SortedMap<String, String>>();
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SETS; seed++) {

@@ -38,10 +38,10 @@ final class Arm64Test {
               "sh",
               "-ec",
               """
-          mv /usr/bin/uname /usr/bin/uname.real
-          printf '#!/bin/sh\\nuname.real "$@" | sed s/x86_64/aarch64/\\n' >/usr/bin/uname
-          chmod 755 /usr/bin/uname
-          """)
+              mv /usr/bin/uname /usr/bin/uname.real
+              printf '#!/bin/sh\\nuname.real "$@" | sed s/x86_64/aarch64/\\n' >/usr/bin/uname
+              chmod 755 /usr/bin/uname
+              """)
           .ok();
       operator.skep("bootstrap", "apply", "--yes", "root@" + lab.host(1).address()).ok();
       operator.skep("swarm", "update", "--dispatcher-heartbeat", "20s").ok();

@@ -23,9 +23,8 @@ final class AwaitTest {
   @ParameterizedTest
   @ValueSource(ints = {-5, 0, 120})
   void a_timeout_comes_after_at_least_one_try_and_names_the_condition(int millis) {
-    assertThatThrownBy(
-            () ->
-                Await.within(Duration.ofMillis(millis), "never", () -> tries.incrementAndGet() < 0))
+    assertThatThrownBy(() ->
+            Await.within(Duration.ofMillis(millis), "never", () -> tries.incrementAndGet() < 0))
         .isInstanceOf(AssertionError.class)
         .hasMessageMatching("not within -?\\d+ ms: never");
     assertThat(tries).hasPositiveValue();

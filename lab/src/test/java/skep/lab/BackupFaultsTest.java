@@ -32,12 +32,12 @@ final class BackupFaultsTest {
         .sh(
             3,
             """
-        set -e; rm -rf %1$s /tmp/key*; ssh-keygen -q -N '' -t ed25519 -f /tmp/key
-        cat /tmp/key.pub >>/root/.ssh/authorized_keys
-        skep secret create key /tmp/key; ssh-keyscan -t ed25519 %2$s | skep secret create known -
-        skep volume backup first --schedule '0 0 29 2 *' --max-pause 1m --repo sftp:root@%2$s:%1$s \\
-          --password-secret pw --ssh-key-secret key --known-hosts-secret known
-        """
+            set -e; rm -rf %1$s /tmp/key*; ssh-keygen -q -N '' -t ed25519 -f /tmp/key
+            cat /tmp/key.pub >>/root/.ssh/authorized_keys
+            skep secret create key /tmp/key; ssh-keyscan -t ed25519 %2$s | skep secret create known -
+            skep volume backup first --schedule '0 0 29 2 *' --max-pause 1m --repo sftp:root@%2$s:%1$s \\
+              --password-secret pw --ssh-key-secret key --known-hosts-secret known
+            """
                 .formatted(REPOSITORY, skep.host(3).address()))
         .ok();
   }

@@ -42,10 +42,9 @@ final class BadInputTest {
         () -> tasks("noimage").size() > 1);
     assertThat(tasks("noimage"))
         .hasSizeBetween(2, 5) // at once after the first failure, then 5 s and more apart
-        .anyMatch(
-            row ->
-                row.contains(" Rejected ")
-                    && row.contains("manifest for " + missing + ":latest not found"));
+        .anyMatch(row ->
+            row.contains(" Rejected ")
+                && row.contains("manifest for " + missing + ":latest not found"));
     skep.ok(1, "service", "rm", "noimage");
   }
 

@@ -106,12 +106,11 @@ record BareHosts(Lab lab) implements AutoCloseable {
   /// Full ids of all running containers, with their hosts.
   List<String> containers() {
     return lab.hosts().stream()
-        .flatMap(
-            host ->
-                host.exec("docker", "ps", "-q", "--no-trunc")
-                    .ok()
-                    .lines()
-                    .map(id -> host.name() + " " + id))
+        .flatMap(host ->
+            host.exec("docker", "ps", "-q", "--no-trunc")
+                .ok()
+                .lines()
+                .map(id -> host.name() + " " + id))
         .sorted()
         .toList();
   }

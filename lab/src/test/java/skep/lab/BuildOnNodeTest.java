@@ -215,12 +215,12 @@ final class BuildOnNodeTest {
   void a_deployer_is_refused() {
     var manager = hosts.host(1).publicAddress();
     sh("""
-       ssh-keygen -q -t ed25519 -N '' -f ci.key
-       skep user add ci --key ci.key.pub --role deploy --stack parts
-       ssh-keyscan -t ed25519 %s >ci.hosts
-       { echo IdentityFile ~/ci.key; echo UserKnownHostsFile ~/ci.hosts; } >ci.config
-       skep context create ci --ssh-config ~/ci.config --host ssh://skep-access@%1$s
-       """
+    ssh-keygen -q -t ed25519 -N '' -f ci.key
+    skep user add ci --key ci.key.pub --role deploy --stack parts
+    ssh-keyscan -t ed25519 %s >ci.hosts
+    { echo IdentityFile ~/ci.key; echo UserKnownHostsFile ~/ci.hosts; } >ci.config
+    skep context create ci --ssh-config ~/ci.config --host ssh://skep-access@%1$s
+    """
             .formatted(manager))
         .ok();
 
@@ -354,9 +354,9 @@ final class BuildOnNodeTest {
 
   private String namesAndServices() {
     return sh("""
-              skep image ls --format '{{.Name}} {{.ID}}' | grep '^parts.*:latest'
-              skep service inspect -f {{.Spec.TaskTemplate.ContainerSpec.Image}} parts_app parts_base
-              """)
+    skep image ls --format '{{.Name}} {{.ID}}' | grep '^parts.*:latest'
+    skep service inspect -f {{.Spec.TaskTemplate.ContainerSpec.Image}} parts_app parts_base
+    """)
         .ok();
   }
 

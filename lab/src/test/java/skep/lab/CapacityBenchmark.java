@@ -130,13 +130,12 @@ public final class CapacityBenchmark {
       System.out.println("No agent was down, and no task was replaced.");
     } finally {
       agents.destroyForcibly();
-      MANAGERS.forEach(
-          host ->
-              System.err.println(
-                  skep.shell(
-                          host,
-                          "grep -E 'WARN|ERROR|SEVERE|leading|is down' /var/log/skep.log | tail -n 25")
-                      .stdout()));
+      MANAGERS.forEach(host ->
+          System.err.println(
+              skep.shell(
+                      host,
+                      "grep -E 'WARN|ERROR|SEVERE|leading|is down' /var/log/skep.log | tail -n 25")
+                  .stdout()));
     }
   }
 
@@ -191,9 +190,8 @@ public final class CapacityBenchmark {
           }
         };
     Stream.of("history?since=0", "history?name=s1", "minute")
-        .map(
-            query ->
-                CompletableFuture.runAsync(() -> client.accept(query), Thread::startVirtualThread))
+        .map(query ->
+            CompletableFuture.runAsync(() -> client.accept(query), Thread::startVirtualThread))
         .toList()
         .forEach(CompletableFuture::join);
     double perMinute = (Long.parseLong(skep.shell(leader, size).ok()) - before) / 3.0;

@@ -353,10 +353,10 @@ final class ClientAddressTest {
       skep.shell(
               host,
               """
-          sysctl -qw net.ipv4.conf.all.src_valid_mark=1 net.ipv4.conf.all.rp_filter=1
-          ufw allow from %s; ufw allow from 198.18.0.0/16; ufw allow 80,2525,2526,2527,3525,4525,4526,6525:6528/tcp
-          ufw allow 3353,4353,4354,5353,6353,6354/udp; ufw logging off; ufw --force enable
-          """
+              sysctl -qw net.ipv4.conf.all.src_valid_mark=1 net.ipv4.conf.all.rp_filter=1
+              ufw allow from %s; ufw allow from 198.18.0.0/16; ufw allow 80,2525,2526,2527,3525,4525,4526,6525:6528/tcp
+              ufw allow 3353,4353,4354,5353,6353,6354/udp; ufw logging off; ufw --force enable
+              """
                   .formatted(address(3 - host)))
           .ok();
     }
@@ -386,9 +386,9 @@ final class ClientAddressTest {
     skep.shell(
             host,
             """
-        nsenter -n -t $(docker inspect -f '{{.State.Pid}}' %s) \\
-          setsid python3 /tmp/server.py >>/tmp/server.log 2>&1 </dev/null &
-        """
+            nsenter -n -t $(docker inspect -f '{{.State.Pid}}' %s) \\
+              setsid python3 /tmp/server.py >>/tmp/server.log 2>&1 </dev/null &
+            """
                 .formatted(tasks.id(host, service)))
         .ok();
   }

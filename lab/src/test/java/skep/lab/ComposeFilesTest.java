@@ -131,13 +131,13 @@ final class ComposeFilesTest {
     skep.shell(
             1,
             """
-        set -e
-        c=$(docker create --entrypoint sh %s -c 'mkdir -p /etc /state; echo image >/state/of-image
-          echo app:x:70:71::/:/bin/sh >>/etc/passwd')
-        docker start -a $c
-        commit() { docker commit -c 'ENTRYPOINT [""]' -c "$2" $c $1; docker push -q $1; docker rmi $1; }
-        commit %s 'ENV A=1'; commit %s 'USER app'; commit %s 'VOLUME /state'; docker rm $c
-        """
+            set -e
+            c=$(docker create --entrypoint sh %s -c 'mkdir -p /etc /state; echo image >/state/of-image
+              echo app:x:70:71::/:/bin/sh >>/etc/passwd')
+            docker start -a $c
+            commit() { docker commit -c 'ENTRYPOINT [""]' -c "$2" $c $1; docker push -q $1; docker rmi $1; }
+            commit %s 'ENV A=1'; commit %s 'USER app'; commit %s 'VOLUME /state'; docker rm $c
+            """
                 .formatted(
                     skep.image("nginx"),
                     skep.image("plain"),

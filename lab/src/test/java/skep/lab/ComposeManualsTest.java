@@ -49,15 +49,15 @@ final class ComposeManualsTest {
   /// that Engine's own tag as it is.
   private String prelude(String yes, String project) {
     return """
-      set -o pipefail
-      export IMAGE=%1$s MOVING=%1$s:moving-%3$s-$(hostname) DOCKER_BUILDKIT=0 YES=%2$s
-      publish() {
-        { docker pull $IMAGE:$1; docker tag $IMAGE:$1 $MOVING; docker push $MOVING; docker rmi $MOVING; } >&2
-      }
-      move() { old=$(docker images -q $MOVING); publish $1; [ -z "$old" ] || docker tag $old $MOVING; }
-      mkdir -p /srv/%3$s && cd /srv/%3$s || exit
-      exec </dev/null
-      """
+    set -o pipefail
+    export IMAGE=%1$s MOVING=%1$s:moving-%3$s-$(hostname) DOCKER_BUILDKIT=0 YES=%2$s
+    publish() {
+      { docker pull $IMAGE:$1; docker tag $IMAGE:$1 $MOVING; docker push $MOVING; docker rmi $MOVING; } >&2
+    }
+    move() { old=$(docker images -q $MOVING); publish $1; [ -z "$old" ] || docker tag $old $MOVING; }
+    mkdir -p /srv/%3$s && cd /srv/%3$s || exit
+    exec </dev/null
+    """
         .formatted(skep.image("nginx"), yes, project);
   }
 
@@ -126,9 +126,8 @@ final class ComposeManualsTest {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       var runs = new ArrayList<CompletableFuture<List<String>>>();
       for (var side : sides) {
-        projects.forEach(
-            (name, lines) ->
-                runs.add(CompletableFuture.supplyAsync(() -> faults(side, name, lines), threads)));
+        projects.forEach((name, lines) ->
+            runs.add(CompletableFuture.supplyAsync(() -> faults(side, name, lines), threads)));
       }
 
       assertThat(runs.stream().flatMap(run -> run.join().stream()).toList()).isEmpty();

@@ -96,10 +96,10 @@ final class DatabasePortsTest {
   private String up(String name, int port, String label) {
     var text =
         """
-      name: %s
-      services:
-        redis: {image: '%s', ports: ['%d:6379'], deploy: {labels: [%s]}}
-      """
+        name: %s
+        services:
+          redis: {image: '%s', ports: ['%d:6379'], deploy: {labels: [%s]}}
+        """
             .formatted(name, hosts.lab().image("redis"), port, label);
     return "up -f " + operator.write(name + ".yaml", text);
   }

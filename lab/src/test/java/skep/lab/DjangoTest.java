@@ -159,10 +159,9 @@ final class DjangoTest {
   private void assertLaptopServesItsSource() {
     var curl =
         "curl -fsS --noproxy '*' http://localhost:8000/ http://localhost:8000/static/new.txt";
-    Project.eventually(
-        () ->
-            assertThat(hosts.host(3).exec("sh", "-c", curl).stdout())
-                .contains("<h1>Notes</h1>", "mounted"));
+    Project.eventually(() ->
+        assertThat(hosts.host(3).exec("sh", "-c", curl).stdout())
+            .contains("<h1>Notes</h1>", "mounted"));
   }
 
   @Test
@@ -207,13 +206,12 @@ final class DjangoTest {
     }
 
     assertHasItsData();
-    assertSoftly(
-        softly -> {
-          softly.assertThat(visitors.broken()).as("of %d loads", visitors.loads()).isEmpty();
-          softly.assertThat(visitors.versions()).containsExactly(1, 2, 3, 4);
-          softly.assertThat(hasWebLeftFirst).as("the old web task left during the job").isTrue();
-          softly.assertThat(media.resolve("finishing.ended")).exists();
-        });
+    assertSoftly(softly -> {
+      softly.assertThat(visitors.broken()).as("of %d loads", visitors.loads()).isEmpty();
+      softly.assertThat(visitors.versions()).containsExactly(1, 2, 3, 4);
+      softly.assertThat(hasWebLeftFirst).as("the old web task left during the job").isTrue();
+      softly.assertThat(media.resolve("finishing.ended")).exists();
+    });
   }
 
   /// Returns whether the old web task was gone while the old worker still finished its job.
@@ -286,14 +284,13 @@ final class DjangoTest {
       type("skep rollback").ok();
     }
 
-    assertSoftly(
-        softly -> {
-          softly.assertThat(result.exit()).isOne();
-          softly.assertThat(result.stdout()).contains(cause).doesNotContain("is down");
-          softly.assertThat(visitors.broken()).as("of %d loads", visitors.loads()).isEmpty();
-          softly.assertThat(visitors.versions()).containsExactly(good);
-          softly.assertThat(web).as("the running web containers").isEqualTo(oldWeb);
-        });
+    assertSoftly(softly -> {
+      softly.assertThat(result.exit()).isOne();
+      softly.assertThat(result.stdout()).contains(cause).doesNotContain("is down");
+      softly.assertThat(visitors.broken()).as("of %d loads", visitors.loads()).isEmpty();
+      softly.assertThat(visitors.versions()).containsExactly(good);
+      softly.assertThat(web).as("the running web containers").isEqualTo(oldWeb);
+    });
   }
 
   /// This release also shortens the worker's grace period, for the last step.
@@ -323,17 +320,16 @@ final class DjangoTest {
 
     type("skep rollback").ok();
     awaitVersion(good);
-    assertSoftly(
-        softly -> {
-          softly.assertThat(up.exit()).isOne();
-          softly
-              .assertThat(up.stdout())
-              .contains("is down", "skep rollback", "exited with", "ModuleNotFoundError");
-          softly
-              .assertThat(took)
-              .as("the wait with the site down")
-              .isLessThan(Await.onThisMachine(CRASH_LIMIT));
-        });
+    assertSoftly(softly -> {
+      softly.assertThat(up.exit()).isOne();
+      softly
+          .assertThat(up.stdout())
+          .contains("is down", "skep rollback", "exited with", "ModuleNotFoundError");
+      softly
+          .assertThat(took)
+          .as("the wait with the site down")
+          .isLessThan(Await.onThisMachine(CRASH_LIMIT));
+    });
   }
 
   @Test
@@ -346,13 +342,12 @@ final class DjangoTest {
     type("skep rollback").ok();
     awaitVersion(good);
     assertHasItsData();
-    assertSoftly(
-        softly -> {
-          softly.assertThat(set.exit()).isOne();
-          softly.assertThat(set.stdout()).contains("is down", "skep rollback", "status 400");
-          // A project that works exits with 10 here, because it has no backups.
-          softly.assertThat(status.exit()).as("the exit code of status").isOne();
-        });
+    assertSoftly(softly -> {
+      softly.assertThat(set.exit()).isOne();
+      softly.assertThat(set.stdout()).contains("is down", "skep rollback", "status 400");
+      // A project that works exits with 10 here, because it has no backups.
+      softly.assertThat(status.exit()).as("the exit code of status").isOne();
+    });
   }
 
   @Test

@@ -76,21 +76,18 @@ final class EarlyChecksLabTest {
 
     var killed = project.containers("site2").getFirst();
     skep.host(2).exec("docker", "kill", killed).ok();
-    eventually(
-        () -> {
-          assertThat(project.containers("site2")).hasSize(1).doesNotContain(killed);
-          assertThat(project.type("curl -sf -m 5 -H 'Host: site2.test' 127.0.0.1").exit()).isZero();
-        });
+    eventually(() -> {
+      assertThat(project.containers("site2")).hasSize(1).doesNotContain(killed);
+      assertThat(project.type("curl -sf -m 5 -H 'Host: site2.test' 127.0.0.1").exit()).isZero();
+    });
     assertUnchecked(project, 2);
 
     skep.host(2).sync();
     skep.host(2).kill();
     skep.host(2).start();
     skep.startDaemon(2);
-    eventually(
-        () ->
-            assertThat(project.type("curl -sf -m 5 -H 'Host: site2.test' 127.0.0.1").exit())
-                .isZero());
+    eventually(() ->
+        assertThat(project.type("curl -sf -m 5 -H 'Host: site2.test' 127.0.0.1").exit()).isZero());
     assertUnchecked(project, 2);
   }
 

@@ -84,11 +84,11 @@ final class EverythingLostTest {
     laptop
         .type(
             """
-        skep exec -T web python manage.py shell -c "
-        from notes.models import Note; from django.core.files.base import ContentFile
-        for n in range(20): Note.objects.create(text=f'note {n}', attachment=ContentFile(bytes([n]) * 50000, name=f'{n}.bin'))"
-        skep exec -T db psql -c 'create role reader'
-        """)
+            skep exec -T web python manage.py shell -c "
+            from notes.models import Note; from django.core.files.base import ContentFile
+            for n in range(20): Note.objects.create(text=f'note {n}', attachment=ContentFile(bytes([n]) * 50000, name=f'{n}.bin'))"
+            skep exec -T db psql -c 'create role reader'
+            """)
         .ok();
     laptop.type("skep backup --setup --write " + laptop.provideRepository()).ok();
     for (var heading : List.of("Uploads", "PostgreSQL")) {

@@ -37,14 +37,14 @@ final class FirstContactTest {
       hosts.sh(
           host,
           """
-      useradd --create-home --skel /dev/null --password '*' ops
-      mkdir /home/ops/.ssh
-      echo '%s' >/home/ops/.ssh/authorized_keys
-      echo 'Defaults secure_path=/sbin:/bin:/usr/sbin:/usr/bin' >/etc/sudoers.d/path
-      echo 'ops ALL=(ALL) NOPASSWD:ALL' >/etc/sudoers.d/ops
-      printf '#!/bin/sh\\n[ $2 = update ] || { echo E: No such package; exit 100; }' >/usr/bin/apt-get
-      sync -f /
-      """
+          useradd --create-home --skel /dev/null --password '*' ops
+          mkdir /home/ops/.ssh
+          echo '%s' >/home/ops/.ssh/authorized_keys
+          echo 'Defaults secure_path=/sbin:/bin:/usr/sbin:/usr/bin' >/etc/sudoers.d/path
+          echo 'ops ALL=(ALL) NOPASSWD:ALL' >/etc/sudoers.d/ops
+          printf '#!/bin/sh\\n[ $2 = update ] || { echo E: No such package; exit 100; }' >/usr/bin/apt-get
+          sync -f /
+          """
               .formatted(Files.readString(Path.of(key(host) + ".pub"))));
     }
   }

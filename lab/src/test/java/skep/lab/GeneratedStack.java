@@ -73,11 +73,10 @@ final class GeneratedStack {
   /// The tasks that must run, each as `SERVICE REVISION VERSION`, sorted.
   List<String> tasks() {
     var tasks = new ArrayList<String>();
-    replicas.forEach(
-        (service, count) ->
-            tasks.addAll(
-                Collections.nCopies(
-                    count, "%s %d %d".formatted(service, revisions.get(service), version))));
+    replicas.forEach((service, count) ->
+        tasks.addAll(
+            Collections.nCopies(
+                count, "%s %d %d".formatted(service, revisions.get(service), version))));
     return tasks;
   }
 

@@ -24,16 +24,15 @@ final class HostImagesTest {
       var outputs =
           IntStream.of(1, 2)
               .parallel()
-              .mapToObj(
-                  number -> {
-                    var host = skep.host(number);
-                    skep.ok(number, "swarm", "init", "--advertise-addr", host.address());
-                    var names =
-                        "base=%s registry=%s:5001; export DOCKER_BUILDKIT=%d\n"
-                            .formatted(skep.image("nginx:1"), host.address(), 2 - number);
-                    var result = host.exec(Duration.ofMinutes(10), "bash", "-c", names + script);
-                    return result.stdout() + result.stderr();
-                  })
+              .mapToObj(number -> {
+                var host = skep.host(number);
+                skep.ok(number, "swarm", "init", "--advertise-addr", host.address());
+                var names =
+                    "base=%s registry=%s:5001; export DOCKER_BUILDKIT=%d\n"
+                        .formatted(skep.image("nginx:1"), host.address(), 2 - number);
+                var result = host.exec(Duration.ofMinutes(10), "bash", "-c", names + script);
+                return result.stdout() + result.stderr();
+              })
               .toList();
 
       assertThat(outputs).containsOnly("done\n");

@@ -50,7 +50,8 @@ final class InPlaceNetworksTest {
     check(
         """
         docker network create --label skep.network.id=gone --subnet 10.0.4.0/22 -o com.docker.network.bridge.name=sk-9 left
-        docker run -d --network left $IMAGE""",
+        docker run -d --network left $IMAGE\
+        """,
         "exit 0");
     check(SET_UP + "skep up --in-place", "docker network create proxy", "exit 1");
     check(
@@ -58,14 +59,16 @@ final class InPlaceNetworksTest {
         docker network create --subnet 172.29.8.0/24 proxy
         docker run -d --network proxy --network-alias db --name plain -h plain $IMAGE
         docker network create app_six
-        skep up --in-place""",
+        skep up --in-place\
+        """,
         "docker network rm app_six",
         "exit 4");
     check(
         """
         docker network rm app_six
         docker network create --label com.docker.compose.project=app --label com.docker.compose.network=six app_six
-        skep up --in-place --timeout 2m""",
+        skep up --in-place --timeout 2m\
+        """,
         "removed the unused network app_six",
         "exit 0");
 
@@ -115,7 +118,8 @@ final class InPlaceNetworksTest {
         }
         project all 8080; project one 198.51.100.1:8081; project two 198.51.100.2:8081
         cd /srv/all && skep up --in-place && docker create --name page -h page -p 8080:80 $IMAGE &&
-          skep compose stop && docker start page && curl -sS --retry 9 --retry-all-errors localhost:8080""",
+          skep compose stop && docker start page && curl -sS --retry 9 --retry-all-errors localhost:8080\
+        """,
         "this is page",
         "exit 0");
     check(
@@ -132,7 +136,8 @@ final class InPlaceNetworksTest {
         """
         ip addr add 198.51.100.1/32 dev lo; ip addr add 198.51.100.2/32 dev lo
         for name in one two; do cd /srv/$name; skep up --in-place; done
-        for to in 198.51.100.1 198.51.100.2 127.0.0.1; do echo $to: $(curl -s -m 9 $to:8081 || echo closed); done""",
+        for to in 198.51.100.1 198.51.100.2 127.0.0.1; do echo $to: $(curl -s -m 9 $to:8081 || echo closed); done\
+        """,
         "100.1: this is one",
         "100.2: this is two",
         "127.0.0.1: closed");

@@ -99,11 +99,10 @@ final class LifeCycleTest {
 
     var killed = project.containers("old").getFirst();
     skep.host(2).exec("docker", "kill", killed, project.containers("db").getFirst()).ok();
-    eventually(
-        () -> {
-          assertThat(project.in("db", "hostname; cat /data/log")).isEqualTo(db + "\nstart\nstart");
-          assertThat(project.in("old", "hostname")).isEqualTo(old);
-        });
+    eventually(() -> {
+      assertThat(project.in("db", "hostname; cat /data/log")).isEqualTo(db + "\nstart\nstart");
+      assertThat(project.in("old", "hostname")).isEqualTo(old);
+    });
     assertThat(project.containers("old")).doesNotContain(killed);
   }
 

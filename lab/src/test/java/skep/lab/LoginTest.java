@@ -66,16 +66,16 @@ final class LoginTest {
     var lab = operator.sshConfig();
     var config =
         """
-      Host box
-        HostName %1$s
-        HostKeyAlias box
-        ProxyCommand ssh -F %2$s -W %%h:%%p root@%1$s
-        UserKnownHostsFile %3$s
-        StrictHostKeyChecking ask
-        IdentityFile %4$s
-      Host *
-      Include %2$s
-      """
+        Host box
+          HostName %1$s
+          HostKeyAlias box
+          ProxyCommand ssh -F %2$s -W %%h:%%p root@%1$s
+          UserKnownHostsFile %3$s
+          StrictHostKeyChecking ask
+          IdentityFile %4$s
+        Host *
+        Include %2$s
+        """
             .formatted(
                 hosts.host(1).address(),
                 lab,

@@ -26,9 +26,8 @@ record ManualBlock(String language, String text) {
     return FENCED
         .matcher(section)
         .results()
-        .map(
-            block ->
-                new ManualBlock(block.group(2), block.group(3).indent(-block.group(1).length())))
+        .map(block ->
+            new ManualBlock(block.group(2), block.group(3).indent(-block.group(1).length())))
         .toList();
   }
 

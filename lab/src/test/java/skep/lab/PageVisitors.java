@@ -58,11 +58,10 @@ final class PageVisitors implements AutoCloseable {
   /// Waits until each of the browser's nodes serves the page of this version.
   static void awaitVersion(Browser browser, int version) {
     for (var address : browser.addresses()) {
-      Project.eventually(
-          () -> {
-            var page = browser.through(address).open("/");
-            assertThat(versionOf(page)).as(page.outcome()).contains(version);
-          });
+      Project.eventually(() -> {
+        var page = browser.through(address).open("/");
+        assertThat(versionOf(page)).as(page.outcome()).contains(version);
+      });
     }
   }
 
@@ -122,14 +121,13 @@ final class PageVisitors implements AutoCloseable {
     return responses.stream().map(CompletableFuture::join).toList().stream()
         .filter(file -> !versionOf(file).equals(version))
         .findFirst()
-        .map(
-            file ->
-                "a file of version %d, after %d ms, %s cookies: %s"
-                    .formatted(
-                        version.get(),
-                        delay,
-                        cookies.isEmpty() ? "without" : "with",
-                        versionOf(file).map(other -> "version " + other).orElse(file.outcome())));
+        .map(file ->
+            "a file of version %d, after %d ms, %s cookies: %s"
+                .formatted(
+                    version.get(),
+                    delay,
+                    cookies.isEmpty() ? "without" : "with",
+                    versionOf(file).map(other -> "version " + other).orElse(file.outcome())));
   }
 
   /// Stops the visitors, and waits for their running loads.

@@ -74,18 +74,18 @@ final class PatroniTest {
     Files.writeString(project.resolve("password"), "secret");
     var backups =
         """
-      secrets:
-        key: {file: key}
-        known: {file: known}
-        password: {file: password}
-      x-skep-backup:
-        repo: sftp:root@%s:/var/tmp/backups
-        ssh-key-secret: key
-        known-hosts-secret: known
-        password-secret: password
-        schedule: "0 0 29 2 *"
-        max-pause: 15s
-      """
+        secrets:
+          key: {file: key}
+          known: {file: known}
+          password: {file: password}
+        x-skep-backup:
+          repo: sftp:root@%s:/var/tmp/backups
+          ssh-key-secret: key
+          known-hosts-secret: known
+          password-secret: password
+          schedule: "0 0 29 2 *"
+          max-pause: 15s
+        """
             .formatted(server);
     compose =
         Files.readString(Path.of("../examples/patroni/compose.yaml"))
@@ -132,21 +132,19 @@ final class PatroniTest {
     step(
         "up and drain with a dead host",
         () -> {
-          Project.eventually(
-              () ->
-                  assertThat(status())
-                      .contains("etcd: 2 of 3", "pg: 2 of 3", "bootstrap replace")
-                      .doesNotContain("volume promote", "volume restore"));
+          Project.eventually(() ->
+              assertThat(status())
+                  .contains("etcd: 2 of 3", "pg: 2 of 3", "bootstrap replace")
+                  .doesNotContain("volume promote", "volume restore"));
           var before = members();
           changeAllMembers();
           var up = up(" --timeout 20s");
           var drain = skep("node drain --wait --deadline 20s " + name(living.getFirst()));
           assertThat(List.of(up, drain))
               .allMatch(run -> run.exit() == 5)
-              .allSatisfy(
-                  run ->
-                      assertThat(run.stderr())
-                          .contains(name(dead) + ", which is down", "--ignore-clusters"));
+              .allSatisfy(run ->
+                  assertThat(run.stderr())
+                      .contains(name(dead) + ", which is down", "--ignore-clusters"));
           skep("node activate " + name(living.getFirst())).ok();
           Files.writeString(file, compose);
           up(" --no-wait").ok();
@@ -227,55 +225,52 @@ final class PatroniTest {
   void a_new_swarm_continues_from_the_backup_of_one_member() throws Throwable {
     var saved = writer.acknowledged();
     step("backup", () -> skep("backup -p ledger").ok());
-    explained(
-        () -> {
-          skep("bootstrap reset --confirm skep").ok();
-          ann.disconnect();
-          living.forEach(
-              it ->
-                  hosts.sh(
-                      it,
-                      "docker ps -aq | xargs -r docker rm -f; docker volume ls -q | xargs -r docker volume rm"));
-          ann = Operator.at(Files.createDirectory(home.resolve("second")));
-          bootstrap();
-          var start = Instant.now();
-          assertThat(up(" --restore").ok())
-              .containsOnlyOnce("restoring ")
-              .contains("restoring ledger_pg-");
-          awaitHealthy();
-          writer.awaitWrites();
-          System.out.printf(
-              "MEASURED restore: up and all members healthy after %d s%n",
-              Duration.between(start, Instant.now()).toSeconds());
+    explained(() -> {
+      skep("bootstrap reset --confirm skep").ok();
+      ann.disconnect();
+      living.forEach(it ->
+          hosts.sh(
+              it,
+              "docker ps -aq | xargs -r docker rm -f; docker volume ls -q | xargs -r docker volume rm"));
+      ann = Operator.at(Files.createDirectory(home.resolve("second")));
+      bootstrap();
+      var start = Instant.now();
+      assertThat(up(" --restore").ok())
+          .containsOnlyOnce("restoring ")
+          .contains("restoring ledger_pg-");
+      awaitHealthy();
+      writer.awaitWrites();
+      System.out.printf(
+          "MEASURED restore: up and all members healthy after %d s%n",
+          Duration.between(start, Instant.now()).toSeconds());
 
-          assertThat(writer.stored()).containsAll(saved);
-          var count =
-              "docker exec $(%spg) psql -XAt -U postgres -c 'select count(*) from entries'"
-                  .formatted(CONTAINERS);
-          assertThat(living).allMatch(it -> Integer.parseInt(hosts.sh(it, count)) > saved.size());
-        });
+      assertThat(writer.stored()).containsAll(saved);
+      var count =
+          "docker exec $(%spg) psql -XAt -U postgres -c 'select count(*) from entries'"
+              .formatted(CONTAINERS);
+      assertThat(living).allMatch(it -> Integer.parseInt(hosts.sh(it, count)) > saved.size());
+    });
   }
 
   /// Runs a step, after which writes must succeed, and no acknowledged entry may be missing.
   private void step(String name, Executable action) throws Throwable {
-    explained(
-        () -> {
-          var start = Instant.now();
-          action.execute();
-          writer.awaitWrites();
-          var acknowledged = writer.acknowledged();
-          System.out.printf(
-              "MEASURED %s: took %d s, longest pauses %s, %d entries so far, load %s%n",
-              name,
-              Duration.between(start, Instant.now()).toSeconds(),
-              writer.pausesSince(start).stream()
-                  .limit(4)
-                  .map(it -> "%.1f s".formatted(it.toMillis() / 1000.0))
-                  .toList(),
-              acknowledged.size(),
-              Files.readString(Path.of("/proc/loadavg")).strip());
-          assertThat(new HashSet<>(writer.stored())).containsAll(acknowledged);
-        });
+    explained(() -> {
+      var start = Instant.now();
+      action.execute();
+      writer.awaitWrites();
+      var acknowledged = writer.acknowledged();
+      System.out.printf(
+          "MEASURED %s: took %d s, longest pauses %s, %d entries so far, load %s%n",
+          name,
+          Duration.between(start, Instant.now()).toSeconds(),
+          writer.pausesSince(start).stream()
+              .limit(4)
+              .map(it -> "%.1f s".formatted(it.toMillis() / 1000.0))
+              .toList(),
+          acknowledged.size(),
+          Files.readString(Path.of("/proc/loadavg")).strip());
+      assertThat(new HashSet<>(writer.stored())).containsAll(acknowledged);
+    });
   }
 
   private void explained(Executable action) throws Throwable {

@@ -19,11 +19,11 @@ final class PipesTest {
     skep = shared;
     sh(
         """
-       skep network create app
-       skep service create -q --name web --network app --constraint node.role==worker \
-         --stop-grace-period 1s --update-monitor 1ms %s
-       head -c 5000000 /dev/urandom > random
-       """
+        skep network create app
+        skep service create -q --name web --network app --constraint node.role==worker \
+          --stop-grace-period 1s --update-monitor 1ms %s
+        head -c 5000000 /dev/urandom > random
+        """
             .formatted(skep.image("nginx")));
   }
 

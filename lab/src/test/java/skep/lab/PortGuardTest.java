@@ -58,10 +58,8 @@ final class PortGuardTest {
     var isOver = new AtomicBoolean();
     var clients =
         ports.stream()
-            .map(
-                port ->
-                    CompletableFuture.supplyAsync(
-                        () -> poll(port, isOver), Thread::startVirtualThread))
+            .map(port ->
+                CompletableFuture.supplyAsync(() -> poll(port, isOver), Thread::startVirtualThread))
             .toList();
     try {
       for (int round = 0; round < ROUNDS; round++) {

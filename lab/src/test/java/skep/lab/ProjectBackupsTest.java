@@ -118,20 +118,21 @@ final class ProjectBackupsTest {
     var wiki = "cd ../wiki; ";
     sh(wiki
             + """
-        head -c 30M /dev/urandom >app.db; chown 1234:4321 app.db; chmod 640 app.db
-        cat >compose.yaml <<'END'
-        services:
-          app:
-            image: %s
-            volumes: ["./app.db:/app.db"]
-            deploy: {update_config: {monitor: 1ms}}
-        x-skep-backup:
-          repo: /srv/lab-repo
-          password-secret: pw
-          schedule: "0 0 29 2 *"
-          verify-command: test -s /app.db
-        END
-        skep up -q --in-place"""
+            head -c 30M /dev/urandom >app.db; chown 1234:4321 app.db; chmod 640 app.db
+            cat >compose.yaml <<'END'
+            services:
+              app:
+                image: %s
+                volumes: ["./app.db:/app.db"]
+                deploy: {update_config: {monitor: 1ms}}
+            x-skep-backup:
+              repo: /srv/lab-repo
+              password-secret: pw
+              schedule: "0 0 29 2 *"
+              verify-command: test -s /app.db
+            END
+            skep up -q --in-place\
+            """
                 .formatted(swarm.skep().image("nginx")))
         .ok();
     swarm.in(1, "wiki_app", "while :; do echo row >>/app.db; done >/dev/null 2>&1 &").ok();

@@ -75,13 +75,10 @@ final class ProjectComparisonTest {
       for (var step : project.steps(steps)) {
         project.apply(step);
         both.parallelStream().forEach(runner -> runner.run(step));
-        Project.eventually(
-            () ->
-                assertThat(differences(project, step, skep, compose))
-                    .as(
-                        "after %s:%n%s%n%s%n%s",
-                        step, project.file(), skep.output(), compose.output())
-                    .isEmpty());
+        Project.eventually(() ->
+            assertThat(differences(project, step, skep, compose))
+                .as("after %s:%n%s%n%s%n%s", step, project.file(), skep.output(), compose.output())
+                .isEmpty());
         System.out.println(Instant.now() + " the same after " + step);
         both.parallelStream().forEach(runner -> runner.mark(step));
       }

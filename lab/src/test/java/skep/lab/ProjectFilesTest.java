@@ -223,10 +223,9 @@ final class ProjectFilesTest {
       project.type(UP + flags).ok();
       skep.shell(1, "mv /home/db/disk /home/db/away; " + crash).ok();
       for (var service : services) {
-        eventually(
-            () ->
-                assertThat(skep.typed(1, "service ps --no-trunc guarded_" + service).ok())
-                    .contains("Rejected", "/home/db/disk on node docker-node01; mount its disk"));
+        eventually(() ->
+            assertThat(skep.typed(1, "service ps --no-trunc guarded_" + service).ok())
+                .contains("Rejected", "/home/db/disk on node docker-node01; mount its disk"));
       }
       skep.shell(1, "test ! -e /home/db/disk && mv /home/db/away /home/db/disk").ok();
       for (var service : services) {

@@ -99,21 +99,20 @@ final class ProjectPlacementTest {
   }
 
   private void assertSharedNamespace(Project tunnel) {
-    eventually(
-        () -> {
-          var owner = skep.containers(2, "tunnel_vpn");
-          assertThat(owner).hasSize(1);
-          assertThat(inspectApp("{{.HostConfig.NetworkMode}}"))
-              .isEqualTo("container:" + owner.getFirst());
-          var fetch = "timeout 3 wget -qO- http://";
-          assertThat(
-                  List.of(
-                      skep.shell(1, "curl -fsm 3 " + skep.host(1).address() + ":8080").ok(),
-                      tunnel.in("vpn", fetch + "127.0.0.1"),
-                      tunnel.in("client", fetch + "vpn"),
-                      tunnel.in("app", fetch + "client")))
-              .allMatch(page -> page.contains("index page"));
-        });
+    eventually(() -> {
+      var owner = skep.containers(2, "tunnel_vpn");
+      assertThat(owner).hasSize(1);
+      assertThat(inspectApp("{{.HostConfig.NetworkMode}}"))
+          .isEqualTo("container:" + owner.getFirst());
+      var fetch = "timeout 3 wget -qO- http://";
+      assertThat(
+              List.of(
+                  skep.shell(1, "curl -fsm 3 " + skep.host(1).address() + ":8080").ok(),
+                  tunnel.in("vpn", fetch + "127.0.0.1"),
+                  tunnel.in("client", fetch + "vpn"),
+                  tunnel.in("app", fetch + "client")))
+          .allMatch(page -> page.contains("index page"));
+    });
   }
 
   private String inspectApp(String format) {
@@ -145,11 +144,10 @@ final class ProjectPlacementTest {
 
   /// @param host of the proxy and its backends
   private void assertDiscovered(Project site, int host) {
-    eventually(
-        () -> {
-          assertThat(site.hosts("proxy")).containsExactly(skep.host(host));
-          assertThat(skep.running("site_web", host)).isEqualTo(2);
-        });
+    eventually(() -> {
+      assertThat(site.hosts("proxy")).containsExactly(skep.host(host));
+      assertThat(skep.running("site_web", host)).isEqualTo(2);
+    });
     var read =
         "curl -s --unix-socket /run/skep/read/skep.sock http://skep/containers/%s/json"
             .formatted(skep.containers(host, "site_web").getFirst());

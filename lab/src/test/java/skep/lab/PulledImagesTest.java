@@ -176,10 +176,9 @@ final class PulledImagesTest {
             "cd /var/lib/skep && fallocate -l $(($(df --output=avail . | tail -1) - 50000))K ballast")
         .ok();
 
-    eventually(
-        () ->
-            assertThat(skep.shell(1, "skep node ls 2>&1").ok())
-                .contains("has a nearly full disk at /var/lib/skep"));
+    eventually(() ->
+        assertThat(skep.shell(1, "skep node ls 2>&1").ok())
+            .contains("has a nearly full disk at /var/lib/skep"));
   }
 
   private void deployAndPrune(RegistryProxy registry) {
@@ -252,20 +251,20 @@ final class PulledImagesTest {
     skep.shell(
             1,
             """
-        set -e
-        cd /tmp
-        echo '%1$s' >htpasswd
-        echo '{version: 0.1, storage: {filesystem: {rootdirectory: /tmp/registry}}, http: {addr: ":5001"},
-          auth: {htpasswd: {realm: lab, path: /tmp/htpasswd}}}' >registry.yml
-        setsid docker-registry serve registry.yml >registry.log 2>&1 </dev/null &
-        docker pull -q %3$s
-        curl -s --retry 10 --retry-connrefused http://%2$s/v2/
-        echo hush | docker login -u me --password-stdin %2$s
-        docker tag %3$s %2$s/app:1
-        docker push -q %2$s/app:1
-        docker logout %2$s
-        docker rmi %2$s/app:1
-        """
+            set -e
+            cd /tmp
+            echo '%1$s' >htpasswd
+            echo '{version: 0.1, storage: {filesystem: {rootdirectory: /tmp/registry}}, http: {addr: ":5001"},
+              auth: {htpasswd: {realm: lab, path: /tmp/htpasswd}}}' >registry.yml
+            setsid docker-registry serve registry.yml >registry.log 2>&1 </dev/null &
+            docker pull -q %3$s
+            curl -s --retry 10 --retry-connrefused http://%2$s/v2/
+            echo hush | docker login -u me --password-stdin %2$s
+            docker tag %3$s %2$s/app:1
+            docker push -q %2$s/app:1
+            docker logout %2$s
+            docker rmi %2$s/app:1
+            """
                 .formatted(HTPASSWD, registry, skep.image("nginx:1")))
         .ok();
     return registry;
@@ -289,11 +288,11 @@ final class PulledImagesTest {
       skep.shell(
               1,
               """
-          cd /tmp
-          echo '{services: {web: {image: "%s/app:1", environment: {V: %s}, stop_grace_period: 1s,
-            deploy: {placement: {constraints: [node.role==worker]}, update_config: {monitor: 1ms}}}}}' >compose.yml
-          skep up -d -p private
-          """
+              cd /tmp
+              echo '{services: {web: {image: "%s/app:1", environment: {V: %s}, stop_grace_period: 1s,
+                deploy: {placement: {constraints: [node.role==worker]}, update_config: {monitor: 1ms}}}}}' >compose.yml
+              skep up -d -p private
+              """
                   .formatted(registry, value))
           .ok();
     }

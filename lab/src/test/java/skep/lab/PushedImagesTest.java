@@ -129,11 +129,10 @@ final class PushedImagesTest {
     assertThat(skep.ok(1, "image", "prune")).contains("no unused images");
 
     skep.ok(1, "service", "rm", "foreign", "pulled", "theirs", "shop_web");
-    pruneUntil(
-        () -> {
-          assertThat(images(2)).doesNotContain(pulled);
-          assertThat(images(1) + images(2) + images(4)).doesNotContain("skep.local/shop-web:");
-        });
+    pruneUntil(() -> {
+      assertThat(images(2)).doesNotContain(pulled);
+      assertThat(images(1) + images(2) + images(4)).doesNotContain("skep.local/shop-web:");
+    });
     assertThat(images(2)).contains(foreign);
 
     // The later tests count copies.
@@ -151,13 +150,13 @@ final class PushedImagesTest {
             .write(
                 "compose.yaml",
                 """
-        name: bases
-        services:
-          a: {build: {dockerfile_inline: "FROM %1$s\\nRUN ls /NEW", pull: true}}
-          b:
-            build: {dockerfile_inline: "FROM x\\nRUN ls /NEW", additional_contexts: {x: "service:z"}, pull: true}
-          z: {build: {dockerfile_inline: "FROM %2$s\\nRUN touch /NEW"}, image: "%1$s"}
-        """
+                name: bases
+                services:
+                  a: {build: {dockerfile_inline: "FROM %1$s\\nRUN ls /NEW", pull: true}}
+                  b:
+                    build: {dockerfile_inline: "FROM x\\nRUN ls /NEW", additional_contexts: {x: "service:z"}, pull: true}
+                  z: {build: {dockerfile_inline: "FROM %2$s\\nRUN touch /NEW"}, image: "%1$s"}
+                """
                     .formatted(base, skep.image("nginx")))
             .toString();
     remote("up", "--no-wait", "-f", file);
@@ -294,10 +293,9 @@ final class PushedImagesTest {
     var variables = List.of("SKEP_HOST=ssh://root@" + skep.host(1).address(), engine(builder));
     command.addAll(operator.command(variables, "image", "push", "large:" + version));
     Result.of(Operator.LIMIT, command).ok();
-    eventually(
-        () ->
-            assertThat(skep.ok(1, "image", "ls", "--format", "{{.Name}} {{.Nodes}}"))
-                .containsPattern("large:" + version + " \\S+, "));
+    eventually(() ->
+        assertThat(skep.ok(1, "image", "ls", "--format", "{{.Name}} {{.Nodes}}"))
+            .containsPattern("large:" + version + " \\S+, "));
     var cost =
         hosts.stream().map(host -> movedBytes(host) - before.get(hosts.indexOf(host))).toList();
     System.out.printf("bytes of the edit %s on the hosts %s: %s%n", version, hosts, cost);
@@ -349,11 +347,10 @@ final class PushedImagesTest {
   }
 
   private void pruneUntil(Runnable assertions) {
-    eventually(
-        () -> {
-          skep.ok(1, "image", "prune");
-          assertions.run();
-        });
+    eventually(() -> {
+      skep.ok(1, "image", "prune");
+      assertions.run();
+    });
   }
 
   private String images(int host) {

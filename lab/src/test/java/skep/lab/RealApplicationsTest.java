@@ -224,10 +224,9 @@ final class RealApplicationsTest {
   private static <T> void atOnce(List<T> items, Consumer<T> action) {
     CompletableFuture.allOf(
             items.stream()
-                .map(
-                    item ->
-                        CompletableFuture.runAsync(
-                            () -> action.accept(item), Thread::startVirtualThread))
+                .map(item ->
+                    CompletableFuture.runAsync(
+                        () -> action.accept(item), Thread::startVirtualThread))
                 .toArray(CompletableFuture<?>[]::new))
         .join();
   }

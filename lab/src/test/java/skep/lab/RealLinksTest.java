@@ -269,12 +269,12 @@ final class RealLinksTest {
     var script =
         new StringBuilder(
             """
-        sysctl -qw net.ipv4.ip_forward=1 net.ipv4.conf.all.send_redirects=0 net.ipv4.conf.eth0.send_redirects=0
-        iptables -P FORWARD ACCEPT
-        nft 'add table ip cloud; flush table ip cloud'
-        nft 'add chain ip cloud in { type filter hook prerouting priority raw; }'
-        nft 'add chain ip cloud out { type filter hook postrouting priority 0; }'
-        """);
+            sysctl -qw net.ipv4.ip_forward=1 net.ipv4.conf.all.send_redirects=0 net.ipv4.conf.eth0.send_redirects=0
+            iptables -P FORWARD ACCEPT
+            nft 'add table ip cloud; flush table ip cloud'
+            nft 'add chain ip cloud in { type filter hook prerouting priority raw; }'
+            nft 'add chain ip cloud out { type filter hook postrouting priority 0; }'
+            """);
     for (int host : NODES) {
       script.append(
           """

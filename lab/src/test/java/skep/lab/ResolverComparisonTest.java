@@ -63,11 +63,12 @@ final class ResolverComparisonTest {
   @AfterAll
   static void restoreHost() {
     run("""
-        cat /tmp/resolv.conf >/etc/resolv.conf
-        kill $(cat /tmp/lookups.pid)
-        docker ps -aqf name=^plain$ | xargs -r docker rm -f
-        docker network rm plain
-        rm -r /srv/site /srv/wiki""")
+    cat /tmp/resolv.conf >/etc/resolv.conf
+    kill $(cat /tmp/lookups.pid)
+    docker ps -aqf name=^plain$ | xargs -r docker rm -f
+    docker network rm plain
+    rm -r /srv/site /srv/wiki\
+    """)
         .ok();
   }
 
@@ -133,9 +134,10 @@ final class ResolverComparisonTest {
   /// Docker reads the host's servers when a container starts, so its container is replaced.
   private static void useServers(String... ips) {
     run("""
-        printf 'nameserver %%s\\n' %s >/etc/resolv.conf
-        docker ps -aqf name=^plain$ | xargs -r docker rm -f
-        docker run -d --name plain --network plain --network-alias shop.example.test $IMAGE"""
+    printf 'nameserver %%s\\n' %s >/etc/resolv.conf
+    docker ps -aqf name=^plain$ | xargs -r docker rm -f
+    docker run -d --name plain --network plain --network-alias shop.example.test $IMAGE\
+    """
             .formatted(String.join(" ", ips)))
         .ok();
   }
@@ -151,9 +153,9 @@ final class ResolverComparisonTest {
   private static List<String> lookups(String resolver, String container, String arguments) {
     var script =
         """
-      set -- $(docker inspect -f '{{.State.Pid}} {{.ResolvConfPath}}' %s)
-      nsenter -n -t $1 unshare -m sh -c "mount --bind $2 /etc/resolv.conf; python3 %s %s"
-      """
+        set -- $(docker inspect -f '{{.State.Pid}} {{.ResolvConfPath}}' %s)
+        nsenter -n -t $1 unshare -m sh -c "mount --bind $2 /etc/resolv.conf; python3 %s %s"
+        """
             .formatted(container, SCRIPT, arguments);
     var result = run(script);
     System.out.printf("%s, %s:%n%s%n", resolver, arguments, result.stderr());

@@ -132,12 +132,11 @@ final class RoughHostsTest {
     try (var terminal = Tmux.open(120, 36, environment())) {
       terminal.type("PATH=~/.local/bin:$PATH; cd; " + line + "; echo exit=$?.");
       terminal.press("Enter");
-      answers.forEach(
-          (question, answer) -> {
-            terminal.await(SOON, question);
-            terminal.type(answer);
-            terminal.press("Enter");
-          });
+      answers.forEach((question, answer) -> {
+        terminal.await(SOON, question);
+        terminal.type(answer);
+        terminal.press("Enter");
+      });
       Await.within(
           Operator.LIMIT, "the setup ends", () -> terminal.screen().matches("(?s).*exit=\\d.*"));
       System.out.println(terminal.screen());

@@ -63,10 +63,8 @@ final class StackTest {
     /// Ids of all its containers.
     List<String> containers() {
       return PARTS.stream()
-          .flatMap(
-              part ->
-                  Stream.of(1, 2)
-                      .flatMap(host -> skep.containers(host, name + "_" + part).stream()))
+          .flatMap(part ->
+              Stream.of(1, 2).flatMap(host -> skep.containers(host, name + "_" + part).stream()))
           .toList();
     }
   }

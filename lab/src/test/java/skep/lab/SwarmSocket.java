@@ -56,25 +56,23 @@ record SwarmSocket(Path path) {
   /// All tasks, dead ones too.
   List<TaskSeen> tasks() {
     return objects(exchange("GET", "/tasks", ""))
-        .map(
-            task ->
-                new TaskSeen(
-                    first(ID, task),
-                    first(NODE_ID, task),
-                    task.contains("\"State\":\"running\"")
-                        && task.contains("\"DesiredState\":\"running\"")))
+        .map(task ->
+            new TaskSeen(
+                first(ID, task),
+                first(NODE_ID, task),
+                task.contains("\"State\":\"running\"")
+                    && task.contains("\"DesiredState\":\"running\"")))
         .toList();
   }
 
   List<NodeSeen> nodes() {
     return objects(exchange("GET", "/nodes", ""))
-        .map(
-            node ->
-                new NodeSeen(
-                    first(ID, node),
-                    first(HOSTNAME, node),
-                    node.contains("\"State\":\"ready\""),
-                    node.contains("\"Leader\":true")))
+        .map(node ->
+            new NodeSeen(
+                first(ID, node),
+                first(HOSTNAME, node),
+                node.contains("\"State\":\"ready\""),
+                node.contains("\"Leader\":true")))
         .toList();
   }
 

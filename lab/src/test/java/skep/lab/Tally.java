@@ -30,9 +30,8 @@ final class Tally {
   public synchronized String toString() {
     var text = new StringBuilder();
     counts.forEach((what, count) -> text.append("  %-32s %7d%n".formatted(what, count)));
-    longest.forEach(
-        (what, time) ->
-            text.append("  %-32s %7d ms%n".formatted("longest " + what, time.toMillis())));
+    longest.forEach((what, time) ->
+        text.append("  %-32s %7d ms%n".formatted("longest " + what, time.toMillis())));
     return text.toString();
   }
 }

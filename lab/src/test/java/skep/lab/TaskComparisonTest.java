@@ -205,11 +205,10 @@ final class TaskComparisonTest {
 
   private static List<String> facts(List<TaskProbe> probes) {
     return probes.stream()
-        .flatMap(
-            probe ->
-                probe.facts().stream()
-                    .filter(line -> !isIntended(line))
-                    .map(line -> probe.identity() + ": " + line))
+        .flatMap(probe ->
+            probe.facts().stream()
+                .filter(line -> !isIntended(line))
+                .map(line -> probe.identity() + ": " + line))
         .sorted()
         .toList();
   }

@@ -40,11 +40,10 @@ record TaskProbe(String task, Result result) {
   /// The task as `SERVICE REVISION VERSION`.
   String identity() {
     return Stream.of("env SERVICE=", "env REVISION=", "image ")
-        .flatMap(
-            start ->
-                facts().stream()
-                    .filter(line -> line.startsWith(start))
-                    .map(line -> line.substring(start.length())))
+        .flatMap(start ->
+            facts().stream()
+                .filter(line -> line.startsWith(start))
+                .map(line -> line.substring(start.length())))
         .collect(Collectors.joining(" "));
   }
 

@@ -313,9 +313,9 @@ final class TeamTest {
     void checkOutExample() {
       Result.of(Operator.LIMIT, List.of("./example-images", engine(), lab.registry())).ok();
       sh("""
-         cp -r %s guestbook; ln -s guestbook project; cd guestbook
-         sed -Ei 's#(image:|FROM) #&%s/library/#' compose.yaml web/Dockerfile
-         """
+      cp -r %s guestbook; ln -s guestbook project; cd guestbook
+      sed -Ei 's#(image:|FROM) #&%s/library/#' compose.yaml web/Dockerfile
+      """
               .formatted(Path.of("../examples/guestbook").toAbsolutePath(), lab.registry()))
           .ok();
     }

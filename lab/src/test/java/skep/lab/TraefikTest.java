@@ -55,13 +55,11 @@ final class TraefikTest {
           "port 80 is open",
           () -> response(skep, host, "http://paths.test/").contains("200"));
       var actual = responses(skep, host);
-      assertSoftly(
-          all ->
-              expected.forEach(
-                  (request, lines) ->
-                      all.assertThat(actual.get(request))
-                          .as(request)
-                          .containsExactlyInAnyOrderElementsOf(lines)));
+      assertSoftly(all ->
+          expected.forEach((request, lines) ->
+              all.assertThat(actual.get(request))
+                  .as(request)
+                  .containsExactlyInAnyOrderElementsOf(lines)));
       assertThat(certificate(skep, host)).isEqualTo(certificate);
     }
   }

@@ -129,16 +129,15 @@ class TutorialTest {
                 assertThat(line).matches(SHORT_ID + " +web +replicated +3/3 +" + nginx() + " *"));
     assertThat(skep.ok(1, "service", "ps", "web").lines().skip(1))
         .hasSize(3)
-        .allSatisfy(
-            line ->
-                assertThat(line)
-                    .matches(
-                        SHORT_ID
-                            + " +web\\.[123] +"
-                            + nginx()
-                            + " +docker-node0[123] +Running +Running "
-                            + AGO
-                            + " *"));
+        .allSatisfy(line ->
+            assertThat(line)
+                .matches(
+                    SHORT_ID
+                        + " +web\\.[123] +"
+                        + nginx()
+                        + " +docker-node0[123] +Running +Running "
+                        + AGO
+                        + " *"));
     assertThat(skep.ok(1, "node", "ps", "docker-node02").lines().skip(1))
         .isNotEmpty()
         .allMatch(line -> line.contains(" docker-node02 "));

@@ -137,10 +137,9 @@ final class UpdatesTest {
       registry.throttleEachResponse(50_000);
       service("create -d --name web --constraint node.role==manager " + registry.image("layers"));
       var tasks = "curl -s --unix-socket /run/skep/skep.sock http://skep/tasks";
-      Project.eventually(
-          () ->
-              assertThat(skep.shell(1, tasks).ok())
-                  .containsPattern("preparing: downloading \\S+ .B of \\S+ MB, \\d+ kB/s"));
+      Project.eventually(() ->
+          assertThat(skep.shell(1, tasks).ok())
+              .containsPattern("preparing: downloading \\S+ .B of \\S+ MB, \\d+ kB/s"));
 
       var file =
           "{name: queued, services: {web: {image: '%s', deploy: {placement: {constraints: [node.role==manager]}}}}}"

@@ -198,15 +198,14 @@ abstract class UpgradeChain {
     hosts.sh(3, "find /var/lib/skep -mindepth 1 -delete");
     start(3, Skep.jar());
 
-    backedUp.forEach(
-        (release, expected) -> {
-          hosts.sh(
-              3,
-              "skep swarm restore --advertise-addr %s --key-file /srv/key /srv/backup-%d"
-                  .formatted(hosts.host(3).address(), release.level()));
-          await(release + " is restored", () -> services(3).equals(expected));
-          hosts.sh(3, "skep swarm leave --force");
-        });
+    backedUp.forEach((release, expected) -> {
+      hosts.sh(
+          3,
+          "skep swarm restore --advertise-addr %s --key-file /srv/key /srv/backup-%d"
+              .formatted(hosts.host(3).address(), release.level()));
+      await(release + " is restored", () -> services(3).equals(expected));
+      hosts.sh(3, "skep swarm leave --force");
+    });
   }
 
   private String membership(int number, String availability, String more) {

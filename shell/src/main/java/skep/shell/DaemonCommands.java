@@ -212,13 +212,12 @@ final class DaemonCommands implements CommandHandler {
     var byKind = names.byKind();
     var live = LiveNames.of(copy.objects(), copy.leader());
     var all =
-        new Names(
-            kind -> {
-              if (kind == Names.Kind.CONTEXT) {
-                throw new ElsewhereException("contexts are files of the operator");
-              }
-              return byKind.computeIfAbsent(kind, live::of);
-            });
+        new Names(kind -> {
+          if (kind == Names.Kind.CONTEXT) {
+            throw new ElsewhereException("contexts are files of the operator");
+          }
+          return byKind.computeIfAbsent(kind, live::of);
+        });
     return all.withProject(() -> project.stackIf(all.of(Names.Kind.STACK)::containsKey));
   }
 

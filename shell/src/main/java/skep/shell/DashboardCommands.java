@@ -93,12 +93,10 @@ final class DashboardCommands implements Dashboard.CommandRunner {
     lines.add(bound.builtin());
     lines
         .jobs()
-        .printTo(
-            (_, _) -> {
-              throw UserError.usage(
-                  "the dashboard cannot show the output of a job",
-                  "use --detach, or & at the prompt");
-            });
+        .printTo((_, _) -> {
+          throw UserError.usage(
+              "the dashboard cannot show the output of a job", "use --detach, or & at the prompt");
+        });
     return lines;
   }
 

@@ -51,10 +51,9 @@ final class InteractiveDemo implements Dashboard.DemoNodes {
       return false;
     }
     return RawTerminal.size()
-        .map(
-            size ->
-                size.columns() >= DashModel.SMALLEST.width()
-                    && size.rows() >= DashModel.SMALLEST.height())
+        .map(size ->
+            size.columns() >= DashModel.SMALLEST.width()
+                && size.rows() >= DashModel.SMALLEST.height())
         .orElse(true);
   }
 

@@ -238,10 +238,9 @@ public final class Program {
     var environment = own.environment();
     return endpoint()
         .socket()
-        .map(
-            socket ->
-                DaemonService.of(
-                    socket, new DetachedDaemon(api, pacer, environment), environment, own::warn))
+        .map(socket ->
+            DaemonService.of(
+                socket, new DetachedDaemon(api, pacer, environment), environment, own::warn))
         .orElse(() -> {});
   }
 

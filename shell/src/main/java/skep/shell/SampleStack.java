@@ -85,38 +85,38 @@ final class SampleStack implements AutoCloseable {
 
   private String compose() {
     return """
-      services:
-        web:
-          image: shop/web:1.4
-          ports: ["127.0.0.1:%d:80"]
-          configs: [{source: site, target: /etc/nginx/conf.d/site.conf}]
-          healthcheck: {test: [CMD, curl, -f, localhost]}
-          deploy:
-            replicas: 5
-            labels: {%s}
-            update_config: {order: start-first, failure_action: rollback}
-        api:
-          image: shop/api:2.1
-          ports: ["127.0.0.1:%d:8080"]
-          secrets: [db_password]
-          deploy: {replicas: 3, resources: {limits: {memory: 64M}}}
-        cache:
-          image: redis:7
-        db:
-          image: postgres:17
-          secrets: [db_password]
-          volumes: ["data:/var/lib/postgresql/data"]
-          deploy: {placement: {constraints: [node.role == worker]}}
-        report:
-          image: hello-world:1
-          labels: {skep.schedule: "*/2 * * * *"}
-      volumes:
-        data:
-      secrets:
-        db_password: {file: ./db_password}
-      configs:
-        site: {file: ./site.conf}
-      """
+    services:
+      web:
+        image: shop/web:1.4
+        ports: ["127.0.0.1:%d:80"]
+        configs: [{source: site, target: /etc/nginx/conf.d/site.conf}]
+        healthcheck: {test: [CMD, curl, -f, localhost]}
+        deploy:
+          replicas: 5
+          labels: {%s}
+          update_config: {order: start-first, failure_action: rollback}
+      api:
+        image: shop/api:2.1
+        ports: ["127.0.0.1:%d:8080"]
+        secrets: [db_password]
+        deploy: {replicas: 3, resources: {limits: {memory: 64M}}}
+      cache:
+        image: redis:7
+      db:
+        image: postgres:17
+        secrets: [db_password]
+        volumes: ["data:/var/lib/postgresql/data"]
+        deploy: {placement: {constraints: [node.role == worker]}}
+      report:
+        image: hello-world:1
+        labels: {skep.schedule: "*/2 * * * *"}
+    volumes:
+      data:
+    secrets:
+      db_password: {file: ./db_password}
+    configs:
+      site: {file: ./site.conf}
+    """
         .formatted(
             webPort, routePort.isPresent() ? "skep.route." + ROUTE + ": 80/http" : "", apiPort);
   }

@@ -107,10 +107,9 @@ final class ShellCompletion {
     /// Live names, or none when the daemon takes too long or does not answer.
     Names get() {
       return inTime(() -> names(client, DaemonEndpoint.known(environment)))
-          .map(
-              names ->
-                  names.withStored(
-                      wanted -> inTime(() -> wanted.read(client)).orElseGet(LinkedHashMap::new)))
+          .map(names ->
+              names.withStored(
+                  wanted -> inTime(() -> wanted.read(client)).orElseGet(LinkedHashMap::new)))
           .orElseGet(this::contextsOnly);
     }
 
@@ -119,15 +118,14 @@ final class ShellCompletion {
       Thread.ofPlatform()
           .daemon(true)
           .name("skep-names")
-          .start(
-              () -> {
-                try {
-                  reading.complete(Optional.of(request.get()));
-                } catch (ApiException | UnreachableException _) {
-                  // what the command table says is offered all the same
-                  reading.complete(Optional.empty());
-                }
-              });
+          .start(() -> {
+            try {
+              reading.complete(Optional.of(request.get()));
+            } catch (ApiException | UnreachableException _) {
+              // what the command table says is offered all the same
+              reading.complete(Optional.empty());
+            }
+          });
       try {
         return reading.get(left(), TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {
@@ -164,13 +162,12 @@ final class ShellCompletion {
   /// @param stack asked only if no stack has the project's name, as after a rename
   static Names inProject(
       Names names, Map<String, String> environment, Supplier<Optional<String>> stack) {
-    return names.withProject(
-        () -> {
-          var name = CurrentProject.name(environment);
-          return name.isEmpty() || names.of(Names.Kind.STACK).containsKey(name.get())
-              ? name
-              : stack.get().or(() -> name);
-        });
+    return names.withProject(() -> {
+      var name = CurrentProject.name(environment);
+      return name.isEmpty() || names.of(Names.Kind.STACK).containsKey(name.get())
+          ? name
+          : stack.get().or(() -> name);
+    });
   }
 
   /// Empty if the daemon does not tell.

@@ -41,13 +41,12 @@ final class LayersTest {
 
     assertThat(MainSource.ALL)
         .hasSizeGreaterThan(1500)
-        .filteredOn(
-            source -> {
-              var type = source.packageName() + "." + source.name();
-              return source.module().equals("api")
-                  ? prefixes.values().stream().anyMatch(prefix -> prefix.has(type))
-                  : !prefixes.getOrDefault(source.module(), Layers.BASE).has(type);
-            })
+        .filteredOn(source -> {
+          var type = source.packageName() + "." + source.name();
+          return source.module().equals("api")
+              ? prefixes.values().stream().anyMatch(prefix -> prefix.has(type))
+              : !prefixes.getOrDefault(source.module(), Layers.BASE).has(type);
+        })
         .extracting(source -> source.module() + ": " + source.packageName() + "." + source.name())
         .containsExactlyInAnyOrder("shell: skep.Main", "shell: skep.package-info");
   }

@@ -110,10 +110,9 @@ record MainClass(
     var declared =
         model.methods().stream()
             .filter(method -> !method.flags().has(AccessFlag.SYNTHETIC))
-            .map(
-                method ->
-                    new MemberUse(
-                        name, method.methodName().stringValue(), method.methodType().stringValue()))
+            .map(method ->
+                new MemberUse(
+                    name, method.methodName().stringValue(), method.methodType().stringValue()))
             .toList();
     return new MainClass(name, types, members, declared);
   }

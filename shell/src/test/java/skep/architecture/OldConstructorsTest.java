@@ -27,15 +27,13 @@ final class OldConstructorsTest {
         MainSource.containing(HEADING).flatMap(OldConstructorsTest::declared).collect(toSet());
     var calls =
         MainClass.ALL.stream()
-            .flatMap(
-                caller ->
-                    caller.members().stream()
-                        .filter(
-                            use ->
-                                use.name().equals("<init>") && !use.owner().equals(caller.name()))
-                        .map(OldConstructorsTest::signature)
-                        .filter(old::contains)
-                        .map(signature -> caller.name() + ": " + signature));
+            .flatMap(caller ->
+                caller.members().stream()
+                    .filter(
+                        use -> use.name().equals("<init>") && !use.owner().equals(caller.name()))
+                    .map(OldConstructorsTest::signature)
+                    .filter(old::contains)
+                    .map(signature -> caller.name() + ": " + signature));
 
     assertThat(old)
         .hasSizeGreaterThan(100)

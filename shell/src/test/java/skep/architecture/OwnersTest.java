@@ -63,10 +63,9 @@ final class OwnersTest {
         .anyMatch(method -> method.getName().matches(methods));
     return MainClass.ALL.stream()
         .filter(each -> !each.isJsonAdapter())
-        .filter(
-            each ->
-                each.members().stream()
-                    .anyMatch(use -> use.owner().equals(type) && use.name().matches(methods)))
+        .filter(each ->
+            each.members().stream()
+                .anyMatch(use -> use.owner().equals(type) && use.name().matches(methods)))
         .map(MainClass::topLevelName)
         .distinct()
         .toList();

@@ -161,11 +161,10 @@ final class SharedToolsTest {
     var pattern = Pattern.compile(members);
     var matching =
         FOREIGN_MEMBERS.stream()
-            .filter(
-                use ->
-                    pattern
-                        .matcher(use.toString().substring(use.owner().lastIndexOf('.') + 1))
-                        .matches())
+            .filter(use ->
+                pattern
+                    .matcher(use.toString().substring(use.owner().lastIndexOf('.') + 1))
+                    .matches())
             .collect(toSet());
     assertThat(membersUsed(except(classes), matching::contains))
         .as("skep.base has a tool for this")

@@ -71,10 +71,8 @@ final class UnusedCodeTest {
   private static boolean isAccessor(Class<?> type, MemberUse method) {
     return method.descriptor().startsWith("()")
         && Stream.of(type.getDeclaredFields())
-            .anyMatch(
-                field ->
-                    field.getName().equals(method.name())
-                        && !Modifier.isStatic(field.getModifiers()));
+            .anyMatch(field ->
+                field.getName().equals(method.name()) && !Modifier.isStatic(field.getModifiers()));
   }
 
   private static Stream<Class<?>> supertypes(Class<?> type) {

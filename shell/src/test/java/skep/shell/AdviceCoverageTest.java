@@ -103,12 +103,11 @@ final class AdviceCoverageTest {
   @BeforeAll
   static void causeProblems() {
     ProblemsEverywhereTest.faults()
-        .forEach(
-            fault -> {
-              var swarm = new FaultySwarm();
-              fault.inject().accept(swarm);
-              SAMPLES.addAll(swarm.view().problemList(NOW));
-            });
+        .forEach(fault -> {
+          var swarm = new FaultySwarm();
+          fault.inject().accept(swarm);
+          SAMPLES.addAll(swarm.view().problemList(NOW));
+        });
     var blocked = new FaultySwarm().route("blocked", "").proxy("ufw blocks 443/tcp");
     SAMPLES.addAll(blocked.view().problemList(NOW));
     SAMPLES.addAll(ManagerFaults.problems());

@@ -84,10 +84,9 @@ final class CommandHintsTest {
   void every_foreign_phrase_gets_its_hint_without_a_request() {
     var api = new FakeApi();
     CommandHints.foreign()
-        .forEach(
-            (phrase, targets) ->
-                assertThat(Run.of(api, phrase.replace(' ', ':')).exits(2).err())
-                    .contains("did you mean skep " + String.join(" or skep ", targets) + "?"));
+        .forEach((phrase, targets) ->
+            assertThat(Run.of(api, phrase.replace(' ', ':')).exits(2).err())
+                .contains("did you mean skep " + String.join(" or skep ", targets) + "?"));
     assertThat(api.calls).isEmpty();
   }
 

@@ -45,14 +45,13 @@ final class CommonFlagsTest {
     assertThat(FIRST_PAGE)
         .filteredOn(it -> has(it, "--project-name", "-p"))
         .hasSizeGreaterThan(15)
-        .allSatisfy(
-            command -> {
-              var api = new FakeApi();
-              var line =
-                  name(command) + " --project-name=" + " web".repeat(command.positionals().min());
-              assertThat(Run.of(api, line).exits(2).err()).contains("name after -p is empty");
-              assertThat(api.calls).isEmpty();
-            });
+        .allSatisfy(command -> {
+          var api = new FakeApi();
+          var line =
+              name(command) + " --project-name=" + " web".repeat(command.positionals().min());
+          assertThat(Run.of(api, line).exits(2).err()).contains("name after -p is empty");
+          assertThat(api.calls).isEmpty();
+        });
   }
 
   @Test
@@ -80,10 +79,8 @@ final class CommonFlagsTest {
       assertThat(command.options().stream().map(Option::letter).filter(it -> !it.isEmpty()))
           .as(name(command))
           .doesNotHaveDuplicates()
-          .noneMatch(
-              it ->
-                  command.lacking().values().contains(it)
-                      || command.lacking().switches().contains(it));
+          .noneMatch(it ->
+              command.lacking().values().contains(it) || command.lacking().switches().contains(it));
     }
   }
 

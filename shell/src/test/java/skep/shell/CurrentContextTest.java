@@ -178,12 +178,11 @@ class CurrentContextTest {
     one.answer("/info", info("one", "locked"));
     var waiting = dashboard.bind();
     var dialog =
-        new AnsweringDialog(
-            () -> {
-              one.answer("/swarm", swarm("rebuilt"));
-              finish(dashboard, dashboard.bind(), "use one");
-              return "one";
-            });
+        new AnsweringDialog(() -> {
+          one.answer("/swarm", swarm("rebuilt"));
+          finish(dashboard, dashboard.bind(), "use one");
+          return "one";
+        });
 
     assertThat(dashboard.bind().run("swarm unlock", dialog).err())
         .contains("has become another swarm");

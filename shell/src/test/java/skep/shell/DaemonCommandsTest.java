@@ -173,13 +173,12 @@ class DaemonCommandsTest {
   void a_deferred_warning_is_shown_before_a_stream_that_stays_silent() throws Exception {
     var silence = new Semaphore(0);
     var frames =
-        CommandFrames.of(
-            output -> {
-              var err = output.err();
-              output.defer(() -> err.append("warning: no leader").flush());
-              output.follow();
-              silence.acquireUninterruptibly();
-            });
+        CommandFrames.of(output -> {
+          var err = output.err();
+          output.defer(() -> err.append("warning: no leader").flush());
+          output.follow();
+          silence.acquireUninterruptibly();
+        });
 
     var first = frames.next(Await.LIMIT).orElseThrow();
     silence.release();
@@ -230,14 +229,13 @@ class DaemonCommandsTest {
   void a_command_ends_when_nobody_reads_on() throws Exception {
     var ended = new CountDownLatch(1);
     var frames =
-        CommandFrames.of(
-            output -> {
-              var out = output.out();
-              while (!out.checkError()) {
-                out.print("more and more");
-              }
-              ended.countDown();
-            });
+        CommandFrames.of(output -> {
+          var out = output.out();
+          while (!out.checkError()) {
+            out.print("more and more");
+          }
+          ended.countDown();
+        });
     assertThat(frames.next(Await.LIMIT)).isPresent();
 
     frames.close();

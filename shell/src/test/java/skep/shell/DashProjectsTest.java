@@ -49,15 +49,15 @@ final class DashProjectsTest {
 
   private static String web(String image) {
     return """
-        services:
-          web:
-            image: %s
-            environment: {TOKEN: '${TOKEN:-}'}
-            deploy:
-              update_config: {monitor: 1ms, order: stop-first, failure_action: pause}
-              rollback_config: {monitor: 1ms}
-              restart_policy: {delay: 1s}
-        """
+    services:
+      web:
+        image: %s
+        environment: {TOKEN: '${TOKEN:-}'}
+        deploy:
+          update_config: {monitor: 1ms, order: stop-first, failure_action: pause}
+          rollback_config: {monitor: 1ms}
+          restart_policy: {delay: 1s}
+    """
         .formatted(image);
   }
 

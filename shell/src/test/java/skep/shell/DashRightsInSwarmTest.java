@@ -78,13 +78,12 @@ final class DashRightsInSwarmTest {
         .daemon(true)
         // The test ends it by hanging up.
         .uncaughtExceptionHandler((_, _) -> {})
-        .start(
-            () -> {
-              try {
-                var _ = DashCommand.open(context, terminal, false, false);
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-            });
+        .start(() -> {
+          try {
+            var _ = DashCommand.open(context, terminal, false, false);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
   }
 }

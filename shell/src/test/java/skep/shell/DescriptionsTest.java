@@ -44,12 +44,11 @@ final class DescriptionsTest {
     assertThat(TABLE.commands().stream().map(Command::path))
         .filteredOn(path -> String.join(" ", path).matches(required))
         .hasSizeGreaterThan(60)
-        .allSatisfy(
-            path -> {
-              var description = ManualEntry.of(path);
-              assertThat(description.paragraphs()).isNotEmpty();
-              assertThat(description.items().keySet()).isNotEmpty().isSubsetOf(codes);
-            });
+        .allSatisfy(path -> {
+          var description = ManualEntry.of(path);
+          assertThat(description.paragraphs()).isNotEmpty();
+          assertThat(description.items().keySet()).isNotEmpty().isSubsetOf(codes);
+        });
   }
 
   @Test
@@ -68,11 +67,8 @@ final class DescriptionsTest {
     assertThat(names())
         .doesNotHaveDuplicates()
         .containsAll(SECTIONS)
-        .allMatch(
-            name ->
-                SECTIONS.contains(name)
-                    || TABLE.isNoun(name)
-                    || TABLE.find(words(name)).isPresent());
+        .allMatch(name ->
+            SECTIONS.contains(name) || TABLE.isNoun(name) || TABLE.find(words(name)).isPresent());
   }
 
   /// A flag belongs to the command that it is quoted with, or else to the entry's own commands.

@@ -97,11 +97,10 @@ class DocumentedCommandsTest {
     assertThat(hints).hasSizeGreaterThan(500);
     assertThat(
             hints.stream()
-                .flatMap(
-                    hint ->
-                        hintFault(hint.line())
-                            .map(fault -> hint.place() + ": " + hint.line() + ": " + fault)
-                            .stream()))
+                .flatMap(hint ->
+                    hintFault(hint.line())
+                        .map(fault -> hint.place() + ": " + hint.line() + ": " + fault)
+                        .stream()))
         .isEmpty();
   }
 
@@ -175,11 +174,9 @@ var e = "`skep %s ls --wrong` and `skep compose -p %s down -x`";
             ? Stream.of(name)
             : name.chars().skip(1).mapToObj(letter -> "-" + (char) letter);
     return flags
-        .filter(
-            flag ->
-                options.stream()
-                    .noneMatch(
-                        option -> option.name().equals(flag) || option.letter().equals(flag)))
+        .filter(flag ->
+            options.stream()
+                .noneMatch(option -> option.name().equals(flag) || option.letter().equals(flag)))
         .findFirst()
         .map(flag -> "no flag " + flag);
   }
@@ -201,14 +198,13 @@ var e = "`skep %s ls --wrong` and `skep compose -p %s down -x`";
 
     assertThat(tasks).hasSizeGreaterThanOrEqualTo(40);
     assertThat(tasks)
-        .allSatisfy(
-            task -> {
-              assertThat(task).hasSize(3);
-              assertThat(steps(task[2])).isPositive();
-              assertThat(task[1].contains("not possible") || steps(task[2]) <= steps(task[1]))
-                  .as(task[0])
-                  .isTrue();
-            });
+        .allSatisfy(task -> {
+          assertThat(task).hasSize(3);
+          assertThat(steps(task[2])).isPositive();
+          assertThat(task[1].contains("not possible") || steps(task[2]) <= steps(task[1]))
+              .as(task[0])
+              .isTrue();
+        });
   }
 
   private static long steps(String cell) {

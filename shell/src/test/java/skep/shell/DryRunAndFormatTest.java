@@ -186,22 +186,22 @@ final class DryRunAndFormatTest {
 
   private static List<String> state() {
     return """
-        service ls -q
-        network ls -q
-        image ls -q
-        env ls -p blog --show-values
-        registry ls --format {{.Registry}}
-        stack revisions --format {{.Revision}} shop
-        service inspect -f {{.Spec}} web
-        node inspect -f {{.Spec}} node1 node2 node3 node4 node5
-        config inspect settings
-        secret inspect settings
-        volume ls --format {{.Name}}{{.Home}}
-        volume inspect -f {{.Labels}} data
-        info -f {{.Swarm.Cluster.Spec}}
-        swarm unlock-key -q
-        swarm join-token -q worker
-        """
+    service ls -q
+    network ls -q
+    image ls -q
+    env ls -p blog --show-values
+    registry ls --format {{.Registry}}
+    stack revisions --format {{.Revision}} shop
+    service inspect -f {{.Spec}} web
+    node inspect -f {{.Spec}} node1 node2 node3 node4 node5
+    config inspect settings
+    secret inspect settings
+    volume ls --format {{.Name}}{{.Home}}
+    volume inspect -f {{.Labels}} data
+    info -f {{.Swarm.Cluster.Spec}}
+    swarm unlock-key -q
+    swarm join-token -q worker
+    """
         .lines()
         .map(line -> skep(line).exits(0).out())
         .toList();

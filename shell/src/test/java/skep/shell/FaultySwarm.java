@@ -144,11 +144,10 @@ final class FaultySwarm {
   FaultySwarm longAgo() {
     tasks =
         tasks.stream()
-            .map(
-                task ->
-                    task.isLive()
-                        ? task.withAttempt(0)
-                        : task.withStatus(task.status().withTimestamp(NOW.minusSeconds(900))))
+            .map(task ->
+                task.isLive()
+                    ? task.withAttempt(0)
+                    : task.withStatus(task.status().withTimestamp(NOW.minusSeconds(900))))
             .toList();
     return this;
   }

@@ -49,21 +49,19 @@ final class FlagReadersTest {
                 flag("--fast", "", ""),
                 value("--timeout", "duration", ""),
                 flag("--default", "", "").withoutEffect())
-            .runs(
-                (_, arguments) -> {
-                  handler.accept(arguments);
-                  return Exit.OK;
-                });
+            .runs((_, arguments) -> {
+              handler.accept(arguments);
+              return Exit.OK;
+            });
     return Run.with(new CommandTable(Map.of(), List.of(command)), new FakeApi(), Map.of(), line);
   }
 
   @Test
   void a_command_that_has_not_read_a_given_flag_fails_its_test() {
-    assertThatThrownBy(
-            () ->
-                run(
-                    "try --fast --timeout 1s --default",
-                    it -> it.values().keySet().forEach(it.untracked()::has)))
+    assertThatThrownBy(() ->
+            run(
+                "try --fast --timeout 1s --default",
+                it -> it.values().keySet().forEach(it.untracked()::has)))
         .hasMessageContaining("skep try has not read [--fast, --timeout]");
   }
 

@@ -93,11 +93,10 @@ final class JsonPageTest {
         if (given.isEmpty()) {
           fields.putIfAbsent(path, "object");
         }
-        given.forEach(
-            (name, field) -> {
-              var key = path.endsWith("Labels") || path.equals("Options") ? "*" : name;
-              collect(path.isEmpty() ? key : path + "." + key, field, fields);
-            });
+        given.forEach((name, field) -> {
+          var key = path.endsWith("Labels") || path.equals("Options") ? "*" : name;
+          collect(path.isEmpty() ? key : path + "." + key, field, fields);
+        });
       }
     }
   }

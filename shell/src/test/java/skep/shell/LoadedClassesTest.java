@@ -39,18 +39,17 @@ class LoadedClassesTest {
 
     assertThat(output).content().contains("m1");
     assertThat(Files.readAllLines(log))
-        .filteredOn(
-            line ->
-                line.contains("skep.shell.prompt")
-                    || line.contains("skep.shell.terminal.SharedTerminal")
-                    || line.contains("skep.tui")
-                    || line.contains("org.jline")
-                    || line.contains("lanterna")
-                    || line.contains("com.jcraft")
-                    || line.contains("dockerjava")
-                    || line.contains("org.jgroups")
-                    || line.contains("org.eclipse.jetty")
-                    || line.contains("com.fasterxml"))
+        .filteredOn(line ->
+            line.contains("skep.shell.prompt")
+                || line.contains("skep.shell.terminal.SharedTerminal")
+                || line.contains("skep.tui")
+                || line.contains("org.jline")
+                || line.contains("lanterna")
+                || line.contains("com.jcraft")
+                || line.contains("dockerjava")
+                || line.contains("org.jgroups")
+                || line.contains("org.eclipse.jetty")
+                || line.contains("com.fasterxml"))
         .isEmpty();
   }
 

@@ -206,12 +206,11 @@ public final class Operator {
       var change =
           changes(
                   advice.stream()
-                      .flatMap(
-                          it ->
-                              it
-                                  .remedies()
-                                  .subList(0, it.remedies().indexOf(it.next().orElseThrow()) + 1)
-                                  .stream()))
+                      .flatMap(it ->
+                          it
+                              .remedies()
+                              .subList(0, it.remedies().indexOf(it.next().orElseThrow()) + 1)
+                              .stream()))
               .filter(line -> !obeyed.contains(line))
               .findFirst();
       if (change.isPresent()) {

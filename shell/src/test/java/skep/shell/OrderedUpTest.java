@@ -36,13 +36,13 @@ final class OrderedUpTest {
 
   private static String release(String name, String web, String migrate, String options) {
     return """
-        name: %s
-        services:
-          migrate: {image: %s}
-          web:
-            image: registry.test/web:%s
-            depends_on: {migrate: {condition: service_completed_successfully%s}}
-        """
+    name: %s
+    services:
+      migrate: {image: %s}
+      web:
+        image: registry.test/web:%s
+        depends_on: {migrate: {condition: service_completed_successfully%s}}
+    """
         .formatted(name, migrate, web, options);
   }
 

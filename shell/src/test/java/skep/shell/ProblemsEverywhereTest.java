@@ -502,12 +502,11 @@ final class ProblemsEverywhereTest {
 
       assertThat(model.dashRows().problemList())
           .singleElement()
-          .satisfies(
-              problem -> {
-                assertThat(problem.cause()).contains("host", "restart");
-                assertThat(Repairs.of(model.dashRows(), problem).advice())
-                    .contains("restart of its host");
-              });
+          .satisfies(problem -> {
+            assertThat(problem.cause()).contains("host", "restart");
+            assertThat(Repairs.of(model.dashRows(), problem).advice())
+                .contains("restart of its host");
+          });
     }
   }
 

@@ -73,14 +73,13 @@ final class RepairEndsTest {
 
   private static DynamicTest begin(String title, Story story, String... roles) {
     var told =
-        new FutureTask<>(
-            () -> {
-              try (var swarm = new Repaired(roles)) {
-                story.tell(swarm);
-                swarm.awaitScreen("HEALTHY");
-                return title;
-              }
-            });
+        new FutureTask<>(() -> {
+          try (var swarm = new Repaired(roles)) {
+            story.tell(swarm);
+            swarm.awaitScreen("HEALTHY");
+            return title;
+          }
+        });
     Thread.ofPlatform().daemon().start(told);
     return dynamicTest(title, told::get);
   }

@@ -62,15 +62,14 @@ final class RepairOffersTest {
 
   static {
     ProblemsEverywhereTest.faults()
-        .forEach(
-            fault ->
-                FAULTS.put(
-                    fault.title(),
-                    () -> {
-                      var swarm = new FaultySwarm();
-                      fault.inject().accept(swarm);
-                      return swarm.view();
-                    }));
+        .forEach(fault ->
+            FAULTS.put(
+                fault.title(),
+                () -> {
+                  var swarm = new FaultySwarm();
+                  fault.inject().accept(swarm);
+                  return swarm.view();
+                }));
     REMEDIES.put(
         "scheduled run hangs",
         new ByHand("only the user knows whether it still works", "if the run hangs"));
@@ -275,11 +274,10 @@ final class RepairOffersTest {
         assertThat(dash.type("i").screen()).contains("Repair ").containsIgnoringCase(advice);
         if (row.does().equals("logs")) {
           assertThat(dash.type("q" + offered).calls)
-              .anyMatch(
-                  call ->
-                      call instanceof DashCall.ReadLogs(var all)
-                          && all.stream()
-                              .anyMatch(it -> it.subject().about().equals(Ref.service("web-id"))));
+              .anyMatch(call ->
+                  call instanceof DashCall.ReadLogs(var all)
+                      && all.stream()
+                          .anyMatch(it -> it.subject().about().equals(Ref.service("web-id"))));
         }
       }
     }

@@ -76,15 +76,14 @@ final class RetryingApiTest implements Api {
     script.addAll(List.of(results.split(" +", -1)));
 
     var result =
-        outcome(
-            () ->
-                switch (kind) {
-                  case "write" -> retrying.post(stack(), "");
-                  case "dry" -> retrying.post(stack().with("dryRun", "1"), "");
-                  case "delete" -> retrying.delete(ApiPath.of("skep", "volumes", "db"));
-                  case "read" -> retrying.get(stack());
-                  default -> transfer();
-                });
+        outcome(() ->
+            switch (kind) {
+              case "write" -> retrying.post(stack(), "");
+              case "dry" -> retrying.post(stack().with("dryRun", "1"), "");
+              case "delete" -> retrying.delete(ApiPath.of("skep", "volumes", "db"));
+              case "read" -> retrying.get(stack());
+              default -> transfer();
+            });
 
     assertThat(result.exit().code()).as(result.text()).isEqualTo(exit);
     assertThat(seconds()).isBetween((long) least, (long) most);
@@ -119,7 +118,8 @@ final class RetryingApiTest implements Api {
     var service =
         """
         {"ID":"s1","Version":{"Index":1},"Spec":{"Name":"web","Mode":{"Replicated":{"Replicas":1}},
-         "TaskTemplate":{"ContainerSpec":{"Image":"web"}}}}""";
+         "TaskTemplate":{"ContainerSpec":{"Image":"web"}}}}\
+        """;
     var api = new FakeApi().on("GET /services/web", service);
     api.refuse("GET " + path, 503, "no leader", "NO_LEADER");
 
@@ -213,9 +213,9 @@ final class RetryingApiTest implements Api {
   public String get(ApiPath path) {
     return path.toString().equals("/nodes")
         ? """
-          [{"ID":"n1","CreatedAt":"%1$s","UpdatedAt":"%1$s","Spec":{"Role":"manager"},
-            "Description":{"Hostname":"alpha","SkepLevel":%2$d},"Status":{"State":"%3$s"}}]
-          """
+        [{"ID":"n1","CreatedAt":"%1$s","UpdatedAt":"%1$s","Spec":{"Role":"manager"},
+          "Description":{"Hostname":"alpha","SkepLevel":%2$d},"Status":{"State":"%3$s"}}]
+        """
             .formatted(Run.START, level, nodeState)
         : respond();
   }

@@ -221,11 +221,10 @@ public final class SampleSwarm implements CommandRunner, NodeEntry {
   static SampleSwarm hostile() {
     var swarm = new SampleSwarm();
     var json = JsonText.write(Value.of(HOSTILE)).replace("\\", "\\\\").replace("\"", "");
-    swarm.api.rewriting(
-        (call, response) ->
-            call.contains("dryRun=1")
-                ? "{\"Changes\":[],\"Causes\":[]}"
-                : OWN_TEXT.matcher(response).replaceAll("\"$1\":\"$2" + json + "\""));
+    swarm.api.rewriting((call, response) ->
+        call.contains("dryRun=1")
+            ? "{\"Changes\":[],\"Causes\":[]}"
+            : OWN_TEXT.matcher(response).replaceAll("\"$1\":\"$2" + json + "\""));
     return swarm;
   }
 

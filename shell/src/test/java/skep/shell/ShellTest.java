@@ -35,10 +35,9 @@ class ShellTest {
   @MethodSource("commands")
   void no_flag_is_both_there_and_lacking(Command command) {
     assertThat(command.options())
-        .noneMatch(
-            option ->
-                command.lacking().values().contains(option.name())
-                    || command.lacking().switches().contains(option.name()))
+        .noneMatch(option ->
+            command.lacking().values().contains(option.name())
+                || command.lacking().switches().contains(option.name()))
         .doesNotHaveDuplicates();
   }
 

@@ -113,11 +113,10 @@ final class StaleStateTest {
   @Test
   void every_list_and_wait_is_known_to_only_read() {
     assertThat(Commands.table().commands())
-        .filteredOn(
-            it ->
-                it.path()
-                    .getLast()
-                    .matches("ls|ps|inspect|wait|releases|revisions|snapshots|images|volumes|diff"))
+        .filteredOn(it ->
+            it.path()
+                .getLast()
+                .matches("ls|ps|inspect|wait|releases|revisions|snapshots|images|volumes|diff"))
         .filteredOn(it -> it.safety().effect() != Command.Effect.NEVER)
         .map(Command::fullName)
         .as("it can remove the project")

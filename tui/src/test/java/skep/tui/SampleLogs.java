@@ -117,10 +117,8 @@ public final class SampleLogs {
       response.add(LogLine.note(SampleRecord.BEGIN, LogLine.BEGIN, "", "", ""));
     }
     response.addAll(selected(fetch, request, tails.reversed()));
-    down.forEach(
-        node ->
-            response.add(
-                LogLine.note(SampleSwarm.NOW, LogLine.GAP, node, node, "the node is down")));
+    down.forEach(node ->
+        response.add(LogLine.note(SampleSwarm.NOW, LogLine.GAP, node, node, "the node is down")));
     if (request.isFollowing()) {
       follower = Optional.of(new Follower(fetch, request, taker));
     } else {

@@ -136,16 +136,15 @@ public final class SampleRecord {
     var subjects = new TreeMap<>(Map.of("", SeriesKind.SWARM, "shop", SeriesKind.STACK));
     subjects.put("web", SeriesKind.SERVICE);
     NODES.forEach(node -> subjects.put(node, SeriesKind.NODE));
-    subjects.forEach(
-        (name, kind) -> {
-          var points = times.stream().map(time -> point(kind, name, time, step)).toList();
-          var restarts =
-              Optional.of(points.stream().mapToLong(one -> one.restarts().orElseThrow()).sum());
-          if (!points.isEmpty()) {
-            var total = StatsPointBuilder.builder(points.getLast()).restarts(restarts).build();
-            all.add(new StatsSeries(kind, name, "", "", total, points));
-          }
-        });
+    subjects.forEach((name, kind) -> {
+      var points = times.stream().map(time -> point(kind, name, time, step)).toList();
+      var restarts =
+          Optional.of(points.stream().mapToLong(one -> one.restarts().orElseThrow()).sum());
+      if (!points.isEmpty()) {
+        var total = StatsPointBuilder.builder(points.getLast()).restarts(restarts).build();
+        all.add(new StatsSeries(kind, name, "", "", total, points));
+      }
+    });
     return all;
   }
 

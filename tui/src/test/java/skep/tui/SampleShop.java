@@ -148,19 +148,19 @@ public final class SampleShop {
         ModelJson.read(
                 Service.class,
                 """
-            {"ID":"s-backup","CreatedAt":"2025-12-24T09:00:00Z","UpdatedAt":"2025-12-24T09:00:00Z",
-             "Spec":{"Name":"backup","Labels":{"skep.schedule":"0 3 * * *"},
-                     "Mode":{"ReplicatedJob":{"TotalCompletions":1,"MaxConcurrent":1}},
-                     "TaskTemplate":{"ContainerSpec":{"Image":"shop/backup:2"}}}}
-            """)
+                {"ID":"s-backup","CreatedAt":"2025-12-24T09:00:00Z","UpdatedAt":"2025-12-24T09:00:00Z",
+                 "Spec":{"Name":"backup","Labels":{"skep.schedule":"0 3 * * *"},
+                         "Mode":{"ReplicatedJob":{"TotalCompletions":1,"MaxConcurrent":1}},
+                         "TaskTemplate":{"ContainerSpec":{"Image":"shop/backup:2"}}}}
+                """)
             .withScheduleStatus(
                 Optional.of(
                     ModelJson.read(
                         ScheduleStatus.class,
                         """
-            {"Schedule":{"Cron":"0 3 * * *"},"LastRun":"2026-01-01T03:00:00Z",
-             "NextRun":"2026-01-02T03:00:00Z","State":"complete"}
-            """)));
+                        {"Schedule":{"Cron":"0 3 * * *"},"LastRun":"2026-01-01T03:00:00Z",
+                         "NextRun":"2026-01-02T03:00:00Z","State":"complete"}
+                        """)));
     var old = SampleSwarm.NOW.minusSeconds(7200);
     var objects = swarm.objects();
     for (var object :

@@ -372,10 +372,9 @@ public final class SampleSwarm {
     boolean isDb = name.equals("db");
     var targets =
         networks(name).stream()
-            .map(
-                id ->
-                    new NetworkTarget(
-                        id, isDb ? List.of("postgres", "sql") : List.of(), new TreeMap<>()))
+            .map(id ->
+                new NetworkTarget(
+                    id, isDb ? List.of("postgres", "sql") : List.of(), new TreeMap<>()))
             .toList();
     var addresses =
         networks(name).stream()
@@ -427,11 +426,9 @@ public final class SampleSwarm {
             0)
         .withNetworks(
             networks(service).stream()
-                .map(
-                    id ->
-                        NetworkAttachment.of(
-                            id,
-                            List.of(address(id, 10 * ("web api db".indexOf(service) + 1) + slot))))
+                .map(id ->
+                    NetworkAttachment.of(
+                        id, List.of(address(id, 10 * ("web api db".indexOf(service) + 1) + slot))))
                 .toList());
   }
 

@@ -18,7 +18,8 @@ final class ExpectedTextTest {
             - b
             + c
             + c
-            If that is intended, run `./test SomeTest -Dskep.rewrite=true`, and review the diff.""");
+            If that is intended, run `./test SomeTest -Dskep.rewrite=true`, and review the diff.\
+            """);
   }
 
   @Test

@@ -79,14 +79,13 @@ public final class AcmeWorker implements CertificateWorker {
     var result = new CompletableFuture<List<ClusterObject>>();
     Thread.ofVirtual()
         .name("skep-certificate")
-        .start(
-            () -> {
-              try {
-                result.complete(new Work(state, step.host()).run(step));
-              } catch (InterruptedException | RuntimeException | Error e) {
-                result.completeExceptionally(e);
-              }
-            });
+        .start(() -> {
+          try {
+            result.complete(new Work(state, step.host()).run(step));
+          } catch (InterruptedException | RuntimeException | Error e) {
+            result.completeExceptionally(e);
+          }
+        });
     return result;
   }
 
@@ -231,12 +230,11 @@ public final class AcmeWorker implements CertificateWorker {
       var ca =
           state.all(WebAuthority.KIND).values().stream()
               .findFirst()
-              .orElseGet(
-                  () -> {
-                    var made = keys.createCa(state.cluster().map(Cluster::id).orElse(""), now);
-                    results.add(made);
-                    return made;
-                  });
+              .orElseGet(() -> {
+                var made = keys.createCa(state.cluster().map(Cluster::id).orElse(""), now);
+                results.add(made);
+                return made;
+              });
       return holding(certificate, keys.issue(ca, host, now))
           .withSource(CertificateSource.LOCAL)
           .withDirectory(Optional.empty());

@@ -155,24 +155,22 @@ public final class Agent {
   /// Begins to look for existing containers and to connect to a manager. Call this method only
   /// once.
   public void start() {
-    loop.execute(
-        () -> {
-          runner.start();
-          volumes.start();
-          ingress.start();
-          overlay.onDataPath(this::refreshDescription);
-          describe();
-        });
+    loop.execute(() -> {
+      runner.start();
+      volumes.start();
+      ingress.start();
+      overlay.onDataPath(this::refreshDescription);
+      describe();
+    });
   }
 
   /// Tells the leader that this node's manager is outdated, because the swarm has begun a later
   /// epoch without that manager.
   public void managerOutdated() {
-    loop.execute(
-        () -> {
-          isManagerOutdated = true;
-          refreshDescription();
-        });
+    loop.execute(() -> {
+      isManagerOutdated = true;
+      refreshDescription();
+    });
   }
 
   /// Handles a manager's claim that this node was removed from the swarm.
@@ -180,21 +178,19 @@ public final class Agent {
   /// @param epoch the manager's epoch, or empty if its feature level is below 48
   /// @param leave runs on the loop, unless this node does not follow managers of that epoch
   public void removedIn(Optional<Epoch> epoch, Runnable leave) {
-    loop.execute(
-        () -> {
-          if (epoch.map(session::follows).orElse(true)) {
-            leave.run();
-          }
-        });
+    loop.execute(() -> {
+      if (epoch.map(session::follows).orElse(true)) {
+        leave.run();
+      }
+    });
   }
 
   /// Adds the node's new certificate to the description that the leader receives.
   public void certified(TlsInfo info) {
-    loop.execute(
-        () -> {
-          tlsInfo = Optional.of(info);
-          refreshDescription();
-        });
+    loop.execute(() -> {
+      tlsInfo = Optional.of(info);
+      refreshDescription();
+    });
   }
 
   /// Lists the engine's volumes now. The future completes once any change has been sent to the
@@ -287,11 +283,10 @@ public final class Agent {
       // An operator's request to leave can overlap with the node's removal. Notify both callers.
       var first = whenCleared.get();
       whenCleared =
-          Optional.of(
-              () -> {
-                first.run();
-                whenDone.run();
-              });
+          Optional.of(() -> {
+            first.run();
+            whenDone.run();
+          });
       return;
     }
     whenCleared = Optional.of(whenDone);

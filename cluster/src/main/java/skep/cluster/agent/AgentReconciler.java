@@ -96,11 +96,10 @@ public final class AgentReconciler {
       return TaskStep.WAIT;
     }
     return seen.container()
-        .map(
-            container ->
-                container.phase() == Phase.RUNNING
-                    ? TaskStep.run(new EngineOperation.Stop(container.containerId(), grace))
-                    : TaskStep.run(new EngineOperation.Remove(container.containerId())))
+        .map(container ->
+            container.phase() == Phase.RUNNING
+                ? TaskStep.run(new EngineOperation.Stop(container.containerId(), grace))
+                : TaskStep.run(new EngineOperation.Remove(container.containerId())))
         .orElse(TaskStep.WAIT);
   }
 
@@ -282,14 +281,10 @@ public final class AgentReconciler {
     var message =
         seen.busyMount()
             .map(source -> "starting: waiting for the previous writer of " + source + " to stop")
-            .or(
-                () ->
-                    seen.busyPort()
-                        .map(
-                            port ->
-                                "starting: waiting for the previous task on port "
-                                    + port
-                                    + " to stop"));
+            .or(() ->
+                seen.busyPort()
+                    .map(port ->
+                        "starting: waiting for the previous task on port " + port + " to stop"));
     if (message.isEmpty()) {
       return TaskStep.run(new EngineOperation.Start(container.containerId()));
     }
@@ -389,15 +384,14 @@ public final class AgentReconciler {
       TaskState state, String message, TaskReason reason, Observation seen, Instant now) {
     var container =
         seen.container()
-            .map(
-                found ->
-                    ContainerStatusBuilder.builder()
-                        .containerId(found.containerId())
-                        .pid(found.pid())
-                        .exitCode(found.exitCode())
-                        .image(found.image())
-                        .oomKills(OomRules.kills(seen))
-                        .build());
+            .map(found ->
+                ContainerStatusBuilder.builder()
+                    .containerId(found.containerId())
+                    .pid(found.pid())
+                    .exitCode(found.exitCode())
+                    .image(found.image())
+                    .oomKills(OomRules.kills(seen))
+                    .build());
     Optional<PortStatus> ports =
         seen.container().filter(found -> !found.ports().isEmpty()).map(AgentReconciler::portStatus);
     return TaskStep.report(

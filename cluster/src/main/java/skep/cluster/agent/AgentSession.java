@@ -198,12 +198,11 @@ public final class AgentSession {
     var _ =
         connector
             .connect(address, attempt)
-            .exceptionally(
-                error -> {
-                  var reason = reasonOf(error);
-                  loop.execute(() -> attempt.abandon("cannot reach " + address + ": " + reason));
-                  return null;
-                });
+            .exceptionally(error -> {
+              var reason = reasonOf(error);
+              loop.execute(() -> attempt.abandon("cannot reach " + address + ": " + reason));
+              return null;
+            });
   }
 
   /// The next manager in turn. A manager that has just fallen silent comes last: if its host has no

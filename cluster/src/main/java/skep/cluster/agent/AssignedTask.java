@@ -161,18 +161,17 @@ final class AssignedTask {
         seen.status().state() == TaskState.FAILED
             && seen.status().cause().kind() != CauseKind.INTERRUPTED;
     return seen.container()
-        .map(
-            found -> {
-              var its = found.owner();
-              return found.withOwner(
-                  new LogOwner(
-                      id,
-                      its.task(),
-                      its.serviceId(),
-                      its.service(),
-                      stack.orElse(its.stack()),
-                      hasFailed));
-            });
+        .map(found -> {
+          var its = found.owner();
+          return found.withOwner(
+              new LogOwner(
+                  id,
+                  its.task(),
+                  its.serviceId(),
+                  its.service(),
+                  stack.orElse(its.stack()),
+                  hasFailed));
+        });
   }
 
   /// @param source name of a volume, or host path
@@ -397,11 +396,9 @@ final class AssignedTask {
               .or(() -> health.report(current, now).map(TaskStep::report))
               .or(() -> ComposeSteps.next(own, orders, current, facts, goesWithService))
               .or(() -> EndedSteps.next(this, all))
-              .orElseGet(
-                  () ->
-                      manual.outlivingExit(
-                          early.instead(
-                              AgentReconciler.next(own, orders, shown, now), own, current)));
+              .orElseGet(() ->
+                  manual.outlivingExit(
+                      early.instead(AgentReconciler.next(own, orders, shown, now), own, current)));
       if (isAlone && hasSeenRunning && !NetworkOwner.isShared(this, all)) {
         restartAt = restarts.dueAt(planned);
       }

@@ -85,11 +85,8 @@ final class ComposeSteps {
         status
             .containerStatus()
             .map(known -> isCreated ? known.withPid(container.pid()) : known)
-            .map(
-                known ->
-                    orders.outlivesStop()
-                        ? known.withImage(container.image().or(known::image))
-                        : known)
+            .map(known ->
+                orders.outlivesStop() ? known.withImage(container.image().or(known::image)) : known)
             .map(known -> known.withNames(container.name(), taken)));
   }
 }

@@ -66,11 +66,10 @@ final class EarlyCheckRunner {
     var _ =
         engine
             .probe(container)
-            .thenCompose(
-                probe ->
-                    awaited.get().isMetBy(probe.ports())
-                        ? engine.runHealthCheck(container.containerId())
-                        : CompletableFuture.completedFuture(CheckOutcome.NOT_PASSED))
+            .thenCompose(probe ->
+                awaited.get().isMetBy(probe.ports())
+                    ? engine.runHealthCheck(container.containerId())
+                    : CompletableFuture.completedFuture(CheckOutcome.NOT_PASSED))
             .exceptionally(_ -> CheckOutcome.NOT_PASSED)
             .thenAccept(outcome -> loop.execute(() -> ended(task, container, outcome)));
   }

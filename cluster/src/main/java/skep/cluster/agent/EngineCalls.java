@@ -52,12 +52,11 @@ final class EngineCalls {
   CompletableFuture<Change> call(
       EngineOperation operation, SortedMap<String, FileSpec> fileData, Consumer<String> progress) {
     return callEngine(operation, fileData, progress)
-        .thenApply(
-            change ->
-                task -> {
-                  task.succeeded();
-                  change.apply(task);
-                });
+        .thenApply(change ->
+            task -> {
+              task.succeeded();
+              change.apply(task);
+            });
   }
 
   private CompletableFuture<Change> callEngine(
@@ -80,19 +79,16 @@ final class EngineCalls {
           holder
               // First take the name from the container that holds it. A failure here is ignored,
               // because the second rename then fails and reports the name conflict.
-              .map(
-                  old ->
-                      engine.rename(old.containerId(), Optional.empty()).exceptionally(_ -> null))
+              .map(old ->
+                  engine.rename(old.containerId(), Optional.empty()).exceptionally(_ -> null))
               .orElseGet(() -> CompletableFuture.completedFuture(null))
               .thenCompose(_ -> engine.rename(id, Optional.of(name)))
-              .thenApply(
-                  _ ->
-                      target -> {
-                        target.renamed(Optional.empty());
-                        var own =
-                            target.seen().container().map(it -> it.withName(Optional.of(name)));
-                        target.see(target.seen().withContainer(own));
-                      });
+              .thenApply(_ ->
+                  target -> {
+                    target.renamed(Optional.empty());
+                    var own = target.seen().container().map(it -> it.withName(Optional.of(name)));
+                    target.see(target.seen().withContainer(own));
+                  });
       case EngineOperation.Stop(var id, var grace) ->
           engine.stop(id, grace).thenApply(_ -> AssignedTask::markStale);
       case EngineOperation.Remove(var id) ->

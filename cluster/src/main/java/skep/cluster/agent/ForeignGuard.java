@@ -45,15 +45,13 @@ record ForeignGuard(EventLoop loop, Engine engine) {
     }
     var _ =
         check(task)
-            .thenAccept(
-                found -> {
-                  var reason = found.filter(ForeignGuard::isCause).orElse(TaskReason.NONE);
-                  if (isStopped(task)
-                      && (isCause(reason) || isCause(task.seen().volumeProblem()))) {
-                    task.see(task.seen().withVolumeProblem(reason));
-                    changed.run();
-                  }
-                });
+            .thenAccept(found -> {
+              var reason = found.filter(ForeignGuard::isCause).orElse(TaskReason.NONE);
+              if (isStopped(task) && (isCause(reason) || isCause(task.seen().volumeProblem()))) {
+                task.see(task.seen().withVolumeProblem(reason));
+                changed.run();
+              }
+            });
   }
 
   private static boolean isStopped(AssignedTask task) {

@@ -28,14 +28,13 @@ record HookRunner(EventLoop loop, Engine engine, Consumer<String> changed) {
         engine
             .runHooks(call.containerId(), call.hooks(), call.limit())
             .thenAccept(error -> loop.execute(() -> ended(task, call, error, false)))
-            .exceptionally(
-                error -> {
-                  var cause = EngineCalls.cause(error);
-                  var text = Optional.of("hook could not run: " + cause.getMessage());
-                  boolean isUnknown = cause.kind() == EngineException.Kind.UNREACHABLE;
-                  loop.execute(() -> ended(task, call, text, isUnknown));
-                  return null;
-                });
+            .exceptionally(error -> {
+              var cause = EngineCalls.cause(error);
+              var text = Optional.of("hook could not run: " + cause.getMessage());
+              boolean isUnknown = cause.kind() == EngineException.Kind.UNREACHABLE;
+              loop.execute(() -> ended(task, call, text, isUnknown));
+              return null;
+            });
   }
 
   private void ended(AssignedTask task, HookCall call, Optional<String> error, boolean isUnknown) {

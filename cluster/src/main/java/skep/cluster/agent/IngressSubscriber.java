@@ -96,13 +96,12 @@ final class IngressSubscriber {
     }
     keeper
         .take(part)
-        .ifPresent(
-            whole -> {
-              table = whole;
-              sessionOfTable = sessions;
-              serve();
-              countCanaries();
-            });
+        .ifPresent(whole -> {
+          table = whole;
+          sessionOfTable = sessions;
+          serve();
+          countCanaries();
+        });
     return true;
   }
 
@@ -118,14 +117,12 @@ final class IngressSubscriber {
       var _ =
           ingress
               .certify(change.swarmId(), List.copyOf(certificates.values()))
-              .thenRun(
-                  () ->
-                      loop.execute(
-                          () -> {
-                            if (session == sessions) {
-                              sender.accept(new AgentMessage.CertificatesServed(change.revision()));
-                            }
-                          }));
+              .thenRun(() ->
+                  loop.execute(() -> {
+                    if (session == sessions) {
+                      sender.accept(new AgentMessage.CertificatesServed(change.revision()));
+                    }
+                  }));
     }
   }
 
@@ -194,11 +191,10 @@ final class IngressSubscriber {
     var _ =
         ingress
             .serve(serving)
-            .handle(
-                (found, failure) -> {
-                  loop.execute(() -> served(serving, session, found, failure));
-                  return "";
-                });
+            .handle((found, failure) -> {
+              loop.execute(() -> served(serving, session, found, failure));
+              return "";
+            });
   }
 
   private void served(

@@ -28,9 +28,8 @@ final class MaskedSockets {
             entry.seen().container().map(TaskContainer::address).stream())
         .map(IpRange::withoutLength)
         .filter(ip -> IpRange.parse(ip).isPresent())
-        .flatMap(
-            ip ->
-                ports.stream().map(port -> new TaskSocket(ip, port.protocol(), port.targetPort())))
+        .flatMap(ip ->
+            ports.stream().map(port -> new TaskSocket(ip, port.protocol(), port.targetPort())))
         .filter(socket -> List.of("tcp", "udp").contains(socket.protocol()))
         .distinct();
   }

@@ -31,10 +31,8 @@ final class NetworkOwner {
     return task.assigned()
         .filter(assigned -> container(assigned, all).isEmpty())
         .flatMap(assigned -> SharedNetwork.owner(assigned.spec().containerSpec()))
-        .map(
-            owner ->
-                TaskReason.of(
-                    CauseKind.DEPENDENCY, "waits for %s to start".formatted(owner), owner));
+        .map(owner ->
+            TaskReason.of(CauseKind.DEPENDENCY, "waits for %s to start".formatted(owner), owner));
   }
 
   /// Whether `task` was told to wait for `owner`, whose container runs now.

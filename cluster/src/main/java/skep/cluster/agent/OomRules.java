@@ -29,11 +29,10 @@ final class OomRules {
   /// stands in. The flag stays set after a child was killed, so it counts only with a SIGKILL.
   static Optional<OomKills> kills(Observation seen) {
     return seen.oomKills()
-        .or(
-            () ->
-                seen.container()
-                    .filter(found -> found.isOomKilled() && found.exitCode() == SIGKILL_EXIT)
-                    .map(found -> new OomKills(1, found.changedAt())));
+        .or(() ->
+            seen.container()
+                .filter(found -> found.isOomKilled() && found.exitCode() == SIGKILL_EXIT)
+                .map(found -> new OomKills(1, found.changedAt())));
   }
 
   /// Whether a kill explains why the container exited.

@@ -143,25 +143,22 @@ final class OperationRunner {
     }
     return volumes
         .check(task.mounts())
-        .thenCompose(
-            problem ->
-                problem.isEmpty()
-                    ? prepareFiles(task, operation)
-                    : CompletableFuture.completedFuture(problem))
-        .thenCompose(
-            problem ->
-                problem.isEmpty()
-                    ? foreignGuard.check(task)
-                    : CompletableFuture.completedFuture(problem))
-        .thenCompose(
-            dataProblem -> {
-              var problem = dataProblem.or(() -> NetworkOwner.problem(task, tasks));
-              task.see(task.seen().withVolumeProblem(problem.orElse(TaskReason.NONE)));
-              return problem.isEmpty() && !task.isLeaving()
-                  ? calls.call(operation, task.fileData(), _ -> {})
-                  : CompletableFuture.completedFuture(
-                      target -> target.retryLater(loop, () -> advance.accept(target)));
-            });
+        .thenCompose(problem ->
+            problem.isEmpty()
+                ? prepareFiles(task, operation)
+                : CompletableFuture.completedFuture(problem))
+        .thenCompose(problem ->
+            problem.isEmpty()
+                ? foreignGuard.check(task)
+                : CompletableFuture.completedFuture(problem))
+        .thenCompose(dataProblem -> {
+          var problem = dataProblem.or(() -> NetworkOwner.problem(task, tasks));
+          task.see(task.seen().withVolumeProblem(problem.orElse(TaskReason.NONE)));
+          return problem.isEmpty() && !task.isLeaving()
+              ? calls.call(operation, task.fileData(), _ -> {})
+              : CompletableFuture.completedFuture(
+                  target -> target.retryLater(loop, () -> advance.accept(target)));
+        });
   }
 
   /// Prepares the project files that the task mounts. The future completes on the event loop, with
@@ -191,15 +188,14 @@ final class OperationRunner {
   private Consumer<String> progressListener(AssignedTask task, EngineOperation operation) {
     var nextNanos = new long[] {loop.nanoTime() + PROGRESS_PERIOD.toNanos()};
     return text ->
-        loop.execute(
-            () -> {
-              boolean isDue = loop.nanoTime() - nextNanos[0] >= 0;
-              if (isDue && task.seen().running().equals(Optional.of(operation))) {
-                nextNanos[0] = loop.nanoTime() + PROGRESS_PERIOD.toNanos();
-                task.see(task.seen().withProgress(text));
-                advance.accept(task);
-              }
-            });
+        loop.execute(() -> {
+          boolean isDue = loop.nanoTime() - nextNanos[0] >= 0;
+          if (isDue && task.seen().running().equals(Optional.of(operation))) {
+            nextNanos[0] = loop.nanoTime() + PROGRESS_PERIOD.toNanos();
+            task.see(task.seen().withProgress(text));
+            advance.accept(task);
+          }
+        });
   }
 
   /// Releases the operation's slot, hands over the result, and then offers the free slots to

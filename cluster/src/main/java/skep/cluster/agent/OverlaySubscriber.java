@@ -30,9 +30,8 @@ final class OverlaySubscriber {
     this.overlay = overlay;
     this.sender = sender;
     overlay.onProblems(problems -> loop.execute(() -> changed(problems)));
-    overlay.onPings(
-        (pings, isFlushed) ->
-            loop.execute(() -> send(new AgentMessage.PathsPinged(pings, isFlushed))));
+    overlay.onPings((pings, isFlushed) ->
+        loop.execute(() -> send(new AgentMessage.PathsPinged(pings, isFlushed))));
   }
 
   /// Calls `listener` on the loop when {@link #dataPath} has changed.
@@ -69,22 +68,20 @@ final class OverlaySubscriber {
     var _ =
         overlay
             .serve(table)
-            .whenComplete(
-                (problems, failure) -> {
-                  if (failure == null) {
-                    loop.execute(
-                        () -> {
-                          if (session == sessions) {
-                            served = version;
-                            sender.accept(new AgentMessage.OverlayServed(version, problems));
-                          }
-                        });
-                  } else {
-                    // Not acknowledged. Tasks that wait for this node stop when the manager's
-                    // deadline passes.
-                    LOG.log(Level.ERROR, "overlay table " + version + " is not served", failure);
+            .whenComplete((problems, failure) -> {
+              if (failure == null) {
+                loop.execute(() -> {
+                  if (session == sessions) {
+                    served = version;
+                    sender.accept(new AgentMessage.OverlayServed(version, problems));
                   }
                 });
+              } else {
+                // Not acknowledged. Tasks that wait for this node stop when the manager's
+                // deadline passes.
+                LOG.log(Level.ERROR, "overlay table " + version + " is not served", failure);
+              }
+            });
     return true;
   }
 

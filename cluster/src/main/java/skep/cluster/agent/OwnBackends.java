@@ -66,18 +66,14 @@ record OwnBackends(SortedMap<String, Optional<IngressAddress>> byTask) {
         .backends(backends)
         .authServices(
             route.authServices().stream()
-                .map(
-                    it ->
-                        new AuthService(
-                            it.address(), it.serviceId(), applied(it.backends(), "tcp")))
+                .map(it ->
+                    new AuthService(it.address(), it.serviceId(), applied(it.backends(), "tcp")))
                 .toList())
         .canary(
             route
                 .canary()
-                .map(
-                    it ->
-                        new CanaryRoute(
-                            it.specVersion(), it.percent(), applied(it.backends(), "tcp")))
+                .map(it ->
+                    new CanaryRoute(it.specVersion(), it.percent(), applied(it.backends(), "tcp")))
                 .filter(it -> !backends.isEmpty() && !it.backends().isEmpty()))
         .compared(backends.size() == route.backends().size() ? route.compared() : Optional.empty())
         .versions(
@@ -96,13 +92,10 @@ record OwnBackends(SortedMap<String, Optional<IngressAddress>> byTask) {
     if (own == null) {
       return Optional.of(old);
     }
-    return own.flatMap(
-        at ->
-            at.ports().stream()
-                .filter(it -> it.targetPort() == old.localPort() && it.protocol().equals(protocol))
-                .findFirst()
-                .map(
-                    port ->
-                        old.with().port(port.publishedPort()).localAddress(at.address()).build()));
+    return own.flatMap(at ->
+        at.ports().stream()
+            .filter(it -> it.targetPort() == old.localPort() && it.protocol().equals(protocol))
+            .findFirst()
+            .map(port -> old.with().port(port.publishedPort()).localAddress(at.address()).build()));
   }
 }

@@ -99,9 +99,8 @@ final class ProbeRunner {
   /// The observation in which an awaited port stands in for a health check.
   static Observation withReadiness(TaskOrders orders, Observation seen) {
     return missingPort(orders, seen)
-        .flatMap(
-            why ->
-                seen.container().map(own -> own.withHealth(Health.STARTING).withFailedCheck(why)))
+        .flatMap(why ->
+            seen.container().map(own -> own.withHealth(Health.STARTING).withFailedCheck(why)))
         .map(container -> seen.withContainer(Optional.of(container)))
         .orElse(seen);
   }

@@ -274,11 +274,10 @@ final class TaskRunner {
         engine
             .containers()
             .thenAccept(found -> loop.execute(() -> onListed(found)))
-            .exceptionally(
-                error -> {
-                  loop.execute(() -> onListFailed(EngineCalls.cause(error)));
-                  return null;
-                });
+            .exceptionally(error -> {
+              loop.execute(() -> onListFailed(EngineCalls.cause(error)));
+              return null;
+            });
   }
 
   private void onListFailed(EngineException error) {

@@ -26,12 +26,11 @@ final class UpdaterImage {
   /// Why the task waits if the Engine lacks its image; empty if that is the deployed one.
   static Optional<TaskReason> missing(AssignedTask own, Collection<AssignedTask> all) {
     return id(own, all)
-        .map(
-            id ->
-                TaskReason.of(
-                    CauseKind.REPLACED_IMAGE_MISSING,
-                    "waits for the image %s, which another tool gave this service and the host no longer has; pull or load it again, or deploy the project with `skep up`"
-                        .formatted(TaskImage.shortId(id))));
+        .map(id ->
+            TaskReason.of(
+                CauseKind.REPLACED_IMAGE_MISSING,
+                "waits for the image %s, which another tool gave this service and the host no longer has; pull or load it again, or deploy the project with `skep up`"
+                    .formatted(TaskImage.shortId(id))));
   }
 
   /// A node that returns may get a successor before it has reported the updater's container.

@@ -182,16 +182,15 @@ final class VolumeTracker {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     return scan()
-        .thenApply(
-            copies -> {
-              if (!markers(names).equals(expected)) {
-                throw EngineException.unreachable("the home of a volume changed");
-              }
-              return claimsOn(names)
-                  .map(claim -> VolumeCheck.of(claim, copies))
-                  .flatMap(check -> check.problem().stream())
-                  .findFirst();
-            });
+        .thenApply(copies -> {
+          if (!markers(names).equals(expected)) {
+            throw EngineException.unreachable("the home of a volume changed");
+          }
+          return claimsOn(names)
+              .map(claim -> VolumeCheck.of(claim, copies))
+              .flatMap(check -> check.problem().stream())
+              .findFirst();
+        });
   }
 
   private List<Marker> markers(Collection<String> names) {
@@ -297,17 +296,15 @@ final class VolumeTracker {
   private CompletableFuture<Void> mark(VolumeClaim claim, VolumeCopy own) {
     return engine
         .mark(claim.name(), claim.marker(), RoundRules.marked(claim, own))
-        .exceptionally(
-            error -> {
-              var cause = EngineCalls.cause(error);
-              if (cause.kind() == EngineException.Kind.UNREACHABLE) {
-                throw cause;
-              }
-              LOG.log(
-                  Level.WARNING,
-                  "cannot mark volume " + claim.name() + ": " + Failures.message(cause));
-              return null;
-            });
+        .exceptionally(error -> {
+          var cause = EngineCalls.cause(error);
+          if (cause.kind() == EngineException.Kind.UNREACHABLE) {
+            throw cause;
+          }
+          LOG.log(
+              Level.WARNING, "cannot mark volume " + claim.name() + ": " + Failures.message(cause));
+          return null;
+        });
   }
 
   private void scanned(

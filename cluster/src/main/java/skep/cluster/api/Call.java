@@ -53,10 +53,8 @@ public record Call(ApiRequest request, String id, Caller caller) {
     var author =
         caller
             .user()
-            .map(
-                user ->
-                    new Author(
-                        user.name(), "", node, request.key().orElseThrow(), Optional.empty()))
+            .map(user ->
+                new Author(user.name(), "", node, request.key().orElseThrow(), Optional.empty()))
             .orElseGet(() -> AuthorHeader.read(request, node));
     return manager.state().managersWithout(Feature.CLAIMED_NAMES).isEmpty()
         ? author.claiming(AuthorHeader.person(request))

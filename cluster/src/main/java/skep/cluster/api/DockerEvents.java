@@ -70,10 +70,8 @@ public record DockerEvents(Filters filters, Instant from, Instant until) {
             && filters.equal("event", change.action())
             && filters.labels("label", attributes)
             && OBJECTS.stream()
-                .allMatch(
-                    name ->
-                        filters.prefixed(name, object.id())
-                            || filters.prefixed(name, object.name()));
+                .allMatch(name ->
+                    filters.prefixed(name, object.id()) || filters.prefixed(name, object.name()));
     return isWanted ? Optional.of(line(change, type, attributes)) : Optional.empty();
   }
 
@@ -101,16 +99,15 @@ public record DockerEvents(Filters filters, Instant from, Instant until) {
       return attributes;
     }
     reported(change.object())
-        .forEach(
-            (name, value) -> {
-              var old = before.getOrDefault(name, "");
-              if (!value.equals(old)) {
-                attributes.put(name + ".new", value);
-                if (!old.isEmpty()) {
-                  attributes.put(name + ".old", old);
-                }
-              }
-            });
+        .forEach((name, value) -> {
+          var old = before.getOrDefault(name, "");
+          if (!value.equals(old)) {
+            attributes.put(name + ".new", value);
+            if (!old.isEmpty()) {
+              attributes.put(name + ".old", old);
+            }
+          }
+        });
     return attributes;
   }
 

@@ -258,11 +258,9 @@ public final class EventLog implements Store.Listener {
     public Optional<List<String>> next(Duration atMost) throws InterruptedException {
       var found = await(atMost);
       // Outside the lock, because writing JSON must not delay the store's listener.
-      return found.map(
-          list ->
-              Stream.concat(
-                      list.stream().map(line).flatMap(Optional::stream), nextBookmark().stream())
-                  .toList());
+      return found.map(list ->
+          Stream.concat(list.stream().map(line).flatMap(Optional::stream), nextBookmark().stream())
+              .toList());
     }
 
     private Optional<String> nextBookmark() {

@@ -82,12 +82,11 @@ public final class Filters {
     switch (value) {
       case List<?> values -> values.forEach(each -> list.add(each == null ? "" : each.toString()));
       case Map<?, ?> set ->
-          set.forEach(
-              (each, wanted) -> {
-                if (Boolean.TRUE.equals(wanted)) {
-                  list.add(String.valueOf(each));
-                }
-              });
+          set.forEach((each, wanted) -> {
+            if (Boolean.TRUE.equals(wanted)) {
+              list.add(String.valueOf(each));
+            }
+          });
       default -> throw new ControlException(Kind.INVALID, "invalid filter '" + name + "'");
     }
     return list;

@@ -32,9 +32,8 @@ public record LogSelector(List<String> names, Optional<UserGrants> grants) {
   public static Optional<LogSelector> of(Map<String, String> query) {
     var grants =
         Optional.ofNullable(query.get("stacks"))
-            .map(
-                stacks ->
-                    new UserGrants(split(stacks), List.of(), List.of(), List.of(), List.of()));
+            .map(stacks ->
+                new UserGrants(split(stacks), List.of(), List.of(), List.of(), List.of()));
     return Optional.ofNullable(query.get(SavedLogs.PARAMETER))
         .map(names -> new LogSelector(split(names), grants));
   }
@@ -63,9 +62,8 @@ public record LogSelector(List<String> names, Optional<UserGrants> grants) {
             owner.taskId());
     return grants.map(its -> its.hasStack(owner.stack())).orElse(true)
         && names.stream()
-            .anyMatch(
-                name ->
-                    own.contains(name)
-                        || (name.length() >= SHORT_ID && owner.taskId().startsWith(name)));
+            .anyMatch(name ->
+                own.contains(name)
+                    || (name.length() >= SHORT_ID && owner.taskId().startsWith(name)));
   }
 }

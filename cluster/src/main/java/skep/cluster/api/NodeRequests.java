@@ -34,9 +34,8 @@ public final class NodeRequests {
     return manager
         .nodeCalls()
         .call(nodeId, request, timeout)
-        .thenApply(
-            response ->
-                response.status() == 200 ? ModelJson.readList(type, response.text()) : List.<T>of())
+        .thenApply(response ->
+            response.status() == 200 ? ModelJson.readList(type, response.text()) : List.<T>of())
         .exceptionally(_ -> List.of());
   }
 

@@ -103,24 +103,22 @@ public final class NodeIdentity {
     AtomicFile.at(dir.resolve(ROOTS_FILE)).write(certificate.rootsPem());
     // Two renames are not atomic together. The key is first written under another name, so either
     // certificate finds its key after a crash.
-    dataKeys.write(
-        current -> {
-          AtomicFile.at(dir.resolve(NEXT_KEY_FILE)).write(sealed(key, current));
-          AtomicFile.at(dir.resolve(CHAIN_FILE)).write(certificate.chainPem());
-          AtomicFile.rename(dir.resolve(NEXT_KEY_FILE), dir.resolve(KEY_FILE));
-        });
+    dataKeys.write(current -> {
+      AtomicFile.at(dir.resolve(NEXT_KEY_FILE)).write(sealed(key, current));
+      AtomicFile.at(dir.resolve(CHAIN_FILE)).write(certificate.chainPem());
+      AtomicFile.rename(dir.resolve(NEXT_KEY_FILE), dir.resolve(KEY_FILE));
+    });
   }
 
   /// Seals the saved key with the current data key, also that of an interrupted save.
   public static void reseal(Path dir, DataKeys dataKeys) throws IOException {
-    dataKeys.write(
-        _ -> {
-          for (var file : List.of(dir.resolve(KEY_FILE), dir.resolve(NEXT_KEY_FILE))) {
-            if (Files.exists(file)) {
-              resealKey(file, dataKeys);
-            }
-          }
-        });
+    dataKeys.write(_ -> {
+      for (var file : List.of(dir.resolve(KEY_FILE), dir.resolve(NEXT_KEY_FILE))) {
+        if (Files.exists(file)) {
+          resealKey(file, dataKeys);
+        }
+      }
+    });
   }
 
   private static void resealKey(Path file, DataKeys dataKeys) throws IOException {

@@ -74,13 +74,12 @@ final class LocalLogs implements LineSource {
   LocalLogs reading(List<String> tasks, EarlierLogs earlier) {
     tasks.forEach(id -> read(lane -> copy(LogOwner.ofTask(id), lane)));
     earlier.inContainers().forEach(owner -> read(lane -> copy(owner, lane)));
-    read(
-        lane -> {
-          copySaved(earlier.saved(), lane);
-          for (var note : earlier.notes()) {
-            lane.put(note);
-          }
-        });
+    read(lane -> {
+      copySaved(earlier.saved(), lane);
+      for (var note : earlier.notes()) {
+        lane.put(note);
+      }
+    });
     merge.seal();
     return this;
   }

@@ -38,10 +38,9 @@ public record MountCalls(Engine engine) {
       var asked = ModelJson.read(MountSources.class, body);
       var paths =
           engine.mounts().stream()
-              .flatMap(
-                  mounts ->
-                      asked.paths().stream()
-                          .gather(Gatherers.mapConcurrent(INSPECTIONS_MAX, mounts::inspect)))
+              .flatMap(mounts ->
+                  asked.paths().stream()
+                      .gather(Gatherers.mapConcurrent(INSPECTIONS_MAX, mounts::inspect)))
               .toList();
       var images =
           asked.images().stream()
@@ -57,11 +56,10 @@ public record MountCalls(Engine engine) {
   private Optional<DeclaredVolumes> declared(String image) {
     return engine
         .mounts()
-        .map(
-            mounts ->
-                mounts
-                    .declaredVolumes(image)
-                    .map(paths -> new DeclaredVolumes(image, paths, mounts.exposedPorts(image))))
+        .map(mounts ->
+            mounts
+                .declaredVolumes(image)
+                .map(paths -> new DeclaredVolumes(image, paths, mounts.exposedPorts(image))))
         .orElse(Optional.of(new DeclaredVolumes(image, List.of(), List.of())));
   }
 

@@ -31,13 +31,12 @@ public final class RegistryCalls {
     var call = ModelJson.read(RegistryCall.class, body);
     var timeout = Duration.ofMillis(call.timeoutMs());
     var response =
-        registries.map(
-            engine ->
-                switch (call.action()) {
-                  case CHECK -> engine.checkLogin(call.registryAuth(), timeout);
-                  case DESCRIBE -> engine.describe(call.image(), call.registryAuth(), timeout);
-                  case PULL -> keep(call);
-                });
+        registries.map(engine ->
+            switch (call.action()) {
+              case CHECK -> engine.checkLogin(call.registryAuth(), timeout);
+              case DESCRIBE -> engine.describe(call.image(), call.registryAuth(), timeout);
+              case PULL -> keep(call);
+            });
     return ApiResponse.json(
         200, response.orElse(new RegistryResponse(501, "the node has no Docker Engine")));
   }

@@ -56,12 +56,10 @@ public record SavedLogCalls(
       var cuts = new LinkedHashMap<String, Instant>();
       saved.stream()
           .filter(SavedLog::isCut)
-          .forEach(
-              log ->
-                  cuts.merge(log.owner().service(), log.first(), (a, b) -> a.isAfter(b) ? a : b));
-      cuts.forEach(
-          (service, time) ->
-              notes.add(begin(time, "long logs of %s lack lines".formatted(service))));
+          .forEach(log ->
+              cuts.merge(log.owner().service(), log.first(), (a, b) -> a.isAfter(b) ? a : b));
+      cuts.forEach((service, time) ->
+          notes.add(begin(time, "long logs of %s lack lines".formatted(service))));
       return new EarlierLogs(kept, saved, notes);
     } catch (IOException e) {
       var note =
@@ -97,15 +95,14 @@ public record SavedLogCalls(
       return ApiResponse.error(500, Failures.message(e));
     }
     var rows = new ArrayList<SavedLogs>();
-    services.forEach(
-        (owner, logs) ->
-            rows.add(
-                new SavedLogs(
-                    "",
-                    owner.service(),
-                    logs.size(),
-                    logs.stream().mapToLong(SavedLog::bytes).sum(),
-                    "")));
+    services.forEach((owner, logs) ->
+        rows.add(
+            new SavedLogs(
+                "",
+                owner.service(),
+                logs.size(),
+                logs.stream().mapToLong(SavedLog::bytes).sum(),
+                "")));
     return ApiResponse.json(200, rows);
   }
 

@@ -204,11 +204,10 @@ public record TaskPipes(
     return container.ports().stream()
         .filter(given -> given.targetPort() == port && given.protocol().equals("tcp"))
         .findFirst()
-        .map(
-            given ->
-                container.address().isEmpty()
-                    ? new InetSocketAddress(InetAddress.getLoopbackAddress(), given.publishedPort())
-                    : new InetSocketAddress(InetAddress.ofLiteral(container.address()), port));
+        .map(given ->
+            container.address().isEmpty()
+                ? new InetSocketAddress(InetAddress.getLoopbackAddress(), given.publishedPort())
+                : new InetSocketAddress(InetAddress.ofLiteral(container.address()), port));
   }
 
   private static Socket dial(InetSocketAddress address, int port) throws IOException {

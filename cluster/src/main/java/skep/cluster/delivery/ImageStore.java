@@ -332,12 +332,11 @@ final class ImageStore {
   /// loaded images. It keeps pulled and built layers under the digests of their compressed form.
   private Set<String> storedBlobs(Map<EngineImage, List<String>> local) throws IOException {
     var stored = new HashSet<String>();
-    local.forEach(
-        (image, layers) -> {
-          if (isPushed(image) && image.tags().stream().noneMatch(it -> it.startsWith(BUILT_HERE))) {
-            stored.addAll(layers);
-          }
-        });
+    local.forEach((image, layers) -> {
+      if (isPushed(image) && image.tags().stream().noneMatch(it -> it.startsWith(BUILT_HERE))) {
+        stored.addAll(layers);
+      }
+    });
     return sizes.knownOf(stored);
   }
 

@@ -76,15 +76,14 @@ final class ImageSweeper {
     var names = new ArrayList<String>();
     images
         .pushed()
-        .forEach(
-            (id, tags) -> {
-              if (!orders.unknown().contains(id)) {
-                receivedAt.remove(id);
-              }
-              if (orders.remove().contains(id) && !receivedAt.containsKey(id)) {
-                names.addAll(tags);
-              }
-            });
+        .forEach((id, tags) -> {
+          if (!orders.unknown().contains(id)) {
+            receivedAt.remove(id);
+          }
+          if (orders.remove().contains(id) && !receivedAt.containsKey(id)) {
+            names.addAll(tags);
+          }
+        });
     SpareImages.excess(spare(images.pulled(), orders, isImmediate), missingBytes)
         .forEach(image -> names.add(image.name()));
     return names;

@@ -86,13 +86,12 @@ final class LayerCache {
     create();
     // The page cache is enough: a damaged file is never loaded, and a restart clears them all.
     var file = AtomicFile.at(directory.resolve(name)).concurrent().unsynced();
-    return file.fill(
-        partial -> {
-          try (var out =
-              new BufferedOutputStream(new Guarded(Files.newOutputStream(partial)), 64 << 10)) {
-            content.writeTo(out);
-          }
-        });
+    return file.fill(partial -> {
+      try (var out =
+          new BufferedOutputStream(new Guarded(Files.newOutputStream(partial)), 64 << 10)) {
+        content.writeTo(out);
+      }
+    });
   }
 
   /// Reads a small file, and leaves its lifetime as it is.

@@ -192,19 +192,17 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
     var reference = reference(grant);
     var id = ImageStore.id(reference);
     var exchange = new LayerExchange(stream);
-    using(
-        () -> {
-          if (store.has(reference)) {
-            var _ = exchange.readOffer();
-            exchange.want(List.of());
-          } else {
-            var config = Optional.of(grant.param(PushedImages.CONFIG)).filter(it -> !it.isEmpty());
-            boolean isFollowed = !grant.param(PushedImages.PROGRESS).isEmpty();
-            store.receive(
-                reference, config, exchange, isFollowed ? reporter(exchange) : (_, _) -> {});
-          }
-          sweeper.received(id);
-        });
+    using(() -> {
+      if (store.has(reference)) {
+        var _ = exchange.readOffer();
+        exchange.want(List.of());
+      } else {
+        var config = Optional.of(grant.param(PushedImages.CONFIG)).filter(it -> !it.isEmpty());
+        boolean isFollowed = !grant.param(PushedImages.PROGRESS).isEmpty();
+        store.receive(reference, config, exchange, isFollowed ? reporter(exchange) : (_, _) -> {});
+      }
+      sweeper.received(id);
+    });
     awaitReport();
   }
 
@@ -212,11 +210,10 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
     // The node reports its pushed images only if the cache's directory exists.
     cache.create();
     var variant = store.describe(tag);
-    using(
-        () -> {
-          store.adopt(tag, variant, isSuspect);
-          sweeper.received(PushedImage.of(tag, List.of(variant)).id());
-        });
+    using(() -> {
+      store.adopt(tag, variant, isSuspect);
+      sweeper.received(PushedImage.of(tag, List.of(variant)).id());
+    });
     awaitReport();
     return variant;
   }
@@ -305,13 +302,12 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
             .scheduleWithFixedDelay(
                 () -> progress.text().ifPresent(fetch::tell), 1, 1, TimeUnit.SECONDS);
     try {
-      using(
-          () -> {
-            if (!store.has(reference)) {
-              fetcher.fetch(reference, progress);
-              requestReport();
-            }
-          });
+      using(() -> {
+        if (!store.has(reference)) {
+          fetcher.fetch(reference, progress);
+          requestReport();
+        }
+      });
       fetches.remove(reference);
       fetch.done().complete(null);
     } catch (IOException | RuntimeException e) {
@@ -463,11 +459,10 @@ public final class NodeImages implements ImageSupply, AutoCloseable {
   private void copy(String reference) {
     var _ =
         provide(reference, _ -> {})
-            .exceptionally(
-                failure -> {
-                  LOG.log(Level.WARNING, () -> "no copy in advance: " + Failures.message(failure));
-                  return null;
-                });
+            .exceptionally(failure -> {
+              LOG.log(Level.WARNING, () -> "no copy in advance: " + Failures.message(failure));
+              return null;
+            });
   }
 
   /// The next period tries again.

@@ -101,9 +101,8 @@ final class PulledImages {
     AtomicFile.at(file)
         .write(
             pulls.stream()
-                .map(
-                    pull ->
-                        pull.reference() + " " + pull.id() + " " + String.join(" ", pull.tags()))
+                .map(pull ->
+                    pull.reference() + " " + pull.id() + " " + String.join(" ", pull.tags()))
                 .collect(Collectors.joining("\n", "", "\n")));
   }
 }

@@ -28,19 +28,18 @@ record BlockedPaths(
 
   List<NetworkProblem> problems() {
     var problems = new ArrayList<NetworkProblem>();
-    histories.forEach(
-        (id, history) -> {
-          if (history.isIsolated()) {
-            problems.addAll(problems(List.of(id)));
-          }
-          for (var peer : history.silentRounds().keySet()) {
-            if (id.compareTo(peer) < 0
-                && history.lacksOnly(peer)
-                && histories.getOrDefault(peer, PathHistory.NONE).lacksOnly(id)) {
-              problems.addAll(problems(List.of(id, peer)));
-            }
-          }
-        });
+    histories.forEach((id, history) -> {
+      if (history.isIsolated()) {
+        problems.addAll(problems(List.of(id)));
+      }
+      for (var peer : history.silentRounds().keySet()) {
+        if (id.compareTo(peer) < 0
+            && history.lacksOnly(peer)
+            && histories.getOrDefault(peer, PathHistory.NONE).lacksOnly(id)) {
+          problems.addAll(problems(List.of(id, peer)));
+        }
+      }
+    });
     return problems;
   }
 
@@ -92,11 +91,10 @@ record BlockedPaths(
   private List<String> users(Network network, List<String> ends) {
     boolean isUsed =
         ends.stream()
-            .allMatch(
-                id ->
-                    state.tasksOfNode(id).values().stream()
-                        .filter(Task::isLive)
-                        .anyMatch(task -> task.spec().networkIds().contains(network.id())));
+            .allMatch(id ->
+                state.tasksOfNode(id).values().stream()
+                    .filter(Task::isLive)
+                    .anyMatch(task -> task.spec().networkIds().contains(network.id())));
     return state.services().values().stream()
         .filter(service -> isUsed && service.taskSpec().networkIds().contains(network.id()))
         .map(Service::name)

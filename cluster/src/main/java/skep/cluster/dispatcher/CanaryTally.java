@@ -67,29 +67,24 @@ final class CanaryTally {
         own.computeIfAbsent(report.serviceId(), _ -> new ArrayList<>()).add(report);
       }
     }
-    own.forEach(
-        (id, ofRoutes) ->
-            counts(id, ofRoutes.getFirst().specVersion()).byNode().put(nodeId, ofRoutes));
+    own.forEach((id, ofRoutes) ->
+        counts(id, ofRoutes.getFirst().specVersion()).byNode().put(nodeId, ofRoutes));
     if (Duration.between(lastReport, now).abs().compareTo(GAP) > 0) {
       watchedSince = now;
     }
     lastReport = now;
     // A node whose proxy is down has nothing to count, and reports that.
-    byService.forEach(
-        (id, counts) ->
-            endOf(state, id, counts)
-                .filter(end -> !now.isBefore(end))
-                .ifPresent(
-                    end ->
-                        counts
-                            .heard()
-                            .merge(
-                                nodeId,
-                                new Heard(end, now, now),
-                                (known, next) ->
-                                    known.end().equals(end)
-                                        ? new Heard(end, known.first(), now)
-                                        : next)));
+    byService.forEach((id, counts) ->
+        endOf(state, id, counts)
+            .filter(end -> !now.isBefore(end))
+            .ifPresent(end ->
+                counts
+                    .heard()
+                    .merge(
+                        nodeId,
+                        new Heard(end, now, now),
+                        (known, next) ->
+                            known.end().equals(end) ? new Heard(end, known.first(), now) : next)));
   }
 
   /// The sum for each open canary, and for each comparison that has reports.
@@ -98,21 +93,17 @@ final class CanaryTally {
   List<SideCounts> sums(ClusterState state, Predicate<String> isRouted, Instant now) {
     follow(state);
     var sums = new ArrayList<SideCounts>();
-    byService.forEach(
-        (id, counts) -> {
-          var sum = sum(state, id, counts);
-          var completeAt =
-              endOf(state, id, counts)
-                  .filter(end -> !now.isBefore(end))
-                  .filter(
-                      end ->
-                          !isRouted.test(id)
-                              || (haveAllReported(state, counts, end)
-                                  && hasWatched(state, id, sum, now)));
-          var report =
-              new CanaryReport(id, counts.specVersion(), sum, List.of(), oldWaiting(counts));
-          sums.add(new SideCounts(report, completeAt));
-        });
+    byService.forEach((id, counts) -> {
+      var sum = sum(state, id, counts);
+      var completeAt =
+          endOf(state, id, counts)
+              .filter(end -> !now.isBefore(end))
+              .filter(end ->
+                  !isRouted.test(id)
+                      || (haveAllReported(state, counts, end) && hasWatched(state, id, sum, now)));
+      var report = new CanaryReport(id, counts.specVersion(), sum, List.of(), oldWaiting(counts));
+      sums.add(new SideCounts(report, completeAt));
+    });
     return sums;
   }
 
@@ -154,9 +145,8 @@ final class CanaryTally {
       }
       report
           .failed()
-          .forEach(
-              it ->
-                  named.putIfAbsent(it.id(), VisitorCounts.ofFailure(it.isOfNew(), it.percent())));
+          .forEach(it ->
+              named.putIfAbsent(it.id(), VisitorCounts.ofFailure(it.isOfNew(), it.percent())));
     }
     var visitors = named.values().stream().reduce(sum.visitors(percent), VisitorCounts::plus);
     return sum.withVisitors(Optional.of(visitors));

@@ -282,9 +282,8 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     scheduleFlush();
     if (batch.isAbout(Node.KIND)
         && Stream.of(Feature.CONTAINER_NAMES, Feature.STOPPED_CONTAINERS, Feature.LOCAL_RESTARTS)
-            .anyMatch(
-                it ->
-                    before.managersWithout(it).isEmpty() != after.managersWithout(it).isEmpty())) {
+            .anyMatch(it ->
+                before.managersWithout(it).isEmpty() != after.managersWithout(it).isEmpty())) {
       after.services().keySet().forEach(id -> touchTasks(after, id));
     }
     for (var task : new NodeTasks(after).toProbe(before, batch)) {
@@ -505,12 +504,11 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   /// the labels matter, but the container names of a Compose project depend on more of the spec.
   private static boolean looksSameToNodes(ClusterState before, Service service) {
     return before.service(service.id()).stream()
-        .allMatch(
-            old ->
-                service.rules().hasComposeLabels()
-                    ? old.spec().equals(service.spec())
-                        && old.replacedImages().equals(service.replacedImages())
-                    : old.labels().equals(service.labels()));
+        .allMatch(old ->
+            service.rules().hasComposeLabels()
+                ? old.spec().equals(service.spec())
+                    && old.replacedImages().equals(service.replacedImages())
+                : old.labels().equals(service.labels()));
   }
 
   private void touchTasks(ClusterState state, String serviceId) {
@@ -533,18 +531,17 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
   private void scheduleFlush() {
     if (!isFlushScheduled) {
       isFlushScheduled = true;
-      loop.execute(
-          () -> {
-            isFlushScheduled = false;
-            tables.flush();
-            var agentView = agentView();
-            sessions.forEach(
-                (id, session) -> session.sendChanges(store.state().tasksOfNode(id), agentView));
-            if (areJobsChanged) {
-              areJobsChanged = false;
-              sessions.forEach((id, session) -> session.sendJobs(CopyJobs.of(store.state(), id)));
-            }
-          });
+      loop.execute(() -> {
+        isFlushScheduled = false;
+        tables.flush();
+        var agentView = agentView();
+        sessions.forEach(
+            (id, session) -> session.sendChanges(store.state().tasksOfNode(id), agentView));
+        if (areJobsChanged) {
+          areJobsChanged = false;
+          sessions.forEach((id, session) -> session.sendJobs(CopyJobs.of(store.state(), id)));
+        }
+      });
     }
   }
 
@@ -615,10 +612,9 @@ public final class Dispatcher implements SessionHandler, Store.Listener {
     }
     session
         .volumes()
-        .filter(
-            list ->
-                VolumeReports.isNews(
-                    store.state(), node.id(), list.copies(), list.engineId(), list.rounds()))
+        .filter(list ->
+            VolumeReports.isNews(
+                store.state(), node.id(), list.copies(), list.engineId(), list.rounds()))
         .ifPresent(
             list -> leader.volumesSeen(node.id(), list.copies(), list.engineId(), list.rounds()));
   }

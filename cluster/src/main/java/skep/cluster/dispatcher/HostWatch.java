@@ -56,11 +56,10 @@ final class HostWatch {
   /// stays recorded, because it might return first.
   List<String> goneCopies(ClusterState state, Node node, long now) {
     return node.status().copies().stream()
-        .filter(
-            address -> {
-              var host = refused.get(key(node, address));
-              return now - (host == null ? 0 : host.lastNanos()) > GONE_NANOS;
-            })
+        .filter(address -> {
+          var host = refused.get(key(node, address));
+          return now - (host == null ? 0 : host.lastNanos()) > GONE_NANOS;
+        })
         .filter(address -> node.status().state() == NodeState.READY || hasJoined(state, address))
         .toList();
   }

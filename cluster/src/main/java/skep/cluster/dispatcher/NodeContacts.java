@@ -131,13 +131,12 @@ public final class NodeContacts {
     long askedAt = now();
     manager
         .managerStatus()
-        .ifPresent(
-            status -> {
-              var _ =
-                  ask.apply(status.addr())
-                      .thenAcceptAsync(
-                          reply -> reply.ifPresent(it -> take(manager.name(), it, askedAt)), loop);
-            });
+        .ifPresent(status -> {
+          var _ =
+              ask.apply(status.addr())
+                  .thenAcceptAsync(
+                      reply -> reply.ifPresent(it -> take(manager.name(), it, askedAt)), loop);
+        });
   }
 
   private void take(String manager, ManagerReport report, long askedAt) {
@@ -152,27 +151,24 @@ public final class NodeContacts {
           store
               .group()
               .member(node)
-              .flatMap(
-                  member -> {
-                    long own =
-                        member.sinceHeard().map(age -> now() - age.toMillis()).orElse(electedAt);
-                    return report
-                        .steadyContactMs(member.id())
-                        .map(age -> askedAt - age)
-                        .filter(at -> at > own + MARGIN);
-                  });
+              .flatMap(member -> {
+                long own = member.sinceHeard().map(age -> now() - age.toMillis()).orElse(electedAt);
+                return report
+                    .steadyContactMs(member.id())
+                    .map(age -> askedAt - age)
+                    .filter(at -> at > own + MARGIN);
+              });
       // Keep the first witness, since each change is a write.
       inGroup
           .or(() -> byAgent)
-          .ifPresent(
-              at ->
-                  witnesses.merge(
-                      node.id(),
-                      new Witness(manager, at),
-                      (old, next) ->
-                          old.name().equals(manager) || at - old.heardAt() > roundMillis() / 2
-                              ? next
-                              : old));
+          .ifPresent(at ->
+              witnesses.merge(
+                  node.id(),
+                  new Witness(manager, at),
+                  (old, next) ->
+                      old.name().equals(manager) || at - old.heardAt() > roundMillis() / 2
+                          ? next
+                          : old));
     }
   }
 

@@ -250,9 +250,8 @@ final class NodeSession {
         task.spec().containerSpec().files().forEach(file -> files.put(file.dataId(), file));
       }
     }
-    files.forEach(
-        (id, file) ->
-            fileData.apply(file).ifPresent(spec -> link.send(new AgentMessage.FileData(id, spec))));
+    files.forEach((id, file) ->
+        fileData.apply(file).ifPresent(spec -> link.send(new AgentMessage.FileData(id, spec))));
   }
 
   private void send(boolean whole, List<Task> tasks, List<String> removed) {

@@ -103,10 +103,9 @@ final class OverlayFeed {
       var now =
           state
               .object(Network.KIND, id)
-              .map(
-                  network ->
-                      OverlayRouter.network(
-                          state, network, services.getOrDefault(id, new TreeMap<>()).values()));
+              .map(network ->
+                  OverlayRouter.network(
+                      state, network, services.getOrDefault(id, new TreeMap<>()).values()));
       var before =
           Optional.ofNullable(now.isPresent() ? networks.put(id, now.get()) : networks.remove(id));
       if (!now.equals(before)) {
@@ -133,21 +132,19 @@ final class OverlayFeed {
   private void place(String serviceId, SortedMap<String, OverlayService> now) {
     var before = now.isEmpty() ? places.remove(serviceId) : places.put(serviceId, now);
     if (before != null) {
-      before.forEach(
-          (id, place) -> {
-            if (!now.containsKey(id)) {
-              touchedNetworks.add(id);
-              services.getOrDefault(id, new TreeMap<>()).remove(serviceId);
-            }
-          });
+      before.forEach((id, place) -> {
+        if (!now.containsKey(id)) {
+          touchedNetworks.add(id);
+          services.getOrDefault(id, new TreeMap<>()).remove(serviceId);
+        }
+      });
     }
-    now.forEach(
-        (id, place) -> {
-          if (before == null || !place.equals(before.get(id))) {
-            touchedNetworks.add(id);
-            services.computeIfAbsent(id, _ -> new TreeMap<>()).put(serviceId, place);
-          }
-        });
+    now.forEach((id, place) -> {
+      if (before == null || !place.equals(before.get(id))) {
+        touchedNetworks.add(id);
+        services.computeIfAbsent(id, _ -> new TreeMap<>()).put(serviceId, place);
+      }
+    });
   }
 
   private static void addMembers(OverlayNetwork network, Set<String> nodes) {

@@ -85,15 +85,14 @@ final class OverlayPublisher extends TablePublisher<OverlayPublisher.NodeOverlay
   @Override
   void flush(ClusterState state) {
     feed.update(state)
-        .ifPresent(
-            change -> {
-              for (var id : change.nodes()) {
-                var node = nodes.get(id);
-                if (node != null) {
-                  node.tell(change.table().of(id));
-                }
-              }
-            });
+        .ifPresent(change -> {
+          for (var id : change.nodes()) {
+            var node = nodes.get(id);
+            if (node != null) {
+              node.tell(change.table().of(id));
+            }
+          }
+        });
   }
 
   void served(String nodeId, OverlayServed report) {
@@ -135,20 +134,18 @@ final class OverlayPublisher extends TablePublisher<OverlayPublisher.NodeOverlay
   List<NetworkProblem> problems(ClusterState state) {
     var problems = new ArrayList<NetworkProblem>();
     var flushed = new TreeSet<String>();
-    nodes.forEach(
-        (nodeId, node) -> {
-          var name = state.node(nodeId).map(Node::name).orElse(nodeId);
-          node.problems.forEach(
-              (id, text) -> {
-                var network = state.object(Network.KIND, id).map(Network::name).orElse("");
-                if (id.isEmpty() || !network.isEmpty()) {
-                  problems.add(new NetworkProblem(nodeId, name, network, text, "", List.of()));
-                }
-              });
-          if (node.isFlushed) {
-            flushed.add(nodeId);
-          }
-        });
+    nodes.forEach((nodeId, node) -> {
+      var name = state.node(nodeId).map(Node::name).orElse(nodeId);
+      node.problems.forEach((id, text) -> {
+        var network = state.object(Network.KIND, id).map(Network::name).orElse("");
+        if (id.isEmpty() || !network.isEmpty()) {
+          problems.add(new NetworkProblem(nodeId, name, network, text, "", List.of()));
+        }
+      });
+      if (node.isFlushed) {
+        flushed.add(nodeId);
+      }
+    });
     for (var isEncrypted : List.of(false, true)) {
       var histories = new TreeMap<String, PathHistory>();
       nodes.forEach((id, node) -> histories.put(id, node.history(isEncrypted)));

@@ -85,12 +85,11 @@ final class SwarmMessages {
     return store
         .group()
         .leader()
-        .flatMap(
-            id ->
-                managerStatuses().stream()
-                    .filter(manager -> manager.raftId().equals(id))
-                    .map(ManagerStatus::addr)
-                    .findFirst());
+        .flatMap(id ->
+            managerStatuses().stream()
+                .filter(manager -> manager.raftId().equals(id))
+                .map(ManagerStatus::addr)
+                .findFirst());
   }
 
   private List<ManagerStatus> managerStatuses() {

@@ -50,9 +50,8 @@ public final class LineJoiner {
   /// The lines that are still open when the log ends.
   public List<LogPiece> end() {
     var pieces = new ArrayList<LogPiece>();
-    open.forEach(
-        (isError, line) ->
-            pieces.add(piece(line.time(), isError, line.bytes().toByteArray(), true)));
+    open.forEach((isError, line) ->
+        pieces.add(piece(line.time(), isError, line.bytes().toByteArray(), true)));
     open.clear();
     pieces.sort(Comparator.comparing(LogPiece::time));
     return pieces;

@@ -61,35 +61,32 @@ public final class MemoryVolumes implements EngineVolumes {
 
   @Override
   public CompletableFuture<Void> create(String name, SortedMap<String, String> labels) {
-    return host.call(
-        () -> {
-          create(name, Storage.LOCAL);
-          return null;
-        });
+    return host.call(() -> {
+      create(name, Storage.LOCAL);
+      return null;
+    });
   }
 
   @Override
   public CompletableFuture<Void> mark(String name, Marker marker, List<VolumeRound> rounds) {
-    return host.call(
-        () -> {
-          copies.put(
-              name,
-              new VolumeCopy(existing(name).storage(), Optional.of(marker), false, rounds, false));
-          return null;
-        });
+    return host.call(() -> {
+      copies.put(
+          name,
+          new VolumeCopy(existing(name).storage(), Optional.of(marker), false, rounds, false));
+      return null;
+    });
   }
 
   @Override
   public CompletableFuture<Void> remove(String name) {
-    return host.call(
-        () -> {
-          if (host.isInUse(name)) {
-            throw EngineException.refused("volume " + name + " is in use by a container");
-          }
-          copies.remove(name, existing(name));
-          watchers.forEach(Runnable::run);
-          return null;
-        });
+    return host.call(() -> {
+      if (host.isInUse(name)) {
+        throw EngineException.refused("volume " + name + " is in use by a container");
+      }
+      copies.remove(name, existing(name));
+      watchers.forEach(Runnable::run);
+      return null;
+    });
   }
 
   private VolumeCopy existing(String name) {
@@ -102,12 +99,11 @@ public final class MemoryVolumes implements EngineVolumes {
 
   @Override
   public CompletableFuture<List<VolumeUsage>> usage(Predicate<String> names) {
-    return host.call(
-        () ->
-            copies.keySet().stream()
-                .filter(names)
-                .map(name -> new VolumeUsage(name, "local", Optional.of(0L), Optional.empty()))
-                .toList());
+    return host.call(() ->
+        copies.keySet().stream()
+            .filter(names)
+            .map(name -> new VolumeUsage(name, "local", Optional.of(0L), Optional.empty()))
+            .toList());
   }
 
   @Override

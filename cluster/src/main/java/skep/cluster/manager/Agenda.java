@@ -48,12 +48,11 @@ final class Agenda {
   Dirty due(Instant now) {
     boolean isSetBack = now.isBefore(lastPass);
     lastPass = now;
-    wakeAt.forEach(
-        (service, at) -> {
-          if (isSetBack || !at.isAfter(now)) {
-            dirtyServices.add(service);
-          }
-        });
+    wakeAt.forEach((service, at) -> {
+      if (isSetBack || !at.isAfter(now)) {
+        dirtyServices.add(service);
+      }
+    });
     return new Dirty(dirtyServices, dirtyNodes, dirtyVolumes);
   }
 

@@ -147,29 +147,27 @@ public final class LeaderLoop implements Store.Listener {
   public CompletableFuture<Preview> preview(
       ControlRequest request, Optional<Author> author, Executor worker) {
     var reply = new CompletableFuture<Preview>();
-    loop.execute(
-        () -> {
-          if (!leadership.isReady()) {
-            reply.completeExceptionally(ControlException.noLeader());
-            return;
-          }
-          var before = store.state();
-          var group = store.group();
-          var lists = new TreeMap<>(volumeLists);
-          var now = loop.now();
-          worker.execute(
-              () -> {
-                if (reply.isDone()) {
-                  return; // The caller has given up.
-                }
-                try {
-                  reply.complete(computePreview(request, author, before, group, lists, now));
-                } catch (RuntimeException | StackOverflowError refusal) {
-                  // The exception is safe to catch, because the preview changes only its own draft.
-                  reply.completeExceptionally(refusal);
-                }
-              });
-        });
+    loop.execute(() -> {
+      if (!leadership.isReady()) {
+        reply.completeExceptionally(ControlException.noLeader());
+        return;
+      }
+      var before = store.state();
+      var group = store.group();
+      var lists = new TreeMap<>(volumeLists);
+      var now = loop.now();
+      worker.execute(() -> {
+        if (reply.isDone()) {
+          return; // The caller has given up.
+        }
+        try {
+          reply.complete(computePreview(request, author, before, group, lists, now));
+        } catch (RuntimeException | StackOverflowError refusal) {
+          // The exception is safe to catch, because the preview changes only its own draft.
+          reply.completeExceptionally(refusal);
+        }
+      });
+    });
     return reply;
   }
 
@@ -244,10 +242,9 @@ public final class LeaderLoop implements Store.Listener {
   private static void addVolumeLists(
       Draft draft, SortedMap<String, LeaderInput.VolumesSeen> lists, Instant now) {
     if (draft.batch().actions().stream()
-        .anyMatch(
-            action ->
-                action instanceof StoreAction.Put(Service service)
-                    && DataMounts.hasVolumes(service.spec().taskTemplate()))) {
+        .anyMatch(action ->
+            action instanceof StoreAction.Put(Service service)
+                && DataMounts.hasVolumes(service.spec().taskTemplate()))) {
       lists.values().forEach(new Observations(draft, now)::take);
     }
   }
@@ -300,15 +297,14 @@ public final class LeaderLoop implements Store.Listener {
   }
 
   private void enqueue(LeaderInput input) {
-    loop.execute(
-        () -> {
-          if (!leadership.isHeld() || queue.size() >= QUEUE_MAX) {
-            refuse(input);
-          } else {
-            queue.add(input);
-            schedulePass();
-          }
-        });
+    loop.execute(() -> {
+      if (!leadership.isHeld() || queue.size() >= QUEUE_MAX) {
+        refuse(input);
+      } else {
+        queue.add(input);
+        schedulePass();
+      }
+    });
   }
 
   private void refuse(LeaderInput input) {
@@ -338,13 +334,12 @@ public final class LeaderLoop implements Store.Listener {
   private void schedulePass() {
     if (!isPassScheduled) {
       isPassScheduled = true;
-      loop.execute(
-          () -> {
-            isPassScheduled = false;
-            if (leadership.isReady() && !isProposing) {
-              pass();
-            }
-          });
+      loop.execute(() -> {
+        isPassScheduled = false;
+        if (leadership.isReady() && !isProposing) {
+          pass();
+        }
+      });
     }
   }
 
@@ -458,9 +453,8 @@ public final class LeaderLoop implements Store.Listener {
         now,
         service ->
             inputs.stream()
-                .anyMatch(
-                    input ->
-                        input instanceof Asked it && Rollbacks.concerns(it.request(), service)));
+                .anyMatch(input ->
+                    input instanceof Asked it && Rollbacks.concerns(it.request(), service)));
     var plan = DeploymentKeeper.run(before, draft, dirty, now, pass);
     SupersededCopies.keep(before, draft, now);
     ImageRules.followServices(before, draft, now);
@@ -549,16 +543,14 @@ public final class LeaderLoop implements Store.Listener {
       List<Runnable> replies,
       List<Runnable> acks) {
     var _ =
-        written.whenComplete(
-            (state, failure) ->
-                loop.execute(
-                    () -> {
-                      if (failure != null) {
-                        onFailed(proposal, replies, acks, failure);
-                      } else {
-                        onCommitted(proposal, replies, acks);
-                      }
-                    }));
+        written.whenComplete((state, failure) ->
+            loop.execute(() -> {
+              if (failure != null) {
+                onFailed(proposal, replies, acks, failure);
+              } else {
+                onCommitted(proposal, replies, acks);
+              }
+            }));
   }
 
   /// Continues after one piece of the batch was committed. A large batch is written as several log

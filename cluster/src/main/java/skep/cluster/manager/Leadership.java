@@ -61,20 +61,18 @@ final class Leadership {
     var _ =
         store
             .readBarrier()
-            .whenComplete(
-                (state, failure) ->
-                    loop.execute(
-                        () -> {
-                          if (!isHeld || isReady || asked != reign) {
-                            return;
-                          }
-                          if (failure != null) {
-                            catchUpLater();
-                            return;
-                          }
-                          isReady = true;
-                          onReady.accept(state);
-                        }));
+            .whenComplete((state, failure) ->
+                loop.execute(() -> {
+                  if (!isHeld || isReady || asked != reign) {
+                    return;
+                  }
+                  if (failure != null) {
+                    catchUpLater();
+                    return;
+                  }
+                  isReady = true;
+                  onReady.accept(state);
+                }));
   }
 
   private void catchUpLater() {

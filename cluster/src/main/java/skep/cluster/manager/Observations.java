@@ -97,12 +97,11 @@ final class Observations {
     stored
         .filter(task -> task.nodeId().filter(nodeId::equals).isPresent())
         .filter(task -> advancesTask(task, status))
-        .ifPresent(
-            task -> {
-              var next = ContainerOrders.reported(draft.state(), task, status);
-              ReplacedImages.record(draft, task, next);
-              draft.put(next.withUpdatedAt(now));
-            });
+        .ifPresent(task -> {
+          var next = ContainerOrders.reported(draft.state(), task, status);
+          ReplacedImages.record(draft, task, next);
+          draft.put(next.withUpdatedAt(now));
+        });
   }
 
   private static final int ADDRESSES_MAX = 100;
@@ -172,11 +171,10 @@ final class Observations {
                 status
                     .manual()
                     .filter(_ -> canStore(Feature.STOPPED_CONTAINERS))
-                    .map(
-                        it ->
-                            it.limited(
-                                isPlausibleTime(it.since()) ? it.since() : Instant.EPOCH,
-                                text -> Limits.shortened(text, Limits.TASK_TEXT_MAX))))
+                    .map(it ->
+                        it.limited(
+                            isPlausibleTime(it.since()) ? it.since() : Instant.EPOCH,
+                            text -> Limits.shortened(text, Limits.TASK_TEXT_MAX))))
             .withRestarts(
                 status
                     .restarts()
@@ -226,16 +224,15 @@ final class Observations {
     draft
         .state()
         .node(nodeId)
-        .ifPresent(
-            node -> {
-              // Behind NAT, the leader's own agent connects over loopback. Other nodes cannot use
-              // that address, so store the manager's advertised address.
-              boolean isLocal = address.equals("127.0.0.1") && node.managerStatus().isPresent();
-              var status = node.status().seen(state, message, isLocal ? node.address() : address);
-              if (!status.equals(node.status())) {
-                draft.put(node.withStatus(status).withUpdatedAt(now));
-              }
-            });
+        .ifPresent(node -> {
+          // Behind NAT, the leader's own agent connects over loopback. Other nodes cannot use
+          // that address, so store the manager's advertised address.
+          boolean isLocal = address.equals("127.0.0.1") && node.managerStatus().isPresent();
+          var status = node.status().seen(state, message, isLocal ? node.address() : address);
+          if (!status.equals(node.status())) {
+            draft.put(node.withStatus(status).withUpdatedAt(now));
+          }
+        });
   }
 
   /// Stores why a manager has no vote. A message about an earlier Raft id of the node is ignored.
@@ -243,16 +240,14 @@ final class Observations {
     draft
         .state()
         .node(nodeId)
-        .ifPresent(
-            node ->
-                node.managerStatus()
-                    .filter(manager -> manager.raftId().equals(raftId))
-                    .filter(manager -> !manager.message().equals(message))
-                    .ifPresent(
-                        manager ->
-                            draft.put(
-                                node.withManagerStatus(Optional.of(manager.withMessage(message)))
-                                    .withUpdatedAt(now))));
+        .ifPresent(node ->
+            node.managerStatus()
+                .filter(manager -> manager.raftId().equals(raftId))
+                .filter(manager -> !manager.message().equals(message))
+                .ifPresent(manager ->
+                    draft.put(
+                        node.withManagerStatus(Optional.of(manager.withMessage(message)))
+                            .withUpdatedAt(now))));
   }
 
   void volumes(

@@ -83,15 +83,13 @@ final class WriteProbe {
       var _ =
           store
               .probe()
-              .whenComplete(
-                  (_, failure) ->
-                      loop.execute(
-                          () -> {
-                            isProbing = false;
-                            if (failure == null && writtenNanos.isPresent()) {
-                              written();
-                            }
-                          }));
+              .whenComplete((_, failure) ->
+                  loop.execute(() -> {
+                    isProbing = false;
+                    if (failure == null && writtenNanos.isPresent()) {
+                      written();
+                    }
+                  }));
     }
   }
 }

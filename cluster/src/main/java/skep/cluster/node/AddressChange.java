@@ -34,12 +34,11 @@ final class AddressChange {
     // An interface that lost an address keeps its last record until a successor appears.
     saved
         .interfaces()
-        .forEach(
-            (address, name) -> {
-              if (lostOn.contains(name)) {
-                seen.put(address, name);
-              }
-            });
+        .forEach((address, name) -> {
+          if (lostOn.contains(name)) {
+            seen.put(address, name);
+          }
+        });
     return moved.withInterfaces(seen);
   }
 

@@ -90,18 +90,17 @@ final class AddressKeeper {
         || !isDialling.compareAndSet(false, true)) {
       return;
     }
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            if (isRecorded(parts)) {
-              followNat(parts, row.get());
-            } else {
-              announce(parts, row.get());
-            }
-          } finally {
-            isDialling.set(false);
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      try {
+        if (isRecorded(parts)) {
+          followNat(parts, row.get());
+        } else {
+          announce(parts, row.get());
+        }
+      } finally {
+        isDialling.set(false);
+      }
+    });
   }
 
   /// A request for a certificate carries the advertised address, and the leader records it.
@@ -128,13 +127,12 @@ final class AddressKeeper {
             || row.description().addresses().stream()
                 .anyMatch(own -> own.startsWith(seen.host() + "/"));
     if (!isKnown && answersAt(parts, row, seen) && !answersAt(parts, row, advertised)) {
-      thread.later(
-          () ->
-              member
-                  .parts()
-                  .map(Parts::saved)
-                  .filter(saved -> saved.advertiseAddress().equals(advertised))
-                  .ifPresent(saved -> member.readdress(saved.at(saved.listenAddress(), seen))));
+      thread.later(() ->
+          member
+              .parts()
+              .map(Parts::saved)
+              .filter(saved -> saved.advertiseAddress().equals(advertised))
+              .ifPresent(saved -> member.readdress(saved.at(saved.listenAddress(), seen))));
     }
   }
 
@@ -146,13 +144,12 @@ final class AddressKeeper {
     var parts =
         member
             .parts()
-            .orElseThrow(
-                () ->
-                    new ControlException(
-                        Kind.NOT_IN_SWARM,
-                        member.condition().error().isEmpty()
-                            ? SwarmTexts.NOT_PART
-                            : member.condition().error()));
+            .orElseThrow(() ->
+                new ControlException(
+                    Kind.NOT_IN_SWARM,
+                    member.condition().error().isEmpty()
+                        ? SwarmTexts.NOT_PART
+                        : member.condition().error()));
     var host = Addresses.ofThisHost();
     var saved =
         request.advertiseAddr().isEmpty() ? parts.saved() : advertising(parts, host, request);

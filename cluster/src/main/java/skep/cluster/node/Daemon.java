@@ -143,10 +143,9 @@ public final class Daemon implements AutoCloseable {
     public CompletableFuture<ApiResponse> call(String address, ApiRequest request, Duration limit) {
       return client()
           .map(known -> known.call(address, request, limit))
-          .orElseGet(
-              () ->
-                  CompletableFuture.failedFuture(
-                      new ControlException(Kind.NO_MANAGER, "this node is in no swarm")));
+          .orElseGet(() ->
+              CompletableFuture.failedFuture(
+                  new ControlException(Kind.NO_MANAGER, "this node is in no swarm")));
     }
 
     /// One client per membership: another swarm means other certificates.

@@ -116,14 +116,13 @@ public final class DaemonMain {
     Runtime.getRuntime()
         .addShutdownHook(
             Thread.ofPlatform()
-                .unstarted(
-                    () -> {
-                      started
-                          .completeOnTimeout(Optional.empty(), START_SECONDS, TimeUnit.SECONDS)
-                          .join()
-                          .ifPresent(DaemonMain::stop);
-                      stopped.complete("");
-                    }));
+                .unstarted(() -> {
+                  started
+                      .completeOnTimeout(Optional.empty(), START_SECONDS, TimeUnit.SECONDS)
+                      .join()
+                      .ifPresent(DaemonMain::stop);
+                  stopped.complete("");
+                }));
     Optional<Daemon> daemon = Optional.empty();
     try {
       daemon =

@@ -185,14 +185,13 @@ public final class Demo implements AutoCloseable {
     Thread.ofPlatform()
         .daemon(true)
         .name("demo-night")
-        .start(
-            () -> {
-              try {
-                night.writeRest(store);
-              } catch (IOException e) {
-                System.getLogger(Demo.class.getName()).log(Level.DEBUG, "the demo has ended", e);
-              }
-            });
+        .start(() -> {
+          try {
+            night.writeRest(store);
+          } catch (IOException e) {
+            System.getLogger(Demo.class.getName()).log(Level.DEBUG, "the demo has ended", e);
+          }
+        });
   }
 
   /// For a demo that has the whole screen: this process logs nothing any more, and until {@link

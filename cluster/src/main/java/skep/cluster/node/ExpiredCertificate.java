@@ -33,10 +33,9 @@ record ExpiredCertificate(NodeIdentity identity, List<String> managers, InstantS
                 + " FILE\" works too. Then \"skep bootstrap apply\" brings the other nodes back."
             : SwarmTexts.EXPIRED_ANYWHERE;
     return alternativeToRecovery()
-        .orElseGet(
-            () ->
-                "%s If this host's clock (%s) is wrong, set it and restart skep instead."
-                    .formatted(noManager, clock.instant().truncatedTo(ChronoUnit.SECONDS)));
+        .orElseGet(() ->
+            "%s If this host's clock (%s) is wrong, set it and restart skep instead."
+                .formatted(noManager, clock.instant().truncatedTo(ChronoUnit.SECONDS)));
   }
 
   /// What to do instead of a recovery, which would stop the managers that still work; empty if no
@@ -49,14 +48,13 @@ record ExpiredCertificate(NodeIdentity identity, List<String> managers, InstantS
                 Optional.of(ClockDifference.of(clock.instant(), standing.time()))
                     .filter(ClockDifference::isNoteworthy)
                     .map(skew -> skew.text(address) + ", then restart skep"))
-        .or(
-            () ->
-                firstAnswer(
-                    SwarmTls.trusting(identity.roots(), clock),
-                    (address, _) ->
-                        Optional.of(
-                            "%s The manager %s has a valid certificate."
-                                .formatted(SwarmTexts.EXPIRED, address))));
+        .or(() ->
+            firstAnswer(
+                SwarmTls.trusting(identity.roots(), clock),
+                (address, _) ->
+                    Optional.of(
+                        "%s The manager %s has a valid certificate."
+                            .formatted(SwarmTexts.EXPIRED, address))));
   }
 
   /// Asks all managers at once.
@@ -65,13 +63,12 @@ record ExpiredCertificate(NodeIdentity identity, List<String> managers, InstantS
     try (var client = new JoinClient(tls, Duration.ofSeconds(RESPONSE_SECONDS))) {
       var responses =
           managers.stream()
-              .map(
-                  address ->
-                      client
-                          .standing(address, "")
-                          .orTimeout(RESPONSE_SECONDS, TimeUnit.SECONDS)
-                          .thenApply(standing -> meaning.apply(address, standing))
-                          .exceptionally(_ -> Optional.empty()))
+              .map(address ->
+                  client
+                      .standing(address, "")
+                      .orTimeout(RESPONSE_SECONDS, TimeUnit.SECONDS)
+                      .thenApply(standing -> meaning.apply(address, standing))
+                      .exceptionally(_ -> Optional.empty()))
               .toList();
       return responses.stream().flatMap(response -> response.join().stream()).findFirst();
     }

@@ -73,11 +73,10 @@ final class MemberMessages implements AgentListener, Renewal.Listener, GroupStor
   @Override
   public void trust(AgentMessage.Trust trust) {
     currentParts()
-        .ifPresent(
-            parts -> {
-              parts.trust().follow(trust);
-              parts.renewal().adopt(trust.rootsPem(), trust.issuer());
-            });
+        .ifPresent(parts -> {
+          parts.trust().follow(trust);
+          parts.renewal().adopt(trust.rootsPem(), trust.issuer());
+        });
   }
 
   @Override
@@ -104,14 +103,13 @@ final class MemberMessages implements AgentListener, Renewal.Listener, GroupStor
   @Override
   public void certified(NodeIdentity identity, boolean hasNewKey) {
     currentParts()
-        .ifPresent(
-            parts -> {
-              parts.agent().certified(identity.tlsInfo());
-              if (hasNewKey) {
-                parts.manager().ifPresent(ManagerRuntime::reconnect);
-              }
-              parts.manager().ifPresent(ManagerRuntime::checkRoots);
-            });
+        .ifPresent(parts -> {
+          parts.agent().certified(identity.tlsInfo());
+          if (hasNewKey) {
+            parts.manager().ifPresent(ManagerRuntime::reconnect);
+          }
+          parts.manager().ifPresent(ManagerRuntime::checkRoots);
+        });
   }
 
   @Override

@@ -466,12 +466,11 @@ final class Membership {
     var now = parts;
     parts = Optional.empty();
     metrics.close();
-    now.ifPresent(
-        running -> {
-          running.closeAgent();
-          running.manager().ifPresent(ManagerRuntime::close);
-          running.trust().close();
-        });
+    now.ifPresent(running -> {
+      running.closeAgent();
+      running.manager().ifPresent(ManagerRuntime::close);
+      running.trust().close();
+    });
   }
 
   /// Stops, and forgets the swarm. The files of a manager that is outdated or whose log is damaged

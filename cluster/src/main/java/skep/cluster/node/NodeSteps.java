@@ -108,11 +108,10 @@ final class NodeSteps {
   }
 
   void failed(RestartPause pause, Throwable cause) {
-    thread.later(
-        () -> {
-          pause.because(cause);
-          followPlan();
-        });
+    thread.later(() -> {
+      pause.because(cause);
+      followPlan();
+    });
   }
 
   /// The manager has left its group, because it could not write its log. Like one with a damaged

@@ -65,11 +65,10 @@ final class NodeThread implements AutoCloseable {
   /// Runs `body` and waits for its end; what is given meanwhile comes after it.
   void await(FileTask body) throws IOException {
     var done =
-        thread.submit(
-            () -> {
-              body.run();
-              return null;
-            });
+        thread.submit(() -> {
+          body.run();
+          return null;
+        });
     try {
       done.get();
     } catch (ExecutionException e) {
@@ -86,12 +85,11 @@ final class NodeThread implements AutoCloseable {
   /// Does nothing when the daemon is stopping.
   void later(Runnable task) {
     try {
-      thread.execute(
-          () -> {
-            if (!isClosing) {
-              task.run();
-            }
-          });
+      thread.execute(() -> {
+        if (!isClosing) {
+          task.run();
+        }
+      });
     } catch (RejectedExecutionException stopping) {
       LOG.log(Level.DEBUG, "stopping");
     }

@@ -88,16 +88,15 @@ final class Recovery implements RecoveryControl {
   }
 
   private CompletableFuture<Recovered> recoverAt(String advertiseAddr) {
-    return thread.run(
-        () -> {
-          var running = running();
-          var saved = running.saved();
-          return beginNewEpoch(
-              running,
-              advertiseAddr.isEmpty()
-                  ? saved.advertiseAddress()
-                  : Addresses.ofThisHost().advertise(advertiseAddr, saved.listenAddress()));
-        });
+    return thread.run(() -> {
+      var running = running();
+      var saved = running.saved();
+      return beginNewEpoch(
+          running,
+          advertiseAddr.isEmpty()
+              ? saved.advertiseAddress()
+              : Addresses.ofThisHost().advertise(advertiseAddr, saved.listenAddress()));
+    });
   }
 
   @Override
@@ -109,26 +108,25 @@ final class Recovery implements RecoveryControl {
 
   @Override
   public CompletableFuture<Recovered> restore(RestoreRequest request) {
-    return thread.run(
-        () -> {
-          member.requireOutside();
-          var restoring = Restoring.of(request, Addresses.ofThisHost(), clock);
-          member.begin(
-              restoring.identity(),
-              restoring.saved(),
-              restoring.epoch(),
-              () -> {
-                try (var log = RaftLog.open(directory.logStorage(member.keys()))) {
-                  log.found(
-                      restoring.saved().raftId(),
-                      restoring.epoch(),
-                      StoreCodec.snapshot(restoring.state()));
-                }
-              });
-          member.finish();
-          tell(restoring.oldManagers());
-          return new Recovered(restoring.identity().nodeId(), restoring.epoch(), "");
-        });
+    return thread.run(() -> {
+      member.requireOutside();
+      var restoring = Restoring.of(request, Addresses.ofThisHost(), clock);
+      member.begin(
+          restoring.identity(),
+          restoring.saved(),
+          restoring.epoch(),
+          () -> {
+            try (var log = RaftLog.open(directory.logStorage(member.keys()))) {
+              log.found(
+                  restoring.saved().raftId(),
+                  restoring.epoch(),
+                  StoreCodec.snapshot(restoring.state()));
+            }
+          });
+      member.finish();
+      tell(restoring.oldManagers());
+      return new Recovered(restoring.identity().nodeId(), restoring.epoch(), "");
+    });
   }
 
   @Override
@@ -140,10 +138,9 @@ final class Recovery implements RecoveryControl {
   public CompletableFuture<List<VolumeGeneration>> ownVolumes() {
     return thread
         .run(member::parts)
-        .thenApply(
-            parts ->
-                parts.orElseThrow(
-                    () -> new ControlException(Kind.NOT_IN_SWARM, "this node runs no agent")))
+        .thenApply(parts ->
+            parts.orElseThrow(
+                () -> new ControlException(Kind.NOT_IN_SWARM, "this node runs no agent")))
         .thenCompose(parts -> parts.agent().generations());
   }
 
@@ -154,11 +151,10 @@ final class Recovery implements RecoveryControl {
 
   @Override
   public CompletableFuture<Void> rejoin(RejoinTicket ticket) {
-    return thread.run(
-        () -> {
-          new Rejoining(directory, member, clock).rejoin(ticket);
-          return null;
-        });
+    return thread.run(() -> {
+      new Rejoining(directory, member, clock).rejoin(ticket);
+      return null;
+    });
   }
 
   /// A manager's parts, if this node has them.

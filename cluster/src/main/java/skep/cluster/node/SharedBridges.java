@@ -88,11 +88,10 @@ final class SharedBridges implements AutoCloseable {
       }
     }
     return CompletableFuture.allOf(steps.toArray(CompletableFuture[]::new))
-        .thenApply(
-            _ -> {
-              answerWaiting();
-              return problems;
-            });
+        .thenApply(_ -> {
+          answerWaiting();
+          return problems;
+        });
   }
 
   private synchronized void made(BridgeNetwork bridge) {
@@ -101,13 +100,12 @@ final class SharedBridges implements AutoCloseable {
 
   private CompletableFuture<Void> noted(
       CompletableFuture<Void> step, String networkId, Map<String, String> problems) {
-    return step.exceptionally(
-        failure -> {
-          synchronized (this) {
-            problems.put(networkId, Failures.message(failure));
-          }
-          return null;
-        });
+    return step.exceptionally(failure -> {
+      synchronized (this) {
+        problems.put(networkId, Failures.message(failure));
+      }
+      return null;
+    });
   }
 
   private synchronized CompletableFuture<TaskNetworks> join(String node, Task task) {
@@ -116,13 +114,12 @@ final class SharedBridges implements AutoCloseable {
     answerWaiting();
     return late.result()
         .completeOnTimeout(TaskNetworks.NONE, TABLE_SECONDS, TimeUnit.SECONDS)
-        .thenApply(
-            networks -> {
-              if (networks.attachments().size() < task.networks().size()) {
-                throw EngineException.refused("a network of the task is not there");
-              }
-              return networks;
-            });
+        .thenApply(networks -> {
+          if (networks.attachments().size() < task.networks().size()) {
+            throw EngineException.refused("a network of the task is not there");
+          }
+          return networks;
+        });
   }
 
   private synchronized void answerWaiting() {

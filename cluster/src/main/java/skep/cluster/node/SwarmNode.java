@@ -96,34 +96,32 @@ final class SwarmNode implements NodeControl, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> readdress(ReaddressRequest request) {
-    return thread.run(
-        () -> {
-          addresses.readdress(request);
-          return null;
-        });
+    return thread.run(() -> {
+      addresses.readdress(request);
+      return null;
+    });
   }
 
   @Override
   public CompletableFuture<Void> unlock(String given) {
-    return thread.run(
-        () -> {
-          var local = member.condition().local();
-          if (local != LocalState.LOCKED) {
-            throw local == LocalState.INACTIVE
-                ? new ControlException(Kind.NOT_IN_SWARM, SwarmTexts.NOT_PART)
-                : new ControlException(Kind.EXISTS, SwarmTexts.NOT_LOCKED);
-          }
-          if (!member.keys().unlock(parsed(given))) {
-            throw new ControlException(Kind.UNAUTHENTICATED, SwarmTexts.WRONG_KEY);
-          }
-          try {
-            member.startUnlocked();
-          } catch (IOException e) {
-            member.failed(Failures.message(e));
-            throw new ControlException(Kind.NOT_IN_SWARM, Failures.message(e));
-          }
-          return null;
-        });
+    return thread.run(() -> {
+      var local = member.condition().local();
+      if (local != LocalState.LOCKED) {
+        throw local == LocalState.INACTIVE
+            ? new ControlException(Kind.NOT_IN_SWARM, SwarmTexts.NOT_PART)
+            : new ControlException(Kind.EXISTS, SwarmTexts.NOT_LOCKED);
+      }
+      if (!member.keys().unlock(parsed(given))) {
+        throw new ControlException(Kind.UNAUTHENTICATED, SwarmTexts.WRONG_KEY);
+      }
+      try {
+        member.startUnlocked();
+      } catch (IOException e) {
+        member.failed(Failures.message(e));
+        throw new ControlException(Kind.NOT_IN_SWARM, Failures.message(e));
+      }
+      return null;
+    });
   }
 
   private static UnlockKey parsed(String given) {
@@ -139,86 +137,82 @@ final class SwarmNode implements NodeControl, AutoCloseable {
     if (request.forceNewCluster()) {
       return recovery.forceNewCluster(request).thenApply(recovered -> recovered.id());
     }
-    return thread.run(
-        () -> {
-          member.requireOutside();
-          var founding = Founding.of(request, Addresses.ofThisHost(), settings.minCertExpiry());
-          member.begin(founding.identity(), founding.saved(), Epoch.FIRST, () -> {});
-          try {
-            founding.writeFirstEntry(manager().orElseThrow());
-            member.finish();
-          } catch (ControlException e) {
-            var reason = founding.whyUnconnected();
-            member.forgetSwarm();
-            throw new IOException(reason, e);
-          } catch (IOException | InterruptedException | RuntimeException e) {
-            member.forgetSwarm();
-            throw e;
-          }
-          return founding.identity().nodeId();
-        });
+    return thread.run(() -> {
+      member.requireOutside();
+      var founding = Founding.of(request, Addresses.ofThisHost(), settings.minCertExpiry());
+      member.begin(founding.identity(), founding.saved(), Epoch.FIRST, () -> {});
+      try {
+        founding.writeFirstEntry(manager().orElseThrow());
+        member.finish();
+      } catch (ControlException e) {
+        var reason = founding.whyUnconnected();
+        member.forgetSwarm();
+        throw new IOException(reason, e);
+      } catch (IOException | InterruptedException | RuntimeException e) {
+        member.forgetSwarm();
+        throw e;
+      }
+      return founding.identity().nodeId();
+    });
   }
 
   @Override
   public CompletableFuture<Void> join(JoinRequest request) {
-    return thread.run(
-        () -> {
-          member.requireOutside();
-          member.setCondition(LocalState.PENDING, "");
-          try {
-            var joined = Joining.join(request, Addresses.ofThisHost(), directory.hostId());
-            // It lasts before it runs: a manager that got a vote must not forget its swarm.
-            member.begin(joined.identity(), joined.saved(), joined.epoch(), directory::finish);
-            member.awaitActive();
-          } catch (IOException | RuntimeException e) {
-            if (member.parts().isEmpty()) {
-              member.forgetSwarm();
-            }
-            throw e;
-          }
-          return null;
-        });
+    return thread.run(() -> {
+      member.requireOutside();
+      member.setCondition(LocalState.PENDING, "");
+      try {
+        var joined = Joining.join(request, Addresses.ofThisHost(), directory.hostId());
+        // It lasts before it runs: a manager that got a vote must not forget its swarm.
+        member.begin(joined.identity(), joined.saved(), joined.epoch(), directory::finish);
+        member.awaitActive();
+      } catch (IOException | RuntimeException e) {
+        if (member.parts().isEmpty()) {
+          member.forgetSwarm();
+        }
+        throw e;
+      }
+      return null;
+    });
   }
 
   @Override
   public CompletableFuture<String> leave(boolean force) {
-    return thread.run(
-        () -> {
-          mayLeave(force);
-          var now = member.parts();
-          if (now.isPresent()) {
-            if (now.get().agent().isCopy()) {
-              directory.forgetHostId();
-            } else {
-              resign(now.get());
-            }
-            now.get().agent().leave();
-          }
-          return member.forgetSwarm();
-        });
+    return thread.run(() -> {
+      mayLeave(force);
+      var now = member.parts();
+      if (now.isPresent()) {
+        if (now.get().agent().isCopy()) {
+          directory.forgetHostId();
+        } else {
+          resign(now.get());
+        }
+        now.get().agent().leave();
+      }
+      return member.forgetSwarm();
+    });
   }
 
   @Override
   public CompletableFuture<DryRun> dryRun(Step step) {
-    return thread.run(
-        () -> {
-          var hostname = info().join().description().hostname();
-          var dryRun = new MembershipDryRun(hostname, Addresses.ofThisHost());
-          return switch (step) {
-            case Step.Init(var request) -> {
-              member.requireOutside();
-              yield dryRun.init(request);
-            }
-            case Step.Join(var request) -> {
-              member.requireOutside();
-              yield dryRun.join(request);
-            }
-            case Step.Leave(var force) -> {
-              mayLeave(force);
-              yield dryRun.leave(member.manager().isPresent());
-            }
-          };
-        });
+    return thread.run(() -> {
+      var hostname = info().join().description().hostname();
+      var dryRun = new MembershipDryRun(hostname, Addresses.ofThisHost());
+      return switch (step) {
+        case Step.Init(var request) -> {
+          member.requireOutside();
+          yield dryRun.init(request);
+        }
+        case Step.Join(var request) -> {
+          member.requireOutside();
+          yield dryRun.join(request);
+        }
+        case Step.Leave(var force) -> {
+          mayLeave(force);
+          yield dryRun.leave(member.manager().isPresent());
+        }
+      };
+    });
   }
 
   private void mayLeave(boolean force) {
@@ -321,10 +315,9 @@ final class SwarmNode implements NodeControl, AutoCloseable {
   public List<String> failingJobs() {
     return member
         .parts()
-        .map(
-            now ->
-                Stream.concat(now.agent().failingJobs().stream(), now.trust().problems().stream())
-                    .toList())
+        .map(now ->
+            Stream.concat(now.agent().failingJobs().stream(), now.trust().problems().stream())
+                .toList())
         .orElse(List.of());
   }
 

@@ -235,12 +235,11 @@ public final class OverlayNames {
       byName(
               service,
               task -> ContainerNames.numbered(stack, service.name(), task.slot()).orElse(""))
-          .forEach(
-              (name, ips) -> {
-                var found = Addresses.empty();
-                found.add(ips);
-                scopes.forEach(scope -> names.putIfAbsent(new Name(scope, name), found));
-              });
+          .forEach((name, ips) -> {
+            var found = Addresses.empty();
+            found.add(ips);
+            scopes.forEach(scope -> names.putIfAbsent(new Name(scope, name), found));
+          });
     }
 
     private void add(OverlayService service) {

@@ -83,11 +83,10 @@ public final class HttpProbe {
     }
     var isLate = new AtomicBoolean();
     CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .execute(
-            () -> {
-              isLate.set(true);
-              Closeables.closeQuietly(socket);
-            });
+        .execute(() -> {
+          isLate.set(true);
+          Closeables.closeQuietly(socket);
+        });
     try (socket) {
       var channel = isTls ? withTls(socket, request.host()) : socket;
       channel.getOutputStream().write(text(request).getBytes(UTF_8));

@@ -315,11 +315,10 @@ final class AuthenticatedTcp extends TCP {
         return;
       }
       ScopedValue.where(TARGET, target.get())
-          .call(
-              () -> {
-                send.run();
-                return true;
-              });
+          .call(() -> {
+            send.run();
+            return true;
+          });
     }
 
     private interface ThrowingRunnable {

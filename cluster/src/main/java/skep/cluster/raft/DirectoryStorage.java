@@ -111,14 +111,13 @@ public final class DirectoryStorage implements LogStorage {
 
   @Override
   public void forceAcksSoon() {
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            forceAcks();
-          } catch (IOException e) {
-            LOG.log(Level.DEBUG, "closed meanwhile, or the next write fails too", e);
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      try {
+        forceAcks();
+      } catch (IOException e) {
+        LOG.log(Level.DEBUG, "closed meanwhile, or the next write fails too", e);
+      }
+    });
   }
 
   @Override

@@ -92,18 +92,14 @@ public final class GroupStore implements Store, GroupMembers, RaftStateMachine, 
     return failing(
         groupOrFail()
             .propose(command)
-            .thenApply(
-                applied -> {
-                  if (applied.result()[0] == CONFLICT) {
-                    throw new StoreException.Conflict(
-                        new String(
-                            applied.result(),
-                            1,
-                            applied.result().length - 1,
-                            StandardCharsets.UTF_8));
-                  }
-                  return state;
-                }));
+            .thenApply(applied -> {
+              if (applied.result()[0] == CONFLICT) {
+                throw new StoreException.Conflict(
+                    new String(
+                        applied.result(), 1, applied.result().length - 1, StandardCharsets.UTF_8));
+              }
+              return state;
+            }));
   }
 
   @Override

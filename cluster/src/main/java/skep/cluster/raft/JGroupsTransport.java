@@ -213,10 +213,9 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
   }
 
   private void connect() throws IOException {
-    channel.addAddressGenerator(
-        () ->
-            ExtendedUUID.randomUUID(config.self())
-                .put(JGroupsMessages.MEMBER_ID, config.self().getBytes(UTF_8)));
+    channel.addAddressGenerator(() ->
+        ExtendedUUID.randomUUID(config.self())
+            .put(JGroupsMessages.MEMBER_ID, config.self().getBytes(UTF_8)));
     channel.name(config.self());
     channel.setDiscardOwnMessages(true);
     channel.setReceiver(new Inbox());
@@ -253,11 +252,10 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
     config
         .advertise()
         .filter(address -> !address.equals(config.listen()))
-        .ifPresent(
-            address -> {
-              tcp.setExternalAddr(address.getAddress());
-              tcp.setExternalPort(address.getPort());
-            });
+        .ifPresent(address -> {
+          tcp.setExternalAddr(address.getAddress());
+          tcp.setExternalPort(address.getPort());
+        });
     config.peers().values().forEach(peer -> seeds.add(physical(peer)));
     if (seeds.isEmpty()) {
       seeds.add(physical(config.advertise().orElse(config.listen())));
@@ -372,14 +370,13 @@ public final class JGroupsTransport implements RaftTransport, AutoCloseable {
     SortedSet<String> within(Duration limit) {
       var ids = new TreeSet<String>();
       long now = System.nanoTime();
-      lastContactNanos.forEach(
-          (id, at) -> {
-            boolean isGone =
-                Optional.ofNullable(leftNanos.get(id)).filter(left -> left - at >= 0).isPresent();
-            if (!isGone && now - at < limit.toNanos()) {
-              ids.add(id);
-            }
-          });
+      lastContactNanos.forEach((id, at) -> {
+        boolean isGone =
+            Optional.ofNullable(leftNanos.get(id)).filter(left -> left - at >= 0).isPresent();
+        if (!isGone && now - at < limit.toNanos()) {
+          ids.add(id);
+        }
+      });
       return ids;
     }
 

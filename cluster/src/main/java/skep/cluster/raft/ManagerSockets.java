@@ -202,12 +202,11 @@ final class ManagerSockets extends TLS {
       var done = new CompletableFuture<Void>();
       var _ =
           done.orTimeout(HANDSHAKE_LIMIT_MS, MILLISECONDS)
-              .whenComplete(
-                  (_, error) -> {
-                    if (error != null) {
-                      close(accepted);
-                    }
-                  });
+              .whenComplete((_, error) -> {
+                if (error != null) {
+                  close(accepted);
+                }
+              });
       try {
         var socket = handshake.secure(accepted);
         if (!done.complete(null) || !ready.offer(socket)) {

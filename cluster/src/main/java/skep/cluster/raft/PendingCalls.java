@@ -37,15 +37,14 @@ final class PendingCalls {
     long number = nextNumber++;
     calls.put(number, new Call(result, loop.nanoTime() + limit.toNanos()));
     var _ =
-        call.whenComplete(
-            (ordered, error) -> {
-              calls.remove(number);
-              if (error == null) {
-                onDone.accept(ordered);
-              } else {
-                result.completeExceptionally(translated(error));
-              }
-            });
+        call.whenComplete((ordered, error) -> {
+          calls.remove(number);
+          if (error == null) {
+            onDone.accept(ordered);
+          } else {
+            result.completeExceptionally(translated(error));
+          }
+        });
   }
 
   /// Fails the calls whose time limit has passed. They are in the order of their deadlines.
@@ -67,9 +66,8 @@ final class PendingCalls {
 
   private void fail(long number, String why) {
     Optional.ofNullable(calls.remove(number))
-        .ifPresent(
-            call ->
-                call.result().completeExceptionally(new RaftGroupException.OutcomeUnknown(why)));
+        .ifPresent(call ->
+            call.result().completeExceptionally(new RaftGroupException.OutcomeUnknown(why)));
   }
 
   private record Call(CompletableFuture<?> result, long deadlineNanos) {}

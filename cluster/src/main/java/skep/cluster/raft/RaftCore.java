@@ -113,25 +113,22 @@ final class RaftCore implements Transport {
 
   /// @param onFailure called with the reason if this manager cannot start
   void start(Consumer<Throwable> onFailure) {
-    inline(
-        () -> {
-          var _ =
-              node.start()
-                  .whenComplete(
-                      (_, error) -> {
-                        // A failed log has closed this core, and is reported separately.
-                        if (error != null && !isClosed()) {
-                          onFailure.accept(error);
-                        }
-                      });
-        });
+    inline(() -> {
+      var _ =
+          node.start()
+              .whenComplete((_, error) -> {
+                // A failed log has closed this core, and is reported separately.
+                if (error != null && !isClosed()) {
+                  onFailure.accept(error);
+                }
+              });
+    });
   }
 
   void terminate() {
-    inline(
-        () -> {
-          var _ = node.terminate();
-        });
+    inline(() -> {
+      var _ = node.terminate();
+    });
   }
 
   /// Runs `work`, and MicroRaft's tasks at once; see {@link LoopExecutor#inline}.
@@ -172,11 +169,10 @@ final class RaftCore implements Transport {
     }
     ports
         .loop()
-        .execute(
-            () -> {
-              queued.decrementAndGet();
-              executor.inline(() -> handle(message));
-            });
+        .execute(() -> {
+          queued.decrementAndGet();
+          executor.inline(() -> handle(message));
+        });
   }
 
   /// Time since the last message of each other manager. Any thread.
@@ -256,12 +252,10 @@ final class RaftCore implements Transport {
   private void takeSnapshot() {
     ports
         .loop()
-        .execute(
-            () ->
-                inline(
-                    () -> {
-                      var _ = node.takeSnapshot();
-                    }));
+        .execute(() ->
+            inline(() -> {
+              var _ = node.takeSnapshot();
+            }));
   }
 
   /// A linearizable read without content: only its completion matters.

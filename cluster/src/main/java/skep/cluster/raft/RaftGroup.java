@@ -206,12 +206,11 @@ public final class RaftGroup {
     var done = new CompletableFuture<Void>();
     ports
         .loop()
-        .execute(
-            () -> {
-              core.terminate();
-              stop("this manager was stopped");
-              done.complete(null);
-            });
+        .execute(() -> {
+          core.terminate();
+          stop("this manager was stopped");
+          done.complete(null);
+        });
     return done;
   }
 
@@ -418,17 +417,16 @@ public final class RaftGroup {
     long now = clock.millis();
     report
         .getHeartbeatTimestamps()
-        .forEach(
-            (member, at) -> {
-              long match = log.getFollowerMatchIndices().getOrDefault(member, 0L);
-              followers.put(
-                  ModelCodec.idOf(member),
-                  new GroupStatus.Follower(
-                      match,
-                      log.getLastLogOrSnapshotIndex() - match,
-                      clock.real(Math.max(0, now - at)),
-                      stuck(ModelCodec.idOf(member), match, now)));
-            });
+        .forEach((member, at) -> {
+          long match = log.getFollowerMatchIndices().getOrDefault(member, 0L);
+          followers.put(
+              ModelCodec.idOf(member),
+              new GroupStatus.Follower(
+                  match,
+                  log.getLastLogOrSnapshotIndex() - match,
+                  clock.real(Math.max(0, now - at)),
+                  stuck(ModelCodec.idOf(member), match, now)));
+        });
     reportedMillis = now;
     return new GroupStatus(
         config.self(),

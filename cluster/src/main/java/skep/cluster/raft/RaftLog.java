@@ -275,10 +275,9 @@ public final class RaftLog implements RaftStore, Closeable {
     boolean isKnown =
         state
             .endpoint()
-            .filter(
-                e ->
-                    e.getLocalEndpoint().equals(endpoint.getLocalEndpoint())
-                        && e.isVoting() == endpoint.isVoting())
+            .filter(e ->
+                e.getLocalEndpoint().equals(endpoint.getLocalEndpoint())
+                    && e.isVoting() == endpoint.isVoting())
             .isPresent();
     if (!isKnown) {
       write(LogState.endpointRecord(endpoint), () -> state.endpoint(endpoint));
@@ -362,21 +361,20 @@ public final class RaftLog implements RaftStore, Closeable {
   }
 
   private void force() throws IOException {
-    guarded(
-        () -> {
-          if (records.isForced()) {
-            return;
-          }
-          writeListener.run();
-          isSettled = !records.isTailCopied();
-          if (isSettled) {
-            records.force();
-            acks.settle(records.ack(state.end()));
-          } else {
-            acks.write(records.ack(state.end()));
-            records.force();
-          }
-        });
+    guarded(() -> {
+      if (records.isForced()) {
+        return;
+      }
+      writeListener.run();
+      isSettled = !records.isTailCopied();
+      if (isSettled) {
+        records.force();
+        acks.settle(records.ack(state.end()));
+      } else {
+        acks.write(records.ack(state.end()));
+        records.force();
+      }
+    });
   }
 
   /// Updates the {@link AckRecord}, and rewrites the log when there is a new data key; call it
@@ -409,26 +407,25 @@ public final class RaftLog implements RaftStore, Closeable {
 
   private void rewrite(int level) throws IOException {
     rewriteListener.run();
-    guarded(
-        () -> {
-          LogFile created = storage.create();
-          var rewritten = LogRecords.begin(created, level, storage.keys().current());
-          try {
-            state.writeAll(record -> appendUnchecked(rewritten, record));
-          } catch (UncheckedIOException e) {
-            created.close();
-            throw e.getCause();
-          }
-          rewritten.force();
-          // Written before the file becomes the log; the previous page still describes the old
-          // file.
-          acks.settle(rewritten.ack(state.end()));
-          storage.replace(created);
-          records.file().close();
-          records = rewritten;
-          isSettled = true;
-          isRewriteDue = false;
-        });
+    guarded(() -> {
+      LogFile created = storage.create();
+      var rewritten = LogRecords.begin(created, level, storage.keys().current());
+      try {
+        state.writeAll(record -> appendUnchecked(rewritten, record));
+      } catch (UncheckedIOException e) {
+        created.close();
+        throw e.getCause();
+      }
+      rewritten.force();
+      // Written before the file becomes the log; the previous page still describes the old
+      // file.
+      acks.settle(rewritten.ack(state.end()));
+      storage.replace(created);
+      records.file().close();
+      records = rewritten;
+      isSettled = true;
+      isRewriteDue = false;
+    });
   }
 
   private static void appendUnchecked(LogRecords records, byte[] record) {

@@ -100,10 +100,9 @@ final class SeriesSums {
   /// @param recordedSince earlier minutes are not missing; they are before the record
   List<StatsSeries> series(long recordedSince) {
     return subjects.values().stream()
-        .flatMap(
-            ofKind ->
-                ofKind.values().stream()
-                    .sorted(Comparator.comparing(subject -> subject.name, NaturalOrder.ORDER)))
+        .flatMap(ofKind ->
+            ofKind.values().stream()
+                .sorted(Comparator.comparing(subject -> subject.name, NaturalOrder.ORDER)))
         .map(subject -> subject.series(recordedSince))
         .toList();
   }

@@ -140,9 +140,8 @@ public record StatsQueries(
     return ended.stream()
         .sorted(Comparator.comparingLong(Episode::first))
         .skip(Math.max(0, ended.size() - INCIDENTS_MAX))
-        .map(
-            one ->
-                new Incident(startOf(one.first), startOf(one.last + 1), shown.apply(one.problem)))
+        .map(one ->
+            new Incident(startOf(one.first), startOf(one.last + 1), shown.apply(one.problem)))
         .toList();
   }
 

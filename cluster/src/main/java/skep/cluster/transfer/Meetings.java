@@ -59,13 +59,12 @@ final class Meetings {
   /// Uses up a node's part of a grant, and returns the receiver of its connection.
   Optional<Consumer<DaemonDialer.Connection>> admit(String grantId, String nodeId) {
     return claim(new Key(grantId, nodeId), Step.ADMITTED)
-        .map(
-            arrival ->
-                connection -> {
-                  if (!arrival.connection.complete(connection)) {
-                    Closeables.closeQuietly(connection);
-                  }
-                });
+        .map(arrival ->
+            connection -> {
+              if (!arrival.connection.complete(connection)) {
+                Closeables.closeQuietly(connection);
+              }
+            });
   }
 
   /// Waits for a node's connection, which the caller then owns.

@@ -33,19 +33,17 @@ public final class TransferRules {
           UsedTrees.isNeededOn(state, nodeId, request.param(TreeExchange.TREE));
       case PushedImages.SEND ->
           PushedImage.idIn(request.param(PushedImages.IMAGE))
-              .filter(
-                  id ->
-                      ImageCopies.isNeededOn(state, nodeId, id)
-                          || CopyImages.isNeededOn(state, nodeId, id))
+              .filter(id ->
+                  ImageCopies.isNeededOn(state, nodeId, id)
+                      || CopyImages.isNeededOn(state, nodeId, id))
               .isPresent();
       case VOLUME_COPY ->
           CopyJobs.of(state, nodeId).stream()
               .filter(job -> job.action().isRound() && job.copy().nodeId().equals(request.node()))
-              .anyMatch(
-                  job ->
-                      job.copy().id().equals(request.param(COPY_PARAM))
-                          && String.join(",", job.volumes().keySet())
-                              .equals(request.param(VOLUMES_PARAM)));
+              .anyMatch(job ->
+                  job.copy().id().equals(request.param(COPY_PARAM))
+                      && String.join(",", job.volumes().keySet())
+                          .equals(request.param(VOLUMES_PARAM)));
       default -> false;
     };
   }
@@ -69,16 +67,15 @@ public final class TransferRules {
     return Optional.of(target)
         .filter(listens)
         .or(() -> Optional.of(source).filter(listens))
-        .orElseGet(
-            () -> {
-              List<Node> relays =
-                  state.nodes().values().stream()
-                      .filter(listens)
-                      .filter(node -> !node.id().equals(leader.id()))
-                      .filter(node -> node.status().state() == NodeState.READY)
-                      .filter(node -> node.description().level() >= leader.description().level())
-                      .toList();
-              return relays.isEmpty() ? leader : relays.get(Math.floorMod(spread, relays.size()));
-            });
+        .orElseGet(() -> {
+          List<Node> relays =
+              state.nodes().values().stream()
+                  .filter(listens)
+                  .filter(node -> !node.id().equals(leader.id()))
+                  .filter(node -> node.status().state() == NodeState.READY)
+                  .filter(node -> node.description().level() >= leader.description().level())
+                  .toList();
+          return relays.isEmpty() ? leader : relays.get(Math.floorMod(spread, relays.size()));
+        });
   }
 }

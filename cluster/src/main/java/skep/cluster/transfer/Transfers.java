@@ -215,14 +215,13 @@ public final class Transfers implements AutoCloseable {
 
   private void start(Work work) {
     try {
-      threads.execute(
-          () -> {
-            try {
-              work.run();
-            } catch (IOException e) {
-              LOG.log(Level.INFO, () -> "a transfer did not start: " + Failures.message(e));
-            }
-          });
+      threads.execute(() -> {
+        try {
+          work.run();
+        } catch (IOException e) {
+          LOG.log(Level.INFO, () -> "a transfer did not start: " + Failures.message(e));
+        }
+      });
     } catch (RejectedExecutionException stopping) {
       // The other end times out.
     }

@@ -86,12 +86,11 @@ public final class WebSocketConnector implements SessionConnector, AutoCloseable
           .connect(link, request, new PeerReader(link))
           .thenCompose(_ -> link.opened())
           .orTimeout(settings.connectTimeout().toMillis(), TimeUnit.MILLISECONDS)
-          .whenComplete(
-              (_, failure) -> {
-                if (failure != null) {
-                  link.abandon();
-                }
-              });
+          .whenComplete((_, failure) -> {
+            if (failure != null) {
+              link.abandon();
+            }
+          });
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }

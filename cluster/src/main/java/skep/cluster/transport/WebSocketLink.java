@@ -73,14 +73,13 @@ public final class WebSocketLink implements SessionLink, Session.Listener {
 
   /// The caller no longer waits for the connection.
   void abandon() {
-    loop.execute(
-        () -> {
-          if (isAnnounced) {
-            abort();
-          } else {
-            closed.set(true);
-          }
-        });
+    loop.execute(() -> {
+      if (isAnnounced) {
+        abort();
+      } else {
+        closed.set(true);
+      }
+    });
   }
 
   /// On the client's end, the peer is known only after the handshake.
@@ -157,18 +156,17 @@ public final class WebSocketLink implements SessionLink, Session.Listener {
       isPeerLocal = PeerAddress.of(remote, open.getLocalSocketAddress()).isLocal();
     }
     session = open;
-    loop.execute(
-        () -> {
-          if (closed.get()) {
-            open.disconnect();
-            return;
-          }
-          isAnnounced = true;
-          handler.opened(this);
-          opened.complete(this);
-          listen();
-          watch();
-        });
+    loop.execute(() -> {
+      if (closed.get()) {
+        open.disconnect();
+        return;
+      }
+      isAnnounced = true;
+      handler.opened(this);
+      opened.complete(this);
+      listen();
+      watch();
+    });
   }
 
   @Override
@@ -184,13 +182,12 @@ public final class WebSocketLink implements SessionLink, Session.Listener {
       close(StatusCode.BAD_DATA, ascii.substring(0, Math.min(ascii.length(), REASON_MAX)));
       return;
     }
-    loop.execute(
-        () -> {
-          if (!closed.get()) {
-            handler.received(this, message);
-            listen();
-          }
-        });
+    loop.execute(() -> {
+      if (!closed.get()) {
+        handler.received(this, message);
+        listen();
+      }
+    });
   }
 
   @Override
@@ -263,12 +260,11 @@ public final class WebSocketLink implements SessionLink, Session.Listener {
       return;
     }
     // On the loop, so that it comes after the announcement of the connection.
-    loop.execute(
-        () -> {
-          if (closed.compareAndSet(false, true) && isAnnounced) {
-            handler.closed(this);
-          }
-        });
+    loop.execute(() -> {
+      if (closed.compareAndSet(false, true) && isAnnounced) {
+        handler.closed(this);
+      }
+    });
   }
 
   @Override

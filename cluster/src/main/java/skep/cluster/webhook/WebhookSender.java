@@ -33,14 +33,13 @@ public final class WebhookSender implements NoticeSender {
     var result = new CompletableFuture<Delivery>();
     Thread.ofVirtual()
         .name("skep-webhook")
-        .start(
-            () -> {
-              try {
-                result.complete(post(URI.create(url), notice));
-              } finally {
-                result.complete(new Delivery("the sender has failed"));
-              }
-            });
+        .start(() -> {
+          try {
+            result.complete(post(URI.create(url), notice));
+          } finally {
+            result.complete(new Delivery("the sender has failed"));
+          }
+        });
     return result;
   }
 

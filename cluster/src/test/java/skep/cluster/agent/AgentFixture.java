@@ -112,15 +112,14 @@ abstract class AgentFixture implements AgentListener {
         };
     maxOpenCalls = Math.max(maxOpenCalls, ++openCalls);
     return after(delay)
-        .thenCompose(
-            _ -> {
-              openCalls--;
-              var result =
-                  isDown
-                      ? failedFuture(EngineException.unreachable("engine is down"))
-                      : rules.getOrDefault(call.name(), Gate.Call::pass).apply(call);
-              return (CompletableFuture<?>) result;
-            });
+        .thenCompose(_ -> {
+          openCalls--;
+          var result =
+              isDown
+                  ? failedFuture(EngineException.unreachable("engine is down"))
+                  : rules.getOrDefault(call.name(), Gate.Call::pass).apply(call);
+          return (CompletableFuture<?>) result;
+        });
   }
 
   CompletableFuture<Void> after(Duration delay) {

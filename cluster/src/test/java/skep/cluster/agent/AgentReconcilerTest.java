@@ -54,9 +54,8 @@ class AgentReconcilerTest {
     step.report().ifPresent(CauseChecks::checkProduced);
     return step.report()
         .map(status -> status.state().name())
-        .or(
-            () ->
-                step.operation().map(op -> op.getClass().getSimpleName().toLowerCase(Locale.ROOT)))
+        .or(() ->
+            step.operation().map(op -> op.getClass().getSimpleName().toLowerCase(Locale.ROOT)))
         .orElse("-");
   }
 

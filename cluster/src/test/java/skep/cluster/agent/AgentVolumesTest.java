@@ -92,19 +92,19 @@ class AgentVolumesTest extends AgentFixture {
   @CsvSource(
       textBlock =
           """
-      NEW,      absent,   v2,       RUNNING,   ''
-      NEW,      unmarked, v2,       RUNNING,   ''
-      EXISTING, absent,   absent,   PREPARING, volume data-1 is missing
-      EXISTING, unmarked, v2,       RUNNING,   ''
-      EXISTING, w1,       v2,       RUNNING,   ''
-      EXISTING, w3,       w3,       RUNNING,   ''
-      MARKED,   absent,   absent,   PREPARING, is missing
-      MARKED,   unmarked, unmarked, PREPARING, was replaced
-      MARKED,   w2,       w2,       PREPARING, was replaced
-      MARKED,   v1,       v1,       PREPARING, an older copy
-      MARKED,   v2,       v2,       RUNNING,   ''
-      MARKED,   v3,       v3,       RUNNING,   ''
-      """)
+          NEW,      absent,   v2,       RUNNING,   ''
+          NEW,      unmarked, v2,       RUNNING,   ''
+          EXISTING, absent,   absent,   PREPARING, volume data-1 is missing
+          EXISTING, unmarked, v2,       RUNNING,   ''
+          EXISTING, w1,       v2,       RUNNING,   ''
+          EXISTING, w3,       w3,       RUNNING,   ''
+          MARKED,   absent,   absent,   PREPARING, is missing
+          MARKED,   unmarked, unmarked, PREPARING, was replaced
+          MARKED,   w2,       w2,       PREPARING, was replaced
+          MARKED,   v1,       v1,       PREPARING, an older copy
+          MARKED,   v2,       v2,       RUNNING,   ''
+          MARKED,   v3,       v3,       RUNNING,   ''
+          """)
   void a_task_runs_only_on_the_claimed_data(
       HomeState claim, String before, String after, TaskState state, String error) {
     disk.putAll(disk(before));

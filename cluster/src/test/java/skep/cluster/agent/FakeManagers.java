@@ -143,9 +143,8 @@ final class FakeManagers implements SessionConnector {
     link.deliver(new AgentMessage.Welcome(HEARTBEAT, ADDRESSES, level, ""));
     var assigned =
         tasks.values().stream()
-            .map(
-                task ->
-                    Optional.ofNullable(statuses.get(task.id())).map(task::withStatus).orElse(task))
+            .map(task ->
+                Optional.ofNullable(statuses.get(task.id())).map(task::withStatus).orElse(task))
             .toList();
     link.deliver(new AgentMessage.Assignments(1, true, assigned, List.of()));
   }

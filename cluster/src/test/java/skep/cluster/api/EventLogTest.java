@@ -51,14 +51,13 @@ class EventLogTest {
     var waiter =
         Thread.ofPlatform()
             .daemon()
-            .start(
-                () -> {
-                  try {
-                    log.awaitNewer(Long.MAX_VALUE, Duration.ofDays(1), isCancelled::get);
-                  } catch (InterruptedException _) {
-                    Thread.currentThread().interrupt();
-                  }
-                });
+            .start(() -> {
+              try {
+                log.awaitNewer(Long.MAX_VALUE, Duration.ofDays(1), isCancelled::get);
+              } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+              }
+            });
     Await.await("it waits", () -> waiter.getState() == Thread.State.TIMED_WAITING);
 
     isCancelled.set(true);

@@ -90,11 +90,10 @@ class MadeUpKindTest {
             Runnable::run,
             "0.1",
             LoginAccount.NONE);
-    manager.write(
-        draft -> {
-          draft.put(Moon.of("m1", "io", "new"));
-          draft.put(Moon.of("m2", "europa", "full"));
-        });
+    manager.write(draft -> {
+      draft.put(Moon.of("m1", "io", "new"));
+      draft.put(Moon.of("m2", "europa", "full"));
+    });
   }
 
   @AfterEach

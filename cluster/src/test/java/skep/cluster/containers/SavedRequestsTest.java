@@ -141,12 +141,11 @@ class SavedRequestsTest implements RequestSource {
 
     assertThat(Directories.list(directory))
         .hasSize(5)
-        .allSatisfy(
-            each -> {
-              assertThat(Files.size(each)).isLessThanOrEqualTo(20 << 20);
-              assertThat(Files.getPosixFilePermissions(each))
-                  .isEqualTo(PosixFilePermissions.fromString("rw-------"));
-            });
+        .allSatisfy(each -> {
+          assertThat(Files.size(each)).isLessThanOrEqualTo(20 << 20);
+          assertThat(Files.getPosixFilePermissions(each))
+              .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        });
   }
 
   @Test

@@ -87,12 +87,10 @@ class AdoptionTest {
         var sender = TransferStream.over(pair.near(), "receiver");
         var receiver = TransferStream.over(pair.far(), "sender")) {
       var _ =
-          executor.submit(
-              () -> {
-                store.receive(
-                    reference, Optional.empty(), new LayerExchange(receiver), (_, _) -> {});
-                return true;
-              });
+          executor.submit(() -> {
+            store.receive(reference, Optional.empty(), new LayerExchange(receiver), (_, _) -> {});
+            return true;
+          });
 
       assertThat(new LayerExchange(sender).offer(config, List.of())).containsExactly(LAYER);
     }

@@ -57,12 +57,10 @@ class InterruptedLoadTest {
 
   @Test
   void after_a_crash_the_image_is_removed() throws IOException {
-    assertThatThrownBy(
-            () ->
-                load(
-                    _ -> {
-                      throw new IllegalStateException("power cut");
-                    }))
+    assertThatThrownBy(() ->
+            load(_ -> {
+              throw new IllegalStateException("power cut");
+            }))
         .hasMessage("power cut");
     assertThat(engine.tags).containsExactly(TAG);
 
@@ -74,12 +72,10 @@ class InterruptedLoadTest {
   @Test
   void layers_that_have_lost_their_image_are_removed_from_the_classic_store() throws IOException {
     engine.isContainerd = false;
-    assertThatThrownBy(
-            () ->
-                load(
-                    _ -> {
-                      throw new IllegalStateException("power cut");
-                    }))
+    assertThatThrownBy(() ->
+            load(_ -> {
+              throw new IllegalStateException("power cut");
+            }))
         .hasMessage("power cut");
     engine.tags.clear();
 
@@ -91,12 +87,10 @@ class InterruptedLoadTest {
 
   @Test
   void an_image_that_cannot_be_synced_is_removed() {
-    assertThatThrownBy(
-            () ->
-                load(
-                    _ -> {
-                      throw new IOException("I/O error");
-                    }))
+    assertThatThrownBy(() ->
+            load(_ -> {
+              throw new IOException("I/O error");
+            }))
         .hasMessage("I/O error");
 
     assertThat(engine.tags).isEmpty();

@@ -29,12 +29,11 @@ class SpareImagesTest {
   void the_oldest_go_until_the_rest_fits(String images, long missingGib, String removed) {
     var spare =
         Stream.of(images.split(" ", -1))
-            .map(
-                text ->
-                    new SpareImage(
-                        text.substring(0, 1),
-                        Long.parseLong(text.replaceAll("\\D", "")) << 30,
-                        text.endsWith("!")))
+            .map(text ->
+                new SpareImage(
+                    text.substring(0, 1),
+                    Long.parseLong(text.replaceAll("\\D", "")) << 30,
+                    text.endsWith("!")))
             .toList();
 
     var excess = SpareImages.excess(spare, missingGib << 30);

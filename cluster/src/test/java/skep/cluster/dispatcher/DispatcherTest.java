@@ -685,11 +685,8 @@ class DispatcherTest {
 
   private static List<String> logins(List<AgentMessage> received) {
     return received.stream()
-        .flatMap(
-            message ->
-                message instanceof Assignments given
-                    ? given.tasks().stream()
-                    : Stream.<Task>empty())
+        .flatMap(message ->
+            message instanceof Assignments given ? given.tasks().stream() : Stream.<Task>empty())
         .flatMap(task -> task.spec().containerSpec().pullOptions().stream())
         .map(PullOptions::registryAuth)
         .distinct()

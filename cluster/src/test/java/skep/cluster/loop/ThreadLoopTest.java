@@ -29,11 +29,10 @@ final class ThreadLoopTest {
     var ran = new AtomicInteger();
     try (var loop = new ThreadLoop("test", failure::complete)) {
       var given = new CountDownLatch(1);
-      loop.execute(
-          () -> {
-            awaitQuietly(given, false);
-            throw new IllegalStateException("bug");
-          });
+      loop.execute(() -> {
+        awaitQuietly(given, false);
+        throw new IllegalStateException("bug");
+      });
       loop.execute(ran::incrementAndGet);
       loop.schedule(Duration.ZERO, ran::incrementAndGet);
       given.countDown();
@@ -53,11 +52,10 @@ final class ThreadLoopTest {
   private static CountDownLatch block(ThreadLoop loop, boolean hasTimeout) {
     var begun = new CompletableFuture<Thread>();
     var end = new CountDownLatch(1);
-    loop.execute(
-        () -> {
-          begun.complete(Thread.currentThread());
-          awaitQuietly(end, hasTimeout);
-        });
+    loop.execute(() -> {
+      begun.complete(Thread.currentThread());
+      awaitQuietly(end, hasTimeout);
+    });
     var state = hasTimeout ? Thread.State.TIMED_WAITING : Thread.State.WAITING;
     await("the task waits", () -> begun.join().getState() == state);
     return end;

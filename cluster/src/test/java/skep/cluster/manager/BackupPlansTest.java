@@ -84,7 +84,8 @@ class BackupPlansTest {
         volume,
         """
         "VolumeOptions":{"Labels":{"skep.backup.repo":"/backups",
-        "skep.backup.password-secret":"pw","skep.backup.schedule":"%s"}}"""
+        "skep.backup.password-secret":"pw","skep.backup.schedule":"%s"}}\
+        """
             .formatted(schedule));
   }
 
@@ -147,13 +148,12 @@ class BackupPlansTest {
   @Test
   void a_backup_on_request_counts_for_a_later_plan_with_its_repository() {
     Map.of("data", "/backups", "keys", "/elsewhere")
-        .forEach(
-            (volume, repository) -> {
-              var options = new TreeMap<>(Map.of("repo", repository, "password-secret", "pw"));
-              ask(volume, new BackupChange.StartRun(options));
-              succeed(volume);
-              schedule(volume);
-            });
+        .forEach((volume, repository) -> {
+          var options = new TreeMap<>(Map.of("repo", repository, "password-secret", "pw"));
+          ask(volume, new BackupChange.StartRun(options));
+          succeed(volume);
+          schedule(volume);
+        });
 
     assertThat(stored("data").lastPlanned()).isPresent();
     assertThat(new VolumeView(world.state()).find("wal").backup().orElseThrow().volume())
@@ -368,11 +368,9 @@ class BackupPlansTest {
     var volumes = new TreeMap<String, BackedUpVolume>();
     run.source()
         .markers()
-        .forEach(
-            (name, marker) ->
-                volumes.put(
-                    name,
-                    new BackedUpVolume(marker.id(), name.equals("data") ? dataBytes : walBytes)));
+        .forEach((name, marker) ->
+            volumes.put(
+                name, new BackedUpVolume(marker.id(), name.equals("data") ? dataBytes : walBytes)));
     var now = new BackupRetention(run.id(), dataBytes + walBytes, volumes, "", List.of());
     var hold =
         RetentionGuard.previous(stored("data"))

@@ -333,12 +333,11 @@ class ChangeHistoryTest {
   void a_crash_loop_is_one_entry_until_it_pauses_or_the_service_changes() {
     create();
     long written =
-        pass(
-            draft -> {
-              for (int i = 0; i < 1_000; i++) {
-                draft.put(failed("task: non-zero exit (1)"));
-              }
-            });
+        pass(draft -> {
+          for (int i = 0; i < 1_000; i++) {
+            draft.put(failed("task: non-zero exit (1)"));
+          }
+        });
     var last = failed("task: non-zero exit (2)");
     pass(draft -> draft.put(last));
     pass(draft -> draft.put(last.withDesiredState(TaskState.SHUTDOWN)));
@@ -364,11 +363,9 @@ class ChangeHistoryTest {
     for (int kills : List.of(1, 1, 4)) {
       var container =
           new Task.ContainerStatus("c", 1, 0).withOomKills(Optional.of(new OomKills(kills, now)));
-      pass(
-          draft ->
-              draft.put(
-                  running.withStatus(
-                      running.status().withContainerStatus(Optional.of(container)))));
+      pass(draft ->
+          draft.put(
+              running.withStatus(running.status().withContainerStatus(Optional.of(container)))));
       pass(draft -> draft.put(failed(TaskHealth.INTERRUPTED)));
     }
 

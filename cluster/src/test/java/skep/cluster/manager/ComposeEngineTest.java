@@ -143,7 +143,8 @@ class ComposeEngineTest {
       boolean isProject, String volume, String label, String expected) {
     var mount =
         """
-        {"Type":"volume","Source":"%s","Target":"/d","VolumeOptions":{"Labels":{"%s":"shop"}}}"""
+        {"Type":"volume","Source":"%s","Target":"/d","VolumeOptions":{"Labels":{"%s":"shop"}}}\
+        """
             .formatted(volume, label);
     swarm.deploy(isProject ? project(spec("db", 1, mount)) : spec("db", 1, mount));
 

@@ -27,10 +27,8 @@ record CopyingNodes(DataWorld swarm) {
   /// Of the nodes that are ready, without the pulls that accompany standby rounds.
   List<CopyJob> jobs() {
     return allJobs().stream()
-        .filter(
-            job ->
-                facts().standbys().stream()
-                    .noneMatch(s -> job.id().equals(s.roundId() + "-images")))
+        .filter(job ->
+            facts().standbys().stream().noneMatch(s -> job.id().equals(s.roundId() + "-images")))
         .toList();
   }
 
@@ -90,14 +88,13 @@ record CopyingNodes(DataWorld swarm) {
   /// Rounds into `copy` that the home has not recorded.
   List<VolumeRound> unseenRounds(String home, CopyLocation copy, String... names) {
     return Stream.of(names)
-        .map(
-            name ->
-                new VolumeRound(
-                    copy.id(),
-                    name,
-                    swarm.facts().marker(home, name).orElseThrow(),
-                    9,
-                    swarm.world.now()))
+        .map(name ->
+            new VolumeRound(
+                copy.id(),
+                name,
+                swarm.facts().marker(home, name).orElseThrow(),
+                9,
+                swarm.world.now()))
         .toList();
   }
 

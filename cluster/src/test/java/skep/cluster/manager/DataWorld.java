@@ -209,10 +209,9 @@ final class DataWorld {
       world.state().tasksOfNode(node.id()).values().stream()
           .filter(task -> task.state() == TaskState.RUNNING)
           .flatMap(task -> facts().mounts(task).stream())
-          .forEach(
-              user ->
-                  disk.putIfAbsent(
-                      user.volume(), new VolumeCopy(user.use().storage(), Optional.empty())));
+          .forEach(user ->
+              disk.putIfAbsent(
+                  user.volume(), new VolumeCopy(user.use().storage(), Optional.empty())));
       if (VolumeFacts.canReport(node)) {
         for (var claim : NodeOrders.claims(world.state(), node.id())) {
           disk.computeIfPresent(
@@ -258,9 +257,8 @@ final class DataWorld {
     return String.join(
         " ",
         live(service).stream()
-            .map(
-                task ->
-                    task.status().err().isEmpty() ? task.nodeId().orElse("-") : task.status().err())
+            .map(task ->
+                task.status().err().isEmpty() ? task.nodeId().orElse("-") : task.status().err())
             .toList());
   }
 

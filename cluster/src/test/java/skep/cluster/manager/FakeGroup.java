@@ -91,21 +91,19 @@ public final class FakeGroup implements GroupMembers {
     if (isVoter(id)) {
       staysAlive(group().quorum().minus(!dead.contains(id)));
     }
-    return change(
-        () -> {
-          voters.remove(id);
-          removed.add(id);
-        });
+    return change(() -> {
+      voters.remove(id);
+      removed.add(id);
+    });
   }
 
   @Override
   public CompletableFuture<Void> transferLeadership(String id) {
     assertThat(isVoter(id)).isTrue();
-    return change(
-        () -> {
-          handedTo.add(id);
-          self = id;
-        });
+    return change(() -> {
+      handedTo.add(id);
+      self = id;
+    });
   }
 
   private static void staysAlive(Quorum after) {

@@ -248,15 +248,14 @@ class FileVersionsTest {
 
     assertThatThrownBy(() -> update(spec))
         .hasMessageEndingWith("config site has no data of version nosuch any more");
-    assertThatThrownBy(
-            () ->
-                ask(
-                    new ControlRequest.UpdateFile(
-                        Config.KIND,
-                        "site",
-                        config().version().index(),
-                        StoredObjects.file("other", "eA=="),
-                        false)))
+    assertThatThrownBy(() ->
+            ask(
+                new ControlRequest.UpdateFile(
+                    Config.KIND,
+                    "site",
+                    config().version().index(),
+                    StoredObjects.file("other", "eA=="),
+                    false)))
         .hasMessageContaining("renaming a config is not supported");
   }
 

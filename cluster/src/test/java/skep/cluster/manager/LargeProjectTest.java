@@ -55,28 +55,26 @@ class LargeProjectTest {
 
   @Test
   void the_check_of_who_owns_the_new_volumes_reads_the_swarm_once() {
-    assertLinear(
-        state -> {
-          var added =
-              state.services().values().stream()
-                  .map(it -> it.withSpec(DataWorld.spec(it.name(), 1, it.name() + "_new")))
-                  .toList();
-          return () -> assertThat(DeployerInputs.check(state, state, added, false)).isEmpty();
-        });
+    assertLinear(state -> {
+      var added =
+          state.services().values().stream()
+              .map(it -> it.withSpec(DataWorld.spec(it.name(), 1, it.name() + "_new")))
+              .toList();
+      return () -> assertThat(DeployerInputs.check(state, state, added, false)).isEmpty();
+    });
   }
 
   @Test
   void the_users_of_all_volumes_are_found_with_one_search_for_stopped_services() {
-    assertLinear(
-        state ->
-            () -> {
-              var facts = new VolumeFacts(state);
-              assertThat(
-                      facts.names().stream()
-                          .mapToInt(name -> facts.usersIncludingStopped(name).size())
-                          .sum())
-                  .isEqualTo(state.services().size());
-            });
+    assertLinear(state ->
+        () -> {
+          var facts = new VolumeFacts(state);
+          assertThat(
+                  facts.names().stream()
+                      .mapToInt(name -> facts.usersIncludingStopped(name).size())
+                      .sum())
+              .isEqualTo(state.services().size());
+        });
   }
 
   private void assertLinear(Function<ClusterState, Runnable> work) {
@@ -118,10 +116,9 @@ class LargeProjectTest {
     before
         .nodes()
         .keySet()
-        .forEach(
-            node ->
-                observations.volumes(
-                    node, volumesOn(before, node), Optional.empty(), Optional.empty()));
+        .forEach(node ->
+            observations.volumes(
+                node, volumesOn(before, node), Optional.empty(), Optional.empty()));
     var _ = Pass.dryRun(draft, Dirty.of(before, draft.state(), draft.batch()), NOW, this::nextId);
     RevisionKeeper.record(before, draft, NOW, _ -> false);
     return applied(before, draft);

@@ -167,15 +167,13 @@ class PlannedGapsTest {
     var nodes = new CopyingNodes(swarm);
     var target = newest().nodeId().orElseThrow().equals("n3") ? "n2" : "n3";
     var holds = new ArrayList<Integer>();
-    world.onCommit(
-        (_, after, _) -> {
-          boolean runs =
-              after.tasks().values().stream()
-                  .anyMatch(task -> IngressRouter.isServing(after, task));
-          if (!runs) {
-            holds.add(IngressRouter.httpRoutes(after).getFirst().holdMillis());
-          }
-        });
+    world.onCommit((_, after, _) -> {
+      boolean runs =
+          after.tasks().values().stream().anyMatch(task -> IngressRouter.isServing(after, task));
+      if (!runs) {
+        holds.add(IngressRouter.httpRoutes(after).getFirst().holdMillis());
+      }
+    });
 
     swarm.ask(
         new ControlRequest.MoveVolume("data", Optional.of(target), Optional.empty(), List.of()));

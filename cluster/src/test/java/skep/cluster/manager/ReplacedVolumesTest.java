@@ -194,11 +194,10 @@ class ReplacedVolumesTest {
   @Test
   void the_paused_standby_copy_can_be_promoted_and_no_move_overwrites_it() {
     replaceWithStandby("down create up down");
-    assertThatThrownBy(
-            () ->
-                swarm.ask(
-                    new ControlRequest.MoveVolume(
-                        "data", Optional.empty(), Optional.empty(), List.of())))
+    assertThatThrownBy(() ->
+            swarm.ask(
+                new ControlRequest.MoveVolume(
+                    "data", Optional.empty(), Optional.empty(), List.of())))
         .hasMessageContaining("was replaced");
 
     swarm.ask(new ControlRequest.PromoteVolume("data", Optional.empty()));

@@ -46,14 +46,13 @@ public interface StoreContract {
     /// The leader that knows all that was acknowledged.
     default Store leader() {
       var found = new ArrayList<Store>();
-      await(
-          () -> {
-            running().values().stream()
-                .filter(store -> store.group().isLeader())
-                .findFirst()
-                .ifPresent(found::add);
-            return !found.isEmpty();
-          });
+      await(() -> {
+        running().values().stream()
+            .filter(store -> store.group().isLeader())
+            .findFirst()
+            .ifPresent(found::add);
+        return !found.isEmpty();
+      });
       return done(found.getLast().readBarrier()).isCompletedExceptionally()
           ? leader()
           : found.getLast();
@@ -70,9 +69,8 @@ public interface StoreContract {
     /// Waits until everybody has what the leader has.
     default void levelled() {
       long revision = leader().state().revision();
-      await(
-          () ->
-              running().values().stream().allMatch(store -> store.state().revision() == revision));
+      await(() ->
+          running().values().stream().allMatch(store -> store.state().revision() == revision));
     }
   }
 

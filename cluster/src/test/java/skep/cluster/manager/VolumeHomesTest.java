@@ -347,11 +347,10 @@ class VolumeHomesTest {
     world.label("n2", "db", "yes");
     swarm.deploy(where("node.labels.db==yes", DB));
     var node = Lookup.node(world.state(), "n2");
-    assertThatThrownBy(
-            () ->
-                swarm.ask(
-                    new ControlRequest.UpdateNode(
-                        "n2", node.version().index(), node.spec().withLabels(new TreeMap<>()))))
+    assertThatThrownBy(() ->
+            swarm.ask(
+                new ControlRequest.UpdateNode(
+                    "n2", node.version().index(), node.spec().withLabels(new TreeMap<>()))))
         .hasMessageStartingWith("db.1 would stop");
     assertThatThrownBy(() -> swarm.home("data", "n1", true))
         .hasMessageStartingWith("db.1 would stop");

@@ -394,11 +394,9 @@ class VolumeMovesTest {
     swarm.deploy(DB);
 
     assertThat(swarm.places("db")).isEqualTo("n3");
-    assertThatThrownBy(
-            () ->
-                swarm.ask(
-                    new ControlRequest.InstallVolumes(
-                        List.of("data"), "n1", "more", Optional.empty())))
+    assertThatThrownBy(() ->
+            swarm.ask(
+                new ControlRequest.InstallVolumes(List.of("data"), "n1", "more", Optional.empty())))
         .hasMessageContaining("volume wal is needed on the same node");
   }
 }

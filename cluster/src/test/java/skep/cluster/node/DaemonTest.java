@@ -79,11 +79,9 @@ final class DaemonTest {
           .isThrownBy(this::start)
           .withMessage("another skep daemon runs on " + state());
       assertThatExceptionOfType(ApiException.class)
-          .isThrownBy(
-              () ->
-                  ApiClient.unix(socket())
-                      .post(
-                          "/swarm/init", ModelJson.write(EmbeddedNodes.init("127.0.0.1")), "again"))
+          .isThrownBy(() ->
+              ApiClient.unix(socket())
+                  .post("/swarm/init", ModelJson.write(EmbeddedNodes.init("127.0.0.1")), "again"))
           .withMessageStartingWith("This node is already part of a swarm.");
     }
     try (var second = start()) {

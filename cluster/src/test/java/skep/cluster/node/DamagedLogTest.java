@@ -153,11 +153,8 @@ final class DamagedLogTest extends NodesTest {
   /// Whether `voter` has a vote, in the eyes of `name`.
   private boolean votes(String name, String voter) {
     return status(name, voter)
-        .flatMap(
-            status ->
-                group(name).members().stream()
-                    .filter(m -> m.id().equals(status.raftId()))
-                    .findFirst())
+        .flatMap(status ->
+            group(name).members().stream().filter(m -> m.id().equals(status.raftId())).findFirst())
         .filter(GroupView.Member::voter)
         .isPresent();
   }

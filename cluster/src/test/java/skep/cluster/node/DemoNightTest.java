@@ -32,9 +32,9 @@ final class DemoNightTest {
                 api.post(
                         "/services/create",
                         """
-            {"Name":"%s","Mode":{"Replicated":{"Replicas":3}},
-             "TaskTemplate":{"ContainerSpec":{"Image":"shop/%1$s:2.1"}}}
-            """
+                        {"Name":"%s","Mode":{"Replicated":{"Replicas":3}},
+                         "TaskTemplate":{"ContainerSpec":{"Image":"shop/%1$s:2.1"}}}
+                        """
                             .formatted(name),
                         name)
                     .status())
@@ -63,10 +63,9 @@ final class DemoNightTest {
       for (var entry : entries) {
         if (entry.type() == HistoryEntry.EntryType.FAILURE) {
           assertThat(incidents)
-              .anyMatch(
-                  incident ->
-                      incident.problem().name().equals(entry.name())
-                          && incident.since().equals(entry.time().truncatedTo(ChronoUnit.MINUTES)));
+              .anyMatch(incident ->
+                  incident.problem().name().equals(entry.name())
+                      && incident.since().equals(entry.time().truncatedTo(ChronoUnit.MINUTES)));
         }
         if (entry.action().equals("task failed")) {
           var numbers =

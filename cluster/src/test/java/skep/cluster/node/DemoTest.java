@@ -274,34 +274,31 @@ final class DemoTest {
     var before = api(1).get("/services").body();
 
     assertThatExceptionOfType(ApiException.class)
-        .isThrownBy(
-            () ->
-                deploy(
-                    "",
-                    """
-                    services:
-                      a: {image: nginx, networks: [no], secrets: [s]}
-                      b: {image: nginx}
-                    networks: {no: {external: true}}
-                    secrets: {s: {external: true}}
-                    """))
+        .isThrownBy(() ->
+            deploy(
+                "",
+                """
+                services:
+                  a: {image: nginx, networks: [no], secrets: [s]}
+                  b: {image: nginx}
+                networks: {no: {external: true}}
+                secrets: {s: {external: true}}
+                """))
         .withMessage("declared as external, but not found: network no, secret s")
-        .satisfies(
-            e ->
-                assertThat(e.hint().orElse(""))
-                    .contains("`skep network create --driver overlay no`, `skep secret create s")
-                    .endsWith("nothing was changed"));
+        .satisfies(e ->
+            assertThat(e.hint().orElse(""))
+                .contains("`skep network create --driver overlay no`, `skep secret create s")
+                .endsWith("nothing was changed"));
     assertThatExceptionOfType(ApiException.class)
-        .isThrownBy(
-            () ->
-                deploy(
-                    "",
-                    """
-                    services:
-                      a: {image: nginx, deploy: {placement: {constraints: [nonsense]}}}
-                      b: {image: nginx}
-                      c: {image: nginx, ports: ["99:1", "99:2"]}
-                    """))
+        .isThrownBy(() ->
+            deploy(
+                "",
+                """
+                services:
+                  a: {image: nginx, deploy: {placement: {constraints: [nonsense]}}}
+                  b: {image: nginx}
+                  c: {image: nginx, ports: ["99:1", "99:2"]}
+                """))
         .withMessageContaining("service shop_a: ")
         .withMessageContaining("\nservice shop_c: ");
     assertThat(api(1).get("/services").body()).isEqualTo(before);
@@ -350,11 +347,10 @@ final class DemoTest {
   private static void assertRefused(Path socket, String manager, String token, String text) {
     var request = new JoinRequest("", "127.0.0.1", List.of(manager), token, Optional.empty());
     assertThatExceptionOfType(ApiException.class)
-        .isThrownBy(
-            () ->
-                ApiClient.unix(socket)
-                    .withTimeout(Await.LIMIT)
-                    .post("/swarm/join", ModelJson.write(request), token))
+        .isThrownBy(() ->
+            ApiClient.unix(socket)
+                .withTimeout(Await.LIMIT)
+                .post("/swarm/join", ModelJson.write(request), token))
         .withMessageContaining(text);
   }
 }

@@ -137,12 +137,11 @@ class EarlierVersionTest {
     switch (before) {
       case Map<?, ?> fields -> {
         assertThat(after).as(where).isInstanceOf(Map.class);
-        fields.forEach(
-            (name, value) -> {
-              var kept = Optional.<Object>ofNullable(((Map<?, ?>) after).get(name));
-              assertThat(kept).as(where + "/" + name).isPresent();
-              keepsAll(where + "/" + name, value, kept.orElseThrow());
-            });
+        fields.forEach((name, value) -> {
+          var kept = Optional.<Object>ofNullable(((Map<?, ?>) after).get(name));
+          assertThat(kept).as(where + "/" + name).isPresent();
+          keepsAll(where + "/" + name, value, kept.orElseThrow());
+        });
       }
       case List<?> elements -> {
         assertThat(after)

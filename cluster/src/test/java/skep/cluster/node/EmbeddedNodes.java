@@ -34,12 +34,11 @@ final class EmbeddedNodes {
   static void closeAll(Collection<Daemon> daemons) throws InterruptedException, ExecutionException {
     var closings =
         daemons.stream()
-            .<Callable<Daemon>>map(
-                daemon ->
-                    () -> {
-                      daemon.close();
-                      return daemon;
-                    })
+            .<Callable<Daemon>>map(daemon ->
+                () -> {
+                  daemon.close();
+                  return daemon;
+                })
             .toList();
     try (var threads = Executors.newCachedThreadPool()) {
       for (var closed : threads.invokeAll(closings)) {

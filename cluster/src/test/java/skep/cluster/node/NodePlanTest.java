@@ -120,11 +120,10 @@ class NodePlanTest {
   private static Optional<AgentMessage.Role> role(String text) {
     return Optional.ofNullable(text)
         .map(given -> given.split(":"))
-        .map(
-            given ->
-                new AgentMessage.Role(
-                    NodeRole.valueOf(given[0].toUpperCase(Locale.ROOT)),
-                    given.length > 1 ? given[1] : "",
-                    ""));
+        .map(given ->
+            new AgentMessage.Role(
+                NodeRole.valueOf(given[0].toUpperCase(Locale.ROOT)),
+                given.length > 1 ? given[1] : "",
+                ""));
   }
 }

@@ -22,11 +22,10 @@ final class NodeThreadTest {
     var thread = new NodeThread(Await.LIMIT);
     var isDone = new AtomicBoolean();
     var isNextDone = new AtomicBoolean();
-    thread.later(
-        () -> {
-          begun.countDown();
-          isDone.set(isAwaited());
-        });
+    thread.later(() -> {
+      begun.countDown();
+      isDone.set(isAwaited());
+    });
     thread.later(() -> isNextDone.set(true));
     var waiting = thread.run(() -> "never");
     begun.await();
@@ -47,13 +46,12 @@ final class NodeThreadTest {
   void what_takes_too_long_is_interrupted() throws Exception {
     var thread = new NodeThread(Duration.ofMillis(10));
     var isInterrupted = new CountDownLatch(1);
-    thread.later(
-        () -> {
-          begun.countDown();
-          if (!isAwaited()) {
-            isInterrupted.countDown();
-          }
-        });
+    thread.later(() -> {
+      begun.countDown();
+      if (!isAwaited()) {
+        isInterrupted.countDown();
+      }
+    });
     begun.await();
 
     thread.close();

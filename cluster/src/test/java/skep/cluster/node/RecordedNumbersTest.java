@@ -48,9 +48,8 @@ final class RecordedNumbersTest {
           "web runs",
           () ->
               manager.state().tasks().values().stream()
-                  .anyMatch(
-                      task ->
-                          task.serviceName().equals("web") && task.state() == TaskState.RUNNING));
+                  .anyMatch(task ->
+                      task.serviceName().equals("web") && task.state() == TaskState.RUNNING));
       // The minute of the next reading has two readings of web, and one check that sees node3
       // alive.
       long period = StatsTicker.PERIOD.toSeconds();

@@ -151,9 +151,8 @@ final class RejoinTest extends NodesTest {
         () ->
             new Timeline(state("m1"))
                 .entries().stream()
-                    .anyMatch(
-                        entry ->
-                            entry.action().equals("quorum lost") && entry.time().equals(lostAt)));
+                    .anyMatch(entry ->
+                        entry.action().equals("quorum lost") && entry.time().equals(lostAt)));
   }
 
   @Test

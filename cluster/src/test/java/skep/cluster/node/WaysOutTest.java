@@ -113,21 +113,19 @@ final class WaysOutTest extends NodesTest {
   }
 
   private void assertThatRecoveryIsRefusedWhileThereIsAMajority() {
-    assertThatThrownBy(
-            () ->
-                daemon("m1")
-                    .node()
-                    .recoveryControl()
-                    .recover(true, "")
-                    .get(LIMIT_SECONDS, TimeUnit.SECONDS))
+    assertThatThrownBy(() ->
+            daemon("m1")
+                .node()
+                .recoveryControl()
+                .recover(true, "")
+                .get(LIMIT_SECONDS, TimeUnit.SECONDS))
         .isInstanceOf(ExecutionException.class)
         .hasMessageContaining("there is nothing to recover: m1, m2 answer");
     assertThatThrownBy(
             () -> daemon("m1").node().init(init("m1", true)).get(LIMIT_SECONDS, TimeUnit.SECONDS))
         .hasMessageContaining("there is nothing to recover: m1, m2 answer");
-    assertThatThrownBy(
-            () ->
-                daemon("w1").node().recoveryControl().survey().get(LIMIT_SECONDS, TimeUnit.SECONDS))
+    assertThatThrownBy(() ->
+            daemon("w1").node().recoveryControl().survey().get(LIMIT_SECONDS, TimeUnit.SECONDS))
         .hasMessageContaining("this node is a worker");
   }
 

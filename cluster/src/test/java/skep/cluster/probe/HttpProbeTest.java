@@ -36,19 +36,18 @@ final class HttpProbeTest {
   private ProbeReply ask(ServerSocket server, String response, ProbeProtocol protocol)
       throws IOException {
     try (server) {
-      Thread.startVirtualThread(
-          () -> {
-            while (!server.isClosed()) {
-              try (var client = server.accept()) {
-                var buffer = new byte[8192];
-                int length = Math.max(0, client.getInputStream().read(buffer));
-                requests.add(new String(buffer, 0, length, ISO_8859_1));
-                client.getOutputStream().write(response.getBytes(ISO_8859_1));
-              } catch (IOException _) {
-                // The client spoke another protocol, or the test is over.
-              }
-            }
-          });
+      Thread.startVirtualThread(() -> {
+        while (!server.isClosed()) {
+          try (var client = server.accept()) {
+            var buffer = new byte[8192];
+            int length = Math.max(0, client.getInputStream().read(buffer));
+            requests.add(new String(buffer, 0, length, ISO_8859_1));
+            client.getOutputStream().write(response.getBytes(ISO_8859_1));
+          } catch (IOException _) {
+            // The client spoke another protocol, or the test is over.
+          }
+        }
+      });
       return HttpProbe.ask(
           dialer(server),
           new ProbeRequest(

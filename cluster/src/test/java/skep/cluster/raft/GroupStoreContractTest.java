@@ -95,15 +95,14 @@ class GroupStoreContractTest implements StoreContract {
     public void kill(String id) {
       Optional.ofNullable(managers.remove(id)).orElseThrow().kill();
       // A late message of the dead leader starts the silence again.
-      await(
-          () -> {
-            var followers =
-                managers.values().stream()
-                    .filter(each -> each.store.group().leader().equals(Optional.of(id)))
-                    .toList();
-            followers.forEach(each -> each.skippedNanos.addAndGet(Await.LIMIT.toNanos()));
-            return followers.isEmpty();
-          });
+      await(() -> {
+        var followers =
+            managers.values().stream()
+                .filter(each -> each.store.group().leader().equals(Optional.of(id)))
+                .toList();
+        followers.forEach(each -> each.skippedNanos.addAndGet(Await.LIMIT.toNanos()));
+        return followers.isEmpty();
+      });
     }
 
     @Override

@@ -116,9 +116,8 @@ class MessageCodecTest {
     var big = new byte[600 * 1024];
     var entries =
         IntStream.range(1, 6)
-            .<LogEntry>mapToObj(
-                i ->
-                    MODELS.createLogEntryBuilder().setIndex(i).setTerm(1).setOperation(big).build())
+            .<LogEntry>mapToObj(i ->
+                MODELS.createLogEntryBuilder().setIndex(i).setTerm(1).setOperation(big).build())
             .toList();
 
     var decoded = (AppendEntriesRequest) MessageCodec.decode(MessageCodec.encode(append(entries)));

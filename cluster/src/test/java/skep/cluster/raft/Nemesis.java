@@ -288,20 +288,18 @@ final class Nemesis {
     }
     world
         .leader()
-        .ifPresent(
-            leader -> {
-              var joined = world.join();
-              var _ =
-                  leader
-                      .group()
-                      .addLearner(joined.id)
-                      .thenRun(
-                          () -> {
-                            if (isVoter) {
-                              var _ = leader.group().promote(joined.id);
-                            }
-                          });
-            });
+        .ifPresent(leader -> {
+          var joined = world.join();
+          var _ =
+              leader
+                  .group()
+                  .addLearner(joined.id)
+                  .thenRun(() -> {
+                    if (isVoter) {
+                      var _ = leader.group().promote(joined.id);
+                    }
+                  });
+        });
   }
 
   /// A manager whose removal is known is taken off; else it stays, as it may still be a member.
@@ -311,31 +309,28 @@ final class Nemesis {
         .filter(leader -> leader.status().voters().size() > 1)
         // As a leader does: it removes no manager that the others need.
         .filter(_ -> !isHardOnDisks || world.maySpareDiskOf(victim))
-        .ifPresent(
-            leader -> {
-              isRemoving = true;
-              scheduler.schedule(Duration.ofMillis(MAX_PAUSE_MILLIS), () -> isRemoving = false);
-              var _ =
-                  leader
-                      .group()
-                      .remove(victim.id)
-                      .thenRun(
-                          () ->
-                              scheduler.schedule(
-                                  Duration.ZERO,
-                                  () -> {
-                                    world.forget(victim);
-                                    then.run();
-                                  }));
-            });
+        .ifPresent(leader -> {
+          isRemoving = true;
+          scheduler.schedule(Duration.ofMillis(MAX_PAUSE_MILLIS), () -> isRemoving = false);
+          var _ =
+              leader
+                  .group()
+                  .remove(victim.id)
+                  .thenRun(() ->
+                      scheduler.schedule(
+                          Duration.ZERO,
+                          () -> {
+                            world.forget(victim);
+                            then.run();
+                          }));
+        });
   }
 
   private void handOver(Manager to) {
     world
         .leader()
-        .ifPresent(
-            leader -> {
-              var _ = leader.group().transferLeadership(to.id);
-            });
+        .ifPresent(leader -> {
+          var _ = leader.group().transferLeadership(to.id);
+        });
   }
 }

@@ -177,10 +177,9 @@ class RaftAccessTest {
         1,
         1,
         Stream.of(members)
-            .map(
-                id ->
-                    new GroupView.Member(
-                        id, true, true, Optional.empty(), Optional.empty(), Optional.empty()))
+            .map(id ->
+                new GroupView.Member(
+                    id, true, true, Optional.empty(), Optional.empty(), Optional.empty()))
             .toList(),
         Optional.empty());
   }

@@ -104,10 +104,8 @@ class RaftGroupTest {
     until(() -> managers.values().stream().allMatch(each -> each.state.containsKey("a")));
     managers
         .values()
-        .forEach(
-            each ->
-                each.snapshotTime =
-                    Duration.ofMillis(each == leader ? leaderMillis : followerMillis));
+        .forEach(each ->
+            each.snapshotTime = Duration.ofMillis(each == leader ? leaderMillis : followerMillis));
     var term = leader.group.status().term();
 
     for (int round = 0; round < RaftGroupConfig.DEFAULT_SNAPSHOT_EVERY / 20; round++) {
@@ -241,11 +239,10 @@ class RaftGroupTest {
       var receiver = new CompletableFuture<Thread>();
       first.receive(_ -> receiver.complete(Thread.currentThread()));
 
-      until(
-          () -> {
-            second.send("n1", new byte[] {1});
-            return receiver.isDone();
-          });
+      until(() -> {
+        second.send("n1", new byte[] {1});
+        return receiver.isDone();
+      });
 
       assertThat(receiver.join().isVirtual()).isFalse();
       assertThat(receiver.join().isDaemon()).isTrue();
@@ -399,14 +396,13 @@ class RaftGroupTest {
   /// Waits for a leader that a majority follows: its first entry is committed.
   private TestManager leader() {
     var found = new AtomicReference<TestManager>();
-    until(
-        () -> {
-          managers.values().stream()
-              .filter(RaftGroupTest::isEstablished)
-              .findFirst()
-              .ifPresent(found::set);
-          return found.get() != null;
-        });
+    until(() -> {
+      managers.values().stream()
+          .filter(RaftGroupTest::isEstablished)
+          .findFirst()
+          .ifPresent(found::set);
+      return found.get() != null;
+    });
     return found.get();
   }
 

@@ -253,12 +253,11 @@ class RaftSimulationTest {
   /// Returns a fingerprint of the run.
   private String run(long seed, boolean isHardOnDisks) {
     var scheduler = new SimScheduler(seed);
-    scheduler.afterEveryEvent(
-        () -> {
-          if (!bugs.isEmpty()) {
-            throw new AssertionError("logged by the library", bugs.removeFirst());
-          }
-        });
+    scheduler.afterEveryEvent(() -> {
+      if (!bugs.isEmpty()) {
+        throw new AssertionError("logged by the library", bugs.removeFirst());
+      }
+    });
     var world = new RaftWorld(scheduler, List.of(1, 3, 4, 5).get((int) (seed % 4)));
     var nemesis = new Nemesis(scheduler, world, isHardOnDisks);
     scheduler.runFor(isHardOnDisks ? TORMENT_OF_DISKS : TORMENT);

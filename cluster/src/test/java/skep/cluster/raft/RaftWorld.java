@@ -112,15 +112,14 @@ final class RaftWorld {
   boolean maySpareDiskOf(Manager manager) {
     return managers.values().stream()
         .map(Manager::voters)
-        .allMatch(
-            voters -> {
-              long whole =
-                  voters.stream()
-                      .filter(id -> !id.equals(manager.id))
-                      .filter(id -> managers.containsKey(id) && !managers.get(id).isDamaged)
-                      .count();
-              return 2 * whole > voters.size();
-            });
+        .allMatch(voters -> {
+          long whole =
+              voters.stream()
+                  .filter(id -> !id.equals(manager.id))
+                  .filter(id -> managers.containsKey(id) && !managers.get(id).isDamaged)
+                  .count();
+          return 2 * whole > voters.size();
+        });
   }
 
   /// A manager that has lost its log never votes again. As a node does, it has the group let go of
@@ -130,14 +129,13 @@ final class RaftWorld {
       return;
     }
     leader()
-        .ifPresent(
-            leader -> {
-              var _ =
-                  leader
-                      .group()
-                      .remove(lost.id)
-                      .thenRun(() -> world.schedule(Duration.ZERO, () -> replaced(lost)));
-            });
+        .ifPresent(leader -> {
+          var _ =
+              leader
+                  .group()
+                  .remove(lost.id)
+                  .thenRun(() -> world.schedule(Duration.ZERO, () -> replaced(lost)));
+        });
     world.schedule(REPLACE_EVERY, () -> replace(lost));
   }
 
@@ -154,14 +152,13 @@ final class RaftWorld {
         || leader.filter(known -> known.status().voters().contains(joined.id)).isPresent()) {
       return;
     }
-    leader.ifPresent(
-        known -> {
-          if (known.status().learners().contains(joined.id)) {
-            var _ = known.group().promote(joined.id);
-          } else if (!isAdded) {
-            var _ = known.group().addLearner(joined.id);
-          }
-        });
+    leader.ifPresent(known -> {
+      if (known.status().learners().contains(joined.id)) {
+        var _ = known.group().promote(joined.id);
+      } else if (!isAdded) {
+        var _ = known.group().addLearner(joined.id);
+      }
+    });
     world.schedule(REPLACE_EVERY, () -> admit(joined, isAdded || leader.isPresent()));
   }
 
@@ -312,11 +309,10 @@ final class RaftWorld {
     private SortedSet<String> voters() {
       instance
           .flatMap(running -> running.log.state().members())
-          .ifPresent(
-              view -> {
-                voters = new TreeSet<>();
-                view.getVotingMembers().forEach(member -> voters.add(ModelCodec.idOf(member)));
-              });
+          .ifPresent(view -> {
+            voters = new TreeSet<>();
+            view.getVotingMembers().forEach(member -> voters.add(ModelCodec.idOf(member)));
+          });
       return voters;
     }
 
@@ -329,14 +325,13 @@ final class RaftWorld {
     }
 
     void crash() {
-      instance.ifPresent(
-          running -> {
-            network.disconnect(id);
-            world.crash(running.loop);
-            voters();
-            disk.crash(random);
-            hasLog |= running.log.isInitialized();
-          });
+      instance.ifPresent(running -> {
+        network.disconnect(id);
+        world.crash(running.loop);
+        voters();
+        disk.crash(random);
+        hasLog |= running.log.isInitialized();
+      });
       instance = Optional.empty();
     }
 
@@ -433,10 +428,9 @@ final class RaftWorld {
     long applied = leader.get().machine().applied();
     return applied >= history.now()
         && members.stream()
-            .allMatch(
-                id ->
-                    managers.containsKey(id)
-                        && managers.get(id).isRunning()
-                        && managers.get(id).machine().applied() == applied);
+            .allMatch(id ->
+                managers.containsKey(id)
+                    && managers.get(id).isRunning()
+                    && managers.get(id).machine().applied() == applied);
   }
 }

@@ -64,10 +64,9 @@ class UnreadableEntryTest {
   /// MicroRaft terminates after any exception of its store, as it does after its removal.
   @Test
   void a_bug_in_the_log_stops_it_and_does_not_count_as_its_removal() {
-    disk.onForce(
-        () -> {
-          throw new IllegalStateException("a bug");
-        });
+    disk.onForce(() -> {
+      throw new IllegalStateException("a bug");
+    });
 
     var _ = group.propose(StoreCodec.encode(removal()));
     world.runFor(SOON);

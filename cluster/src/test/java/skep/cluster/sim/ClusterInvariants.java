@@ -62,10 +62,9 @@ final class ClusterInvariants {
     boolean isCovered =
         tasks.stream()
             .filter(other -> other.name().equals(task.name()))
-            .anyMatch(
-                other ->
-                    IngressRouter.isServing(state, other)
-                        || (!isStartFirst && other.isLive() && other.state() == TaskState.READY));
+            .anyMatch(other ->
+                IngressRouter.isServing(state, other)
+                    || (!isStartFirst && other.isLive() && other.state() == TaskState.READY));
     if (!isCovered) {
       throw new AssertionError(
           "a deploy leaves %s empty%s".formatted(task.name(), ClusterRun.lines(tasks)));

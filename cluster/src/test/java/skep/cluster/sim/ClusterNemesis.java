@@ -90,16 +90,15 @@ final class ClusterNemesis {
     cluster
         .group()
         .leader()
-        .ifPresent(
-            leader -> {
-              for (var other : cluster.hosts().values()) {
-                if (other.isManager && !other.name.equals(leader)) {
-                  cluster.network().cut(leader, other.name);
-                  cluster.network().cut(other.name, leader);
-                }
-              }
-              healSoon();
-            });
+        .ifPresent(leader -> {
+          for (var other : cluster.hosts().values()) {
+            if (other.isManager && !other.name.equals(leader)) {
+              cluster.network().cut(leader, other.name);
+              cluster.network().cut(other.name, leader);
+            }
+          }
+          healSoon();
+        });
   }
 
   /// As when a machine with all hosts on it sleeps.

@@ -406,18 +406,17 @@ final class ClusterRun {
     var _ =
         response
             .get()
-            .whenComplete(
-                (id, failure) -> {
-                  isAnswered[0] = true;
+            .whenComplete((id, failure) -> {
+              isAnswered[0] = true;
 
-                  if (failure == null) {
-                    acknowledge.run();
-                  } else if (failure instanceof ControlException e
-                      && (e.kind() == ControlException.Kind.NO_LEADER
-                          || e.kind() == ControlException.Kind.OUTCOME_UNKNOWN)) {
-                    again.run();
-                  }
-                });
+              if (failure == null) {
+                acknowledge.run();
+              } else if (failure instanceof ControlException e
+                  && (e.kind() == ControlException.Kind.NO_LEADER
+                      || e.kind() == ControlException.Kind.OUTCOME_UNKNOWN)) {
+                again.run();
+              }
+            });
     // A leader that died took the response with it.
     world.schedule(
         Duration.ofSeconds(10),
@@ -514,11 +513,10 @@ final class ClusterRun {
       // A task whose image is invalid waits, dead, for its delay to pass.
       var live =
           state.tasksOfService(service.id()).values().stream()
-              .filter(
-                  task ->
-                      isRunnable
-                          ? task.isLive()
-                          : task.desiredState().compareTo(TaskState.RUNNING) <= 0)
+              .filter(task ->
+                  isRunnable
+                      ? task.isLive()
+                      : task.desiredState().compareTo(TaskState.RUNNING) <= 0)
               .toList();
       // Without a node for its successor, a start-first update leaves the old task beside it.
       long filled = isAnywhere ? live.size() : live.stream().map(Task::slot).distinct().count();
@@ -564,53 +562,45 @@ final class ClusterRun {
     var found = new ArrayList<String>();
     cluster
         .hosts()
-        .forEach(
-            (name, host) ->
-                host.engine.all().values().stream()
-                    .filter(c -> state.task(c.taskId()).isEmpty())
-                    .forEach(c -> found.add("container without a task on " + name + ": " + c)));
+        .forEach((name, host) ->
+            host.engine.all().values().stream()
+                .filter(c -> state.task(c.taskId()).isEmpty())
+                .forEach(c -> found.add("container without a task on " + name + ": " + c)));
     cluster
         .hosts()
-        .forEach(
-            (name, host) ->
-                host.engine.forEachRunning(
-                    (id, c) -> {
-                      var task = state.task(c.taskId());
-                      if (task.isPresent()
-                          && task.get().desiredState().compareTo(TaskState.RUNNING) > 0) {
-                        found.add("unwanted container runs on " + name + ": " + c);
-                      }
-                      boolean isDrained =
-                          state
-                              .node(SimCluster.nodeId(name))
-                              .filter(node -> node.spec().availability() == Availability.DRAIN)
-                              .isPresent();
-                      if (isDrained) {
-                        found.add("container runs on drained " + name);
-                      }
-                    }));
+        .forEach((name, host) ->
+            host.engine.forEachRunning((id, c) -> {
+              var task = state.task(c.taskId());
+              if (task.isPresent() && task.get().desiredState().compareTo(TaskState.RUNNING) > 0) {
+                found.add("unwanted container runs on " + name + ": " + c);
+              }
+              boolean isDrained =
+                  state
+                      .node(SimCluster.nodeId(name))
+                      .filter(node -> node.spec().availability() == Availability.DRAIN)
+                      .isPresent();
+              if (isDrained) {
+                found.add("container runs on drained " + name);
+              }
+            }));
     return found.isEmpty() ? null : found.getFirst();
   }
 
   private void acknowledgedServicesAreThere() {
-    acknowledged.forEach(
-        (name, replicas) -> {
-          if (removed.contains(name)) {
-            return;
-          }
-          var id = cluster.committed().serviceIds().get(name);
-          if (id == null) {
-            throw new AssertionError("acknowledged service " + name + " is lost");
-          }
-          long stored =
-              Objects.requireNonNull(cluster.committed().services().get(id))
-                  .spec()
-                  .mode()
-                  .replicas();
-          if (replicas.filter(count -> count != stored).isPresent()) {
-            throw new AssertionError("service " + name + " has " + stored + " not " + replicas);
-          }
-        });
+    acknowledged.forEach((name, replicas) -> {
+      if (removed.contains(name)) {
+        return;
+      }
+      var id = cluster.committed().serviceIds().get(name);
+      if (id == null) {
+        throw new AssertionError("acknowledged service " + name + " is lost");
+      }
+      long stored =
+          Objects.requireNonNull(cluster.committed().services().get(id)).spec().mode().replicas();
+      if (replicas.filter(count -> count != stored).isPresent()) {
+        throw new AssertionError("service " + name + " has " + stored + " not " + replicas);
+      }
+    });
   }
 
   /// The log through its wire form, folded by itself, gives the state that everybody saw.

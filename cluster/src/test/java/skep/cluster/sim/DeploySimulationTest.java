@@ -62,14 +62,13 @@ class DeploySimulationTest {
   private static Set<String> runSeeds(long count, boolean hasFaults) {
     var seen = new TreeSet<String>();
     Seeds.from(1, count)
-        .forEach(
-            seed -> {
-              try {
-                seen.addAll(new Run(seed, hasFaults).run());
-              } catch (AssertionError e) {
-                throw new AssertionError("-Dskep.seed=%d: %s".formatted(seed, e.getMessage()), e);
-              }
-            });
+        .forEach(seed -> {
+          try {
+            seen.addAll(new Run(seed, hasFaults).run());
+          } catch (AssertionError e) {
+            throw new AssertionError("-Dskep.seed=%d: %s".formatted(seed, e.getMessage()), e);
+          }
+        });
     return seen;
   }
 
@@ -214,11 +213,10 @@ class DeploySimulationTest {
       var service = service(name).orElseThrow();
       service
           .previousSpec()
-          .ifPresent(
-              spec ->
-                  submit(
-                      new ControlRequest.UpdateService(
-                          service.id(), service.version().index(), spec, true)));
+          .ifPresent(spec ->
+              submit(
+                  new ControlRequest.UpdateService(
+                      service.id(), service.version().index(), spec, true)));
     }
 
     /// A request may be lost or refused.
@@ -252,11 +250,10 @@ class DeploySimulationTest {
       return service.updateStatus().filter(UpdateStatus::isActive).isEmpty()
           && live.size() == service.spec().mode().replicas()
           && live.stream()
-              .allMatch(
-                  task ->
-                      task.state() == TaskState.RUNNING
-                          && task.specVersion().equals(service.specVersion())
-                          && listens(task));
+              .allMatch(task ->
+                  task.state() == TaskState.RUNNING
+                      && task.specVersion().equals(service.specVersion())
+                      && listens(task));
     }
 
     private boolean listens(Task task) {

@@ -70,11 +70,11 @@ class DeployWorkTest {
     return ModelJson.read(
         ServiceSpec.class,
         """
-      {"Name": "s%1$d", "Labels": {"skep.route.s%1$d.test": "80"},
-       "TaskTemplate": {"ContainerSpec": {"Image": "app"}, "Networks": [{"Target": "%2$s"}]},
-       "Mode": {"Replicated": {"Replicas": %3$d}},
-       "EndpointSpec": {"Ports": [{"Protocol": "tcp", "TargetPort": 81, "PublishMode": "ingress"}]}}
-      """
+        {"Name": "s%1$d", "Labels": {"skep.route.s%1$d.test": "80"},
+         "TaskTemplate": {"ContainerSpec": {"Image": "app"}, "Networks": [{"Target": "%2$s"}]},
+         "Mode": {"Replicated": {"Replicas": %3$d}},
+         "EndpointSpec": {"Ports": [{"Protocol": "tcp", "TargetPort": 81, "PublishMode": "ingress"}]}}
+        """
             .formatted(number, network, replicas));
   }
 

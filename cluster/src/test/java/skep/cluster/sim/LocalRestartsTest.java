@@ -134,11 +134,10 @@ class LocalRestartsTest {
 
   private void isolateWorker() {
     managers()
-        .forEach(
-            host -> {
-              cluster.network().cut(host.name, "h4");
-              cluster.network().cut("h4", host.name);
-            });
+        .forEach(host -> {
+          cluster.network().cut(host.name, "h4");
+          cluster.network().cut("h4", host.name);
+        });
   }
 
   /// @return whole seconds until a container has started; -1 if none does

@@ -63,14 +63,13 @@ class RehearsalAgreementTest {
     var verdicts = Collections.synchronizedList(new ArrayList<FailureVerdict>());
     Seeds.from(1, seeds)
         .parallel()
-        .forEach(
-            seed -> {
-              try {
-                verdicts.add(new Trial(seed).run());
-              } catch (AssertionError e) {
-                failures.add("seed " + seed + ": " + e.getMessage());
-              }
-            });
+        .forEach(seed -> {
+          try {
+            verdicts.add(new Trial(seed).run());
+          } catch (AssertionError e) {
+            failures.add("seed " + seed + ": " + e.getMessage());
+          }
+        });
     assertThat(failures).isEmpty();
     return verdicts;
   }
@@ -209,12 +208,11 @@ class RehearsalAgreementTest {
     private SortedMap<String, Long> containers() {
       var counts = new TreeMap<String, Long>();
       for (var host : cluster.hosts().values()) {
-        host.engine.forEachRunning(
-            (_, container) ->
-                counts.merge(
-                    cluster.committed().task(container.taskId()).orElseThrow().serviceName(),
-                    1L,
-                    Long::sum));
+        host.engine.forEachRunning((_, container) ->
+            counts.merge(
+                cluster.committed().task(container.taskId()).orElseThrow().serviceName(),
+                1L,
+                Long::sum));
       }
       return counts;
     }

@@ -281,10 +281,9 @@ final class SimCluster {
     boolean[] done = {false};
     for (int attempt = 0; attempt < 50 && !done[0]; attempt++) {
       ask.get()
-          .ifPresent(
-              response -> {
-                var _ = response.whenComplete((id, failure) -> done[0] |= failure == null);
-              });
+          .ifPresent(response -> {
+            var _ = response.whenComplete((id, failure) -> done[0] |= failure == null);
+          });
       world.runUntil(() -> done[0], Duration.ofMillis(500));
     }
     if (!done[0]) {

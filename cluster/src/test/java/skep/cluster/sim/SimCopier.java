@@ -50,27 +50,24 @@ record SimCopier(SimCluster cluster, SimCluster.Host host, SimLoop loop, Random 
   public CopyAttempt start(CopyJob job) {
     var outcome = new CompletableFuture<CopyOutcome>();
     var isCancelled = new AtomicBoolean();
-    later(
-        () -> {
-          var error = refusal(job);
-          if (error.isPresent()) {
-            outcome.complete(CopyOutcome.failed(job, error.get()));
-            return;
-          }
-          var instant = loop.now();
-          var read = begin(job);
-          var manifest = record(job);
-          later(
-              () -> {
-                var late = isCancelled.get() ? Optional.of("cancelled") : refusal(job);
-                if (late.isEmpty()) {
-                  finish(job, read, manifest);
-                }
-                outcome.complete(
-                    new CopyOutcome(
-                        job.id(), late.orElse(""), Optional.of(instant), replaced(job)));
-              });
-        });
+    later(() -> {
+      var error = refusal(job);
+      if (error.isPresent()) {
+        outcome.complete(CopyOutcome.failed(job, error.get()));
+        return;
+      }
+      var instant = loop.now();
+      var read = begin(job);
+      var manifest = record(job);
+      later(() -> {
+        var late = isCancelled.get() ? Optional.of("cancelled") : refusal(job);
+        if (late.isEmpty()) {
+          finish(job, read, manifest);
+        }
+        outcome.complete(
+            new CopyOutcome(job.id(), late.orElse(""), Optional.of(instant), replaced(job)));
+      });
+    });
     return new CopyAttempt(outcome, () -> isCancelled.set(true));
   }
 
@@ -108,9 +105,8 @@ record SimCopier(SimCluster cluster, SimCluster.Host host, SimLoop loop, Random 
     var stored = rounds(target, job.copy().id());
     return job.action().isRound()
         ? job.volumes().keySet().stream()
-            .flatMap(
-                name ->
-                    RoundRules.refusal(stored, name, volume(name), RoundRules.known(job)).stream())
+            .flatMap(name ->
+                RoundRules.refusal(stored, name, volume(name), RoundRules.known(job)).stream())
             .findFirst()
         : RoundRules.dropRefusal(job, stored);
   }
@@ -129,12 +125,11 @@ record SimCopier(SimCluster cluster, SimCluster.Host host, SimLoop loop, Random 
     var records = new TreeMap<String, List<VolumeRound>>();
     if (job.action().isRound() && job.action() != CopyAction.LIVE_ROUND) {
       job.volumes()
-          .forEach(
-              (name, marker) -> {
-                var next = RoundRules.counted(name, volume(name), job.copy().id(), loop.now());
-                mark(name, marker, next);
-                records.put(name, next);
-              });
+          .forEach((name, marker) -> {
+            var next = RoundRules.counted(name, volume(name), job.copy().id(), loop.now());
+            mark(name, marker, next);
+            records.put(name, next);
+          });
     }
     return new Manifest(records, job.action() == CopyAction.FINAL_ROUND);
   }
@@ -148,11 +143,10 @@ record SimCopier(SimCluster cluster, SimCluster.Host host, SimLoop loop, Random 
 
   private boolean hasMarkers(CopyJob job) {
     return job.volumes().entrySet().stream()
-        .allMatch(
-            each ->
-                Optional.ofNullable(host.engine.disk.get(each.getKey()))
-                    .flatMap(VolumeCopy::marker)
-                    .equals(Optional.of(each.getValue())));
+        .allMatch(each ->
+            Optional.ofNullable(host.engine.disk.get(each.getKey()))
+                .flatMap(VolumeCopy::marker)
+                .equals(Optional.of(each.getValue())));
   }
 
   /// @return what a round has read
@@ -187,16 +181,15 @@ record SimCopier(SimCluster cluster, SimCluster.Host host, SimLoop loop, Random 
       case DROP -> host.copyStore.remove(id);
       case INSTALL ->
           Objects.<Map<String, Long>>requireNonNullElse(host.copyStore.remove(id), Map.of())
-              .forEach(
-                  (name, value) -> {
-                    var marker = Objects.requireNonNull(job.volumes().get(name));
-                    host.content.put(name, value);
-                    var moved =
-                        Optional.ofNullable(host.manifests.get(id))
-                            .filter(Manifest::isFinal)
-                            .map(it -> it.records().get(name));
-                    mark(name, marker, RoundRules.begun(name, marker, moved.orElse(List.of())));
-                  });
+              .forEach((name, value) -> {
+                var marker = Objects.requireNonNull(job.volumes().get(name));
+                host.content.put(name, value);
+                var moved =
+                    Optional.ofNullable(host.manifests.get(id))
+                        .filter(Manifest::isFinal)
+                        .map(it -> it.records().get(name));
+                mark(name, marker, RoundRules.begun(name, marker, moved.orElse(List.of())));
+              });
     }
   }
 }

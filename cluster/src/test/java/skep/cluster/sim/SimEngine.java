@@ -300,9 +300,8 @@ final class SimEngine implements Engine {
     @Override
     public boolean isInUse(String name) {
       return containers.values().stream()
-          .anyMatch(
-              container ->
-                  container.phase() == Phase.RUNNING && container.written().contains(name));
+          .anyMatch(container ->
+              container.phase() == Phase.RUNNING && container.written().contains(name));
     }
   }
 
@@ -348,10 +347,8 @@ final class SimEngine implements Engine {
   /// A free port of the host for each that is published.
   private List<PortConfig> ports(Task task) {
     return task.endpoint().ports().stream()
-        .map(
-            port ->
-                PortConfig.of(
-                    port.protocol(), port.targetPort(), 40_000 + made, port.publishMode()))
+        .map(port ->
+            PortConfig.of(port.protocol(), port.targetPort(), 40_000 + made, port.publishMode()))
         .toList();
   }
 
@@ -459,11 +456,10 @@ final class SimEngine implements Engine {
 
   boolean listens(String taskId) {
     return containers.values().stream()
-        .anyMatch(
-            c ->
-                c.taskId().equals(taskId)
-                    && c.phase() == Phase.RUNNING
-                    && listening.contains(c.containerId()));
+        .anyMatch(c ->
+            c.taskId().equals(taskId)
+                && c.phase() == Phase.RUNNING
+                && listening.contains(c.containerId()));
   }
 
   @Override
@@ -483,12 +479,11 @@ final class SimEngine implements Engine {
   }
 
   void forEachRunning(BiConsumer<String, TaskContainer> action) {
-    containers.forEach(
-        (id, c) -> {
-          if (c.phase() == Phase.RUNNING) {
-            action.accept(id, c);
-          }
-        });
+    containers.forEach((id, c) -> {
+      if (c.phase() == Phase.RUNNING) {
+        action.accept(id, c);
+      }
+    });
   }
 
   void end(String containerId, int exitCode) {
@@ -552,19 +547,18 @@ final class SimEngine implements Engine {
     world.schedule(
         Duration.ofMillis(1 + random.nextInt(millisMax)),
         () ->
-            unlessHung(
-                () -> {
-                  if (!isUp) {
-                    future.completeExceptionally(
-                        new EngineException(EngineException.Kind.UNREACHABLE, "engine is down"));
-                    return;
-                  }
-                  try {
-                    future.complete(effect.get());
-                  } catch (EngineException e) {
-                    future.completeExceptionally(e);
-                  }
-                }));
+            unlessHung(() -> {
+              if (!isUp) {
+                future.completeExceptionally(
+                    new EngineException(EngineException.Kind.UNREACHABLE, "engine is down"));
+                return;
+              }
+              try {
+                future.complete(effect.get());
+              } catch (EngineException e) {
+                future.completeExceptionally(e);
+              }
+            }));
     return future;
   }
 }

@@ -192,11 +192,10 @@ final class SimGroup implements SimCluster.Group {
       if (network.areConnected(leader, member.host)) {
         var known = leader;
         long now = term;
-        member.later(
-            () -> {
-              member.follow(known, now);
-              member.applyUpTo(log.size());
-            });
+        member.later(() -> {
+          member.follow(known, now);
+          member.applyUpTo(log.size());
+        });
       }
     }
   }
@@ -284,24 +283,22 @@ final class SimGroup implements SimCluster.Group {
       }
       switch (StoreFsm.apply(committed(), batch)) {
         case StoreFsm.Outcome.Conflict(var expected, var actual) ->
-            later(
-                () ->
-                    done.completeExceptionally(
-                        new StoreException.Conflict(expected + " is not " + actual)));
+            later(() ->
+                done.completeExceptionally(
+                    new StoreException.Conflict(expected + " is not " + actual)));
         case StoreFsm.Outcome.Applied(var state) -> {
           log.add(batch);
           states.add(state);
           int end = log.size();
           boolean isResponseLost = random.nextInt(100) == 0 && !areResponsesSafe;
-          later(
-              () -> {
-                applyUpTo(end);
-                if (isResponseLost) {
-                  done.completeExceptionally(new StoreException.OutcomeUnknown("answer lost"));
-                } else {
-                  done.complete(state);
-                }
-              });
+          later(() -> {
+            applyUpTo(end);
+            if (isResponseLost) {
+              done.completeExceptionally(new StoreException.OutcomeUnknown("answer lost"));
+            } else {
+              done.complete(state);
+            }
+          });
         }
       }
     }
@@ -314,15 +311,14 @@ final class SimGroup implements SimCluster.Group {
           () -> {
             boolean isLeading = isLeader(this);
             int end = log.size();
-            later(
-                () -> {
-                  if (isLeading) {
-                    applyUpTo(end);
-                    done.complete(state());
-                  } else {
-                    done.completeExceptionally(new StoreException.NotLeader(host));
-                  }
-                });
+            later(() -> {
+              if (isLeading) {
+                applyUpTo(end);
+                done.complete(state());
+              } else {
+                done.completeExceptionally(new StoreException.NotLeader(host));
+              }
+            });
           });
       return done;
     }
@@ -343,11 +339,10 @@ final class SimGroup implements SimCluster.Group {
           knownLeader,
           applied,
           voters.stream()
-              .map(
-                  id ->
-                      isLeading && id.equals(behind)
-                          ? SampleGroup.behind(id)
-                          : SampleGroup.member(id, true, network.areConnected(host, id)))
+              .map(id ->
+                  isLeading && id.equals(behind)
+                      ? SampleGroup.behind(id)
+                      : SampleGroup.member(id, true, network.areConnected(host, id)))
               .toList());
     }
 

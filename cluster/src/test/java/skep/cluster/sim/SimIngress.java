@@ -126,9 +126,8 @@ final class SimIngress implements Ingress {
         0,
         route
             .canary()
-            .map(
-                it ->
-                    new CanaryRoute(it.specVersion(), it.percent(), withAddresses(it.backends()))),
+            .map(it ->
+                new CanaryRoute(it.specVersion(), it.percent(), withAddresses(it.backends()))),
         route.maintenance(),
         route.pages(),
         route.compared(),
@@ -137,16 +136,15 @@ final class SimIngress implements Ingress {
 
   private static List<Backend> withAddresses(List<Backend> backends) {
     return backends.stream()
-        .map(
-            each ->
-                new Backend(
-                    each.taskId(),
-                    each.nodeId(),
-                    "192.0.2.1",
-                    each.port(),
-                    "",
-                    0,
-                    ClientAddress.GATEWAY))
+        .map(each ->
+            new Backend(
+                each.taskId(),
+                each.nodeId(),
+                "192.0.2.1",
+                each.port(),
+                "",
+                0,
+                ClientAddress.GATEWAY))
         .toList();
   }
 

@@ -155,12 +155,11 @@ final class SimMoves {
         .runningMoves()
         .findFirst()
         .map(move -> "a move does not end: " + move)
-        .or(
-            () ->
-                facts.standbys().stream()
-                    .filter(standby -> !hasCopy(standby))
-                    .findFirst()
-                    .map(standby -> "no copy: " + standby));
+        .or(() ->
+            facts.standbys().stream()
+                .filter(standby -> !hasCopy(standby))
+                .findFirst()
+                .map(standby -> "no copy: " + standby));
   }
 
   private boolean hasCopy(Standby standby) {

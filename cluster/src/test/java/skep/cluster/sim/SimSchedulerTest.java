@@ -67,12 +67,11 @@ class SimSchedulerTest {
 
   @Test
   void a_task_or_invariant_that_throws_fails_the_run_and_names_the_seed() {
-    world.afterEveryEvent(
-        () -> {
-          if (seen.contains("bad")) {
-            throw new AssertionError("broken law");
-          }
-        });
+    world.afterEveryEvent(() -> {
+      if (seen.contains("bad")) {
+        throw new AssertionError("broken law");
+      }
+    });
     world.process("n1").execute(() -> seen.add("bad"));
 
     assertThatThrownBy(() -> world.runFor(Duration.ofSeconds(1)))

@@ -104,10 +104,8 @@ final class SimStack {
       write(host, taskId, volume, "starts");
       long writers =
           running.stream()
-              .filter(
-                  each ->
-                      each.written().contains(volume)
-                          && service.equals(services.get(each.taskId())))
+              .filter(each ->
+                  each.written().contains(volume) && service.equals(services.get(each.taskId())))
               .count();
       if (hasHomes && writers > 1) {
         throw new AssertionError(
@@ -205,12 +203,11 @@ final class SimStack {
   private ServiceSpec service(String name, ServiceMode mode, String... volumes) {
     var mounts =
         Stream.of(volumes)
-            .map(
-                volume ->
-                    """
-        {"Source":"%1$s","Target":"/%1$s","VolumeOptions":{"Labels":{"skep.scratch":"%2$s"}}}
-        """
-                        .formatted(volume, !hasHomes))
+            .map(volume ->
+                """
+                {"Source":"%1$s","Target":"/%1$s","VolumeOptions":{"Labels":{"skep.scratch":"%2$s"}}}
+                """
+                    .formatted(volume, !hasHomes))
             .toList();
     var json =
         """
@@ -228,9 +225,8 @@ final class SimStack {
         cluster.committed().all(Volume.KIND).values().stream()
             .filter(
                 volume -> written.containsKey(volume.name()) && !vanished.contains(volume.name()))
-            .filter(
-                volume ->
-                    volume.homes().stream().anyMatch(home -> home.state() == HomeState.MARKED))
+            .filter(volume ->
+                volume.homes().stream().anyMatch(home -> home.state() == HomeState.MARKED))
             .toList();
     return marked.isEmpty()
         ? Optional.empty()
@@ -305,10 +301,9 @@ final class SimStack {
       var tasks = state.tasksOfService(service.id()).values();
       long done =
           tasks.stream()
-              .filter(
-                  task ->
-                      (task.isLive() && task.state() == TaskState.RUNNING)
-                          || (service.spec().mode().isJob() && task.state() == TaskState.COMPLETE))
+              .filter(task ->
+                  (task.isLive() && task.state() == TaskState.RUNNING)
+                      || (service.spec().mode().isJob() && task.state() == TaskState.COMPLETE))
               .count();
       if (service.stack().equals(NAME) && done < service.spec().mode().replicas()) {
         return Optional.of(

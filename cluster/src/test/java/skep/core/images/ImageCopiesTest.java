@@ -130,13 +130,12 @@ class ImageCopiesTest {
     var earlier = image(List.of("a", "c", "d"));
     draft.put(earlier);
     Map.of("c", earlier, "d", earlier.withName("worker:1"))
-        .forEach(
-            (node, image) -> {
-              var service = SampleSwarm.service(node, node, 1);
-              var spec = running(image.reference());
-              draft.put(service.withSpec(service.spec().withTaskTemplate(spec)));
-              draft.put(SampleSwarm.task("t" + node, node, 1, node).withSpec(spec));
-            });
+        .forEach((node, image) -> {
+          var service = SampleSwarm.service(node, node, 1);
+          var spec = running(image.reference());
+          draft.put(service.withSpec(service.spec().withTaskTemplate(spec)));
+          draft.put(SampleSwarm.task("t" + node, node, 1, node).withSpec(spec));
+        });
 
     draft.put(build("2", "a"));
 

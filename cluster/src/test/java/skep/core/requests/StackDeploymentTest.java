@@ -65,9 +65,8 @@ class StackDeploymentTest {
         SampleDeploys.of(
             stack,
             value.get("networks").fields().values().stream()
-                .map(
-                    network ->
-                        ModelJson.read(NetworkSpec.class, JsonText.write(Fields.part(network))))
+                .map(network ->
+                    ModelJson.read(NetworkSpec.class, JsonText.write(Fields.part(network))))
                 .toList(),
             List.copyOf(document.secrets().values()),
             List.copyOf(document.configs().values()),
@@ -188,9 +187,8 @@ class StackDeploymentTest {
   /// The number of services in each entry of the log that has any.
   private List<Long> servicesInEntries() {
     return store.written.stream()
-        .map(
-            batch ->
-                batch.actions().stream().filter(each -> each.kind().equals(Service.KIND)).count())
+        .map(batch ->
+            batch.actions().stream().filter(each -> each.kind().equals(Service.KIND)).count())
         .filter(count -> count > 0)
         .toList();
   }

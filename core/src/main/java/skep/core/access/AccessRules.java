@@ -287,10 +287,9 @@ public final class AccessRules {
     return certificate.source() != CertificateSource.GIVEN
         && !certificate.hosts().isEmpty()
         && certificate.hosts().stream()
-            .allMatch(
-                host ->
-                    held.user.grants().hasHost(host)
-                        && routed.stream().noneMatch(it -> it.has(host, it.pathPrefix())));
+            .allMatch(host ->
+                held.user.grants().hasHost(host)
+                    && routed.stream().noneMatch(it -> it.has(host, it.pathPrefix())));
   }
 
   private void forAdmins(String subject) {

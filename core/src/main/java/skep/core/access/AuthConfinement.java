@@ -61,9 +61,8 @@ public final class AuthConfinement {
     return !isInStack(before, service, address)
         && before.services().values().stream()
             .filter(each -> each.stack().equals(service.stack()))
-            .anyMatch(
-                each ->
-                    RouteLabels.authServers(each.labels()).contains(address)
-                        && !AuthServices.isConfined(each, address));
+            .anyMatch(each ->
+                RouteLabels.authServers(each.labels()).contains(address)
+                    && !AuthServices.isConfined(each, address));
   }
 }

@@ -166,11 +166,10 @@ final class Holdings {
         || specs
             .flatMap(Holdings::labelSets)
             .flatMap(labels -> labels.entrySet().stream())
-            .anyMatch(
-                label ->
-                    label.getValue().strip().equals(file)
-                        && label.getKey().endsWith("-secret")
-                        && LabelKind.of(label.getKey()) == LabelKind.BACKUP);
+            .anyMatch(label ->
+                label.getValue().strip().equals(file)
+                    && label.getKey().endsWith("-secret")
+                    && LabelKind.of(label.getKey()) == LabelKind.BACKUP);
   }
 
   /// The labels of the service, of its containers, and of each of its volumes.

@@ -70,12 +70,11 @@ final class NestedMounts {
     return parts.stream()
         .map(NamedMount::typed)
         .filter(part -> !SubpathBinds.path(part).isEmpty())
-        .flatMap(
-            part ->
-                writers.stream()
-                    .filter(writer -> writer.mayMean(part.mount().source()))
-                    .flatMap(writer -> SubpathBinds.replaceable(part, writer.typed()).stream())
-                    .map(path -> need(part.mount().source(), path)));
+        .flatMap(part ->
+            writers.stream()
+                .filter(writer -> writer.mayMean(part.mount().source()))
+                .flatMap(writer -> SubpathBinds.replaceable(part, writer.typed()).stream())
+                .map(path -> need(part.mount().source(), path)));
   }
 
   private Need need(String volume, String path) {

@@ -109,11 +109,10 @@ public final class Owners {
   static Pattern pattern(String source) {
     return Pattern.compile(
         Stream.of(source.split(Pattern.quote(SLOT), -1))
-            .map(
-                part ->
-                    Stream.of(part.split("\\{\\{.*?}}", -1))
-                        .map(Pattern::quote)
-                        .collect(Collectors.joining("[^_]*")))
+            .map(part ->
+                Stream.of(part.split("\\{\\{.*?}}", -1))
+                    .map(Pattern::quote)
+                    .collect(Collectors.joining("[^_]*")))
             .collect(Collectors.joining("(?:\\d+|[a-z0-9]{25})")));
   }
 
@@ -141,11 +140,10 @@ public final class Owners {
   String ofVolume(String volume) {
     var stacks = users(volume).stream().map(each -> stackOf(each.spec())).distinct().toList();
     return labelled(volume)
-        .or(
-            () ->
-                stacks.stream()
-                    .filter(stack -> stacks.size() == 1 || volume.startsWith(stack + "_"))
-                    .max(Comparator.comparingInt(String::length)))
+        .or(() ->
+            stacks.stream()
+                .filter(stack -> stacks.size() == 1 || volume.startsWith(stack + "_"))
+                .max(Comparator.comparingInt(String::length)))
         .orElse("");
   }
 

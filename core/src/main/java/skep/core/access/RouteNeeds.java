@@ -198,9 +198,8 @@ final class RouteNeeds {
       isOwn =
           !AuthServices.mayBeOutside(address)
               && AuthServices.of(held.after, Owners.stackOf(spec), address)
-                  .filter(
-                      server ->
-                          server.stack().equals(Owners.stackOf(spec)) && held.mayChange(server))
+                  .filter(server ->
+                      server.stack().equals(Owners.stackOf(spec)) && held.mayChange(server))
                   .isPresent();
     } catch (IllegalArgumentException _) {
       // The route is closed until one service of its stack has the name, see AuthConfinement.
@@ -247,14 +246,11 @@ final class RouteNeeds {
     var stack = Owners.stackOf(spec);
     var ofServices =
         held.others()
-            .flatMap(
-                other ->
-                    Holdings.labelSets(other.spec())
-                        .flatMap(labels -> RouteLabels.authServers(labels).stream())
-                        .filter(
-                            it ->
-                                other.stack().equals(stack)
-                                    || !AuthServices.isConfined(other, it)));
+            .flatMap(other ->
+                Holdings.labelSets(other.spec())
+                    .flatMap(labels -> RouteLabels.authServers(labels).stream())
+                    .filter(
+                        it -> other.stack().equals(stack) || !AuthServices.isConfined(other, it)));
     var ofFiles =
         held.before.all(Middleware.KIND).values().stream()
             .flatMap(middleware -> RouteLabels.authServers(middleware.asLabels()).stream());
@@ -274,10 +270,9 @@ final class RouteNeeds {
   private boolean isInUse(Predicate<String> isName, String networkId) {
     return held.others()
         .filter(other -> other.spec().taskTemplate().networkIds().contains(networkId))
-        .anyMatch(
-            other ->
-                names(other).anyMatch(isName)
-                    || isName.test(lower(other.spec().taskTemplate().containerSpec().hostname())));
+        .anyMatch(other ->
+            names(other).anyMatch(isName)
+                || isName.test(lower(other.spec().taskTemplate().containerSpec().hostname())));
   }
 
   /// What a host name can become when its fields are filled in. Ids are random, so they spell

@@ -42,9 +42,8 @@ record ServiceNeeds(Holdings held, ServiceSpec spec) {
             site -> needs.add(Need.privilege("a project that runs in place on " + site.node())));
     Holdings.labelSets(spec)
         .flatMap(labels -> labels.keySet().stream())
-        .filter(
-            label ->
-                List.of(LabelKind.RESERVED, LabelKind.VOLUME_HISTORY).contains(LabelKind.of(label)))
+        .filter(label ->
+            List.of(LabelKind.RESERVED, LabelKind.VOLUME_HISTORY).contains(LabelKind.of(label)))
         .forEach(label -> needs.add(Need.privilege("label " + Limits.shortened(label))));
     needs.addAll(new MountNeeds(held, spec).privileges());
     Stream.concat(foreign(), sharedNetwork())
@@ -58,15 +57,13 @@ record ServiceNeeds(Holdings held, ServiceSpec spec) {
     return SharedNetwork.owner(spec.taskTemplate().containerSpec()).stream()
         .flatMap(
             name -> held.after.service(held.after.serviceIds().getOrDefault(name, "")).stream())
-        .flatMap(
-            owner ->
-                held.has(Owners.stackOf(owner.spec()))
-                    ? owner.spec().taskTemplate().networks().stream()
-                        .flatMap(use -> network(use).stream())
-                    : Stream.of(
-                        Need.foreign(
-                            "the network of service " + owner.name(),
-                            Owners.stackOf(owner.spec()))));
+        .flatMap(owner ->
+            held.has(Owners.stackOf(owner.spec()))
+                ? owner.spec().taskTemplate().networks().stream()
+                    .flatMap(use -> network(use).stream())
+                : Stream.of(
+                    Need.foreign(
+                        "the network of service " + owner.name(), Owners.stackOf(owner.spec()))));
   }
 
   /// The needs that are no privileges.
@@ -112,11 +109,10 @@ record ServiceNeeds(Holdings held, ServiceSpec spec) {
     return Stream.concat(
         spec.taskTemplate().networks().stream().flatMap(use -> network(use).stream()),
         spec.taskTemplate().containerSpec().files().stream()
-            .flatMap(
-                use ->
-                    stacksOf(use)
-                        .filter(stack -> !held.has(stack))
-                        .map(stack -> Need.foreign(shown(use), stack))));
+            .flatMap(use ->
+                stacksOf(use)
+                    .filter(stack -> !held.has(stack))
+                    .map(stack -> Need.foreign(shown(use), stack))));
   }
 
   private Optional<Need> network(NetworkTarget use) {
@@ -125,9 +121,8 @@ record ServiceNeeds(Holdings held, ServiceSpec spec) {
     }
     return held.find(Network.KIND, use.target())
         .filter(it -> !held.has(it.stack()) && !held.user.grants().hasNetwork(it.name()))
-        .map(
-            it ->
-                Need.foreign("network " + it.name(), it.stack()).grantedBy("--network", it.name()));
+        .map(it ->
+            Need.foreign("network " + it.name(), it.stack()).grantedBy("--network", it.name()));
   }
 
   /// Of the file, and of the earlier data that the reference names. A removed file keeps its data

@@ -194,13 +194,10 @@ public final class ShownFields {
       case Value.Items(var items) -> Value.list(items, item -> shown(tree, item, audience));
       case Value.Fields(var fields) -> {
         Map<String, Value> shown = new LinkedHashMap<>();
-        fields.forEach(
-            (name, value) ->
-                tree.field(name)
-                    .ifPresent(
-                        field ->
-                            shown.put(
-                                name, shown(field, redacted(name, value, audience), audience))));
+        fields.forEach((name, value) ->
+            tree.field(name)
+                .ifPresent(field ->
+                    shown.put(name, shown(field, redacted(name, value, audience), audience))));
         yield new Value.Fields(shown);
       }
       case Value.Text(var text) ->
@@ -220,11 +217,10 @@ public final class ShownFields {
       case Value.Items _ when name.equals("Env") ->
           Value.ofTexts(
               value.texts().stream()
-                  .map(
-                      each ->
-                          audience != Audience.USER && ROUTING.matcher(each).lookingAt()
-                              ? each
-                              : each.replaceFirst("(?s)=.*", "="))
+                  .map(each ->
+                      audience != Audience.USER && ROUTING.matcher(each).lookingAt()
+                          ? each
+                          : each.replaceFirst("(?s)=.*", "="))
                   .toList());
       case Value.Text _ when List.of("Command", "LoadCommand").contains(name) && value.isTrue() ->
           Value.of("***");
@@ -254,11 +250,10 @@ public final class ShownFields {
       return backup;
     }
     var shown = new LinkedHashMap<>(fields);
-    shown.replaceAll(
-        (name, value) ->
-            List.of("Failure", "Error").contains(name) && value.isTrue()
-                ? Value.of("only administrators see the cause")
-                : withoutErrors(value));
+    shown.replaceAll((name, value) ->
+        List.of("Failure", "Error").contains(name) && value.isTrue()
+            ? Value.of("only administrators see the cause")
+            : withoutErrors(value));
     return new Value.Fields(shown);
   }
 

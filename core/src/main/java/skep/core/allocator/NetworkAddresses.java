@@ -56,14 +56,11 @@ public final class NetworkAddresses {
   public static long capacity(Network network) {
     return network.ipam().configs().stream()
         .map(config -> new Pool(config, network.spec().isAttachable()))
-        .mapToLong(
-            pool ->
-                pool.last
-                    - pool.first
-                    + 1
-                    - pool.taken
-                        .subSet(pool.first, true, Math.max(pool.first, pool.last), true)
-                        .size())
+        .mapToLong(pool ->
+            pool.last
+                - pool.first
+                + 1
+                - pool.taken.subSet(pool.first, true, Math.max(pool.first, pool.last), true).size())
         .min()
         .orElse(0);
   }
@@ -113,11 +110,10 @@ public final class NetworkAddresses {
 
     Optional<String> next() {
       var found = free(latest + 1, last).or(() -> free(first, latest));
-      found.ifPresent(
-          number -> {
-            taken.add(number);
-            latest = number;
-          });
+      found.ifPresent(number -> {
+        taken.add(number);
+        latest = number;
+      });
       return found.map(number -> subnet.address(number) + "/" + subnet.prefixLength());
     }
 
@@ -228,12 +224,11 @@ public final class NetworkAddresses {
     return ServiceCluster.isMember(service)
         && state.tasksOfService(service.id()).values().stream()
             .filter(task -> task.isLive() && task.networks().isEmpty())
-            .anyMatch(
-                task ->
-                    last(task, ip.networkId())
-                        .filter(last -> addresses(last, ip.networkId()).contains(ip.address()))
-                        .filter(last -> hasLeft(task, last))
-                        .isPresent());
+            .anyMatch(task ->
+                last(task, ip.networkId())
+                    .filter(last -> addresses(last, ip.networkId()).contains(ip.address()))
+                    .filter(last -> hasLeft(task, last))
+                    .isPresent());
   }
 
   /// @param service of the task, with the addresses that this pass has given it

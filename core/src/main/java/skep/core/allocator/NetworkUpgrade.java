@@ -24,14 +24,13 @@ public final class NetworkUpgrade implements Reconciler {
     for (var network : state.all(Network.KIND).values()) {
       if (network.storedMtu().isEmpty() && state.managersWithout(Feature.NETWORK_MTU).isEmpty()) {
         mtuInUse(state, network)
-            .ifPresent(
-                mtu ->
-                    plan.put(
-                        network.name() + " -> MTU " + mtu,
-                        network
-                            .withDriverOption(Network.MTU, String.valueOf(mtu))
-                            .withDriverOption(Network.ALLOW_ROUTE_OVERLAP, "")
-                            .withUpdatedAt(inputs.now())));
+            .ifPresent(mtu ->
+                plan.put(
+                    network.name() + " -> MTU " + mtu,
+                    network
+                        .withDriverOption(Network.MTU, String.valueOf(mtu))
+                        .withDriverOption(Network.ALLOW_ROUTE_OVERLAP, "")
+                        .withUpdatedAt(inputs.now())));
       }
     }
     return plan.plan();

@@ -53,10 +53,8 @@ public final class CanaryJudge {
     long all = visitors.failed() + visitors.oldFailed();
     double share = visitors.shares() / 100.0 / all;
     return Arrays.stream(RISK_RATIOS)
-        .map(
-            ratio ->
-                Math.exp(
-                    visitors.failed() * Math.log(ratio) - all * Math.log1p(share * (ratio - 1))))
+        .map(ratio ->
+            Math.exp(visitors.failed() * Math.log(ratio) - all * Math.log1p(share * (ratio - 1))))
         .average()
         .orElseThrow();
   }

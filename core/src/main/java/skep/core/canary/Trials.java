@@ -108,9 +108,8 @@ public final class Trials {
     return admitted.isEmpty() || rollout.state().isPaused()
         ? List.of()
         : state.tasksOfService(service.id()).values().stream()
-            .filter(
-                task ->
-                    !service.isOutdated(task, state::node) && !admitted.get().contains(task.id()))
+            .filter(task ->
+                !service.isOutdated(task, state::node) && !admitted.get().contains(task.id()))
             .toList();
   }
 
@@ -122,9 +121,8 @@ public final class Trials {
   /// Whether no more new tasks should start, because none has responded well, or they seem worse.
   public static boolean holdsReplicas(Optional<Comparison> comparison, Instant now) {
     return comparison
-        .filter(
-            it ->
-                (it.awaitsUrl() && it.admitted().orElse(List.of()).isEmpty()) || isDoubted(it, now))
+        .filter(it ->
+            (it.awaitsUrl() && it.admitted().orElse(List.of()).isEmpty()) || isDoubted(it, now))
         .isPresent();
   }
 

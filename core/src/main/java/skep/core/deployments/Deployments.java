@@ -58,9 +58,8 @@ public final class Deployments {
   /// The stack's current revision; 0 if it has no services.
   public static long revision(ClusterState state, String stack) {
     return Revisions.servicesOf(state, stack).stream()
-        .mapToLong(
-            service ->
-                Revisions.lastStored(state, service).map(ServiceRevision::stackNumber).orElse(1L))
+        .mapToLong(service ->
+            Revisions.lastStored(state, service).map(ServiceRevision::stackNumber).orElse(1L))
         .max()
         .orElse(0);
   }
@@ -143,12 +142,11 @@ public final class Deployments {
     var awaited =
         covered.stream()
             .filter(isOpen.or(service -> isJudgedAgain(before, service, now)))
-            .map(
-                service ->
-                    Rollouts.begun(service, new Version(before.revision()))
-                        .withIsOptional(
-                            service.rollout().isOneShotOfRollback() || isOptional(service, given))
-                        .withPrior(priorState(before, service, request, now)))
+            .map(service ->
+                Rollouts.begun(service, new Version(before.revision()))
+                    .withIsOptional(
+                        service.rollout().isOneShotOfRollback() || isOptional(service, given))
+                    .withPrior(priorState(before, service, request, now)))
             .toList();
     if (changed.isEmpty() && awaited.isEmpty()) {
       return Optional.empty();

@@ -55,17 +55,13 @@ public final class DownUrls {
   public static Optional<Deployment> recovered(ClusterState state, DownUrl down) {
     return state
         .object(Deployment.KIND, down.deploymentId())
-        .map(
-            deployment -> {
-              var next =
-                  baselines(deployment).stream()
-                      .map(
-                          it ->
-                              it.url().equals(down.baseline().url()) ? UrlWatch.recovered(it) : it)
-                      .toList();
-              return deployment.withUrlCheck(
-                  deployment.urlCheck().map(it -> it.withBaselines(next)));
-            });
+        .map(deployment -> {
+          var next =
+              baselines(deployment).stream()
+                  .map(it -> it.url().equals(down.baseline().url()) ? UrlWatch.recovered(it) : it)
+                  .toList();
+          return deployment.withUrlCheck(deployment.urlCheck().map(it -> it.withBaselines(next)));
+        });
   }
 
   static Optional<UrlBaseline> baseline(Deployment deployment, String url) {

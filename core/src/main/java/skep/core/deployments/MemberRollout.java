@@ -78,9 +78,8 @@ record MemberRollout(ClusterState state, ServiceCluster cluster, Service service
       return Optional.empty();
     }
     return cluster.members().stream()
-        .flatMap(
-            member ->
-                member.current().map(task -> member.isOutdated() ? now : task.createdAt()).stream())
+        .flatMap(member ->
+            member.current().map(task -> member.isOutdated() ? now : task.createdAt()).stream())
         .max(Instant::compareTo)
         .flatMap(last -> StartTimeout.of(service.labels()).map(last::plus))
         .filter(now::isBefore);

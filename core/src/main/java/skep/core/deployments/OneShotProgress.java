@@ -39,10 +39,9 @@ public record OneShotProgress(boolean isComplete, Optional<TaskHealth> failed, b
     boolean hasEnded =
         open.stream()
             .map(List::getFirst)
-            .anyMatch(
-                row ->
-                    row.task().desiredState() == TaskState.SHUTDOWN
-                        && (row.isFailed() || !mayRestart(row)));
+            .anyMatch(row ->
+                row.task().desiredState() == TaskState.SHUTDOWN
+                    && (row.isFailed() || !mayRestart(row)));
     return new OneShotProgress(
         slots.size() - open.size() >= wanted, failed, hasEnded || (isOnce && failed.isPresent()));
   }

@@ -57,10 +57,9 @@ public record OpenRelease(String stack, Optional<Deployment> deployment, List<Se
     others.stream()
         .flatMap(id -> state.service(id).stream())
         .filter(it -> !it.rollout().isHeld() && !it.rollout().isPaused() && !hasFailed(state, it))
-        .filter(
-            it ->
-                Canaries.open(state, it.id(), it.specVersion()).isPresent()
-                    || Trials.of(state, it).comparison().isPresent())
+        .filter(it ->
+            Canaries.open(state, it.id(), it.specVersion()).isPresent()
+                || Trials.of(state, it).comparison().isPresent())
         .forEach(it -> byStack.computeIfAbsent(it.stack(), _ -> new ArrayList<>()).add(it));
     byStack.forEach((stack, all) -> releases.add(new OpenRelease(stack, Optional.empty(), all)));
     return releases;
@@ -74,10 +73,9 @@ public record OpenRelease(String stack, Optional<Deployment> deployment, List<Se
   private static boolean isOpen(ClusterState state, Deployment deployment) {
     return deployment.urlCheck().filter(check -> check.outcome() == UrlOutcome.OPEN).isPresent()
         && deployment.services().stream()
-            .noneMatch(
-                it ->
-                    (Rollouts.hasFailed(it) && !it.isOptional())
-                        || state.service(it.id()).filter(own -> hasFailed(state, own)).isPresent());
+            .noneMatch(it ->
+                (Rollouts.hasFailed(it) && !it.isOptional())
+                    || state.service(it.id()).filter(own -> hasFailed(state, own)).isPresent());
   }
 
   private static boolean hasFailed(ClusterState state, Service service) {
@@ -140,13 +138,10 @@ public record OpenRelease(String stack, Optional<Deployment> deployment, List<Se
     var known = earlier.flatMap(it -> DownUrls.baseline(it, url)).flatMap(UrlBaseline::failure);
     return Deployments.of(state, stack).reversed().stream()
         .takeWhile(it -> it.verdict() != DeploymentVerdict.SUCCEEDED)
-        .flatMap(
-            it ->
-                DownUrls.baseline(it, url).stream()
-                    .filter(
-                        stored ->
-                            stored.isFailing()
-                                || it.endedAt().orElse(now).plus(AFTERMATH).isAfter(now)))
+        .flatMap(it ->
+            DownUrls.baseline(it, url).stream()
+                .filter(stored ->
+                    stored.isFailing() || it.endedAt().orElse(now).plus(AFTERMATH).isAfter(now)))
         .findFirst()
         .map(stored -> kind() == ReleaseKind.ROLLBACK ? stored : withoutEndedOutage(stored, usual))
         .orElse(measured.withFailure(known).withWasDown(known.isPresent()));

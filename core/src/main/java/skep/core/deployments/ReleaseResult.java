@@ -51,14 +51,9 @@ record ReleaseResult(
       var seen = evidence.services().get(i);
       var completeAt = Optional.ofNullable(counts.get(seen.name())).flatMap(SideCounts::completeAt);
       Canaries.open(state, service.id(), service.specVersion())
-          .flatMap(
-              it ->
-                  Canaries.counted(
-                      state,
-                      it,
-                      seen.judgedSides(),
-                      endsCanaries ? completeAt : Optional.empty(),
-                      now))
+          .flatMap(it ->
+              Canaries.counted(
+                  state, it, seen.judgedSides(), endsCanaries ? completeAt : Optional.empty(), now))
           .ifPresent(changes::add);
       var rollout = Trials.of(state, service);
       rollout
@@ -147,13 +142,12 @@ record ReleaseResult(
         baselines.stream()
             .map(it -> storesOutages ? it : it.withWasDown(false).withFailure(Optional.empty()))
             .map(it -> storesResponses ? it : it.withResponse(Optional.empty()))
-            .filter(
-                it ->
-                    it.requests() > 0
-                        || it.isFailing()
-                        || it.hasWorked()
-                        || it.hasOutage()
-                        || it.response().isPresent())
+            .filter(it ->
+                it.requests() > 0
+                    || it.isFailing()
+                    || it.hasWorked()
+                    || it.hasOutage()
+                    || it.response().isPresent())
             .toList();
     return baselines.isEmpty() || !Trials.canStoreEvidence(state)
         ? check

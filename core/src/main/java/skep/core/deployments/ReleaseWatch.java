@@ -115,12 +115,9 @@ public final class ReleaseWatch {
     for (var service : release.services()) {
       var ready = new ArrayList<String>();
       var serving = serving(state, service);
-      serving.forEach(
-          task ->
-              (service.rollout().isHeld() || service.isOutdated(task, state::node)
-                      ? oldTasks
-                      : ready)
-                  .add(task.id()));
+      serving.forEach(task ->
+          (service.rollout().isHeld() || service.isOutdated(task, state::node) ? oldTasks : ready)
+              .add(task.id()));
       // ReleaseCrashes judges a service that crashes, so the URL's timeout restarts after each
       // crash.
       var crashes = release.crashes(state, service);
@@ -267,9 +264,8 @@ public final class ReleaseWatch {
       addDependencies(state, service, needed);
       return service.rollout().hold().filter(DeployHold::hasFailed).isPresent()
           || release.services().stream()
-              .anyMatch(
-                  it ->
-                      needed.contains(it.name()) && Trials.of(state, it).comparison().isPresent());
+              .anyMatch(it ->
+                  needed.contains(it.name()) && Trials.of(state, it).comparison().isPresent());
     }
     return state.tasksOfService(service.id()).values().stream()
             .filter(task -> task.desiredState() == TaskState.READY)
@@ -291,9 +287,8 @@ public final class ReleaseWatch {
         .forEach(it -> addDependencies(state, it, needed));
     return !needed.contains(service.name())
         && state.tasksOfService(service.id()).values().stream()
-            .filter(
-                task ->
-                    task.desiredState() == TaskState.SHUTDOWN && task.state() == TaskState.RUNNING)
+            .filter(task ->
+                task.desiredState() == TaskState.SHUTDOWN && task.state() == TaskState.RUNNING)
             .anyMatch(task -> task.updatedAt().plus(PREPARED_MAX).isBefore(now))
         && Trials.of(state, service).comparison().isEmpty();
   }
@@ -315,9 +310,8 @@ public final class ReleaseWatch {
     members.forEach(it -> needed.addAll(ComposeOrder.of(it.spec()).dependencies().keySet()));
     return members.stream()
         .filter(it -> needed.contains(it.name()) && !release.services().contains(it))
-        .anyMatch(
-            it ->
-                !it.spec().runsToEnd() && !Rollouts.isStopped(it) && serving(state, it).isEmpty());
+        .anyMatch(it ->
+            !it.spec().runsToEnd() && !Rollouts.isStopped(it) && serving(state, it).isEmpty());
   }
 
   /// Whether a task serves on a node without a session. If that host has died, the task's requests

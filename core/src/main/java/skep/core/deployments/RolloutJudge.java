@@ -205,11 +205,10 @@ public final class RolloutJudge {
         ? Optional.empty()
         : rollout
             .stableSince()
-            .map(
-                since -> {
-                  var monitorEnd = since.plus(monitor(service, rollout));
-                  return monitorEnd.isAfter(now) ? monitorEnd : handoverDeadline(since);
-                })
+            .map(since -> {
+              var monitorEnd = since.plus(monitor(service, rollout));
+              return monitorEnd.isAfter(now) ? monitorEnd : handoverDeadline(since);
+            })
             .filter(now::isBefore);
   }
 
@@ -362,22 +361,20 @@ public final class RolloutJudge {
   /// the rollout began is ignored, so that its replacement gets the full timeout.
   private Optional<ServiceRollout> overdue(ServiceRollout rollout) {
     return health.tasks().stream()
-        .filter(
-            row ->
-                row.awaitsHealth()
-                    || (row.isFailed() && row.task().version().index() > rollout.since().index()))
+        .filter(row ->
+            row.awaitsHealth()
+                || (row.isFailed() && row.task().version().index() > rollout.since().index()))
         .filter(row -> StartTimeout.isExceeded(service, row.task()) || hasFailedHook(row))
         .filter(row -> !willRollBack(row))
         .findFirst()
-        .map(
-            row ->
-                failed(
-                    rollout,
-                    row.name() + ": " + (row.isFailed() ? row.error() : CauseText.of(health, row)),
-                    hasFailedHook(row)
-                        ? "fix the hook, and deploy again"
-                        : "see `skep service logs %s`; for more time, set the label %s"
-                            .formatted(service.name(), StartTimeout.LABEL)));
+        .map(row ->
+            failed(
+                rollout,
+                row.name() + ": " + (row.isFailed() ? row.error() : CauseText.of(health, row)),
+                hasFailedHook(row)
+                    ? "fix the hook, and deploy again"
+                    : "see `skep service logs %s`; for more time, set the label %s"
+                        .formatted(service.name(), StartTimeout.LABEL)));
   }
 
   private static boolean hasFailedHook(TaskHealth row) {

@@ -50,11 +50,10 @@ public record DeviceNeeds(List<String> required, List<String> wanted, List<Strin
   public boolean allows(Node node) {
     var devices = node.description().devices();
     return required.stream()
-        .allMatch(
-            path ->
-                DevicePaths.isListed(path)
-                    ? devices.isEmpty() || devices.contains(path)
-                    : !lacking.contains(node.id()));
+        .allMatch(path ->
+            DevicePaths.isListed(path)
+                ? devices.isEmpty() || devices.contains(path)
+                : !lacking.contains(node.id()));
   }
 
   /// Whether nodes report by themselves when they get the required devices.

@@ -49,9 +49,8 @@ public final class EpochRule {
     var voter =
         state
             .node(met.nodeId())
-            .filter(
-                node ->
-                    node.managerStatus().filter(it -> it.addr().equals(met.address())).isPresent())
+            .filter(node ->
+                node.managerStatus().filter(it -> it.addr().equals(met.address())).isPresent())
             .flatMap(group::member)
             .filter(GroupView.Member::voter);
     if (voter.isEmpty()) {

@@ -106,12 +106,11 @@ public final class NodeTasks {
     }
     return ids.stream()
         .flatMap(id -> state.service(id).stream())
-        .flatMap(
-            service ->
-                Stream.concat(
-                    probed(service).stream().map(Handover::old),
-                    afterCrashes(service.stack()).keySet().stream()
-                        .flatMap(id -> state.task(id).stream())))
+        .flatMap(service ->
+            Stream.concat(
+                probed(service).stream().map(Handover::old),
+                afterCrashes(service.stack()).keySet().stream()
+                    .flatMap(id -> state.task(id).stream())))
         .toList();
   }
 

@@ -30,11 +30,10 @@ public record Firewalld(List<Zone> zones, String defaultZone, Zone outer) implem
       String listing, String defaultZone, String device, UnaryOperator<String> services) {
     var zones =
         Stream.of(listing.split("\n(?=\\S)"))
-            .filter(
-                text ->
-                    Zone.isActive(text)
-                        || Zone.name(text).equals(defaultZone)
-                        || text.contains("priority=\"" + Zone.OWN_PRIORITY))
+            .filter(text ->
+                Zone.isActive(text)
+                    || Zone.name(text).equals(defaultZone)
+                    || text.contains("priority=\"" + Zone.OWN_PRIORITY))
             .map(text -> Zone.parse(text, services))
             .toList();
     return zones.stream()
@@ -127,14 +126,13 @@ public record Firewalld(List<Zone> zones, String defaultZone, Zone outer) implem
         .filter(rule -> !except.contains(rule))
         .map(rule -> option + rule)
         .gather(Gatherers.windowFixed(RULES_PER_COMMAND))
-        .flatMap(
-            options -> {
-              var runtime = new ArrayList<>(List.of("firewall-cmd", "--zone=" + zone.name()));
-              runtime.addAll(options);
-              var permanent = new ArrayList<>(runtime);
-              permanent.add(1, "--permanent");
-              return Stream.of(permanent, runtime);
-            });
+        .flatMap(options -> {
+          var runtime = new ArrayList<>(List.of("firewall-cmd", "--zone=" + zone.name()));
+          runtime.addAll(options);
+          var permanent = new ArrayList<>(runtime);
+          permanent.add(1, "--permanent");
+          return Stream.of(permanent, runtime);
+        });
   }
 
   @Override

@@ -21,11 +21,10 @@ public record Masquerading(String rules) {
         .lines()
         .filter(rule -> NAT.matcher(rule).find() && !SPECIAL.matcher(rule).find())
         .map(SOURCE::matcher)
-        .anyMatch(
-            source ->
-                !source.find()
-                    || IpRange.parse(source.group(1))
-                        .filter(range -> range.contains(address))
-                        .isPresent());
+        .anyMatch(source ->
+            !source.find()
+                || IpRange.parse(source.group(1))
+                    .filter(range -> range.contains(address))
+                    .isPresent());
   }
 }

@@ -54,10 +54,9 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
     if (entries.isEmpty()) {
       var internal =
           actions.stream()
-              .filter(
-                  each ->
-                      isInternal(each)
-                          && !List.of(ProjectSource.KIND, Deployment.KIND).contains(each.kind()))
+              .filter(each ->
+                  isInternal(each)
+                      && !List.of(ProjectSource.KIND, Deployment.KIND).contains(each.kind()))
               .limit(INTERNAL_MAX);
       entries = entries(after, internal.toList());
     }
@@ -100,13 +99,11 @@ public record ChangeRecorder(ClusterState before, String operation, Author autho
     return before.object(PushedImage.KIND, image.id()).stream()
         .flatMap(old -> old.allTags().stream())
         .filter(tag -> !image.allTags().contains(tag))
-        .anyMatch(
-            tag ->
-                actions.stream()
-                    .anyMatch(
-                        each ->
-                            each instanceof StoreAction.Put(PushedImage other)
-                                && other.allTags().contains(tag)));
+        .anyMatch(tag ->
+            actions.stream()
+                .anyMatch(each ->
+                    each instanceof StoreAction.Put(PushedImage other)
+                        && other.allTags().contains(tag)));
   }
 
   /// A removed network stays in the state until its tasks have stopped.

@@ -118,14 +118,13 @@ public final class FailureRecorder {
     if (restarts > 0) {
       after
           .service(task.serviceId())
-          .ifPresent(
-              service ->
-                  count(
-                      service,
-                      "restarted without a leader",
-                      List.of(task),
-                      restarts,
-                      FailureRecorder::lastExit));
+          .ifPresent(service ->
+              count(
+                  service,
+                  "restarted without a leader",
+                  List.of(task),
+                  restarts,
+                  FailureRecorder::lastExit));
     }
     if (isKilled(task) && old.filter(FailureRecorder::isKilled).isEmpty()) {
       after

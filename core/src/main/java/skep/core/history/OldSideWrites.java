@@ -101,11 +101,9 @@ public final class OldSideWrites {
   /// The host's nodes in the recovered swarm. A removed host may have joined again under its name.
   public static Stream<Node> nodesOf(ClusterState state, KeptWrites held) {
     return state.nodes().values().stream()
-        .filter(
-            node ->
-                node.id().equals(held.id())
-                    || (node.name().equals(held.name())
-                        && node.createdAt().isAfter(held.updatedAt())));
+        .filter(node ->
+            node.id().equals(held.id())
+                || (node.name().equals(held.name()) && node.createdAt().isAfter(held.updatedAt())));
   }
 
   /// Whether the host's copy is the volume's home, or diverged data with a problem of its own.
@@ -113,11 +111,10 @@ public final class OldSideWrites {
     var volume = state.object(Volume.KIND, name);
     return nodesOf(state, held)
         .map(Node::id)
-        .anyMatch(
-            id ->
-                volume
-                    .filter(it -> it.homeOn(id).isPresent() || it.divergedOn(id).isPresent())
-                    .isPresent());
+        .anyMatch(id ->
+            volume
+                .filter(it -> it.homeOn(id).isPresent() || it.divergedOn(id).isPresent())
+                .isPresent());
   }
 
   private static String line(HistoryEntry entry) {

@@ -43,13 +43,12 @@ public record Timeline(ClusterState state) {
     }
     return new Timeline(draft.state())
         .entries().stream()
-            .map(
-                entry ->
-                    entry.withVersion(
-                        state
-                            .object(HistoryEntry.KIND, entry.id())
-                            .map(HistoryEntry::version)
-                            .orElse(Version.NONE)))
+            .map(entry ->
+                entry.withVersion(
+                    state
+                        .object(HistoryEntry.KIND, entry.id())
+                        .map(HistoryEntry::version)
+                        .orElse(Version.NONE)))
             .toList();
   }
 
@@ -64,10 +63,9 @@ public record Timeline(ClusterState state) {
         .filter(series -> series.isTrimmed(state))
         .flatMap(series -> series.oldest(state).stream())
         .max(Comparator.naturalOrder())
-        .or(
-            () ->
-                Stream.of(HistorySeries.values())
-                    .flatMap(series -> series.oldest(state).stream())
-                    .min(Comparator.naturalOrder()));
+        .or(() ->
+            Stream.of(HistorySeries.values())
+                .flatMap(series -> series.oldest(state).stream())
+                .min(Comparator.naturalOrder()));
   }
 }

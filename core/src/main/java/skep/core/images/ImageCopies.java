@@ -101,9 +101,8 @@ public final class ImageCopies {
 
   private static boolean isSuperseded(ClusterState state, PushedImage image) {
     return state.all(PushedImage.KIND).values().stream()
-        .anyMatch(
-            other ->
-                other.name().equals(image.name()) && other.updatedAt().isAfter(image.updatedAt()));
+        .anyMatch(other ->
+            other.name().equals(image.name()) && other.updatedAt().isAfter(image.updatedAt()));
   }
 
   /// All nodes that should fetch something.
@@ -176,12 +175,11 @@ public final class ImageCopies {
     var remove =
         report.pushed().stream()
             .filter(id -> !named.pushedIds().contains(id))
-            .filter(
-                id ->
-                    state
-                        .object(PushedImage.KIND, id)
-                        .filter(image -> isWanted(image) && !isSpare(state, image, node))
-                        .isEmpty())
+            .filter(id ->
+                state
+                    .object(PushedImage.KIND, id)
+                    .filter(image -> isWanted(image) && !isSpare(state, image, node))
+                    .isEmpty())
             .toList();
     var pulled = report.pulled().stream().filter(named::contains).toList();
     var required = pulled.isEmpty() ? named : NamedImages.required(state);

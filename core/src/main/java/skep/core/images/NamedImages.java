@@ -48,10 +48,8 @@ public record NamedImages(SortedSet<String> keys, SortedSet<String> pushedIds) {
     var history = RevisionHistory.ofStack(state, stack);
     return new Releases(history)
         .rollbackTarget().stream()
-            .flatMap(
-                number ->
-                    history.members().stream()
-                        .flatMap(member -> history.at(member, number).stream()))
+            .flatMap(number ->
+                history.members().stream().flatMap(member -> history.at(member, number).stream()))
             .map(ServiceRevision::spec);
   }
 
@@ -60,11 +58,10 @@ public record NamedImages(SortedSet<String> keys, SortedSet<String> pushedIds) {
     Stream.concat(specs.map(ServiceSpec::taskTemplate), tasks.map(Task::spec))
         .flatMap(NamedImages::images)
         .distinct()
-        .forEach(
-            image -> {
-              named.keys.add(key(image));
-              PushedImage.idIn(image).ifPresent(id -> named.pushedIds.add(id));
-            });
+        .forEach(image -> {
+          named.keys.add(key(image));
+          PushedImage.idIn(image).ifPresent(id -> named.pushedIds.add(id));
+        });
     return named;
   }
 

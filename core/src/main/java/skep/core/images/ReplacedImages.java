@@ -52,10 +52,9 @@ public final class ReplacedImages {
   public static Optional<String> warning(Service service, ServiceSpec wanted) {
     return service
         .replacedImage(wanted.taskTemplate())
-        .map(
-            id ->
-                "%s returns to its deployed image from the image %s, which another tool gave it; what that image did to the data is not undone"
-                    .formatted(service.name(), TaskImage.shortId(id)));
+        .map(id ->
+            "%s returns to its deployed image from the image %s, which another tool gave it; what that image did to the data is not undone"
+                .formatted(service.name(), TaskImage.shortId(id)));
   }
 
   /// `wanted` with a restart, because the task of an updater's container is not outdated.

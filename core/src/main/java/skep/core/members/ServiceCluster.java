@@ -124,14 +124,13 @@ public record ServiceCluster(String stack, String name, List<Member> members) {
   public static Optional<ServiceCluster> of(
       ClusterState state, Service service, UnaryOperator<Task> latest) {
     return nameOf(service)
-        .map(
-            name ->
-                new ServiceCluster(
-                    service.stack(),
-                    name,
-                    services(state, service).stream()
-                        .flatMap(each -> members(state, each, latest))
-                        .toList()));
+        .map(name ->
+            new ServiceCluster(
+                service.stack(),
+                name,
+                services(state, service).stream()
+                    .flatMap(each -> members(state, each, latest))
+                    .toList()));
   }
 
   /// A service that was stopped keeps its members, because the others still count them. One that
@@ -145,9 +144,8 @@ public record ServiceCluster(String stack, String name, List<Member> members) {
         .sorted(Comparator.comparing(Task::createdAt).reversed())
         .forEach(task -> slots.computeIfAbsent(task.name(), _ -> new ArrayList<>()).add(task));
     var members = new ArrayList<Member>();
-    slots.forEach(
-        (name, tasks) ->
-            members.add(new Member(state, service, tasks.getFirst().slot(), name, tasks)));
+    slots.forEach((name, tasks) ->
+        members.add(new Member(state, service, tasks.getFirst().slot(), name, tasks)));
     if (!service.spec().mode().isReplicated()) {
       return members.stream().filter(ServiceCluster::counts);
     }
@@ -197,11 +195,10 @@ public record ServiceCluster(String stack, String name, List<Member> members) {
       return others(task.name()).filter(it -> it.condition() == Condition.CHANGING).findFirst();
     }
     return own.filter(member -> member.condition() == Condition.UNREACHABLE)
-        .or(
-            () ->
-                others(task.name())
-                    .filter(other -> !other.isWell())
-                    .min(Comparator.comparing(other -> other.trouble().repair().isEmpty())));
+        .or(() ->
+            others(task.name())
+                .filter(other -> !other.isWell())
+                .min(Comparator.comparing(other -> other.trouble().repair().isEmpty())));
   }
 
   /// Whether the task's member may be serving, and the operator has not given it up.
@@ -263,11 +260,10 @@ public record ServiceCluster(String stack, String name, List<Member> members) {
       other.tasks().stream()
           .filter(task -> !task.state().isTerminal())
           // Of two global tasks that wait for one node, the first by name gets it.
-          .filter(
-              task ->
-                  own.isPresent()
-                      || task.state() != TaskState.PENDING
-                      || task.name().compareTo(name) < 0)
+          .filter(task ->
+              own.isPresent()
+                  || task.state() != TaskState.PENDING
+                  || task.name().compareTo(name) < 0)
           .forEach(task -> task.nodeId().ifPresent(taken::add));
     }
     own.filter(member -> StartTimeout.hasData(member.service().taskSpec()))

@@ -218,11 +218,8 @@ public final class NoticeReconciler {
           case CERTIFICATE_FAILING ->
               state
                   .object(Certificate.KIND, problem.id())
-                  .filter(
-                      each ->
-                          problem.isError()
-                              || each.problem().isEmpty()
-                              || each.failures() >= RENEWALS)
+                  .filter(each ->
+                      problem.isError() || each.problem().isEmpty() || each.failures() >= RENEWALS)
                   .map(each -> each.problem().isEmpty() ? byTone : FAILING);
           default -> Optional.of(byTone);
         };
@@ -266,22 +263,20 @@ public final class NoticeReconciler {
       case "node" ->
           state
               .node(id)
-              .ifPresent(
-                  node ->
-                      recover(
-                          node,
-                          node.status().state() == NodeState.READY,
-                          wasFull ? "has free disk space again" : "is back"));
+              .ifPresent(node ->
+                  recover(
+                      node,
+                      node.status().state() == NodeState.READY,
+                      wasFull ? "has free disk space again" : "is back"));
       case "service" ->
           state
               .service(id)
               .map(this::health)
-              .ifPresent(
-                  health ->
-                      recover(
-                          health.service(),
-                          health.state().isSettled(),
-                          "is well again (%s tasks run)".formatted(health.count())));
+              .ifPresent(health ->
+                  recover(
+                      health.service(),
+                      health.state().isSettled(),
+                      "is well again (%s tasks run)".formatted(health.count())));
       case "certificate" ->
           state
               .object(Certificate.KIND, id)

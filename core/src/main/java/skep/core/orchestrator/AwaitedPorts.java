@@ -88,10 +88,9 @@ public record AwaitedPorts(List<String> ports) {
     boolean isUpdating = service.rollout().isUpdating() || service.rollout().isPaused();
     return state.tasksOfService(service.id()).values().stream()
         .filter(other -> other.probe().isPresent() && (isUpdating || other.isLive()))
-        .filter(
-            other ->
-                other.specVersion().index() < task.specVersion().index()
-                    || other.probe().orElseThrow().successorId().equals(task.id()))
+        .filter(other ->
+            other.specVersion().index() < task.specVersion().index()
+                || other.probe().orElseThrow().successorId().equals(task.id()))
         .max(
             Comparator.comparing((Task other) -> isPrecedent(state, service, other))
                 .thenComparing(other -> other.isLive() && other.name().equals(task.name()))

@@ -107,10 +107,9 @@ public final class ContainerNames {
   private static boolean isForeign(ClusterState state, Service service, String name) {
     return state.all(User.KIND).values().stream()
         .filter(user -> user.role() == UserRole.DEPLOY && user.grants().hasStack(service.stack()))
-        .anyMatch(
-            user ->
-                state.services().values().stream()
-                    .filter(other -> replica(other, name).isPresent())
-                    .anyMatch(other -> !user.grants().hasStack(other.stack())));
+        .anyMatch(user ->
+            state.services().values().stream()
+                .filter(other -> replica(other, name).isPresent())
+                .anyMatch(other -> !user.grants().hasStack(other.stack())));
   }
 }

@@ -125,9 +125,8 @@ public final class Dependencies implements Reconciler {
       var name = dependency.getKey();
       var condition = dependency.getValue().condition();
       if (find(state, name)
-          .filter(
-              other ->
-                  isOrdered ? isComing(inputs, other, condition) : !isMet(state, other, condition))
+          .filter(other ->
+              isOrdered ? isComing(inputs, other, condition) : !isMet(state, other, condition))
           .isPresent()) {
         return Optional.of(reason(name, text(name, condition)));
       }

@@ -52,9 +52,8 @@ public final class DeployHolds implements Reconciler {
     var template = service.spec().taskTemplate();
     return hold.serving()
         .map(spec -> spec.taskTemplate())
-        .map(
-            old ->
-                service.rollout().isRollback() ? old.withForceUpdate(template.forceUpdate()) : old)
+        .map(old ->
+            service.rollout().isRollback() ? old.withForceUpdate(template.forceUpdate()) : old)
         .filter(template::isEquivalent)
         .isPresent();
   }
@@ -85,11 +84,10 @@ public final class DeployHolds implements Reconciler {
         known.put(service.id(), Optional.empty());
         var all = new ArrayList<Awaited>();
         Dependencies.of(state, service)
-            .forEach(
-                (name, dependency) ->
-                    Dependencies.find(state, name)
-                        .flatMap(other -> unmet(other, dependency))
-                        .ifPresent(all::add));
+            .forEach((name, dependency) ->
+                Dependencies.find(state, name)
+                    .flatMap(other -> unmet(other, dependency))
+                    .ifPresent(all::add));
         result = all.stream().min(Comparator.comparing(each -> !each.hasFailed()));
         known.put(service.id(), result);
       }
@@ -133,9 +131,8 @@ public final class DeployHolds implements Reconciler {
       boolean isStoppedByHand =
           state.tasksOfService(other.id()).values().stream()
               .map(Task::asEnded)
-              .anyMatch(
-                  task ->
-                      task.isLive() && task.staysStopped() && !other.isOutdated(task, state::node));
+              .anyMatch(task ->
+                  task.isLive() && task.staysStopped() && !other.isOutdated(task, state::node));
       return isStopped(other, hold) || isStoppedByHand
           ? Optional.of("is stopped")
           : Optional.empty();

@@ -204,10 +204,8 @@ public record Dirty(
         && after.service(task.serviceId()).filter(own -> own.rules().deploysInOrder()).isPresent()
         && before
             .task(task.id())
-            .filter(
-                old ->
-                    old.state() == task.state()
-                        && old.status().cause().equals(task.status().cause()))
+            .filter(old ->
+                old.state() == task.state() && old.status().cause().equals(task.status().cause()))
             .isEmpty();
   }
 

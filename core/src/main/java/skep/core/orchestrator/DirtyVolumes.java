@@ -114,10 +114,9 @@ final class DirtyVolumes {
     var old = before.node(node.id());
     concernsAll |=
         after.node(node.id()).isEmpty()
-            || old.filter(
-                    was ->
-                        was.description().level() != node.description().level()
-                            || was.isManagerOrToBe() != node.isManagerOrToBe())
+            || old.filter(was ->
+                    was.description().level() != node.description().level()
+                        || was.isManagerOrToBe() != node.isManagerOrToBe())
                 .isPresent();
     concernsWaiting = true;
     after.all(Standby.KIND).values().forEach(this::add);

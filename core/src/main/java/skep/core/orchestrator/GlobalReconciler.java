@@ -99,10 +99,8 @@ public final class GlobalReconciler implements Reconciler {
   /// the restart policy. A task that was shut down because of its node leaves the slot free.
   static boolean isHeld(Slot slot) {
     return slot.newest()
-        .filter(
-            (Task task) ->
-                task.desiredState().compareTo(TaskState.RUNNING) <= 0
-                    || Restarts.endedByItself(task))
+        .filter((Task task) ->
+            task.desiredState().compareTo(TaskState.RUNNING) <= 0 || Restarts.endedByItself(task))
         .isPresent();
   }
 

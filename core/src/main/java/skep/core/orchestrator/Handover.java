@@ -60,13 +60,12 @@ public record Handover(ClusterState state, Service service, Task old, Task succe
       return Optional.empty();
     }
     return slot.newest()
-        .flatMap(
-            newest ->
-                serving(state, service, slot)
-                    .filter(old -> !old.id().equals(newest.id()))
-                    .or(() -> moving(state, service, slot))
-                    .filter(old -> !old.id().equals(newest.id()))
-                    .map(old -> new Handover(state, service, old, newest)));
+        .flatMap(newest ->
+            serving(state, service, slot)
+                .filter(old -> !old.id().equals(newest.id()))
+                .or(() -> moving(state, service, slot))
+                .filter(old -> !old.id().equals(newest.id()))
+                .map(old -> new Handover(state, service, old, newest)));
   }
 
   /// Whether `task` has to leave a node that still runs it, and may serve until its successor on

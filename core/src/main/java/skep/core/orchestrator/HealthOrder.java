@@ -73,9 +73,8 @@ public enum HealthOrder {
     return dependencies.stream().anyMatch(other -> isAway(state, other))
         || Stream.concat(Stream.of(service), dependencies.stream())
             .flatMap(each -> Dependencies.of(state, each).entrySet().stream())
-            .anyMatch(
-                need ->
-                    need.getValue().isRequired() && !state.serviceIds().containsKey(need.getKey()));
+            .anyMatch(need ->
+                need.getValue().isRequired() && !state.serviceIds().containsKey(need.getKey()));
   }
 
   /// A service that has done its work is not missed. A node whose session broke counts as away

@@ -48,12 +48,11 @@ public final class LostContact implements Reconciler {
     var service =
         state
             .service(task.serviceId())
-            .filter(
-                known ->
-                    known.rollout().isHeld()
-                        || Slot.isUpdateGivenUp(known)
-                        || (ServiceCluster.isMember(known) && task.ignoresCluster().isEmpty())
-                        || !known.isOutdated(task, state::node));
+            .filter(known ->
+                known.rollout().isHeld()
+                    || Slot.isUpdateGivenUp(known)
+                    || (ServiceCluster.isMember(known) && task.ignoresCluster().isEmpty())
+                    || !known.isOutdated(task, state::node));
     if (service.isEmpty()
         || (task.state() != TaskState.RUNNING
             && !task.isStopped()
@@ -83,12 +82,11 @@ public final class LostContact implements Reconciler {
   private static boolean isGroupBound(ClusterState state, Service service, Node node) {
     return TiedGroup.of(new VolumeFacts(state), service)
         .filter(group -> group.isPossible() && group.allowed().contains(node.id()))
-        .filter(
-            group ->
-                group.dataNode().equals(Optional.of(node.id()))
-                    || group.allowed().stream()
-                        .flatMap(id -> state.node(id).stream())
-                        .noneMatch(NodeFitness::isOpen))
+        .filter(group ->
+            group.dataNode().equals(Optional.of(node.id()))
+                || group.allowed().stream()
+                    .flatMap(id -> state.node(id).stream())
+                    .noneMatch(NodeFitness::isOpen))
         .isPresent();
   }
 
@@ -130,10 +128,9 @@ public final class LostContact implements Reconciler {
             && state
                 .service(task.serviceId())
                 .filter(service -> !service.spec().mode().isJob())
-                .filter(
-                    service ->
-                        status.state() != TaskState.COMPLETE
-                            || !ComposeOrder.of(service.spec()).isOneShot())
+                .filter(service ->
+                    status.state() != TaskState.COMPLETE
+                        || !ComposeOrder.of(service.spec()).isOneShot())
                 .isPresent();
     return endedWithNode
         ? task.withDesiredState(TaskState.SHUTDOWN)

@@ -40,12 +40,11 @@ public final class MemberStops {
   /// The member that keeps the update of `service` waiting until somebody repairs it.
   public static Optional<Member> awaitedByUpdate(ClusterState state, Service service) {
     return ServiceCluster.of(state, service).stream()
-        .flatMap(
-            cluster ->
-                cluster
-                    .membersOf(service)
-                    .filter(Member::isOutdated)
-                    .flatMap(member -> awaited(cluster, member).stream()))
+        .flatMap(cluster ->
+            cluster
+                .membersOf(service)
+                .filter(Member::isOutdated)
+                .flatMap(member -> awaited(cluster, member).stream()))
         .filter(member -> !member.trouble().repair().isEmpty())
         .findFirst();
   }
@@ -72,12 +71,11 @@ public final class MemberStops {
   /// All clusters, as clients see them.
   public static List<ClusterInfo> infos(ClusterState state) {
     return ServiceCluster.all(state).stream()
-        .map(
-            cluster ->
-                new ClusterInfo(
-                    cluster.stack(),
-                    cluster.name(),
-                    cluster.members().stream().map(member -> info(cluster, member)).toList()))
+        .map(cluster ->
+            new ClusterInfo(
+                cluster.stack(),
+                cluster.name(),
+                cluster.members().stream().map(member -> info(cluster, member)).toList()))
         .toList();
   }
 

@@ -181,16 +181,12 @@ public final class MoveReconciler implements Reconciler {
               .isFixed(true)
               .since(now)
               .build();
-      return old.map(
-              left ->
-                  volume
-                      .minusHome(left.nodeId())
-                      .plusSetAside(
-                          new SetAside(
-                              left.nodeId(),
-                              left.nodeName(),
-                              now,
-                              divergedAt(volume.name(), left))))
+      return old.map(left ->
+              volume
+                  .minusHome(left.nodeId())
+                  .plusSetAside(
+                      new SetAside(
+                          left.nodeId(), left.nodeName(), now, divergedAt(volume.name(), left))))
           .orElse(volume)
           .plusHome(home);
     }

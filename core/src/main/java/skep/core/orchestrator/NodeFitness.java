@@ -82,12 +82,11 @@ final class NodeFitness {
 
   private static Optional<String> olderDataReason(VolumeFacts facts, Task task) {
     return facts.needs(task).stream()
-        .filter(
-            user ->
-                facts
-                    .homeOf(user)
-                    .flatMap(home -> facts.newer().holding(user.volume(), home))
-                    .isPresent())
+        .filter(user ->
+            facts
+                .homeOf(user)
+                .flatMap(home -> facts.newer().holding(user.volume(), home))
+                .isPresent())
         .findFirst()
         .map(user -> "volume %s went back in time".formatted(user.volume()));
   }

@@ -46,11 +46,10 @@ public final class NodeReboots {
         || !DataMounts.writableBinds(task.spec().containerSpec()).isEmpty()
         || state
             .service(task.serviceId())
-            .filter(
-                service ->
-                    LastNodes.matter(new VolumeFacts(state), service)
-                        || LostContact.isBound(
-                            state, service, task, node, other -> fits(state, task, other)))
+            .filter(service ->
+                LastNodes.matter(new VolumeFacts(state), service)
+                    || LostContact.isBound(
+                        state, service, task, node, other -> fits(state, task, other)))
             .isPresent();
   }
 

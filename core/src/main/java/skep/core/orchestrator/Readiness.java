@@ -38,11 +38,8 @@ enum Readiness {
         (mode.isReplicated() ? Slot.byNumber(tasks).values() : Slot.byNode(tasks).values())
             .stream()
                 .map(slot -> slot.in(state, service))
-                .filter(
-                    slot ->
-                        mode.isReplicated()
-                            ? slot.newest().isPresent()
-                            : GlobalReconciler.isHeld(slot))
+                .filter(slot ->
+                    mode.isReplicated() ? slot.newest().isPresent() : GlobalReconciler.isHeld(slot))
                 .toList();
     long wanted = mode.isReplicated() ? mode.replicas() : Math.max(1, all.size());
     var slots =

@@ -52,11 +52,10 @@ public record ReleaseCrashes(
   /// Returns an instance for each stored release of the service's current version, oldest first.
   public static Stream<ReleaseCrashes> of(ClusterState state, Service service) {
     return RevisionTrust.deployments(state, service.stack()).stream()
-        .flatMap(
-            release ->
-                release.services().stream()
-                    .filter(rollout -> rollout.id().equals(service.id()))
-                    .flatMap(rollout -> of(state, release, rollout).stream()));
+        .flatMap(release ->
+            release.services().stream()
+                .filter(rollout -> rollout.id().equals(service.id()))
+                .flatMap(rollout -> of(state, release, rollout).stream()));
   }
 
   /// Whether the task's program has ended by itself with an error.
@@ -84,11 +83,9 @@ public record ReleaseCrashes(
         tasks.stream()
             .filter(ReleaseCrashes::isCrash)
             .filter(crash -> !runs || crash.updatedAt().plus(Restarts.LONG_UPTIME).isAfter(now))
-            .anyMatch(
-                crash ->
-                    live.isEmpty()
-                        || live.stream()
-                            .anyMatch(it -> it.specVersion().equals(crash.specVersion())));
+            .anyMatch(crash ->
+                live.isEmpty()
+                    || live.stream().anyMatch(it -> it.specVersion().equals(crash.specVersion())));
     return crashes ? PriorState.CRASHING : runs ? PriorState.RUNNING : PriorState.ABSENT;
   }
 
@@ -204,10 +201,9 @@ public record ReleaseCrashes(
   /// When the service was first seen to listen, be healthy or have completed.
   private Optional<Instant> readyAt(Service other) {
     return tasks(other)
-        .filter(
-            task ->
-                task.asEnded().state() == TaskState.COMPLETE
-                    || (task.state() == TaskState.RUNNING && hasServed(task)))
+        .filter(task ->
+            task.asEnded().state() == TaskState.COMPLETE
+                || (task.state() == TaskState.RUNNING && hasServed(task)))
         .map(Task::updatedAt)
         .min(Comparator.naturalOrder());
   }

@@ -67,10 +67,9 @@ final class Relocation {
   private static boolean hasMoved(Slot slot, Task task) {
     return slot.tasks().stream()
         .filter(other -> other.createdAt().isAfter(task.createdAt()) && other.nodeId().isPresent())
-        .anyMatch(
-            other ->
-                other.specVersion().equals(task.specVersion())
-                    && !other.nodeId().equals(task.nodeId()));
+        .anyMatch(other ->
+            other.specVersion().equals(task.specVersion())
+                && !other.nodeId().equals(task.nodeId()));
   }
 
   private static boolean isFaultOfNode(Task task) {

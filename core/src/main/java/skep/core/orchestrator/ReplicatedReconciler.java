@@ -95,13 +95,12 @@ public final class ReplicatedReconciler implements Reconciler {
     }
     var homes =
         volumes.stream()
-            .flatMap(
-                user ->
-                    facts
-                        .homeOf(user)
-                        .map(List::of)
-                        .orElseGet(() -> facts.homes(user.volume()))
-                        .stream())
+            .flatMap(user ->
+                facts
+                    .homeOf(user)
+                    .map(List::of)
+                    .orElseGet(() -> facts.homes(user.volume()))
+                    .stream())
             .map(Home::nodeId)
             .toList();
     var byRunning = new ArrayList<>(slots);

@@ -76,11 +76,9 @@ public record RestartOrder(List<Instant> attempts) {
     return Stream.of(Service.KIND, Trial.KIND, Canary.KIND).noneMatch(batch::isAbout)
         ? List.of()
         : after.services().values().stream()
-            .filter(
-                service ->
-                    before.service(service.id()).stream()
-                        .anyMatch(
-                            old -> !restartable(before, old).equals(restartable(after, service))))
+            .filter(service ->
+                before.service(service.id()).stream()
+                    .anyMatch(old -> !restartable(before, old).equals(restartable(after, service))))
             .map(Service::id)
             .toList();
   }

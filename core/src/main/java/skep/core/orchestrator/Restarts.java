@@ -69,11 +69,10 @@ final class Restarts {
   static Stream<Instant> earlierAttempts(Task task, Stream<Task> inSlot) {
     return inSlot
         .filter(other -> !other.id().equals(task.id()) && isSameSpec(other, task))
-        .flatMap(
-            other ->
-                endedByItself(other) && !isInterrupted(other)
-                    ? Stream.concat(Stream.of(other.status().timestamp()), localAttempts(other))
-                    : localAttempts(other));
+        .flatMap(other ->
+            endedByItself(other) && !isInterrupted(other)
+                ? Stream.concat(Stream.of(other.status().timestamp()), localAttempts(other))
+                : localAttempts(other));
   }
 
   private static Stream<Instant> localAttempts(Task task) {

@@ -38,10 +38,9 @@ public final class RootRotationReconciler implements Reconciler {
     NodeDescription description = node.description();
     return description
         .tlsInfo()
-        .filter(
-            has ->
-                has.certIssuerPublicKey().equals(wanted.certIssuerPublicKey())
-                    && has.certIssuerSubject().equals(wanted.certIssuerSubject()))
+        .filter(has ->
+            has.certIssuerPublicKey().equals(wanted.certIssuerPublicKey())
+                && has.certIssuerSubject().equals(wanted.certIssuerSubject()))
         .isPresent();
   }
 }

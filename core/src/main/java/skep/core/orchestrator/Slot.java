@@ -82,14 +82,11 @@ record Slot(int number, Optional<String> nodeId, List<Task> tasks) {
                     && newest.specVersion().equals(service.specVersion())));
     return tasks.reversed().stream()
         .filter(task -> task.desiredState() == TaskState.RUNNING && !task.id().equals(newest.id()))
-        .filter(
-            task ->
-                (Handover.appliesTo(service)
-                        && Handover.isSameVersion(state, service, task, newest))
-                    ? isMoveCancelled(state, task, newest)
-                    : isGivenUp
-                        || (service.isOutdated(newest, state::node)
-                            && canStay(state, service, task)))
+        .filter(task ->
+            (Handover.appliesTo(service) && Handover.isSameVersion(state, service, task, newest))
+                ? isMoveCancelled(state, task, newest)
+                : isGivenUp
+                    || (service.isOutdated(newest, state::node) && canStay(state, service, task)))
         .findFirst()
         .or(() -> endedWithNode(newest).filter(_ -> keepsOldVersion(state, service)));
   }

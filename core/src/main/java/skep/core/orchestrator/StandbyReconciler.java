@@ -52,10 +52,9 @@ public final class StandbyReconciler implements Reconciler {
         !inputs.dirty().volumes().isEmpty()
             || inputs.dirty().services().stream()
                 .map(inputs.state()::service)
-                .anyMatch(
-                    service ->
-                        service.isEmpty()
-                            || DataMounts.hasVolumes(service.get().spec().taskTemplate()));
+                .anyMatch(service ->
+                    service.isEmpty()
+                        || DataMounts.hasVolumes(service.get().spec().taskTemplate()));
     return isConcerned ? new StandbyRun(inputs).plan() : Plan.NOTHING;
   }
 
@@ -149,10 +148,9 @@ public final class StandbyReconciler implements Reconciler {
             without(
                 standby.withRoundId(""),
                 locations(standby).stream()
-                    .filter(
-                        copy ->
-                            inputs.state().node(copy.nodeId()).isEmpty()
-                                || (isSpent && copy.equals(move.orElseThrow().target())))
+                    .filter(copy ->
+                        inputs.state().node(copy.nodeId()).isEmpty()
+                            || (isSpent && copy.equals(move.orElseThrow().target())))
                     .toList());
         change(standby, kept, "paused");
         return;
@@ -171,11 +169,9 @@ public final class StandbyReconciler implements Reconciler {
         var policy =
             labels
                 .policy(group)
-                .or(
-                    () ->
-                        Optional.of(standby.policy())
-                            .filter(
-                                _ -> isUnused && group.keySet().stream().noneMatch(labels::isOff)));
+                .or(() ->
+                    Optional.of(standby.policy())
+                        .filter(_ -> isUnused && group.keySet().stream().noneMatch(labels::isOff)));
         if (policy.isPresent()) {
           cover(group);
           change(standby, next(standby, group, policy.get()), "updated");

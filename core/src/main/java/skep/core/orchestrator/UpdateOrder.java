@@ -82,11 +82,10 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
     return service.taskSpec().hasFixedAddress()
         || asked(service)
             .map(config -> !config.isStartFirst())
-            .orElseGet(
-                () ->
-                    exclusive(service, service.taskSpec()).isPresent()
-                        || hasHostPort(service)
-                        || !byClients(service).isStartFirst());
+            .orElseGet(() ->
+                exclusive(service, service.taskSpec()).isPresent()
+                    || hasHostPort(service)
+                    || !byClients(service).isStartFirst());
   }
 
   /// Whether the service stops first, and adding `skep.volume-writers=many` would be enough to make
@@ -122,13 +121,12 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
     }
     return old.probe()
         .filter(probe -> asked(service).isEmpty() && lacksMemory(probe))
-        .map(
-            probe ->
-                "%s has %s of memory available, and the task uses %s"
-                    .formatted(
-                        name,
-                        ByteSize.format(probe.availableBytes()),
-                        ByteSize.format(probe.memoryBytes())));
+        .map(probe ->
+            "%s has %s of memory available, and the task uses %s"
+                .formatted(
+                    name,
+                    ByteSize.format(probe.availableBytes()),
+                    ByteSize.format(probe.memoryBytes())));
   }
 
   private static boolean lacksMemory(TaskProbe probe) {
@@ -147,10 +145,9 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
     return spec.rollbackConfig()
         .filter(_ -> service.rollout().isRollback())
         .filter(config -> config.isStartFirst() || !labels.isRollbackOrderOpen())
-        .or(
-            () ->
-                spec.updateConfig()
-                    .filter(config -> config.isStartFirst() || !labels.isUpdateOrderOpen()));
+        .or(() ->
+            spec.updateConfig()
+                .filter(config -> config.isStartFirst() || !labels.isUpdateOrderOpen()));
   }
 
   /// Returns why two tasks of this spec may be unable to run at once. `skep.volume-writers=many`
@@ -166,10 +163,9 @@ public record UpdateOrder(boolean isStartFirst, String reason) {
       return Optional.of("it is in the host's network");
     }
     return Optional.of("it has a device")
-        .filter(
-            _ ->
-                container.options().get("Devices").isPresent()
-                    || container.options().get("DeviceRequests").isPresent());
+        .filter(_ ->
+            container.options().get("Devices").isPresent()
+                || container.options().get("DeviceRequests").isPresent());
   }
 
   /// Two tasks in one namespace would need the same ports. A new owner would get requests before

@@ -256,12 +256,11 @@ final class UpdateProgress {
         .filter(_ -> service.rollout().automaticRollbackText().isEmpty())
         .flatMap(slot -> Handover.of(inputs.state(), service, slot).stream())
         .filter(each -> each.isPrepared() && !waiting.contains(each.successor().id()))
-        .flatMap(
-            each ->
-                each
-                    .lackOfRoom(each.successor())
-                    .map(why -> StatusTexts.stopsFirst(each.old().name(), why))
-                    .stream())
+        .flatMap(each ->
+            each
+                .lackOfRoom(each.successor())
+                .map(why -> StatusTexts.stopsFirst(each.old().name(), why))
+                .stream())
         .findFirst()
         .map(status::withMessage)
         .orElse(status);
@@ -292,11 +291,8 @@ final class UpdateProgress {
     var previous =
         service
             .previousSpec()
-            .map(
-                spec ->
-                    service.stack().isEmpty()
-                        ? spec
-                        : Revisions.withReplicasOf(spec, service.spec()))
+            .map(spec ->
+                service.stack().isEmpty() ? spec : Revisions.withReplicasOf(spec, service.spec()))
             .map(spec -> KeptBackups.rolledBack(spec, service.spec()))
             .filter(spec -> !spec.equals(service.spec()));
     boolean isTakenBack =
@@ -372,14 +368,11 @@ final class UpdateProgress {
   private boolean areSettled(Service service, UpdateStatus status, List<Slot> slots) {
     long replaced =
         slots.stream()
-            .filter(
-                slot ->
-                    slot.newest()
-                        .filter(
-                            task ->
-                                task.specVersion().equals(service.specVersion())
-                                    && !Slot.lacksNode(task))
-                        .isPresent())
+            .filter(slot ->
+                slot.newest()
+                    .filter(task ->
+                        task.specVersion().equals(service.specVersion()) && !Slot.lacksNode(task))
+                    .isPresent())
             .count();
     boolean hasLostNone = replaced >= Math.max(1, status.slots());
     var monitor = service.updateRules().monitorOrDefault();
@@ -387,10 +380,9 @@ final class UpdateProgress {
     var latest =
         status
             .startedAt()
-            .filter(
-                start ->
-                    service.rollout().automaticRollbackText().isPresent()
-                        && !start.isAfter(inputs.now()))
+            .filter(start ->
+                service.rollout().automaticRollbackText().isPresent()
+                    && !start.isAfter(inputs.now()))
             .map(start -> start.plus(monitor))
             .orElse(Instant.EPOCH);
     for (var slot : slots) {

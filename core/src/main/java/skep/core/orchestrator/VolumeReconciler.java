@@ -55,15 +55,11 @@ public final class VolumeReconciler implements Reconciler {
       var names = new TreeSet<>(inputs.dirty().volumes());
       users.forEach(user -> names.add(user.volume()));
       if (!names.isEmpty() && facts.canStore()) {
-        names.forEach(
-            name ->
-                facts
-                    .volume(name)
-                    .ifPresent(
-                        volume ->
-                            put(
-                                HomeUpdates.updated(facts, volume, inputs.now()),
-                                "reported by nodes")));
+        names.forEach(name ->
+            facts
+                .volume(name)
+                .ifPresent(volume ->
+                    put(HomeUpdates.updated(facts, volume, inputs.now()), "reported by nodes")));
         for (var name : names) {
           ReplacedVolumes.accepted(facts, name, inputs.now())
               .ifPresent(volume -> put(volume, "replaced by its operator"));
@@ -108,10 +104,9 @@ public final class VolumeReconciler implements Reconciler {
       var node = inputs.state().node(home.nodeId()).filter(VolumeFacts::isReady);
       if (node.isEmpty()
           || facts.heldOn(home.nodeId()).stream()
-              .noneMatch(
-                  task ->
-                      task.state() == TaskState.RUNNING
-                          && task.serviceId().equals(user.service().id()))) {
+              .noneMatch(task ->
+                  task.state() == TaskState.RUNNING
+                      && task.serviceId().equals(user.service().id()))) {
         return false;
       }
       return LostContact.isReportDue(

@@ -141,11 +141,10 @@ record Wave(Optional<Slot> next, Set<String> waiting, boolean keepsOldTasks) {
     var facts = new VolumeFacts(state);
     return Handover.serving(state, service, slot)
         .filter(old -> UpdateOrder.planned(state, service, old).isStartFirst())
-        .flatMap(
-            old ->
-                old.nodeId()
-                    .flatMap(state::node)
-                    .filter(node -> !UpdateRoom.isFull(facts, service, old, node)))
+        .flatMap(old ->
+            old.nodeId()
+                .flatMap(state::node)
+                .filter(node -> !UpdateRoom.isFull(facts, service, old, node)))
         .isPresent();
   }
 

@@ -142,11 +142,10 @@ final class Aftermath {
   private boolean runs(Task task) {
     return task.isLive()
         && node(task)
-            .filter(
-                node ->
-                    task.state() == TaskState.RUNNING
-                        || (!failingSlots.contains(task.name())
-                            && images.missing(task, node, lostIds).isEmpty()))
+            .filter(node ->
+                task.state() == TaskState.RUNNING
+                    || (!failingSlots.contains(task.name())
+                        && images.missing(task, node, lostIds).isEmpty()))
             .isPresent();
   }
 

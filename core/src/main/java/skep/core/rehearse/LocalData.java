@@ -37,10 +37,9 @@ record LocalData(
       for (var service : writers(state, node)) {
         facts.mounts(service, 1).stream()
             .filter(user -> facts.isPerNode(user) && user.use().isWritable())
-            .filter(
-                user ->
-                    facts.homes(user.volume()).stream()
-                        .noneMatch(home -> home.nodeId().equals(node.id())))
+            .filter(user ->
+                facts.homes(user.volume()).stream()
+                    .noneMatch(home -> home.nodeId().equals(node.id())))
             .forEach(user -> perNode.add(new LostData(user.volume(), node.name(), service.name())));
         DataMounts.writableBinds(service.spec().taskTemplate().containerSpec())
             .forEach(path -> binds.add(new LostData(path, node.name(), service.name())));
@@ -54,12 +53,11 @@ record LocalData(
   private static List<Service> writers(ClusterState state, Node node) {
     var running =
         state.tasksOfNode(node.id()).values().stream()
-            .flatMap(
-                task ->
-                    state
-                        .service(task.serviceId())
-                        .filter(service -> task.isLive() || service.spec().mode().isJob())
-                        .stream());
+            .flatMap(task ->
+                state
+                    .service(task.serviceId())
+                    .filter(service -> task.isLive() || service.spec().mode().isJob())
+                    .stream());
     var earlier =
         state.all(SlotNodes.KIND).values().stream()
             .filter(last -> last.slots().stream().anyMatch(slot -> slot.nodeId().equals(node.id())))

@@ -60,9 +60,8 @@ public record Outage(List<Node> nodes, String label, boolean isDrain) {
       var labels = new TreeMap<>(node.spec().labels());
       labels.keySet().removeIf(key -> key.startsWith("skep."));
       node.labels().forEach((key, value) -> labels.put("engine.labels." + key, value));
-      labels.forEach(
-          (key, value) ->
-              groups.computeIfAbsent(key + "=" + value, _ -> new ArrayList<>()).add(node));
+      labels.forEach((key, value) ->
+          groups.computeIfAbsent(key + "=" + value, _ -> new ArrayList<>()).add(node));
     }
     return groups;
   }

@@ -153,9 +153,8 @@ final class PlacementFacts {
     var liveSlots = new TreeSet<String>();
     state.tasks().values().stream().filter(Task::isLive).map(Task::name).forEach(liveSlots::add);
     return state.tasks().values().stream()
-        .filter(
-            task ->
-                !hasHomes || task.state() != TaskState.SHUTDOWN || !liveSlots.contains(task.name()))
+        .filter(task ->
+            !hasHomes || task.state() != TaskState.SHUTDOWN || !liveSlots.contains(task.name()))
         .map(task -> task(state, task));
   }
 
@@ -174,11 +173,10 @@ final class PlacementFacts {
                     .withStoredCause(status.storedCause()));
     return state
         .service(task.serviceId())
-        .map(
-            service ->
-                service.isOutdated(task, state::node)
-                    ? reduced.withSpec(reduced.spec().withForceUpdate(1))
-                    : reduced.withSpecVersion(service.runVersion()))
+        .map(service ->
+            service.isOutdated(task, state::node)
+                ? reduced.withSpec(reduced.spec().withForceUpdate(1))
+                : reduced.withSpecVersion(service.runVersion()))
         .orElse(reduced);
   }
 
@@ -199,15 +197,14 @@ final class PlacementFacts {
             .withPlacement(spec.placement())
             .withNetworks(
                 spec.networks().stream()
-                    .map(
-                        each ->
-                            new NetworkTarget(
-                                each.target(),
-                                List.of(),
-                                new TreeMap<>(),
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.empty()))
+                    .map(each ->
+                        new NetworkTarget(
+                            each.target(),
+                            List.of(),
+                            new TreeMap<>(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty()))
                     .toList());
     // Stands in for the dropped options that keep the task from nodes with an older version.
     return reduced.feature().equals(spec.feature())

@@ -83,21 +83,20 @@ public final class RehearsalText {
     }
     var moves = new LinkedHashMap<String, List<MovedTask>>();
     verdict.moves().forEach(move -> add(moves, move.service(), move));
-    moves.forEach(
-        (service, tasks) ->
-            entry(
-                "moves",
-                "%s: %s to %s"
-                    .formatted(
-                        service,
-                        count(tasks.size(), "task"),
-                        NodeGroups.shortened(
-                            tasks.stream()
-                                .map(MovedTask::node)
-                                .distinct()
-                                .sorted(NaturalOrder.ORDER)
-                                .toList(),
-                            ", "))));
+    moves.forEach((service, tasks) ->
+        entry(
+            "moves",
+            "%s: %s to %s"
+                .formatted(
+                    service,
+                    count(tasks.size(), "task"),
+                    NodeGroups.shortened(
+                        tasks.stream()
+                            .map(MovedTask::node)
+                            .distinct()
+                            .sorted(NaturalOrder.ORDER)
+                            .toList(),
+                        ", "))));
     present();
   }
 
@@ -208,14 +207,10 @@ public final class RehearsalText {
     Function<FailureVerdict, List<RehearsalLine>> additional =
         pair ->
             essential(pair).stream()
-                .filter(
-                    line ->
-                        pair.nodes().stream()
-                            .noneMatch(
-                                name ->
-                                    alone
-                                        .getOrDefault(name, List.of())
-                                        .contains(withoutCause(line))))
+                .filter(line ->
+                    pair.nodes().stream()
+                        .noneMatch(name ->
+                            alone.getOrDefault(name, List.of()).contains(withoutCause(line))))
                 .toList();
     var rows = grouped(report.pairs(), additional, groups::pairs);
     if (rows.size() > PAIR_GROUPS_MAX) {
@@ -271,11 +266,10 @@ public final class RehearsalText {
     var subjects = new TreeMap<Effect, List<String>>();
     lines.forEach(line -> add(subjects, line.effect(), line.subject()));
     var summary = new ArrayList<RehearsalLine>();
-    subjects.forEach(
-        (effect, all) ->
-            summary.add(
-                new RehearsalLine(
-                    effect, NodeGroups.shortened(all.stream().distinct().toList(), ", "), "")));
+    subjects.forEach((effect, all) ->
+        summary.add(
+            new RehearsalLine(
+                effect, NodeGroups.shortened(all.stream().distinct().toList(), ", "), "")));
     return summary;
   }
 

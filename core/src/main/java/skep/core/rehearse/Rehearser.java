@@ -120,28 +120,27 @@ public final class Rehearser {
 
   private List<ShortService> shortAlready() {
     var found = new ArrayList<ShortService>();
-    served.forEach(
-        (id, slots) -> {
-          var service = present.state().service(id).orElseThrow();
-          var lacking = new TreeSet<String>();
-          var completed = new TreeSet<String>();
-          var newest = new TreeMap<String, Task>();
-          present.state().tasksOfService(id).values().stream()
-              .sorted(Comparator.comparing(Task::createdAt).thenComparingInt(Task::attempt))
-              .forEach(task -> newest.put(task.name(), task));
-          for (var task : newest.values()) {
-            if (!slots.containsKey(task.name())) {
-              (task.state() == TaskState.COMPLETE ? completed : lacking).add(task.name());
-            }
-          }
-          long wanted = wanted(service, slots.size());
-          if (slots.size() + completed.size() < wanted) {
-            var reason = present.reason(service, lacking);
-            found.add(
-                new ShortService(
-                    service.name(), slots.size(), slots.size(), slots.size(), wanted, reason));
-          }
-        });
+    served.forEach((id, slots) -> {
+      var service = present.state().service(id).orElseThrow();
+      var lacking = new TreeSet<String>();
+      var completed = new TreeSet<String>();
+      var newest = new TreeMap<String, Task>();
+      present.state().tasksOfService(id).values().stream()
+          .sorted(Comparator.comparing(Task::createdAt).thenComparingInt(Task::attempt))
+          .forEach(task -> newest.put(task.name(), task));
+      for (var task : newest.values()) {
+        if (!slots.containsKey(task.name())) {
+          (task.state() == TaskState.COMPLETE ? completed : lacking).add(task.name());
+        }
+      }
+      long wanted = wanted(service, slots.size());
+      if (slots.size() + completed.size() < wanted) {
+        var reason = present.reason(service, lacking);
+        found.add(
+            new ShortService(
+                service.name(), slots.size(), slots.size(), slots.size(), wanted, reason));
+      }
+    });
     found.sort(BY_NAME);
     return found;
   }
@@ -183,13 +182,11 @@ public final class Rehearser {
     var draft = new Draft(present.state());
     draft.put(rebooting(node));
     return affected(Outage.of(node)).stream()
-        .filter(
-            service ->
-                present.served(service).values().stream()
-                    .allMatch(
-                        task ->
-                            task.nodeId().equals(Optional.of(nodeId))
-                                && !Handover.mayMove(draft.state(), service, task)))
+        .filter(service ->
+            present.served(service).values().stream()
+                .allMatch(task ->
+                    task.nodeId().equals(Optional.of(nodeId))
+                        && !Handover.mayMove(draft.state(), service, task)))
         .map(Service::name)
         .toList();
   }
@@ -267,20 +264,19 @@ public final class Rehearser {
 
   private Stream<LostVolume> volumes(LocalData disk, ClusterState after) {
     return disk.homes().entrySet().stream()
-        .map(
-            home -> {
-              var own =
-                  header.fallbacks().stream()
-                      .filter(each -> each.volume().equals(home.getKey()))
-                      .filter(each -> each.homeId().equals(disk.node().id()))
-                      .toList();
-              return new LostVolume(
-                  home.getKey(),
-                  disk.node().name(),
-                  home.getValue(),
-                  newest(own.stream().filter(each -> !each.isBackup()), after),
-                  newest(own.stream().filter(VolumeFallback::isBackup), after));
-            });
+        .map(home -> {
+          var own =
+              header.fallbacks().stream()
+                  .filter(each -> each.volume().equals(home.getKey()))
+                  .filter(each -> each.homeId().equals(disk.node().id()))
+                  .toList();
+          return new LostVolume(
+              home.getKey(),
+              disk.node().name(),
+              home.getValue(),
+              newest(own.stream().filter(each -> !each.isBackup()), after),
+              newest(own.stream().filter(VolumeFallback::isBackup), after));
+        });
   }
 
   /// The newest copy that is not on a Down or removed node.
@@ -288,11 +284,10 @@ public final class Rehearser {
     return fallbacks
         .filter(each -> each.nodeId().isEmpty() || !new CopyFacts(after).isLost(each.nodeId()))
         .max(Comparator.comparing(VolumeFallback::asOf))
-        .map(
-            each ->
-                new SurvivingCopy(
-                    after.node(each.nodeId()).map(Node::name).orElse(""),
-                    Math.max(0, Duration.between(each.asOf(), header.time()).toSeconds())));
+        .map(each ->
+            new SurvivingCopy(
+                after.node(each.nodeId()).map(Node::name).orElse(""),
+                Math.max(0, Duration.between(each.asOf(), header.time()).toSeconds())));
   }
 
   private Node closed(String id, Outage outage) {
@@ -353,18 +348,16 @@ public final class Rehearser {
   private List<MovedTask> moves(Service service, SortedMap<String, Task> slots) {
     var before = served.getOrDefault(service.id(), slots);
     return slots.values().stream()
-        .filter(
-            task ->
-                Optional.ofNullable(before.get(task.name()))
-                    .filter(old -> !old.nodeId().equals(task.nodeId()))
-                    .isPresent())
+        .filter(task ->
+            Optional.ofNullable(before.get(task.name()))
+                .filter(old -> !old.nodeId().equals(task.nodeId()))
+                .isPresent())
         .sorted(Comparator.comparingInt(Task::slot))
-        .map(
-            task ->
-                new MovedTask(
-                    service.name(),
-                    task.slot(),
-                    task.nodeId().flatMap(present.state()::node).orElseThrow().name()))
+        .map(task ->
+            new MovedTask(
+                service.name(),
+                task.slot(),
+                task.nodeId().flatMap(present.state()::node).orElseThrow().name()))
         .toList();
   }
 }

@@ -85,12 +85,11 @@ record SurvivingImages(
               .formatted(registry, LoginNeed.fix(registry)));
     }
     return PushedImage.idIn(task.spec().containerSpec().image())
-        .flatMap(
-            id ->
-                variants.stream()
-                    .filter(held -> held.image.id().equals(id) && held.variant.runsOn(node))
-                    .filter(held -> held.isGoneWith(lostIds))
-                    .findFirst())
+        .flatMap(id ->
+            variants.stream()
+                .filter(held -> held.image.id().equals(id) && held.variant.runsOn(node))
+                .filter(held -> held.isGoneWith(lostIds))
+                .findFirst())
         .map(held -> "no node that is left has image " + held.image.name());
   }
 

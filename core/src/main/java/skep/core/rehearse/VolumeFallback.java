@@ -37,10 +37,9 @@ public record VolumeFallback(
         copies.standby(name, home).stream()
             .flatMap(standby -> standby.copy().stream())
             .filter(copy -> copy.volumes().contains(name))
-            .map(
-                copy ->
-                    new VolumeFallback(
-                        name, home.nodeId(), false, copy.location().nodeId(), copy.asOf()))
+            .map(copy ->
+                new VolumeFallback(
+                    name, home.nodeId(), false, copy.location().nodeId(), copy.asOf()))
             .forEach(all::add);
       }
     }

@@ -179,11 +179,10 @@ public final class BackupRequests {
     var schedule =
         backup
             .schedule()
-            .orElseThrow(
-                () ->
-                    new BackupObstacle(
-                        "volume %s has no backup schedule; set one with `skep volume backup --schedule`"
-                            .formatted(backup.id())));
+            .orElseThrow(() ->
+                new BackupObstacle(
+                    "volume %s has no backup schedule; set one with `skep volume backup --schedule`"
+                        .formatted(backup.id())));
     var zoned = new TreeMap<>(options);
     zoned.put("timezone", schedule.timeZone());
     return runs.planned(
@@ -236,14 +235,13 @@ public final class BackupRequests {
         backup
             .retention()
             .filter(BackupRetention::isHeld)
-            .orElseThrow(
-                () ->
-                    new BackupObstacle(
-                        "the retention of %s is not stopped"
-                            .formatted(
-                                backup.id().equals(VolumeBackup.OF_SWARM)
-                                    ? "the swarm's backups"
-                                    : "volume " + backup.id())));
+            .orElseThrow(() ->
+                new BackupObstacle(
+                    "the retention of %s is not stopped"
+                        .formatted(
+                            backup.id().equals(VolumeBackup.OF_SWARM)
+                                ? "the swarm's backups"
+                                : "volume " + backup.id())));
     return backup.withRetention(Optional.of(held.withHold("")));
   }
 

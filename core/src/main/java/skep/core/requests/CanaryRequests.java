@@ -146,16 +146,12 @@ final class CanaryRequests {
     var state = draft.state();
     var spec = service.spec();
     return state.tasksOfService(service.id()).values().stream()
-        .filter(
-            task ->
-                task.isLive() && (task.containerState() == TaskState.RUNNING || isReturning(task)))
-        .filter(
-            task -> {
-              var template = spec.taskTemplate().withForceUpdate(task.spec().forceUpdate());
-              return service
-                  .withSpec(spec.withTaskTemplate(template))
-                  .isOutdated(task, state::node);
-            })
+        .filter(task ->
+            task.isLive() && (task.containerState() == TaskState.RUNNING || isReturning(task)))
+        .filter(task -> {
+          var template = spec.taskTemplate().withForceUpdate(task.spec().forceUpdate());
+          return service.withSpec(spec.withTaskTemplate(template)).isOutdated(task, state::node);
+        })
         .findFirst();
   }
 
@@ -163,10 +159,9 @@ final class CanaryRequests {
     return task.attempt() <= 1
         && before.tasksOfService(task.serviceId()).values().stream()
             .filter(other -> other.specVersion().equals(task.specVersion()) && !other.isLive())
-            .anyMatch(
-                other ->
-                    other.state().compareTo(TaskState.RUNNING) >= 0
-                        && other.state() != TaskState.REJECTED);
+            .anyMatch(other ->
+                other.state().compareTo(TaskState.RUNNING) >= 0
+                    && other.state() != TaskState.REJECTED);
   }
 
   private Optional<String> obstacle(Service service, Optional<Task> old) {

@@ -98,24 +98,19 @@ final class CapacityCheck {
     var capacity = Capacity.of(after);
     return ControlException.invalid(
         changed.stream()
-            .flatMap(
-                service ->
-                    tooManyTasks(before, after, service)
-                        .map(
-                            text ->
-                                changed.size() > 1
-                                    ? "service " + service.name() + ": " + text
-                                    : text)
-                        .stream())
+            .flatMap(service ->
+                tooManyTasks(before, after, service)
+                    .map(text ->
+                        changed.size() > 1 ? "service " + service.name() + ": " + text : text)
+                    .stream())
             .findFirst()
             .map(text -> text + "; " + capacity.advice())
-            .orElseGet(
-                () ->
-                    "this change does not fit into the memory of the managers: the swarm would need %d %% of its capacity, mostly for %s; remove what is not needed, or %s"
-                        .formatted(
-                            Math.max(101, capacity.percent()),
-                            Capacity.largestPart(after),
-                            capacity.advice())));
+            .orElseGet(() ->
+                "this change does not fit into the memory of the managers: the swarm would need %d %% of its capacity, mostly for %s; remove what is not needed, or %s"
+                    .formatted(
+                        Math.max(101, capacity.percent()),
+                        Capacity.largestPart(after),
+                        capacity.advice())));
   }
 
   /// Empty unless the service gets more tasks, and tasks are what does not fit.

@@ -209,10 +209,9 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
         var rights = DeployerInputs.rightsOf(before, author, deploy.stack());
         refuse(
             AccessRules.check(rights, before, after, actions)
-                .map(
-                    text ->
-                        "%1$s has deployed the files of %2$s, so a change of its variables has the rights of %1$s until you run `skep up`:\n%3$s"
-                            .formatted(author, deploy.stack(), text)));
+                .map(text ->
+                    "%1$s has deployed the files of %2$s, so a change of its variables has the rights of %1$s until you run `skep up`:\n%3$s"
+                        .formatted(author, deploy.stack(), text)));
       }
     }
   }
@@ -264,14 +263,13 @@ public record CheckedRequests(ClusterState before, Caller caller, Instant now) {
     var authors = new TreeMap<>(old.authors());
     change
         .set()
-        .forEach(
-            (name, value) -> {
-              if (caller.isAdmin()) {
-                authors.compute(name, (_, _) -> change.authors().get(name));
-              } else if (!value.equals(old.values().get(name))) {
-                authors.put(name, caller.limited().orElseThrow().name());
-              }
-            });
+        .forEach((name, value) -> {
+          if (caller.isAdmin()) {
+            authors.compute(name, (_, _) -> change.authors().get(name));
+          } else if (!value.equals(old.values().get(name))) {
+            authors.put(name, caller.limited().orElseThrow().name());
+          }
+        });
     change.removed().forEach(authors::remove);
     own.state()
         .object(ProjectVariables.KIND, stack)

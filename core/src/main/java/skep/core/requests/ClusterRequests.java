@@ -208,11 +208,9 @@ final class ClusterRequests {
         draft.state().all(KeptWrites.KIND).values().stream()
             .filter(each -> each.id().equals(node) || each.name().equals(node))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new ControlException(
-                            Kind.NOT_FOUND, "no writes are known to be left on " + node)
-                        .withHint("see `skep doctor`"));
+            .orElseThrow(() ->
+                new ControlException(Kind.NOT_FOUND, "no writes are known to be left on " + node)
+                    .withHint("see `skep doctor`"));
     draft.remove(KeptWrites.KIND, kept.id());
     return kept.id();
   }

@@ -49,10 +49,9 @@ public record FileUser(UserKind kind, String name) {
       var planned =
           backup.plan().filter(plan -> plan.schedule().isPresent()).stream()
               .flatMap(plan -> plan.repository().secretNames().stream())
-              .filter(
-                  name ->
-                      !backup.isFromLabels()
-                          || labels.filter(now -> now.values().containsValue(name)).isPresent());
+              .filter(name ->
+                  !backup.isFromLabels()
+                      || labels.filter(now -> now.values().containsValue(name)).isPresent());
       var running =
           backup.run().map(BackupRun::plan).stream()
               .flatMap(plan -> plan.repository().secretNames().stream());

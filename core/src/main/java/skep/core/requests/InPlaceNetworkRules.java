@@ -117,11 +117,9 @@ record InPlaceNetworkRules(ClusterState state, Service service) {
       }
     }
     return network.members().entrySet().stream()
-        .filter(
-            member ->
-                Stream.concat(
-                        member.getValue().legs().stream(), member.getValue().ranges().stream())
-                    .anyMatch(own -> IpRange.overlap(own, address)))
+        .filter(member ->
+            Stream.concat(member.getValue().legs().stream(), member.getValue().ranges().stream())
+                .anyMatch(own -> IpRange.overlap(own, address)))
         .flatMap(member -> state.node(member.getKey()).stream())
         .map(node -> "node " + node.name())
         .findFirst();

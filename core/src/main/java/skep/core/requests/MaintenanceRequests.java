@@ -55,16 +55,14 @@ record MaintenanceRequests(Draft draft, Instant now) {
   String end(String name) {
     var found =
         find(name)
-            .or(
-                () ->
-                    find(name.toLowerCase(Locale.ROOT))
-                        .filter(known -> known.scope() == MaintenanceScope.HOST))
-            .orElseThrow(
-                () ->
-                    new ControlException(
-                        Kind.NOT_FOUND,
-                        "no maintenance is on for " + Limits.shortened(name),
-                        "see `skep maintenance ls`"));
+            .or(() ->
+                find(name.toLowerCase(Locale.ROOT))
+                    .filter(known -> known.scope() == MaintenanceScope.HOST))
+            .orElseThrow(() ->
+                new ControlException(
+                    Kind.NOT_FOUND,
+                    "no maintenance is on for " + Limits.shortened(name),
+                    "see `skep maintenance ls`"));
     draft.remove(Maintenance.KIND, found.id());
     return found.id();
   }
@@ -76,9 +74,8 @@ record MaintenanceRequests(Draft draft, Instant now) {
   private boolean isProject(String name) {
     return find(name)
         .map(known -> known.scope() == MaintenanceScope.PROJECT)
-        .orElseGet(
-            () ->
-                draft.state().services().values().stream().anyMatch(it -> it.stack().equals(name)));
+        .orElseGet(() ->
+            draft.state().services().values().stream().anyMatch(it -> it.stack().equals(name)));
   }
 
   /// With a misspelt name, the user would believe that visitors are kept out.

@@ -158,12 +158,11 @@ final class MoveRequests {
             .findFirst()
             .or(() -> standby.flatMap(Standby::copy))
             .filter(whole -> whole.volumes().contains(name))
-            .orElseThrow(
-                () ->
-                    new ControlException(
-                        Kind.PRECONDITION,
-                        "volume %s has no standby copy".formatted(name),
-                        "see `skep volume inspect --pretty %s`".formatted(name)));
+            .orElseThrow(() ->
+                new ControlException(
+                    Kind.PRECONDITION,
+                    "volume %s has no standby copy".formatted(name),
+                    "see `skep volume inspect --pretty %s`".formatted(name)));
     var homes = new TreeMap<>(facts.homes(standby.map(Standby::volumes).orElseGet(TreeMap::new)));
     homes.keySet().retainAll(copy.volumes());
     for (var each : copy.volumes()) {
@@ -297,10 +296,9 @@ final class MoveRequests {
         state
             .object(RetiredCopy.KIND, copyId)
             .or(() -> new UnnamedCopies(facts).find(copyId))
-            .orElseThrow(
-                () ->
-                    new ControlException(
-                        Kind.NOT_FOUND, "copy %s not found".formatted(Limits.shortened(copyId))));
+            .orElseThrow(() ->
+                new ControlException(
+                    Kind.NOT_FOUND, "copy %s not found".formatted(Limits.shortened(copyId))));
     if (copy.divergedAt().isPresent() && !mayBeDiverged) {
       throw refusal(
           "copy %s has diverged data; `skep volume prune --diverged %s` deletes it"
@@ -325,10 +323,9 @@ final class MoveRequests {
     var all = facts.volumes().homes(name);
     var homes =
         all.stream()
-            .filter(
-                home ->
-                    from.map(node -> List.of(home.nodeId(), home.nodeName()).contains(node))
-                        .orElse(true))
+            .filter(home ->
+                from.map(node -> List.of(home.nodeId(), home.nodeName()).contains(node))
+                    .orElse(true))
             .toList();
     if (homes.size() == 1) {
       return homes.getFirst();

@@ -94,26 +94,25 @@ record NetworkRules(ClusterState state) {
   private static void checkOptions(NetworkSpec spec) {
     spec.driver()
         .options()
-        .forEach(
-            (option, value) -> {
-              if (option.equals(Network.ENCRYPTED) || option.equals(Network.ALLOW_ROUTE_OVERLAP)) {
-                return;
-              }
-              if (!option.equals(Network.MTU)) {
-                throw new ControlException(
-                    Kind.UNIMPLEMENTED,
-                    "network option '%s' is not supported by skep".formatted(option),
-                    "the options of networks are %s, %s and %s"
-                        .formatted(Network.ENCRYPTED, Network.MTU, Network.ALLOW_ROUTE_OVERLAP));
-              }
-              if (!value.matches("\\d{3,5}")
-                  || Integer.parseInt(value) < NetworkMtu.IPV4_MIN
-                  || Integer.parseInt(value) > NetworkMtu.MAX) {
-                throw invalid(
-                    "invalid MTU '%s': must be between %d and %d"
-                        .formatted(value, NetworkMtu.IPV4_MIN, NetworkMtu.MAX));
-              }
-            });
+        .forEach((option, value) -> {
+          if (option.equals(Network.ENCRYPTED) || option.equals(Network.ALLOW_ROUTE_OVERLAP)) {
+            return;
+          }
+          if (!option.equals(Network.MTU)) {
+            throw new ControlException(
+                Kind.UNIMPLEMENTED,
+                "network option '%s' is not supported by skep".formatted(option),
+                "the options of networks are %s, %s and %s"
+                    .formatted(Network.ENCRYPTED, Network.MTU, Network.ALLOW_ROUTE_OVERLAP));
+          }
+          if (!value.matches("\\d{3,5}")
+              || Integer.parseInt(value) < NetworkMtu.IPV4_MIN
+              || Integer.parseInt(value) > NetworkMtu.MAX) {
+            throw invalid(
+                "invalid MTU '%s': must be between %d and %d"
+                    .formatted(value, NetworkMtu.IPV4_MIN, NetworkMtu.MAX));
+          }
+        });
     var ipam = spec.ipam().driver();
     if (!ipam.options().isEmpty() || !List.of("", "default").contains(ipam.name())) {
       throw new ControlException(

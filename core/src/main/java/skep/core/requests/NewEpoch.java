@@ -91,10 +91,9 @@ public final class NewEpoch {
   /// @throws ControlException when the state has no such node
   public static Node remaining(ClusterState state, String id) {
     Optional<Node> known = state.node(id);
-    return known.orElseThrow(
-        () ->
-            new ControlException(
-                ControlException.Kind.NOT_IN_SWARM,
-                "this manager's log knows nothing of itself: it never caught up with the others"));
+    return known.orElseThrow(() ->
+        new ControlException(
+            ControlException.Kind.NOT_IN_SWARM,
+            "this manager's log knows nothing of itself: it never caught up with the others"));
   }
 }

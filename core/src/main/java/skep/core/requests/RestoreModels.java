@@ -43,11 +43,8 @@ public record RestoreModels(ClusterState state) {
 
   private ScratchModel model(Service service, String volume, String command, String nodeId) {
     var slots = BackupSources.slots(volume, service);
-    slots.removeIf(
-        it ->
-            DataMounts.volumes(service, it).stream()
-                .map(VolumeUse::name)
-                .noneMatch(volume::equals));
+    slots.removeIf(it ->
+        DataMounts.volumes(service, it).stream().map(VolumeUse::name).noneMatch(volume::equals));
     int slot = slots.isEmpty() ? 1 : slots.first();
     var task =
         DataMounts.newTask(service, slot)
@@ -92,10 +89,9 @@ public record RestoreModels(ClusterState state) {
         .filter(it -> !it.rules().bindsDirectory())
         .flatMap(it -> it.taskSpec().placement().constraints().stream())
         .filter(it -> !Constraint.allMet(List.of(it), node))
-        .map(
-            it ->
-                "the deployed %1$s excludes %2$s; `skep service update -d --constraint-rm %3$s %1$s` allows it"
-                    .formatted(service, node.name(), ShellWords.quoted(it)))
+        .map(it ->
+            "the deployed %1$s excludes %2$s; `skep service update -d --constraint-rm %3$s %1$s` allows it"
+                .formatted(service, node.name(), ShellWords.quoted(it)))
         .findFirst();
   }
 

@@ -141,14 +141,12 @@ final class RoleRules {
         .state()
         .node(nodeId)
         .filter(node -> hasRaftId(node, raftId))
-        .ifPresent(
-            node ->
-                node.managerStatus()
-                    .ifPresent(
-                        manager ->
-                            draft.put(
-                                node.withManagerStatus(Optional.of(manager.withLeaving(true)))
-                                    .withUpdatedAt(now))));
+        .ifPresent(node ->
+            node.managerStatus()
+                .ifPresent(manager ->
+                    draft.put(
+                        node.withManagerStatus(Optional.of(manager.withLeaving(true)))
+                            .withUpdatedAt(now))));
     return nodeId;
   }
 

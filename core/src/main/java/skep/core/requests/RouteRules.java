@@ -64,9 +64,8 @@ public final class RouteRules {
     }
     var redirects =
         read.routes().stream()
-            .filter(
-                it ->
-                    !it.redirect().isEmpty() && it.priority() == 0 && !stored.routes().contains(it))
+            .filter(it ->
+                !it.redirect().isEmpty() && it.priority() == 0 && !stored.routes().contains(it))
             .toList();
     if (redirects.isEmpty()) {
       return;
@@ -116,9 +115,8 @@ public final class RouteRules {
       return List.of();
     }
     if (state.services().values().stream()
-        .anyMatch(
-            other ->
-                !other.name().equals(spec.name()) && IngressRouter.httpPort(other).isPresent())) {
+        .anyMatch(other ->
+            !other.name().equals(spec.name()) && IngressRouter.httpPort(other).isPresent())) {
       return List.of();
     }
     var shared = IngressRouter.sharedLabelsWithout(state, spec.name());

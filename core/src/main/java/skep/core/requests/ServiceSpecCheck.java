@@ -109,10 +109,9 @@ final class ServiceSpecCheck {
         .or(() -> ServiceCluster.problem(spec))
         .or(() -> RolloutLabels.fault(spec.labels()))
         .or(() -> CanaryRule.problem(spec.labels()))
-        .ifPresent(
-            problem -> {
-              throw invalid(problem);
-            });
+        .ifPresent(problem -> {
+          throw invalid(problem);
+        });
     few("ports", spec.endpointSpec().ports().size());
     mode(spec);
     ScheduleRules.check(spec);
@@ -213,10 +212,9 @@ final class ServiceSpecCheck {
       throw invalid("ContainerSpec: each hook in SkepHooks needs a Command");
     }
     ContainerOption.problem(container.options())
-        .ifPresent(
-            problem -> {
-              throw invalid("ContainerSpec: " + problem);
-            });
+        .ifPresent(problem -> {
+          throw invalid("ContainerSpec: " + problem);
+        });
     few("secrets and configs", container.files().size());
     for (var file : container.files()) {
       if (!targets.add(file.path())) {

@@ -496,12 +496,11 @@ final class StackDeployment {
     var spared = new TreeSet<String>();
     for (var name : request.spared()) {
       find(Service.KIND, name)
-          .ifPresent(
-              service -> {
-                spared.add(service.id());
-                spared.addAll(service.uses());
-                PageConfigs.ofService(draft.state(), service).forEach(it -> spared.add(it.id()));
-              });
+          .ifPresent(service -> {
+            spared.add(service.id());
+            spared.addAll(service.uses());
+            PageConfigs.ofService(draft.state(), service).forEach(it -> spared.add(it.id()));
+          });
     }
     for (var object : List.copyOf(draft.state().all(kind).values())) {
       if (!isOwn(object)

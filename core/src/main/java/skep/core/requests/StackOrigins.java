@@ -37,11 +37,10 @@ public final class StackOrigins {
             .isPresent()
         || state.services().values().stream().anyMatch(service -> service.stack().equals(stack))
         || state.all(Volume.KIND).values().stream()
-            .anyMatch(
-                volume ->
-                    volume.stack().equals(stack)
-                        || stack.equals(volume.labels().get(ComposeLabels.VOLUME_PROJECT))
-                        || volume.name().startsWith(stack + "_"));
+            .anyMatch(volume ->
+                volume.stack().equals(stack)
+                    || stack.equals(volume.labels().get(ComposeLabels.VOLUME_PROJECT))
+                    || volume.name().startsWith(stack + "_"));
   }
 
   /// Writes nothing if neither a service nor the origin has changed.

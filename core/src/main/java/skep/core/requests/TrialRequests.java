@@ -86,17 +86,16 @@ record TrialRequests(Draft draft, Instant now) {
     var comparison =
         rollout
             .comparison()
-            .map(
-                known ->
-                    known.hasFailed() && image(old).equals(image(next))
-                        ? known.withReason(FAILED_BEFORE)
-                        : gated(
-                            before,
-                            Comparison.begun(
-                                known.takesBack(),
-                                known.followsVisitors(),
-                                known.urlTimeout(),
-                                UrlTargets.hasRoute(before, next))));
+            .map(known ->
+                known.hasFailed() && image(old).equals(image(next))
+                    ? known.withReason(FAILED_BEFORE)
+                    : gated(
+                        before,
+                        Comparison.begun(
+                            known.takesBack(),
+                            known.followsVisitors(),
+                            known.urlTimeout(),
+                            UrlTargets.hasRoute(before, next))));
     draft.put(
         Trial.of(next, now)
             .withPreviousServes(next.rules().triesNewVersions() && (serving.isPresent() || oldRuns))
@@ -128,11 +127,10 @@ record TrialRequests(Draft draft, Instant now) {
     boolean hasCanary = Trials.of(state, service).canary().isPresent();
     boolean overlaps =
         Trials.oldTasks(state, service).stream()
-            .anyMatch(
-                old ->
-                    service.rules().handsOver()
-                        ? UpdateOrder.planned(state, service, old).isStartFirst()
-                        : service.updateRules().isStartFirst());
+            .anyMatch(old ->
+                service.rules().handsOver()
+                    ? UpdateOrder.planned(state, service, old).isStartFirst()
+                    : service.updateRules().isStartFirst());
     boolean hasRoute = UrlTargets.hasRoute(state, service);
     boolean takesBack = terms.takesBack() && service.rules().triesNewVersions();
     var comparison = Comparison.begun(takesBack, hasCanary, terms.urlTimeout(), hasRoute);

@@ -24,9 +24,8 @@ final class UpdatePlan {
     var details = new ArrayList<>(change.details());
     state
         .service(change.id())
-        .flatMap(
-            service ->
-                replaced(state, service).map(old -> UpdateOrder.planned(state, service, old)))
+        .flatMap(service ->
+            replaced(state, service).map(old -> UpdateOrder.planned(state, service, old)))
         .ifPresent(order -> details.add("order " + order.text()));
     return new StackChange(change.action(), change.kind(), change.id(), change.name(), details);
   }

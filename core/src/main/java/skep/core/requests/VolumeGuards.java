@@ -137,13 +137,11 @@ final class VolumeGuards {
     checkLabel(spec.labels(), Volume.SCRATCH_LABEL, List.of("true", "false"));
     BackupRequests.checkLabels("", spec.labels());
     spec.labels()
-        .forEach(
-            (label, value) ->
-                StandbyPolicy.fault(label, value)
-                    .ifPresent(
-                        fault -> {
-                          throw new ControlException(Kind.INVALID, fault);
-                        }));
+        .forEach((label, value) ->
+            StandbyPolicy.fault(label, value)
+                .ifPresent(fault -> {
+                  throw new ControlException(Kind.INVALID, fault);
+                }));
   }
 
   /// Refuses to replace a home whose node is only cut off. Its task may still run, so a new home

@@ -179,23 +179,20 @@ final class VolumeRequests {
     requireOneHome(before, services);
     var replaced =
         before.homes().stream()
-            .filter(
-                home ->
-                    home.nodeId().equals(node.id())
-                        || (isLeftBy(name, home, services)
-                            && (request.service().isEmpty()
-                                || home.services().containsAll(services))))
+            .filter(home ->
+                home.nodeId().equals(node.id())
+                    || (isLeftBy(name, home, services)
+                        && (request.service().isEmpty() || home.services().containsAll(services))))
             .toList();
     var after =
         before.withHomes(
             before.homes().stream()
                 .filter(home -> !replaced.contains(home))
-                .map(
-                    home ->
-                        home.withServices(
-                            home.services().stream()
-                                .filter(service -> !services.contains(service))
-                                .toList()))
+                .map(home ->
+                    home.withServices(
+                        home.services().stream()
+                            .filter(service -> !services.contains(service))
+                            .toList()))
                 .toList());
     long generation = Math.max(facts.nextGeneration(name), otherGeneration + 1);
     var home =
@@ -298,11 +295,10 @@ final class VolumeRequests {
           "say whose data is meant with --service");
     }
     return users.stream()
-        .filter(
-            user ->
-                user.allows(node)
-                    || allowed.stream()
-                        .noneMatch(moved -> HomeSearch.areApart(state, moved, /* other= */ user)))
+        .filter(user ->
+            user.allows(node)
+                || allowed.stream()
+                    .noneMatch(moved -> HomeSearch.areApart(state, moved, /* other= */ user)))
         .map(user -> user.service().name())
         .toList();
   }

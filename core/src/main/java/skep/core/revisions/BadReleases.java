@@ -27,11 +27,10 @@ public final class BadReleases {
 
   public static List<SuspectRelease> suspects(ClusterState state, Instant now) {
     return state.services().values().stream()
-        .filter(
-            service ->
-                Revisions.lastStored(state, service)
-                    .filter(it -> !it.isTrusted() || it.createdAt().plus(SUSPECT_FOR).isAfter(now))
-                    .isPresent())
+        .filter(service ->
+            Revisions.lastStored(state, service)
+                .filter(it -> !it.isTrusted() || it.createdAt().plus(SUSPECT_FOR).isAfter(now))
+                .isPresent())
         .map(Service::stack)
         .filter(stack -> !stack.isEmpty())
         .distinct()
@@ -52,15 +51,12 @@ public final class BadReleases {
     long good = target.get();
     var changed =
         history.members().stream()
-            .filter(
-                member ->
-                    history
-                        .at(member, good)
-                        .filter(
-                            old ->
-                                !Revisions.isSameVersion(
-                                    state, old.spec(), member.getLast().spec()))
-                        .isPresent())
+            .filter(member ->
+                history
+                    .at(member, good)
+                    .filter(
+                        old -> !Revisions.isSameVersion(state, old.spec(), member.getLast().spec()))
+                    .isPresent())
             .map(List::getLast)
             .toList();
     var deployment = lastDeployment(state, stack, current);
@@ -97,13 +93,12 @@ public final class BadReleases {
   private static boolean undoesUpdater(RevisionHistory history, long target) {
     return history.members().stream()
         .flatMap(member -> history.at(member, target).stream())
-        .anyMatch(
-            old ->
-                history
-                    .state()
-                    .service(old.serviceId())
-                    .flatMap(service -> service.replacedImage(old.spec().taskTemplate()))
-                    .isPresent());
+        .anyMatch(old ->
+            history
+                .state()
+                .service(old.serviceId())
+                .flatMap(service -> service.replacedImage(old.spec().taskTemplate()))
+                .isPresent());
   }
 
   private static Optional<Deployment> lastDeployment(
@@ -123,10 +118,9 @@ public final class BadReleases {
     var state = draft.state();
     var left =
         Revisions.lastStored(state, service)
-            .filter(
-                last ->
-                    state.service(service.id()).stream()
-                        .anyMatch(next -> !Revisions.isSame(last.spec(), next.spec())));
+            .filter(last ->
+                state.service(service.id()).stream()
+                    .anyMatch(next -> !Revisions.isSame(last.spec(), next.spec())));
     if (left.isEmpty() || !state.managersWithout(Feature.BAD_RELEASES).isEmpty()) {
       return;
     }
@@ -147,23 +141,20 @@ public final class BadReleases {
   public static Optional<String> newMark(ClusterState before, ClusterState after, Service service) {
     return Revisions.group(before, service).stream()
         .flatMap(member -> Revisions.stored(before, member.id()).stream())
-        .filter(
-            old ->
-                !old.isBad()
-                    && after
-                        .object(ServiceRevision.KIND, old.id())
-                        .filter(ServiceRevision::isBad)
-                        .isPresent())
+        .filter(old ->
+            !old.isBad()
+                && after
+                    .object(ServiceRevision.KIND, old.id())
+                    .filter(ServiceRevision::isBad)
+                    .isPresent())
         .max(Comparator.comparingLong(ServiceRevision::stackNumber))
-        .map(
-            bad ->
-                service.stack().isEmpty()
-                    ? "revision %d of %s".formatted(bad.number(), service.name())
-                    : "release %d of %s".formatted(bad.stackNumber(), service.stack()))
-        .map(
-            name ->
-                name
-                    + " is marked as bad, because skep blamed it for failures; later rollbacks pass over it");
+        .map(bad ->
+            service.stack().isEmpty()
+                ? "revision %d of %s".formatted(bad.number(), service.name())
+                : "release %d of %s".formatted(bad.stackNumber(), service.stack()))
+        .map(name ->
+            name
+                + " is marked as bad, because skep blamed it for failures; later rollbacks pass over it");
   }
 
   /// The warning for a rollback of one service to a version that has turned out bad.

@@ -147,11 +147,10 @@ public final class Releases {
       Stream.concat(
               member.reversed().stream().filter(ServiceRevision::isTrusted).limit(1),
               succeeded.stream().limit(1).flatMap(number -> history.at(member, number).stream()))
-          .forEach(
-              good -> {
-                ids.add(good.id());
-                ids.add(ServiceRevision.id(good.serviceId(), good.number() + 1));
-              });
+          .forEach(good -> {
+            ids.add(good.id());
+            ids.add(ServiceRevision.id(good.serviceId(), good.number() + 1));
+          });
     }
     return ids;
   }

@@ -106,10 +106,9 @@ public record RevisionHistory(
     boolean isPartial =
         members.stream()
             .flatMap(member -> at(member, number).stream())
-            .anyMatch(
-                last ->
-                    number(last) == number
-                        && last.source().filter(RevisionSource::isRollback).isEmpty());
+            .anyMatch(last ->
+                number(last) == number
+                    && last.source().filter(RevisionSource::isRollback).isEmpty());
     // Files that match what was left of a release replace the commit that failed.
     var accepted =
         deployments(number).stream()
@@ -128,11 +127,10 @@ public record RevisionHistory(
     }
     return numbers().reversed().stream()
         .filter(earlier -> earlier < number && isAlike(earlier, number))
-        .filter(
-            earlier ->
-                !isStack
-                    || hasSucceeded(earlier)
-                    || sources(earlier).stream().noneMatch(RevisionSource::isRollback))
+        .filter(earlier ->
+            !isStack
+                || hasSucceeded(earlier)
+                || sources(earlier).stream().noneMatch(RevisionSource::isRollback))
         .min(Comparator.comparing(earlier -> !hasSucceeded(earlier)))
         .orElse(0L);
   }
@@ -141,11 +139,10 @@ public record RevisionHistory(
   /// created later, so these do not count.
   public boolean isAlike(long earlier, long later) {
     return members.stream()
-        .allMatch(
-            member ->
-                at(member, earlier)
-                    .flatMap(old -> at(member, later).map(now -> isAlike(old.spec(), now.spec())))
-                    .orElse(true));
+        .allMatch(member ->
+            at(member, earlier)
+                .flatMap(old -> at(member, later).map(now -> isAlike(old.spec(), now.spec())))
+                .orElse(true));
   }
 
   private boolean isAlike(ServiceSpec one, ServiceSpec other) {
@@ -176,16 +173,14 @@ public record RevisionHistory(
       var before = isOldest ? Optional.<ServiceRevision>empty() : at(member, previous);
       at(member, number)
           .filter(after -> !before.equals(Optional.of(after)))
-          .ifPresent(
-              after -> {
-                var image =
-                    ImageName.withoutDigest(after.spec().taskTemplate().containerSpec().image());
-                before
-                    .map(old -> difference.apply(old.spec(), after.spec()))
-                    .orElse(List.of((isOldest ? "image " : "created with image ") + image))
-                    .forEach(
-                        change -> changes.add(isStack ? after.name() + ": " + change : change));
-              });
+          .ifPresent(after -> {
+            var image =
+                ImageName.withoutDigest(after.spec().taskTemplate().containerSpec().image());
+            before
+                .map(old -> difference.apply(old.spec(), after.spec()))
+                .orElse(List.of((isOldest ? "image " : "created with image ") + image))
+                .forEach(change -> changes.add(isStack ? after.name() + ": " + change : change));
+          });
     }
     return changes;
   }

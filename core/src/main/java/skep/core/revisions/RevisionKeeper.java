@@ -82,9 +82,8 @@ public final class RevisionKeeper {
     }
     boolean isRemoval =
         draft.batch().actions().stream()
-            .anyMatch(
-                action ->
-                    action instanceof StoreAction.Remove && action.kind().equals(Service.KIND));
+            .anyMatch(action ->
+                action instanceof StoreAction.Remove && action.kind().equals(Service.KIND));
     if ((changed.isEmpty() && !isRemoval) || !after.managersWithout(Feature.REVISIONS).isEmpty()) {
       return;
     }
@@ -183,9 +182,8 @@ public final class RevisionKeeper {
         .map(Service::stack)
         .filter(stack -> !stack.isEmpty())
         .distinct()
-        .forEach(
-            stack ->
-                lastGood.addAll(new Releases(RevisionHistory.ofStack(state, stack)).lastGood()));
+        .forEach(stack ->
+            lastGood.addAll(new Releases(RevisionHistory.ofStack(state, stack)).lastGood()));
     return excess.stream().filter(id -> !lastGood.contains(id)).toList();
   }
 

@@ -25,10 +25,9 @@ public final class HoldTime {
   public static Optional<String> problem(Map<String, String> serviceLabels) {
     return Optional.ofNullable(serviceLabels.get(LABEL))
         .filter(value -> parse(value).isEmpty())
-        .map(
-            value ->
-                "invalid value \"%s\" for the label %s: use a duration of at most 10m, such as 45s, or 0"
-                    .formatted(Limits.shortened(value), LABEL));
+        .map(value ->
+            "invalid value \"%s\" for the label %s: use a duration of at most 10m, such as 45s, or 0"
+                .formatted(Limits.shortened(value), LABEL));
   }
 
   private static Optional<Duration> parse(String text) {

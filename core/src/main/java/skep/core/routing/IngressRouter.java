@@ -216,13 +216,11 @@ public final class IngressRouter {
       try {
         var port = AuthServices.port(auth.server());
         AuthServices.of(state, service, auth.server())
-            .map(
-                server ->
-                    new AuthService(
-                        auth.address(),
-                        server.id(),
-                        backends(
-                            state, server, regularTasks(state, server), port, Optional::empty)))
+            .map(server ->
+                new AuthService(
+                    auth.address(),
+                    server.id(),
+                    backends(state, server, regularTasks(state, server), port, Optional::empty)))
             .ifPresent(authServices::add);
       } catch (IllegalArgumentException e) {
         spec = spec.withClosed(String.valueOf(e.getMessage()));
@@ -244,10 +242,8 @@ public final class IngressRouter {
         Trials.of(state, service)
             .canary()
             .filter(_ -> !regularBackends.isEmpty() && !canaryBackends.isEmpty())
-            .map(
-                it ->
-                    new CanaryRoute(
-                        it.specVersion(), it.progress().rule().percent(), canaryBackends));
+            .map(it ->
+                new CanaryRoute(it.specVersion(), it.progress().rule().percent(), canaryBackends));
     int holdMillis = PlannedGaps.holdMillis(state, service, backends);
     return new HttpRoute(
         spec,
@@ -348,14 +344,13 @@ public final class IngressRouter {
       PortConfig port,
       Supplier<Optional<PortConfig>> previousPort) {
     return tasks.stream()
-        .flatMap(
-            task ->
-                backend(
-                    state,
-                    task,
-                    MovedPorts.of(task, port, previousPort),
-                    SourceAddresses.ofRoute(service, task))
-                    .stream())
+        .flatMap(task ->
+            backend(
+                state,
+                task,
+                MovedPorts.of(task, port, previousPort),
+                SourceAddresses.ofRoute(service, task))
+                .stream())
         .toList();
   }
 
@@ -393,14 +388,13 @@ public final class IngressRouter {
       ClusterState state, Service service, PortConfig port, List<Task> tasks) {
     var backends =
         tasks.stream()
-            .flatMap(
-                task ->
-                    backend(
-                        state,
-                        task,
-                        MovedPorts.ofPort(service, task, port),
-                        SourceAddresses.ofPort(service, task, port))
-                        .stream())
+            .flatMap(task ->
+                backend(
+                    state,
+                    task,
+                    MovedPorts.ofPort(service, task, port),
+                    SourceAddresses.ofPort(service, task, port))
+                    .stream())
             .toList();
     return new PortRoute(
         new PublishedPort(port.publishedPort(), port.protocol()),
@@ -437,11 +431,10 @@ public final class IngressRouter {
     return !serving.isEmpty()
         ? serving
         : tasks.stream()
-            .filter(
-                task ->
-                    isKept(state, task)
-                        && task.containerState() == TaskState.RUNNING
-                        && task.unhealthy().isEmpty())
+            .filter(task ->
+                isKept(state, task)
+                    && task.containerState() == TaskState.RUNNING
+                    && task.unhealthy().isEmpty())
             .toList();
   }
 
@@ -503,15 +496,14 @@ public final class IngressRouter {
     return ingress.ports().stream()
         .filter(mapping -> mapping.target().equals(port.target()))
         .findFirst()
-        .map(
-            mapping ->
-                new Backend(
-                    task.id(),
-                    node.get().id(),
-                    dialAddress,
-                    mapping.publishedPort(),
-                    ingress.address(),
-                    port.targetPort(),
-                    source));
+        .map(mapping ->
+            new Backend(
+                task.id(),
+                node.get().id(),
+                dialAddress,
+                mapping.publishedPort(),
+                ingress.address(),
+                port.targetPort(),
+                source));
   }
 }

@@ -16,11 +16,10 @@ public final class MaintainedRoutes {
     return state
         .object(Maintenance.KIND, host)
         .filter(found -> found.covers(service.stack(), host))
-        .or(
-            () ->
-                state
-                    .object(Maintenance.KIND, service.stack())
-                    .filter(found -> found.covers(service.stack(), host)));
+        .or(() ->
+            state
+                .object(Maintenance.KIND, service.stack())
+                .filter(found -> found.covers(service.stack(), host)));
   }
 
   /// Those of `routes` to which it applies.

@@ -48,11 +48,10 @@ public final class PageConfigs {
   static SortedMap<String, String> ids(ClusterState state, Service service) {
     var ids = new TreeMap<String, String>();
     named(service)
-        .forEach(
-            (page, name) ->
-                find(state, service, name)
-                    .filter(config -> bytes(config) <= RoutePage.BYTES_MAX)
-                    .ifPresent(config -> ids.put(page.key(), config.versionId())));
+        .forEach((page, name) ->
+            find(state, service, name)
+                .filter(config -> bytes(config) <= RoutePage.BYTES_MAX)
+                .ifPresent(config -> ids.put(page.key(), config.versionId())));
     return ids;
   }
 

@@ -91,13 +91,12 @@ final class DataPlacement {
         .filter(task -> task.state() == TaskState.PENDING && !isHandled(task))
         .forEach(
             task -> byService.computeIfAbsent(task.serviceId(), _ -> new ArrayList<>()).add(task));
-    byService.forEach(
-        (id, own) ->
-            inputs
-                .state()
-                .service(id)
-                .filter(service -> LastNodes.matter(facts, service))
-                .ifPresent(service -> placeNearData(service, own)));
+    byService.forEach((id, own) ->
+        inputs
+            .state()
+            .service(id)
+            .filter(service -> LastNodes.matter(facts, service))
+            .ifPresent(service -> placeNearData(service, own)));
   }
 
   /// Places those of `tasks` that stay with their project, or apart from their cluster. Each sees
@@ -153,11 +152,10 @@ final class DataPlacement {
     var obstacle =
         group
             .obstacle(facts)
-            .or(
-                () ->
-                    group.nodeId().isPresent()
-                        ? earlierWriter(task, group.nodeId().get())
-                        : memberWithData(task));
+            .or(() ->
+                group.nodeId().isPresent()
+                    ? earlierWriter(task, group.nodeId().get())
+                    : memberWithData(task));
     if (obstacle.isPresent()) {
       hold(task, obstacle.get());
       return;
@@ -211,11 +209,10 @@ final class DataPlacement {
   private Optional<TaskReason> memberWithData(Task empty) {
     return ServiceCluster.of(draft.state(), empty)
         .flatMap(ServiceCluster::awaitedByEmpty)
-        .map(
-            member ->
-                VolumeTexts.pending(
-                    "it starts empty, and waits until %s, which has data, is healthy"
-                        .formatted(member.name())));
+        .map(member ->
+            VolumeTexts.pending(
+                "it starts empty, and waits until %s, which has data, is healthy"
+                    .formatted(member.name())));
   }
 
   /// A task that waits for a dependency normally gets its home later. But by then a service with a
@@ -233,14 +230,12 @@ final class DataPlacement {
       var writer =
           facts
               .tasksOn(nodeId, user.volume())
-              .filter(
-                  other ->
-                      user.use().isWritable() && !other.isLive() && !other.state().isTerminal())
-              .filter(
-                  other ->
-                      other.serviceId().equals(task.serviceId())
-                          ? other.slot() != task.slot() || task.desiredState() != TaskState.READY
-                          : inputs.state().service(other.serviceId()).isEmpty())
+              .filter(other ->
+                  user.use().isWritable() && !other.isLive() && !other.state().isTerminal())
+              .filter(other ->
+                  other.serviceId().equals(task.serviceId())
+                      ? other.slot() != task.slot() || task.desiredState() != TaskState.READY
+                      : inputs.state().service(other.serviceId()).isEmpty())
               .findFirst();
       if (writer.isPresent()) {
         return Optional.of(
@@ -346,16 +341,15 @@ final class DataPlacement {
     var home =
         before
             .homeOn(node.id())
-            .orElseGet(
-                () ->
-                    Home.on(
-                        node,
-                        unused
-                            .map(Home::marker)
-                            .orElseGet(
-                                () -> new Marker(inputs.ids().get(), facts.nextGeneration(name))),
-                        HomeState.NEW,
-                        inputs.now()));
+            .orElseGet(() ->
+                Home.on(
+                    node,
+                    unused
+                        .map(Home::marker)
+                        .orElseGet(
+                            () -> new Marker(inputs.ids().get(), facts.nextGeneration(name))),
+                    HomeState.NEW,
+                    inputs.now()));
     var after =
         unused
             .map(old -> before.minusHome(old.nodeId()))
@@ -407,10 +401,9 @@ final class DataPlacement {
         && facts.copies(user.volume()).size() <= 1
         && facts.usersOf(user.volume()).stream()
             .filter(facts::needsHome)
-            .anyMatch(
-                other ->
-                    !other.service().spec().mode().isJob()
-                        && HomeSearch.find(facts, other) instanceof Undecided);
+            .anyMatch(other ->
+                !other.service().spec().mode().isJob()
+                    && HomeSearch.find(facts, other) instanceof Undecided);
   }
 
   /// The slot's last node; but a replica that had to leave the home that it shared with another
@@ -479,10 +472,9 @@ final class DataPlacement {
     }
     return binds(task).isEmpty()
         || tasksOf(task.serviceId()).stream()
-            .filter(
-                other ->
-                    other.specVersion().equals(task.specVersion())
-                        && other.nodeId().equals(Optional.of(node.id())))
+            .filter(other ->
+                other.specVersion().equals(task.specVersion())
+                    && other.nodeId().equals(Optional.of(node.id())))
             .anyMatch(other -> other.status().cause().kind() == CauseKind.BIND_SOURCE_MISSING);
   }
 
@@ -528,12 +520,11 @@ final class DataPlacement {
     return inputs
         .state()
         .service(task.serviceId())
-        .filter(
-            service ->
-                joinsNetwork(task)
-                    || ServiceCluster.isMember(service)
-                    || ProjectNodes.staysTogether(facts, service)
-                    || TiedGroup.of(facts, service).isPresent());
+        .filter(service ->
+            joinsNetwork(task)
+                || ServiceCluster.isMember(service)
+                || ProjectNodes.staysTogether(facts, service)
+                || TiedGroup.of(facts, service).isPresent());
   }
 
   private void count(String serviceId) {
@@ -556,11 +547,10 @@ final class DataPlacement {
     var owner = NetworkOwners.current(draft.state(), task).map(Task::id);
     var placed = Scheduler.assigned(load.place(task), node, inputs.now()).withNetworkOf(owner);
     var move =
-        last.filter(
-                from ->
-                    !from.nodeId().equals(node.id())
-                        && !from.nodeName().equals(node.name())
-                        && !binds(task).isEmpty())
+        last.filter(from ->
+                !from.nodeId().equals(node.id())
+                    && !from.nodeName().equals(node.name())
+                    && !binds(task).isEmpty())
             .map(from -> VolumeWarnings.moved(from.nodeName(), node.name(), binds(task)));
     put(
         task.name() + " -> " + node.name() + move.map(text -> "   " + text).orElse(""),

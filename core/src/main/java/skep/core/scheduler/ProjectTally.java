@@ -131,11 +131,10 @@ final class ProjectTally {
       if (task.isLive() && task.nodeId().isEmpty()) {
         var reserved = NodeFilter.reservations(state, task);
         home.or(() -> onlyNode(state, task))
-            .ifPresent(
-                id -> {
-                  own.add(new Share(Measure.BOUND_CPUS, id, reserved.nanoCpus()));
-                  own.add(new Share(Measure.BOUND_MEMORY, id, reserved.memoryBytes()));
-                });
+            .ifPresent(id -> {
+              own.add(new Share(Measure.BOUND_CPUS, id, reserved.nanoCpus()));
+              own.add(new Share(Measure.BOUND_MEMORY, id, reserved.memoryBytes()));
+            });
       }
     }
     return own;
@@ -154,9 +153,8 @@ final class ProjectTally {
   private static Optional<String> home(VolumeFacts facts, Service service) {
     return facts.mounts(service, 1).stream()
         .filter(facts::needsHome)
-        .flatMap(
-            user ->
-                facts.homeOf(user).filter(home -> !facts.isUnused(user.volume(), home)).stream())
+        .flatMap(user ->
+            facts.homeOf(user).filter(home -> !facts.isUnused(user.volume(), home)).stream())
         .map(Home::nodeId)
         .findFirst();
   }

@@ -76,16 +76,15 @@ public final class Scheduler implements Reconciler {
         data.place(withMounts.stream().filter(isInRound).toList());
         data.placeWithProject(pending.stream().filter(isInRound).toList());
       }
-      groups.forEach(
-          (service, byVersion) -> {
-            table.count(data.tasksOf(service));
-            for (var group : byVersion.values()) {
-              group.removeIf(data::isHandled);
-              if (!group.isEmpty()) {
-                placeGroup(inputs, table, group, plan);
-              }
-            }
-          });
+      groups.forEach((service, byVersion) -> {
+        table.count(data.tasksOf(service));
+        for (var group : byVersion.values()) {
+          group.removeIf(data::isHandled);
+          if (!group.isEmpty()) {
+            placeGroup(inputs, table, group, plan);
+          }
+        }
+      });
     }
     return plan.plan();
   }
@@ -192,11 +191,10 @@ public final class Scheduler implements Reconciler {
     var history = inputs.state().tasksOfService(sample.serviceId()).values();
     var recent = table.recentFaults(history, sample, inputs.now());
     Retry.divide(group, history)
-        .forEach(
-            (retry, tasks) -> {
-              var faults = table.penalties(recent, retry.failedNodes());
-              placeInterchangeable(inputs, table, tasks, faults, retry.turn(), plan);
-            });
+        .forEach((retry, tasks) -> {
+          var faults = table.penalties(recent, retry.failedNodes());
+          placeInterchangeable(inputs, table, tasks, faults, retry.turn(), plan);
+        });
   }
 
   /// Assigns each task of `group` to the best remaining node, and writes the reason into the status

@@ -29,13 +29,12 @@ final class SchedulerNodes {
     Arrays.fill(usages, NodeReservations.NONE);
     state
         .usage()
-        .forEach(
-            (id, usage) -> {
-              var index = indexes.get(id);
-              if (index != null) {
-                usages[index] = usage;
-              }
-            });
+        .forEach((id, usage) -> {
+          var index = indexes.get(id);
+          if (index != null) {
+            usages[index] = usage;
+          }
+        });
     int next = 0;
     for (var node : state.nodes().values()) {
       loads[next] = new NodeLoad(node, usages[next]);

@@ -34,13 +34,10 @@ public final class SharedHosts {
     var nodes = new SchedulerNodes(state);
     return crowded.stream()
         .filter(tasks -> fitsElsewhere(state, nodes, tasks))
-        .flatMap(
-            tasks ->
-                tasks.getFirst().nodeId().flatMap(state::node).stream()
-                    .map(
-                        node ->
-                            new SharedHost(
-                                tasks.getFirst().serviceName(), node.name(), tasks.size())))
+        .flatMap(tasks ->
+            tasks.getFirst().nodeId().flatMap(state::node).stream()
+                .map(node ->
+                    new SharedHost(tasks.getFirst().serviceName(), node.name(), tasks.size())))
         .toList();
   }
 

@@ -121,14 +121,13 @@ public final class SuccessorPlacement implements Reconciler {
     }
     var facts = tally.facts(view);
     return ask(inputs, tally, without(without(view, leaving), List.of(handover.old())), handover)
-        .filter(
-            plan ->
-                after(view, plan)
-                    .task(handover.successor().id())
-                    .flatMap(Task::nodeId)
-                    .flatMap(view::node)
-                    .filter(node -> !UpdateRoom.isFull(facts, service, handover.old(), node))
-                    .isPresent());
+        .filter(plan ->
+            after(view, plan)
+                .task(handover.successor().id())
+                .flatMap(Task::nodeId)
+                .flatMap(view::node)
+                .filter(node -> !UpdateRoom.isFull(facts, service, handover.old(), node))
+                .isPresent());
   }
 
   /// Successors may need each other's room, as when two services swap their host ports. They get it

@@ -75,16 +75,14 @@ record TieRules(Optional<TaskReason> obstacle, Optional<NodeFilter> filter) {
     }
     return new VolumeGroup(group.located(facts), List.of(), undecided(facts, group))
         .obstacle(facts)
-        .map(
-            why ->
-                waiting(
-                    new TaskReason(
-                        why.cause(), "%s; it must run with %s".formatted(why.text(), others))))
-        .orElseGet(
-            () ->
-                among(
-                    node.<Set<String>>map(id -> new TreeSet<>(List.of(id))).orElse(group.allowed()),
-                    others));
+        .map(why ->
+            waiting(
+                new TaskReason(
+                    why.cause(), "%s; it must run with %s".formatted(why.text(), others))))
+        .orElseGet(() ->
+            among(
+                node.<Set<String>>map(id -> new TreeSet<>(List.of(id))).orElse(group.allowed()),
+                others));
   }
 
   /// Data that nodes are about to report decides for all.
@@ -93,12 +91,11 @@ record TieRules(Optional<TaskReason> obstacle, Optional<NodeFilter> filter) {
         .flatMap(member -> facts.mounts(member).stream())
         .filter(facts::needsHome)
         .map(user -> HomeSearch.find(facts, user))
-        .flatMap(
-            location ->
-                (location instanceof Undecided(var why)
-                        ? Optional.of(why)
-                        : Optional.<TaskReason>empty())
-                    .stream())
+        .flatMap(location ->
+            (location instanceof Undecided(var why)
+                    ? Optional.of(why)
+                    : Optional.<TaskReason>empty())
+                .stream())
         .filter(why -> why.cause().kind() == CauseKind.DATA_PENDING)
         .findFirst();
   }

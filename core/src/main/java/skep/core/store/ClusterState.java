@@ -420,9 +420,8 @@ public record ClusterState(
           ? List.of()
           : mounts.stream()
               .filter(mount -> !mount.type().equals("bind"))
-              .map(
-                  mount ->
-                      node + "/" + (mount.source().contains(TEMPLATE) ? TEMPLATE : mount.source()))
+              .map(mount ->
+                  node + "/" + (mount.source().contains(TEMPLATE) ? TEMPLATE : mount.source()))
               .toList();
     }
 

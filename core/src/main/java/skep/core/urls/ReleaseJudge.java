@@ -89,10 +89,9 @@ public final class ReleaseJudge {
     return release.urls().stream()
         .filter(url -> url.takenPort().isPresent() && url.isRequired() && !url.isExcused())
         .findFirst()
-        .map(
-            url ->
-                release.now().isBefore(reportedAt)
-                    ? new WaitUntil(WaitCause.URL, url.target().service(), reportedAt, "")
-                    : new ReleaseDecision.PortTaken(url.takenPort().orElseThrow()));
+        .map(url ->
+            release.now().isBefore(reportedAt)
+                ? new WaitUntil(WaitCause.URL, url.target().service(), reportedAt, "")
+                : new ReleaseDecision.PortTaken(url.takenPort().orElseThrow()));
   }
 }

@@ -14,10 +14,9 @@ final class ReleaseSummary {
     var down =
         release.urls().stream()
             .filter(ReleaseEvidence.UrlEvidence::isStillDown)
-            .map(
-                url ->
-                    "%s was down before this release, and still is: %s"
-                        .formatted(url.target().name(), url.baseline().failure().orElseThrow()));
+            .map(url ->
+                "%s was down before this release, and still is: %s"
+                    .formatted(url.target().name(), url.baseline().failure().orElseThrow()));
     return Stream.concat(Stream.of(responses(release)), down)
         .filter(part -> !part.isEmpty())
         .collect(Collectors.joining("; "));

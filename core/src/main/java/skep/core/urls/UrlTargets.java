@@ -110,10 +110,9 @@ public final class UrlTargets {
             .flatMap(id -> state.service(id).stream())
             .filter(service -> !ComposeLabels.isCreated(service.labels()))
             .filter(service -> RolloutLabels.checksUrl(service.labels()))
-            .filter(
-                it ->
-                    state.tasksOfService(it.id()).values().stream()
-                        .anyMatch(task -> task.isLive() && !task.staysStopped()))
+            .filter(it ->
+                state.tasksOfService(it.id()).values().stream()
+                    .anyMatch(task -> task.isLive() && !task.staysStopped()))
             .toList();
     var ids = services.stream().map(Service::id).toList();
     var routes =

@@ -59,9 +59,8 @@ public final class BackupLabels {
           continue;
         }
         facts.mounts(service).stream()
-            .filter(
-                user ->
-                    user.volume().equals(mount.source().replace(SLOT, String.valueOf(user.slot()))))
+            .filter(user ->
+                user.volume().equals(mount.source().replace(SLOT, String.valueOf(user.slot()))))
             .forEach(user -> all.putIfAbsent(user.volume(), options.get()));
       }
     }

@@ -50,9 +50,8 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
     var labelled = BackupLabels.all(facts);
     var all = new TreeMap<String, VolumeBackup>(stored);
     labelled.keySet().forEach(name -> all.putIfAbsent(name, VolumeBackup.of(name)));
-    all.replaceAll(
-        (name, backup) ->
-            withoutLostRun(withLabels(withClock(backup), Optional.ofNullable(labelled.get(name)))));
+    all.replaceAll((name, backup) ->
+        withoutLostRun(withLabels(withClock(backup), Optional.ofNullable(labelled.get(name)))));
     var running = new ArrayList<>(all.values().stream().flatMap(it -> it.run().stream()).toList());
     var due =
         all.values().stream()
@@ -108,13 +107,12 @@ public record BackupRuns(VolumeFacts facts, Instant now, Supplier<String> ids) {
   private VolumeBackup withoutLostRun(VolumeBackup backup) {
     return backup
         .run()
-        .filter(
-            run ->
-                facts
-                    .state()
-                    .node(run.source().nodeId())
-                    .filter(node -> node.status().state() != NodeState.DOWN)
-                    .isEmpty())
+        .filter(run ->
+            facts
+                .state()
+                .node(run.source().nodeId())
+                .filter(node -> node.status().state() != NodeState.DOWN)
+                .isEmpty())
         .map(run -> ended(backup, run.failed("node %s went down".formatted(run.source().node()))))
         .orElse(backup);
   }

@@ -206,17 +206,16 @@ public record BackupSources(VolumeFacts facts) {
       }
     }
     var plans = new TreeMap<String, List<BackupPlan>>();
-    own.forEach(
-        (name, plan) -> {
-          var users = users(name, plan.service());
-          if (plan.service().isEmpty() || !users.isEmpty()) {
-            boolean isFrozen = plan.method() == BackupMethod.FROZEN;
-            for (var each : group(name, isFrozen ? users : List.of(), (_, _) -> true)) {
-              var all = plans.computeIfAbsent(each, _ -> new ArrayList<>());
-              all.add(each.equals(name) ? 0 : all.size(), plan);
-            }
-          }
-        });
+    own.forEach((name, plan) -> {
+      var users = users(name, plan.service());
+      if (plan.service().isEmpty() || !users.isEmpty()) {
+        boolean isFrozen = plan.method() == BackupMethod.FROZEN;
+        for (var each : group(name, isFrozen ? users : List.of(), (_, _) -> true)) {
+          var all = plans.computeIfAbsent(each, _ -> new ArrayList<>());
+          all.add(each.equals(name) ? 0 : all.size(), plan);
+        }
+      }
+    });
     return plans;
   }
 

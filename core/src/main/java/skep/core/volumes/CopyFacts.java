@@ -53,21 +53,19 @@ public record CopyFacts(VolumeFacts volumes) {
   /// The running move, or else the newest.
   public Optional<VolumeMove> lastMove(String name) {
     return runningMove(name)
-        .or(
-            () ->
-                state().all(VolumeMove.KIND).values().stream()
-                    .filter(move -> move.volumes().containsKey(name))
-                    .max(Comparator.comparing(VolumeMove::createdAt)));
+        .or(() ->
+            state().all(VolumeMove.KIND).values().stream()
+                .filter(move -> move.volumes().containsKey(name))
+                .max(Comparator.comparing(VolumeMove::createdAt)));
   }
 
   /// The move because of which no task of `user` may run.
   public Optional<VolumeMove> hold(VolumeUser user) {
     return runningMove(user.volume())
         .filter(move -> move.phase().isHolding())
-        .filter(
-            move ->
-                volumes.homeOf(user).isEmpty()
-                    || volumes.homeOf(user).equals(home(move.volumes(), user.volume())));
+        .filter(move ->
+            volumes.homeOf(user).isEmpty()
+                || volumes.homeOf(user).equals(home(move.volumes(), user.volume())));
   }
 
   /// The move because of which the task may not run.
@@ -106,11 +104,10 @@ public record CopyFacts(VolumeFacts volumes) {
   public Optional<Home> home(SortedMap<String, Marker> markers, String name) {
     var homes = volumes.homes(name);
     return Optional.ofNullable(markers.get(name))
-        .flatMap(
-            marker ->
-                homes.stream()
-                    .filter(home -> homes.size() == 1 || home.marker().id().equals(marker.id()))
-                    .findFirst());
+        .flatMap(marker ->
+            homes.stream()
+                .filter(home -> homes.size() == 1 || home.marker().id().equals(marker.id()))
+                .findFirst());
   }
 
   /// By volume name; without the volumes that have no home.
@@ -159,11 +156,10 @@ public record CopyFacts(VolumeFacts volumes) {
   /// Whether the data of all these homes can be read now, and is known to be the current data.
   public boolean areAvailable(SortedMap<String, Home> homes) {
     return homes.entrySet().stream()
-        .allMatch(
-            each ->
-                isReady(each.getValue().nodeId())
-                    && !each.getValue().isInDoubt()
-                    && hasCurrentData(each.getKey(), each.getValue()));
+        .allMatch(each ->
+            isReady(each.getValue().nodeId())
+                && !each.getValue().isInDoubt()
+                && hasCurrentData(each.getKey(), each.getValue()));
   }
 
   /// Whether one of these homes was replaced, so that its copies must keep the earlier data.
@@ -191,12 +187,11 @@ public record CopyFacts(VolumeFacts volumes) {
     while (!queue.isEmpty()) {
       var next = queue.remove();
       usedWithByRemoved(group.getOrDefault(next, home))
-          .forEach(
-              (peer, other) -> {
-                if (group.putIfAbsent(peer, other) == null) {
-                  queue.add(peer);
-                }
-              });
+          .forEach((peer, other) -> {
+            if (group.putIfAbsent(peer, other) == null) {
+              queue.add(peer);
+            }
+          });
       for (var service : services(next, group.getOrDefault(next, home))) {
         var users = new ArrayList<>(volumes.mountedWith(service, next));
         TiedGroup.of(volumes, service)
@@ -224,10 +219,8 @@ public record CopyFacts(VolumeFacts volumes) {
       for (var volume : volumes.homedOn(home.nodeId())) {
         volume
             .homeOn(home.nodeId())
-            .filter(
-                other ->
-                    hasData(volume.name(), other)
-                        && !Collections.disjoint(other.services(), removed))
+            .filter(other ->
+                hasData(volume.name(), other) && !Collections.disjoint(other.services(), removed))
             .ifPresent(other -> others.put(volume.name(), other));
       }
     }
@@ -253,20 +246,18 @@ public record CopyFacts(VolumeFacts volumes) {
   /// The first constraint of these services that the node does not meet, as `CONSTRAINT of NAME`.
   public static Optional<String> unmetConstraint(List<Service> services, Node node) {
     return services.stream()
-        .flatMap(
-            service ->
-                service.spec().taskTemplate().placement().constraints().stream()
-                    .filter(each -> !Constraint.allMet(List.of(each), node))
-                    .map(each -> each + " of " + service.name()))
+        .flatMap(service ->
+            service.spec().taskTemplate().placement().constraints().stream()
+                .filter(each -> !Constraint.allMet(List.of(each), node))
+                .map(each -> each + " of " + service.name()))
         .findFirst();
   }
 
   /// The tasks at these homes that mount one of the volumes, including ended ones.
   public List<Task> tasks(SortedMap<String, Home> homes) {
     var byId = new TreeMap<String, Task>();
-    homes.forEach(
-        (name, home) ->
-            volumes.tasksOn(home.nodeId(), name).forEach(task -> byId.put(task.id(), task)));
+    homes.forEach((name, home) ->
+        volumes.tasksOn(home.nodeId(), name).forEach(task -> byId.put(task.id(), task)));
     return List.copyOf(byId.values());
   }
 
@@ -285,10 +276,8 @@ public record CopyFacts(VolumeFacts volumes) {
   public boolean isKeptOrStandby(String copyId) {
     return state().object(RetiredCopy.KIND, copyId).isPresent()
         || standbys().stream()
-            .flatMap(
-                it ->
-                    Stream.concat(
-                        it.target().stream(), it.copy().map(StandbyCopy::location).stream()))
+            .flatMap(it ->
+                Stream.concat(it.target().stream(), it.copy().map(StandbyCopy::location).stream()))
             .anyMatch(at -> at.id().equals(copyId));
   }
 

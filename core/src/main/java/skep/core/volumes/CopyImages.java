@@ -49,9 +49,8 @@ public final class CopyImages {
     return standby
         .target()
         .filter(target -> !standby.roundId().isEmpty() && canPull(state, target))
-        .map(
-            target ->
-                job(standby.roundId(), target, images(state, standby.volumes(), target, true)))
+        .map(target ->
+            job(standby.roundId(), target, images(state, standby.volumes(), target, true)))
         .filter(job -> !job.images().isEmpty());
   }
 

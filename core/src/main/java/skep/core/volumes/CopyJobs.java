@@ -60,32 +60,30 @@ public final class CopyJobs {
           case INSTALLING -> Optional.of(CopyAction.INSTALL);
           case WAITING, STOPPING, SWITCHING, REVERTING, DONE, FAILED -> Optional.empty();
         };
-    return action.map(
-        due ->
-            checked(
-                state,
-                move.id() + "-" + due.wire() + "-" + move.round(),
-                due,
-                move.target(),
-                move.volumes(),
-                move.sourceId(),
-                StandbyPolicy.DEFAULT_MAX_PAUSE));
+    return action.map(due ->
+        checked(
+            state,
+            move.id() + "-" + due.wire() + "-" + move.round(),
+            due,
+            move.target(),
+            move.volumes(),
+            move.sourceId(),
+            StandbyPolicy.DEFAULT_MAX_PAUSE));
   }
 
   private static Optional<CopyJob> job(ClusterState state, Standby standby) {
     return standby
         .target()
         .filter(_ -> !standby.roundId().isEmpty())
-        .map(
-            target ->
-                checked(
-                    state,
-                    standby.roundId(),
-                    CopyAction.FROZEN_ROUND,
-                    target,
-                    standby.volumes(),
-                    standby.homeId(),
-                    standby.policy().maxPause()));
+        .map(target ->
+            checked(
+                state,
+                standby.roundId(),
+                CopyAction.FROZEN_ROUND,
+                target,
+                standby.volumes(),
+                standby.homeId(),
+                standby.policy().maxPause()));
   }
 
   /// Returns the job that deletes an obsolete copy, unless the copy may be newer than its home. The

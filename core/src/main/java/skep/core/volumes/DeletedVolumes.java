@@ -107,12 +107,11 @@ public final class DeletedVolumes {
   public static Optional<Volume> renewed(
       VolumeFacts facts, String name, Instant now, Supplier<String> ids) {
     return emptied(facts, name)
-        .map(
-            home ->
-                home.withMarker(new Marker(ids.get(), 1))
-                    .withState(HomeState.NEW)
-                    .withIsFixed(true)
-                    .withSince(now))
+        .map(home ->
+            home.withMarker(new Marker(ids.get(), 1))
+                .withState(HomeState.NEW)
+                .withIsFixed(true)
+                .withSince(now))
         .flatMap(home -> facts.volume(name).map(volume -> volume.withHomes(List.of(home))));
   }
 }

@@ -51,21 +51,19 @@ public final class DriverOptions {
     }
     var next = after.service(id).map(it -> configured(before, it)).orElseGet(TreeMap::new);
     var records = new TreeMap<String, Volume>();
-    old.forEach(
-        (name, spec) -> {
-          // A record with the time of its service would delay the first home.
-          var volume = facts.volume(name).orElseGet(() -> Volume.named(name, now.minusMillis(1)));
-          boolean isDropped = !next.containsKey(name) && !volume.spec().hasDriverConfig();
-          boolean isHidden =
-              reachHost(spec)
-                  && !reachHost(next.getOrDefault(name, VolumeSpec.NONE))
-                  && !reachHost(volume.spec());
-          if (isDropped || isHidden) {
-            records.put(
-                name,
-                volume.withSpec(new VolumeSpec(spec.driver(), spec.options(), volume.labels())));
-          }
-        });
+    old.forEach((name, spec) -> {
+      // A record with the time of its service would delay the first home.
+      var volume = facts.volume(name).orElseGet(() -> Volume.named(name, now.minusMillis(1)));
+      boolean isDropped = !next.containsKey(name) && !volume.spec().hasDriverConfig();
+      boolean isHidden =
+          reachHost(spec)
+              && !reachHost(next.getOrDefault(name, VolumeSpec.NONE))
+              && !reachHost(volume.spec());
+      if (isDropped || isHidden) {
+        records.put(
+            name, volume.withSpec(new VolumeSpec(spec.driver(), spec.options(), volume.labels())));
+      }
+    });
     return records.values().stream().limit(RECORDS_MAX).toList();
   }
 

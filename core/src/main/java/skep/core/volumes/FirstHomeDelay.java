@@ -44,19 +44,16 @@ public record FirstHomeDelay(String stack, Instant until) {
         .filter(user -> isAnnounced(facts, user))
         .map(user -> ofStack(facts, user.service(), now))
         .max(Comparator.comparing(FirstHomeDelay::until))
-        .filter(
-            delay ->
-                delay.until().isAfter(now) && hasChoice(facts, group) && canWait(facts, group));
+        .filter(delay ->
+            delay.until().isAfter(now) && hasChoice(facts, group) && canWait(facts, group));
   }
 
   private static boolean isAnnounced(VolumeFacts facts, VolumeUser user) {
     return !user.service().stack().isEmpty()
         && facts
             .volume(user.volume())
-            .filter(
-                volume ->
-                    volume.homes().isEmpty()
-                        && volume.updatedAt().equals(user.service().createdAt()))
+            .filter(volume ->
+                volume.homes().isEmpty() && volume.updatedAt().equals(user.service().createdAt()))
             .isPresent();
   }
 

@@ -94,9 +94,8 @@ public final class HomeSearch {
     }
     return fitting.stream()
         .findFirst()
-        .or(
-            () ->
-                homes.values().stream().filter(home -> !belongsToOthers(home.nodeId())).findFirst())
+        .or(() ->
+            homes.values().stream().filter(home -> !belongsToOthers(home.nodeId())).findFirst())
         .<Location>map(AtHome::new)
         .orElseGet(() -> facts.canStore() ? amongCopies() : new Nowhere());
   }
@@ -168,10 +167,8 @@ public final class HomeSearch {
     var marker =
         facts
             .marker(nodeId, name)
-            .filter(
-                own ->
-                    facts.homes(name).stream()
-                        .noneMatch(home -> home.marker().id().equals(own.id())));
+            .filter(own ->
+                facts.homes(name).stream().noneMatch(home -> home.marker().id().equals(own.id())));
     return HomeBuilder.builder()
         .nodeId(nodeId)
         .nodeName(facts.nodeName(nodeId))
@@ -195,10 +192,9 @@ public final class HomeSearch {
       }
       boolean ranThere =
           tasks.stream()
-              .anyMatch(
-                  task ->
-                      task.nodeId().equals(Optional.of(node.id()))
-                          && (hasStarted(task) || task.isLive()));
+              .anyMatch(task ->
+                  task.nodeId().equals(Optional.of(node.id()))
+                      && (hasStarted(task) || task.isLive()));
       if (ranThere && VolumeFacts.isReady(node)) {
         copies.add(node.id());
       } else if (ranThere || mayHaveRunOn(node)) {
@@ -249,19 +245,17 @@ public final class HomeSearch {
   /// Of marked copies, the highest generation of each id; then those that the constraints allow.
   private List<String> best(SortedSet<String> copies) {
     var highest = new TreeMap<String, Long>();
-    copies.forEach(
-        id ->
-            facts
-                .marker(id, name)
-                .ifPresent(marker -> highest.merge(marker.id(), marker.generation(), Math::max)));
+    copies.forEach(id ->
+        facts
+            .marker(id, name)
+            .ifPresent(marker -> highest.merge(marker.id(), marker.generation(), Math::max)));
     var current =
         copies.stream()
-            .filter(
-                id ->
-                    facts
-                        .marker(id, name)
-                        .map(marker -> marker.generation() == highest.getOrDefault(marker.id(), 0L))
-                        .orElse(highest.isEmpty()))
+            .filter(id ->
+                facts
+                    .marker(id, name)
+                    .map(marker -> marker.generation() == highest.getOrDefault(marker.id(), 0L))
+                    .orElse(highest.isEmpty()))
             .toList();
     var allowed = current.stream().filter(this::isAllowed).toList();
     return allowed.isEmpty() ? current : allowed;

@@ -85,20 +85,17 @@ public final class HomeUpdates {
   private boolean isLeftOver(SetAside copy) {
     return state
             .node(copy.nodeId())
-            .filter(
-                node ->
-                    !facts.hasReported(node)
-                        || !VolumeFacts.isReady(node)
-                        || facts.copy(node.id(), name).isPresent())
+            .filter(node ->
+                !facts.hasReported(node)
+                    || !VolumeFacts.isReady(node)
+                    || facts.copy(node.id(), name).isPresent())
             .isPresent()
         && facts
             .tasksOn(copy.nodeId(), name)
-            .noneMatch(
-                task ->
-                    task.isLive()
-                        && facts.mounts(task).stream()
-                            .anyMatch(
-                                user -> user.volume().equals(name) && !facts.needsHome(user)));
+            .noneMatch(task ->
+                task.isLive()
+                    && facts.mounts(task).stream()
+                        .anyMatch(user -> user.volume().equals(name) && !facts.needsHome(user)));
   }
 
   /// The node to which the home moves by itself: one with a higher generation, after the log went
@@ -138,11 +135,10 @@ public final class HomeUpdates {
     return VolumeFacts.isReady(node)
         && state
             .node(home.nodeId())
-            .map(
-                old ->
-                    old.status().state() == NodeState.DOWN
-                        && old.hostname().equals(node.hostname())
-                        && !node.createdAt().isBefore(old.createdAt()))
+            .map(old ->
+                old.status().state() == NodeState.DOWN
+                    && old.hostname().equals(node.hostname())
+                    && !node.createdAt().isBefore(old.createdAt()))
             .orElse(true);
   }
 
@@ -173,10 +169,9 @@ public final class HomeUpdates {
         isReady
             && isCurrent(home)
             && rivals(home).stream()
-                .anyMatch(
-                    other ->
-                        VolumeFacts.isReady(other)
-                            && generation(other.id(), home) == home.marker().generation());
+                .anyMatch(other ->
+                    VolumeFacts.isReady(other)
+                        && generation(other.id(), home) == home.marker().generation());
     return isCloned ? aheadOfClone(home) : home;
   }
 
@@ -221,10 +216,8 @@ public final class HomeUpdates {
             .tasksOn(home.nodeId(), name)
             .filter(task -> home.services().contains(task.serviceName()))
             .filter(task -> task.isLive() || !task.updatedAt().isBefore(home.since()))
-            .anyMatch(
-                task ->
-                    task.state() == TaskState.RUNNING
-                        || task.status().containerStatus().isPresent());
+            .anyMatch(task ->
+                task.state() == TaskState.RUNNING || task.status().containerStatus().isPresent());
   }
 
   private List<String> recent(List<String> services) {

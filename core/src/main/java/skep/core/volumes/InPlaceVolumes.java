@@ -28,11 +28,10 @@ public final class InPlaceVolumes {
   /// The host directory for which a volume stands, in place or in a copied project.
   public static Optional<String> hostDirectory(String volume) {
     return directory(volume)
-        .or(
-            () ->
-                ProjectVolume.parse("", volume)
-                    .filter(ProjectVolume::isOnHost)
-                    .map(ProjectVolume::path));
+        .or(() ->
+            ProjectVolume.parse("", volume)
+                .filter(ProjectVolume::isOnHost)
+                .map(ProjectVolume::path));
   }
 
   /// Whether the name stands for a path of a project in place.

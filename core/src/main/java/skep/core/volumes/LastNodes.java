@@ -69,11 +69,9 @@ public final class LastNodes {
     return state
         .node(last.nodeId())
         .filter(node -> node.status().state() != NodeState.DOWN || node.isRebooting())
-        .or(
-            () ->
-                state.nodes().values().stream()
-                    .filter(
-                        node -> VolumeFacts.isReady(node) && node.name().equals(last.nodeName()))
-                    .findFirst());
+        .or(() ->
+            state.nodes().values().stream()
+                .filter(node -> VolumeFacts.isReady(node) && node.name().equals(last.nodeName()))
+                .findFirst());
   }
 }

@@ -56,10 +56,9 @@ public record MoveRules(CopyFacts facts, NodeFit fit) {
         .flatMap(name -> facts.volumes().usersOf(name).stream())
         .filter(facts.volumes()::isPerNode)
         .findFirst()
-        .map(
-            user ->
-                "service %s has its own volume %s on each of its nodes; stop that service, or remove its mount"
-                    .formatted(user.service().name(), user.volume()));
+        .map(user ->
+            "service %s has its own volume %s on each of its nodes; stop that service, or remove its mount"
+                .formatted(user.service().name(), user.volume()));
   }
 
   private Optional<String> ofSource(VolumeMove move, SortedMap<String, Home> homes) {
@@ -115,20 +114,18 @@ public record MoveRules(CopyFacts facts, NodeFit fit) {
     }
     return leftBehind(move, homes)
         .or(() -> unsuitable(homes, node))
-        .or(
-            () ->
-                move.phase().isHolding()
-                    ? Optional.empty()
-                    : lackOfRoom(homes, node, ServiceCluster::isMember));
+        .or(() ->
+            move.phase().isHolding()
+                ? Optional.empty()
+                : lackOfRoom(homes, node, ServiceCluster::isMember));
   }
 
   /// Why the tasks of these homes could not run on the node, including those that wait for one.
   public Optional<String> unableToRun(SortedMap<String, Home> homes, Node node) {
     return unsuitable(homes, node)
-        .or(
-            () ->
-                lackOfRoom(homes, node, _ -> true)
-                    .map(why -> why + "; make room there, or restore a backup on another node"));
+        .or(() ->
+            lackOfRoom(homes, node, _ -> true)
+                .map(why -> why + "; make room there, or restore a backup on another node"));
   }
 
   private Optional<String> leftBehind(VolumeMove move, SortedMap<String, Home> homes) {
@@ -145,10 +142,9 @@ public record MoveRules(CopyFacts facts, NodeFit fit) {
           "%1$s takes no tasks; first run `skep node activate %1$s`".formatted(node.name()));
     }
     return CopyFacts.unmetConstraint(facts.servicesWithTied(homes), node)
-        .map(
-            constraint ->
-                "the constraint %s excludes %s; first change it so that it allows both nodes"
-                    .formatted(constraint, node.name()));
+        .map(constraint ->
+            "the constraint %s excludes %s; first change it so that it allows both nodes"
+                .formatted(constraint, node.name()));
   }
 
   /// @param countsWaiting whether a service's tasks without a node need room too
@@ -165,10 +161,9 @@ public record MoveRules(CopyFacts facts, NodeFit fit) {
             .filter(countsWaiting)
             .flatMap(service -> facts.state().tasksOfService(service.id()).values().stream())
             .filter(task -> task.nodeId().isEmpty())
-            .filter(
-                task ->
-                    facts.volumes().needs(task).stream()
-                        .anyMatch(user -> homes.containsKey(user.volume())));
+            .filter(task ->
+                facts.volumes().needs(task).stream()
+                    .anyMatch(user -> homes.containsKey(user.volume())));
     var tasks =
         Stream.of(facts.tasks(homes).stream(), tied, waiting)
             .flatMap(each -> each)
@@ -197,13 +192,12 @@ public record MoveRules(CopyFacts facts, NodeFit fit) {
   public static VolumeMove installing(CopyFacts facts, VolumeMove move, Instant now) {
     var next = new TreeMap<String, Marker>();
     move.volumes()
-        .forEach(
-            (name, marker) ->
-                next.put(
-                    name,
-                    new Marker(
-                        facts.home(move.volumes(), name).map(Home::marker).orElse(marker).id(),
-                        facts.volumes().nextGeneration(name))));
+        .forEach((name, marker) ->
+            next.put(
+                name,
+                new Marker(
+                    facts.home(move.volumes(), name).map(Home::marker).orElse(marker).id(),
+                    facts.volumes().nextGeneration(name))));
     return move.withVolumes(next).enter(MovePhase.INSTALLING, now);
   }
 }

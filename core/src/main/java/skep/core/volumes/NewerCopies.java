@@ -107,10 +107,9 @@ public record NewerCopies(VolumeFacts facts) {
             .map(VolumeRound::at);
     return of(name, home).stream()
         .findFirst()
-        .map(
-            copy ->
-                new NewerCopy(
-                    copy.location(), copy.asOf(), home.nodeName(), homeAsOf, hasChoice(name)));
+        .map(copy ->
+            new NewerCopy(
+                copy.location(), copy.asOf(), home.nodeName(), homeAsOf, hasChoice(name)));
   }
 
   /// Returns the newer copy that keeps tasks from running at this home. A home whose marker was
@@ -155,10 +154,9 @@ public record NewerCopies(VolumeFacts facts) {
   /// node.
   List<VolumeRound> claimed(String name, Home home) {
     return roundsOf(name)
-        .filter(
-            round ->
-                home.state() == HomeState.MARKED
-                    || (!isKept(round.copyId()) && holders(round).allMatch(home.nodeId()::equals)))
+        .filter(round ->
+            home.state() == HomeState.MARKED
+                || (!isKept(round.copyId()) && holders(round).allMatch(home.nodeId()::equals)))
         .toList();
   }
 }

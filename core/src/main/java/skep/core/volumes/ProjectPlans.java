@@ -48,18 +48,17 @@ public record ProjectPlans(VolumeFacts facts) {
       }
     }
     InPlaceFiles.all(facts.state())
-        .forEach(
-            (name, writers) -> {
-              if (!hasOwnSchedule(name)) {
-                writers.stream()
-                    .sorted(
-                        Comparator.comparing(
-                            writer -> !(writer.isOnlyData() && hasCommand(writer.service()))))
-                    .flatMap(writer -> optionsOf(writer).stream())
-                    .findFirst()
-                    .ifPresent(options -> plans.put(name, options));
-              }
-            });
+        .forEach((name, writers) -> {
+          if (!hasOwnSchedule(name)) {
+            writers.stream()
+                .sorted(
+                    Comparator.comparing(
+                        writer -> !(writer.isOnlyData() && hasCommand(writer.service()))))
+                .flatMap(writer -> optionsOf(writer).stream())
+                .findFirst()
+                .ifPresent(options -> plans.put(name, options));
+          }
+        });
     return plans;
   }
 

@@ -66,11 +66,10 @@ public record ProjectValues(VolumeFacts facts) {
   /// Returns the project to whose own repository the run writes, if any.
   private Optional<String> project(BackupRun run) {
     return run.source().volumes().stream()
-        .flatMap(
-            volume ->
-                Stream.concat(
-                    facts.usersIncludingStopped(volume).stream(),
-                    InPlaceFiles.writers(facts.state(), volume).stream().map(FileWriter::service)))
+        .flatMap(volume ->
+            Stream.concat(
+                facts.usersIncludingStopped(volume).stream(),
+                InPlaceFiles.writers(facts.state(), volume).stream().map(FileWriter::service)))
         .filter(service -> isOwn(service, run.plan().repository()))
         .map(Service::stack)
         .findFirst();

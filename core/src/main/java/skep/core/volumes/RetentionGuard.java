@@ -18,18 +18,12 @@ public final class RetentionGuard {
   public static Optional<BackupRetention> previous(VolumeBackup backup) {
     return backup
         .retention()
-        .or(
-            () ->
-                backup
-                    .lastPlanned()
-                    .map(
-                        last ->
-                            new BackupRetention(
-                                last.snapshot(),
-                                last.sizeBytes(),
-                                new TreeMap<>(),
-                                "",
-                                List.of())));
+        .or(() ->
+            backup
+                .lastPlanned()
+                .map(last ->
+                    new BackupRetention(
+                        last.snapshot(), last.sizeBytes(), new TreeMap<>(), "", List.of())));
   }
 
   /// Returns [#previous] as the node receives it. The hold is included only if restores have to
@@ -107,15 +101,13 @@ public final class RetentionGuard {
   /// sizes and volumes. A hold is kept, and so is the marker that identifies the volume's data.
   static VolumeBackup withNewBaseline(VolumeBackup backup) {
     return previous(backup)
-        .map(
-            old -> {
-              var own = new TreeMap<>(old.volumes());
-              own.keySet().retainAll(List.of(backup.id()));
-              own.replaceAll((_, volume) -> new BackedUpVolume(volume.markerId(), 0));
-              return backup.withRetention(
-                  Optional.of(
-                      new BackupRetention(old.snapshot(), 0, own, old.hold(), old.removed())));
-            })
+        .map(old -> {
+          var own = new TreeMap<>(old.volumes());
+          own.keySet().retainAll(List.of(backup.id()));
+          own.replaceAll((_, volume) -> new BackedUpVolume(volume.markerId(), 0));
+          return backup.withRetention(
+              Optional.of(new BackupRetention(old.snapshot(), 0, own, old.hold(), old.removed())));
+        })
         .orElse(backup);
   }
 
@@ -133,15 +125,14 @@ public final class RetentionGuard {
                 .isPresent();
     return previous(backup)
         .filter(_ -> isContained)
-        .map(
-            previous -> {
-              var others = new TreeMap<>(previous.volumes());
-              others.remove(volume);
-              var hold =
-                  previous.isHeld()
-                      ? previous.hold()
-                      : since("volume " + volume + " " + event, previous);
-              return new BackupRetention(previous.snapshot(), 0, others, hold, previous.removed());
-            });
+        .map(previous -> {
+          var others = new TreeMap<>(previous.volumes());
+          others.remove(volume);
+          var hold =
+              previous.isHeld()
+                  ? previous.hold()
+                  : since("volume " + volume + " " + event, previous);
+          return new BackupRetention(previous.snapshot(), 0, others, hold, previous.removed());
+        });
   }
 }

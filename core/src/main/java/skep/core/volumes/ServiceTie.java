@@ -58,13 +58,11 @@ public record ServiceTie(TieKind kind, Service hub, Service member) {
     var networks = watcher.spec().taskTemplate().networkIds();
     return all.stream()
         .filter(other -> !other.id().equals(watcher.id()) && !has(other, DiscoveryRole.OFF))
-        .filter(
-            other ->
-                other.stack().equals(watcher.stack())
-                    ? !hasTargets || DiscoveryRole.of(other.labels()).isPresent()
-                    : has(other, DiscoveryRole.TARGET)
-                        && !Collections.disjoint(
-                            networks, other.spec().taskTemplate().networkIds()))
+        .filter(other ->
+            other.stack().equals(watcher.stack())
+                ? !hasTargets || DiscoveryRole.of(other.labels()).isPresent()
+                : has(other, DiscoveryRole.TARGET)
+                    && !Collections.disjoint(networks, other.spec().taskTemplate().networkIds()))
         .toList();
   }
 

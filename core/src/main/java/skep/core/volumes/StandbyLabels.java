@@ -17,12 +17,11 @@ public record StandbyLabels(CopyFacts facts) {
   /// Empty if no volume of the group asks for a standby copy.
   public Optional<StandbyPolicy> policy(SortedMap<String, Home> group) {
     return shortest(group, StandbyPolicy.INTERVAL_LABEL, StandbyPolicy::parseInterval)
-        .map(
-            interval ->
-                new StandbyPolicy(
-                    interval,
-                    shortest(group, StandbyPolicy.MAX_PAUSE_LABEL, StandbyPolicy::parseMaxPause)
-                        .orElse(StandbyPolicy.DEFAULT_MAX_PAUSE)));
+        .map(interval ->
+            new StandbyPolicy(
+                interval,
+                shortest(group, StandbyPolicy.MAX_PAUSE_LABEL, StandbyPolicy::parseMaxPause)
+                    .orElse(StandbyPolicy.DEFAULT_MAX_PAUSE)));
   }
 
   /// Whether the volume's own label turns the standby copy off.
@@ -41,10 +40,8 @@ public record StandbyLabels(CopyFacts facts) {
   private Stream<String> values(String name, Home home, String label) {
     return own(name, label)
         .map(Stream::of)
-        .orElseGet(
-            () ->
-                facts.services(name, home).stream()
-                    .flatMap(service -> ofMounts(service, name, label)));
+        .orElseGet(() ->
+            facts.services(name, home).stream().flatMap(service -> ofMounts(service, name, label)));
   }
 
   private Optional<String> own(String name, String label) {

@@ -73,9 +73,8 @@ public record SupersededCopies(CopyFacts before, CopyFacts after) {
   /// A paused home protects its copies until the operator resumes them.
   private boolean outlivesHome(Standby standby, StandbyCopy copy) {
     return copy.volumes().stream()
-            .anyMatch(
-                name ->
-                    hasRisen(name) && !keepsData(name) && !isInstalled(name, copy.location().id()))
+            .anyMatch(name ->
+                hasRisen(name) && !keepsData(name) && !isInstalled(name, copy.location().id()))
         && before.homes(standby.volumes()).entrySet().stream()
             .anyMatch(it -> isLost(it.getKey(), it.getValue()))
         && !CopyFacts.isPaused(after.homes(standby.volumes()).values());

@@ -53,11 +53,10 @@ public final class TieWarnings {
         lackingDevices(state, service).ifPresent(texts::add);
         SharedNetwork.owner(service.spec().taskTemplate().containerSpec())
             .filter(owner -> !state.serviceIds().containsKey(owner))
-            .ifPresent(
-                owner ->
-                    texts.add(
-                        "%s waits for the network of %s, which is not deployed"
-                            .formatted(service.name(), owner)));
+            .ifPresent(owner ->
+                texts.add(
+                    "%s waits for the network of %s, which is not deployed"
+                        .formatted(service.name(), owner)));
       }
     }
     return texts;
@@ -153,10 +152,9 @@ public final class TieWarnings {
     return located.stream()
             .filter(found -> !found.home().nodeId().equals(target))
             .findFirst()
-            .map(
-                found ->
-                    "first move its data with `skep volume mv %s %s`"
-                        .formatted(found.user().volume(), facts.nodeName(target)))
+            .map(found ->
+                "first move its data with `skep volume mv %s %s`"
+                    .formatted(found.user().volume(), facts.nodeName(target)))
             .orElseGet(() -> "they have data without a home on " + names(group.data()))
         + optOut;
   }

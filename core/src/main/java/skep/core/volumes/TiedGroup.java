@@ -145,13 +145,12 @@ public record TiedGroup(
   private static Stream<Located> located(VolumeFacts facts, Service service) {
     return facts.mounts(service).stream()
         .filter(facts::needsHome)
-        .flatMap(
-            user ->
-                facts
-                    .homeOf(user)
-                    .filter(home -> !facts.isUnused(user.volume(), home))
-                    .map(home -> new Located(user, home))
-                    .stream());
+        .flatMap(user ->
+            facts
+                .homeOf(user)
+                .filter(home -> !facts.isUnused(user.volume(), home))
+                .map(home -> new Located(user, home))
+                .stream());
   }
 
   /// The members' volumes that have a home.

@@ -48,10 +48,9 @@ public record UnnamedCopies(CopyFacts facts) {
             .noneMatch(move -> mayUse(move, copy))
         && facts.state().node(copy.location().nodeId()).filter(volumes::hasRejoined).isEmpty()
         && copy.volumes().stream()
-            .flatMap(
-                name ->
-                    volumes.homes(name).stream()
-                        .flatMap(home -> volumes.newer().of(name, home).stream()))
+            .flatMap(name ->
+                volumes.homes(name).stream()
+                    .flatMap(home -> volumes.newer().of(name, home).stream()))
             .noneMatch(newer -> newer.location().equals(copy.location()));
   }
 

@@ -43,11 +43,10 @@ public final class UpdateRoom {
     var tasks =
         facts.state().tasksOfNode(node.id()).values().stream()
             .filter(Task::isLive)
-            .filter(
-                task ->
-                    task.id().equals(old.id())
-                        || task.slot() != old.slot()
-                        || !task.serviceId().equals(service.id()))
+            .filter(task ->
+                task.id().equals(old.id())
+                    || task.slot() != old.slot()
+                    || !task.serviceId().equals(service.id()))
             .toList();
     long limit = service.taskSpec().placement().maxReplicas();
     long replicas = tasks.stream().filter(task -> task.serviceId().equals(service.id())).count();

@@ -66,11 +66,10 @@ public final class UsedTrees {
         .forEach(mount -> ProjectMount.shippedTree(mount).ifPresent(trees::add));
     contents(spec)
         .map(UsedTrees::content)
-        .forEach(
-            content -> {
-              trees.add(content.tree());
-              trees.add(withSeeds ? content.seed() : content.tree());
-            });
+        .forEach(content -> {
+          trees.add(content.tree());
+          trees.add(withSeeds ? content.seed() : content.tree());
+        });
     return trees;
   }
 

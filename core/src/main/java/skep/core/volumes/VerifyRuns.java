@@ -163,10 +163,8 @@ public record VerifyRuns(BackupRuns runs) {
     var plan =
         backup
             .plan()
-            .map(
-                it ->
-                    it.withVerify(
-                        it.verify().map(verify -> verify.withSchedule(Optional.empty()))));
+            .map(it ->
+                it.withVerify(it.verify().map(verify -> verify.withSchedule(Optional.empty()))));
     return backup
         .withPlan(plan)
         .withVerification(

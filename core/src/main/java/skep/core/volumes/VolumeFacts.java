@@ -144,11 +144,10 @@ public final class VolumeFacts {
     var slots = numbersIn(name);
     var stopped =
         scaledToZero().stream()
-            .filter(
-                service ->
-                    slots.stream()
-                        .flatMap(slot -> mounts(service, slot).stream())
-                        .anyMatch(user -> user.volume().equals(name)));
+            .filter(service ->
+                slots.stream()
+                    .flatMap(slot -> mounts(service, slot).stream())
+                    .anyMatch(user -> user.volume().equals(name)));
     return Stream.concat(users(name).stream(), stopped).distinct().toList();
   }
 
@@ -234,11 +233,10 @@ public final class VolumeFacts {
 
   private List<VolumeUser> users(Service service, int slot, List<VolumeUse> uses) {
     return uses.stream()
-        .map(
-            use ->
-                ReplicaVolumes.isOne(this, service, use)
-                    ? new VolumeUse(use.name(), Scope.SERVICE, use.storage(), use.isWritable())
-                    : use)
+        .map(use ->
+            ReplicaVolumes.isOne(this, service, use)
+                ? new VolumeUse(use.name(), Scope.SERVICE, use.storage(), use.isWritable())
+                : use)
         .map(use -> new VolumeUser(service, use.scope() == Scope.SLOT ? slot : 1, use))
         .toList();
   }
@@ -383,12 +381,11 @@ public final class VolumeFacts {
   boolean hasRejoined(Node old) {
     return !isReady(old)
         && state.nodes().values().stream()
-            .anyMatch(
-                node ->
-                    hasReported(node)
-                        && node.createdAt().isAfter(old.createdAt())
-                        && node.hostname().equals(old.hostname())
-                        && node.status().addr().equals(old.status().addr()));
+            .anyMatch(node ->
+                hasReported(node)
+                    && node.createdAt().isAfter(old.createdAt())
+                    && node.hostname().equals(old.hostname())
+                    && node.status().addr().equals(old.status().addr()));
   }
 
   /// Whether the log went back since the node's last report.
@@ -434,11 +431,10 @@ public final class VolumeFacts {
             .filter(move -> move.phase().isInstalling())
             .map(move -> move.target().nodeId());
     return volume(name).filter(volume -> !volume.homes().isEmpty()).stream()
-        .flatMap(
-            volume ->
-                copies(name).keySet().stream()
-                    .filter(id -> volume.homeOn(id).isEmpty() && !volume.isSetAsideOn(id))
-                    .filter(id -> !isReplicaSet(id, name) && !installing.equals(Optional.of(id))))
+        .flatMap(volume ->
+            copies(name).keySet().stream()
+                .filter(id -> volume.homeOn(id).isEmpty() && !volume.isSetAsideOn(id))
+                .filter(id -> !isReplicaSet(id, name) && !installing.equals(Optional.of(id))))
         .toList();
   }
 
@@ -449,11 +445,10 @@ public final class VolumeFacts {
         && !volume.isSetAsideOn(nodeId)
         && volume.homes().stream()
             .filter(home -> home.nodeName().equals(nodeName(nodeId)))
-            .anyMatch(
-                home ->
-                    marker(nodeId, volume.name())
-                        .filter(found -> found.id().equals(home.marker().id()))
-                        .isPresent());
+            .anyMatch(home ->
+                marker(nodeId, volume.name())
+                    .filter(found -> found.id().equals(home.marker().id()))
+                    .isPresent());
   }
 
   /// Whether the node's copy belongs to a service that has one on each of its nodes.
@@ -468,9 +463,8 @@ public final class VolumeFacts {
   public List<SetAside> prunable(String name) {
     return volume(name)
         .filter(_ -> new CopyFacts(this).runningMove(name).isEmpty())
-        .filter(
-            volume ->
-                volume.homes().stream().allMatch(home -> !home.isInDoubt() && hasData(name, home)))
+        .filter(volume ->
+            volume.homes().stream().allMatch(home -> !home.isInDoubt() && hasData(name, home)))
         .stream()
         .flatMap(volume -> volume.setAside().stream())
         .filter(copy -> !isInUseOn(copy.nodeId(), name) && !isSharedOn(copy.nodeId(), name))
@@ -488,9 +482,8 @@ public final class VolumeFacts {
   /// Volumes whose home is this node.
   public List<Volume> homedOn(String nodeId) {
     return state.all(Volume.KIND).values().stream()
-        .filter(
-            volume ->
-                volume.homeOn(nodeId).filter(home -> !isUnused(volume.name(), home)).isPresent())
+        .filter(volume ->
+            volume.homeOn(nodeId).filter(home -> !isUnused(volume.name(), home)).isPresent())
         .toList();
   }
 

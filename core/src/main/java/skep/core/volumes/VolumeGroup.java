@@ -96,12 +96,11 @@ public record VolumeGroup(
     }
     return state
         .node(first.home().nodeId())
-        .flatMap(
-            node ->
-                Stream.concat(located.stream().map(Located::user), fresh.stream())
-                    .filter(user -> !user.allows(node))
-                    .findFirst()
-                    .map(user -> VolumeTexts.excluded(first.user().volume(), node, user)));
+        .flatMap(node ->
+            Stream.concat(located.stream().map(Located::user), fresh.stream())
+                .filter(user -> !user.allows(node))
+                .findFirst()
+                .map(user -> VolumeTexts.excluded(first.user().volume(), node, user)));
   }
 
   /// Why no task of the group may start now, with the ways out.
@@ -112,11 +111,10 @@ public record VolumeGroup(
         .map(VolumeTexts::moving)
         .or(() -> undecided)
         .or(() -> conflict(facts.state()))
-        .or(
-            () ->
-                located.stream()
-                    .flatMap(each -> obstacle(facts, each.user().volume(), each.home()).stream())
-                    .findFirst());
+        .or(() ->
+            located.stream()
+                .flatMap(each -> obstacle(facts, each.user().volume(), each.home()).stream())
+                .findFirst());
   }
 
   /// Why no task may start at this home now, with the ways out.

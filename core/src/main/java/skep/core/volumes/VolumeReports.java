@@ -32,18 +32,14 @@ public final class VolumeReports {
     return state.node(nodeId).isPresent()
         && state
             .object(NodeVolumes.KIND, nodeId)
-            .map(
-                stored ->
-                    stored.isOutdated()
-                        || !stored.copies().equals(stillBehind(state, nodeId, copies))
-                        || !stored.rounds().equals(rounds(state, nodeId, rounds))
-                        || !stored.engineId().equals(storable(state, engineId)))
-            .orElseGet(
-                () ->
-                    (!copies.isEmpty()
-                            || !rounds(state, nodeId, rounds).isEmpty()
-                            || areNeeded(state))
-                        && new VolumeFacts(state).canStore());
+            .map(stored ->
+                stored.isOutdated()
+                    || !stored.copies().equals(stillBehind(state, nodeId, copies))
+                    || !stored.rounds().equals(rounds(state, nodeId, rounds))
+                    || !stored.engineId().equals(storable(state, engineId)))
+            .orElseGet(() ->
+                (!copies.isEmpty() || !rounds(state, nodeId, rounds).isEmpty() || areNeeded(state))
+                    && new VolumeFacts(state).canStore());
   }
 
   /// Ends the decision to set a node's copy aside if the node's first report after the log went
@@ -103,15 +99,11 @@ public final class VolumeReports {
       ClusterState state, String nodeId, SortedMap<String, VolumeCopy> copies) {
     var facts = new VolumeFacts(state);
     var stored = bounded(state, copies);
-    stored.replaceAll(
-        (name, copy) ->
-            facts.copy(nodeId, name).filter(copy.asBehind()::equals).isPresent()
-                    && facts
-                        .newer()
-                        .roundsOf(name)
-                        .anyMatch(round -> RoundRules.isNewer(round, copy))
-                ? copy.asBehind()
-                : copy);
+    stored.replaceAll((name, copy) ->
+        facts.copy(nodeId, name).filter(copy.asBehind()::equals).isPresent()
+                && facts.newer().roundsOf(name).anyMatch(round -> RoundRules.isNewer(round, copy))
+            ? copy.asBehind()
+            : copy);
     return stored;
   }
 

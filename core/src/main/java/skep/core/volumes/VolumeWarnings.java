@@ -37,11 +37,10 @@ public final class VolumeWarnings {
       if (facts.needsHome(user)) {
         apart(facts, user).ifPresent(warnings::add);
         DeletedVolumes.emptied(facts, user.volume())
-            .ifPresent(
-                home ->
-                    warnings.add(
-                        "volume %s was deleted on %s, so %s starts with an empty one"
-                            .formatted(user.volume(), home.nodeName(), spec.name())));
+            .ifPresent(home ->
+                warnings.add(
+                    "volume %s was deleted on %s, so %s starts with an empty one"
+                        .formatted(user.volume(), home.nodeName(), spec.name())));
         ReplacedVolumes.warning(facts, user.volume(), spec).ifPresent(warnings::add);
         olderNodes(facts, user).ifPresent(warnings::add);
       }
@@ -82,14 +81,12 @@ public final class VolumeWarnings {
     var own = facts.homeOf(user);
     var others =
         facts.usersOf(user.volume()).stream()
-            .filter(
-                other ->
-                    facts.needsHome(other) && !other.service().id().equals(user.service().id()))
-            .filter(
-                other ->
-                    (own.isPresent() && facts.homeOf(other).isPresent())
-                        ? !own.equals(facts.homeOf(other))
-                        : HomeSearch.areApart(facts.state(), user, other))
+            .filter(other ->
+                facts.needsHome(other) && !other.service().id().equals(user.service().id()))
+            .filter(other ->
+                (own.isPresent() && facts.homeOf(other).isPresent())
+                    ? !own.equals(facts.homeOf(other))
+                    : HomeSearch.areApart(facts.state(), user, other))
             .map(other -> other.service().name())
             .toList();
     return others.isEmpty()
@@ -129,13 +126,10 @@ public final class VolumeWarnings {
         .filter(slot -> !slot.movedFrom().isEmpty())
         .filter(
             slot -> tasks.stream().anyMatch(task -> task.slot() == slot.slot() && task.isLive()))
-        .map(
-            slot ->
-                "%s.%d %s"
-                    .formatted(
-                        service.name(),
-                        slot.slot(),
-                        moved(slot.movedFrom(), slot.nodeName(), binds)))
+        .map(slot ->
+            "%s.%d %s"
+                .formatted(
+                    service.name(), slot.slot(), moved(slot.movedFrom(), slot.nodeName(), binds)))
         .toList();
   }
 

@@ -91,18 +91,17 @@ class ClassificationTest {
     value.items().forEach(item -> collect(path, item, tree, unlisted));
     value
         .fields()
-        .forEach(
-            (name, field) -> {
-              if (name.equals("key")) {
-                return;
-              }
-              // A record must be listed field by field, or a new one would pass with it.
-              tree.field(name)
-                  .filter(_ -> !tree.isWhole())
-                  .ifPresentOrElse(
-                      below -> collect(path + name + ".", field, below, unlisted),
-                      () -> unlisted.add(path + name));
-            });
+        .forEach((name, field) -> {
+          if (name.equals("key")) {
+            return;
+          }
+          // A record must be listed field by field, or a new one would pass with it.
+          tree.field(name)
+              .filter(_ -> !tree.isWhole())
+              .ifPresentOrElse(
+                  below -> collect(path + name + ".", field, below, unlisted),
+                  () -> unlisted.add(path + name));
+        });
   }
 
   /// A value in which every field is set. Maps and free JSON have the one key `key`.

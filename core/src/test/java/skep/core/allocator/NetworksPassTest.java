@@ -105,10 +105,9 @@ class NetworksPassTest {
             .toList();
     assertThat(waiting)
         .isNotEmpty()
-        .allSatisfy(
-            task ->
-                assertThat(task.status().err())
-                    .isEqualTo("network app has no free address in 10.0.1.0/29"));
+        .allSatisfy(task ->
+            assertThat(task.status().err())
+                .isEqualTo("network app has no free address in 10.0.1.0/29"));
     assertThat(new TreeSet<>(addresses("web"))).hasSameSizeAs(addresses("web"));
   }
 
@@ -118,10 +117,9 @@ class NetworksPassTest {
     world.service(World.in("vault", "db", 1));
     world.settle();
     assertThat(world.state().tasks().values())
-        .allSatisfy(
-            task ->
-                assertThat(task.status().err())
-                    .contains("no encrypted networks (install wireguard-tools) on 2 nodes"));
+        .allSatisfy(task ->
+            assertThat(task.status().err())
+                .contains("no encrypted networks (install wireguard-tools) on 2 nodes"));
 
     var node = world.state().node("n2").orElseThrow();
     var able = Optional.of(new NodeDescription.DataPath("", 1500, "key2="));

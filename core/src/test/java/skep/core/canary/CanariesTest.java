@@ -336,11 +336,10 @@ final class CanariesTest {
   @Test
   void a_later_canary_takes_the_place_of_an_earlier_one() {
     canary();
-    world.onCommit(
-        (_, _, _) -> {
-          var images = images("web");
-          assertThat(images.contains("web:2") && images.contains("web:3")).isFalse();
-        });
+    world.onCommit((_, _, _) -> {
+      var images = images("web");
+      assertThat(images.contains("web:2") && images.contains("web:3")).isFalse();
+    });
     up("5m", web(3));
     assertThat(images("web")).containsExactly("web:1", "web:1", "web:3");
 
@@ -591,12 +590,11 @@ final class CanariesTest {
       case "restart" ->
           update(spec -> spec.withTaskTemplate(spec.taskTemplate().withForceUpdate(1)));
       case "variable" ->
-          update(
-              spec ->
-                  spec.withTaskTemplate(
-                      spec.taskTemplate()
-                          .withContainerSpec(
-                              spec.taskTemplate().containerSpec().withEnv(List.of("A=1")))));
+          update(spec ->
+              spec.withTaskTemplate(
+                  spec.taskTemplate()
+                      .withContainerSpec(
+                          spec.taskTemplate().containerSpec().withEnv(List.of("A=1")))));
       default -> up("", version.apply(2));
     }
     after(60);

@@ -50,10 +50,8 @@ class BuiltTagsTest {
         BuiltTags.pushed(IMAGE, Optional.of(built(Optional.empty())), false, false, NOW);
 
     assertThat(List.of(pushedFirst, pushedLast))
-        .allSatisfy(
-            image ->
-                assertThat(BuiltTags.expired(image, UNUSED, LATER).tags())
-                    .containsExactly("app:1"));
+        .allSatisfy(image ->
+            assertThat(BuiltTags.expired(image, UNUSED, LATER).tags()).containsExactly("app:1"));
   }
 
   @Test

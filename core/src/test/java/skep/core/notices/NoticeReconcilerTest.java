@@ -236,13 +236,9 @@ class NoticeReconcilerTest {
     var nodes = List.copyOf(state.nodes().values());
     var services =
         state.services().values().stream()
-            .map(
-                it ->
-                    ServiceHealth.of(
-                        it,
-                        List.copyOf(state.tasksOfService(it.id()).values()),
-                        nodes,
-                        world.now()))
+            .map(it ->
+                ServiceHealth.of(
+                    it, List.copyOf(state.tasksOfService(it.id()).values()), nodes, world.now()))
             .toList();
     var routes = List.of(failingRoute("front"), failingRoute("other"));
     var reports =

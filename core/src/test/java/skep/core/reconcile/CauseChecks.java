@@ -64,15 +64,10 @@ public final class CauseChecks {
     var ids = new AtomicInteger();
     Pass.run(draft, dirty, now, () -> "new" + ids.incrementAndGet());
     return draft.state().tasks().values().stream()
-        .map(
-            task ->
-                "%s %s %s on %s after %s"
-                    .formatted(
-                        task.id(),
-                        task.state(),
-                        task.desiredState(),
-                        task.nodeId(),
-                        task.startAfter()))
+        .map(task ->
+            "%s %s %s on %s after %s"
+                .formatted(
+                    task.id(), task.state(), task.desiredState(), task.nodeId(), task.startAfter()))
         .toList();
   }
 }

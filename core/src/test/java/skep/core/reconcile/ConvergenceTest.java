@@ -97,10 +97,9 @@ final class ConvergenceTest {
               .forEach(id -> world.nodeState(id, STATES.get(random.nextInt(STATES.size()))));
       case 3 ->
           pick(nodes())
-              .forEach(
-                  id ->
-                      world.availability(
-                          id, AVAILABILITIES.get(random.nextInt(AVAILABILITIES.size()))));
+              .forEach(id ->
+                  world.availability(
+                      id, AVAILABILITIES.get(random.nextInt(AVAILABILITIES.size()))));
       case 4 -> {
         if (world.state().nodes().size() > 2) {
           pick(nodes()).forEach(id -> world.remove(Node.KIND, id));

@@ -87,14 +87,13 @@ final class DrainHandoverTest {
   private String live() {
     return world.state().tasks().values().stream()
         .filter(Task::isLive)
-        .map(
-            task ->
-                "%s %s %s %s"
-                    .formatted(
-                        task.id(),
-                        task.spec().containerSpec().image(),
-                        task.nodeId().orElse("-"),
-                        task.state()))
+        .map(task ->
+            "%s %s %s %s"
+                .formatted(
+                    task.id(),
+                    task.spec().containerSpec().image(),
+                    task.nodeId().orElse("-"),
+                    task.state()))
         .collect(Collectors.joining(", "));
   }
 

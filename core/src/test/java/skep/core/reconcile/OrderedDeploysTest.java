@@ -519,9 +519,8 @@ final class OrderedDeploysTest {
     var health = ServiceHealth.of(service("web"), tasks("web"), nodes, world.now());
     assertThat(ProblemList.of(List.of(health), nodes, List.of(), SwarmReports.NONE, world.now()))
         .singleElement()
-        .satisfies(
-            problem ->
-                assertThat(problem.text()).contains("the update waits for migrate, which failed"));
+        .satisfies(problem ->
+            assertThat(problem.text()).contains("the update waits for migrate, which failed"));
     var old = tasks("web");
 
     ask(

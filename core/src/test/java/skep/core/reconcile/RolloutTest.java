@@ -266,13 +266,11 @@ final class RolloutTest {
             Named.of("reservations", RolloutTest::reservingMostOfANode));
     var modes = List.of(ServiceMode.replicated(3), ServiceMode.replicated(5), World.global());
     return modes.stream()
-        .flatMap(
-            mode ->
-                limits.stream()
-                    .flatMap(
-                        limit ->
-                            Stream.of("stop-first", "start-first")
-                                .map(order -> Arguments.of(mode, order, limit))));
+        .flatMap(mode ->
+            limits.stream()
+                .flatMap(limit ->
+                    Stream.of("stop-first", "start-first")
+                        .map(order -> Arguments.of(mode, order, limit))));
   }
 
   @ParameterizedTest

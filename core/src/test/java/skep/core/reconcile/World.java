@@ -135,12 +135,11 @@ public final class World {
 
   /// Passes until one decides nothing; what they decided, a line each.
   public String settle() {
-    wakeAt.forEach(
-        (service, at) -> {
-          if (!at.isAfter(now)) {
-            markService(service);
-          }
-        });
+    wakeAt.forEach((service, at) -> {
+      if (!at.isAfter(now)) {
+        markService(service);
+      }
+    });
     var text = new ArrayList<String>();
     for (int i = 0; !dirty.isEmpty(); i++) {
       if (i == 20) {
@@ -200,10 +199,9 @@ public final class World {
           .object(action.kind(), action.id())
           .filter(object -> !(object instanceof Deployment || object instanceof ServiceRevision))
           .filter(object -> !object.updatedAt().equals(now))
-          .ifPresent(
-              object -> {
-                throw new AssertionError(object.name() + " changed without a new UpdatedAt");
-              });
+          .ifPresent(object -> {
+            throw new AssertionError(object.name() + " changed without a new UpdatedAt");
+          });
     }
     return plan.decisions().stream().map(decision -> decision.cause()).toList();
   }
@@ -455,17 +453,16 @@ public final class World {
             Comparator.comparing(Task::serviceName)
                 .thenComparingInt(Task::slot)
                 .thenComparingInt(task -> -Integer.parseInt(task.id().substring(1))))
-        .map(
-            task ->
-                task.name()
-                    + " "
-                    + task.nodeId().orElse("-")
-                    + " "
-                    + task.state()
-                    + " -> "
-                    + task.desiredState()
-                    + " "
-                    + task.id())
+        .map(task ->
+            task.name()
+                + " "
+                + task.nodeId().orElse("-")
+                + " "
+                + task.state()
+                + " -> "
+                + task.desiredState()
+                + " "
+                + task.id())
         .reduce((one, other) -> one + "\n" + other)
         .orElse("");
   }

@@ -42,10 +42,9 @@ final class SampleHosts {
   static ServiceSpec spec(String name, int replicas, String template, String... mounts) {
     var mountsJson =
         Stream.of(mounts)
-            .map(
-                source ->
-                    "{'Type':'%s','Source':'%s','Target':'/data/%2$s'}"
-                        .formatted(source.startsWith("/") ? "bind" : "volume", source))
+            .map(source ->
+                "{'Type':'%s','Source':'%s','Target':'/data/%2$s'}"
+                    .formatted(source.startsWith("/") ? "bind" : "volume", source))
             .toList();
     var json =
         """

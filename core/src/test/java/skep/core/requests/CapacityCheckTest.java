@@ -178,10 +178,9 @@ class CapacityCheckTest {
   @ParameterizedTest
   @MethodSource("floods")
   void a_flood_is_refused_long_before_the_heap_is_used_up(Flood flood) {
-    assertThatThrownBy(
-            () ->
-                IntStream.rangeClosed(0, flood.acceptedMax())
-                    .forEach(i -> ask(flood.request().apply(i))))
+    assertThatThrownBy(() ->
+            IntStream.rangeClosed(0, flood.acceptedMax())
+                .forEach(i -> ask(flood.request().apply(i))))
         .hasMessageContainingAll(REFUSED, "mostly for", "SKEP_HEAP");
 
     assertThat(capacity().percent()).isBetween(90L, 100L);
@@ -329,15 +328,12 @@ class CapacityCheckTest {
         world.pass(Duration.ofMinutes(1));
         world.settle();
         world.state().tasks().values().stream()
-            .filter(
-                task ->
-                    task.nodeId().isPresent()
-                        && task.state() != task.desiredState()
-                        && !task.state().isTerminal())
-            .forEach(
-                task ->
-                    world.put(
-                        task.withStatus(TaskStatus.of(world.now(), task.desiredState(), ""))));
+            .filter(task ->
+                task.nodeId().isPresent()
+                    && task.state() != task.desiredState()
+                    && !task.state().isTerminal())
+            .forEach(task ->
+                world.put(task.withStatus(TaskStatus.of(world.now(), task.desiredState(), ""))));
       }
     }
 

@@ -101,10 +101,8 @@ class FileRulesTest {
             using("token", new FileTarget("a", "root", "0", 0444)), "numbers, not 'root'",
             using("token", new FileTarget("a", "0", "0", 04755)), "mode 04755 is more than");
 
-    wrong.forEach(
-        (spec, text) ->
-            assertThatThrownBy(
-                    () -> FileRules.referenced(draft.state(), spec, VersionChoice.CREATED))
-                .hasMessageContaining(text));
+    wrong.forEach((spec, text) ->
+        assertThatThrownBy(() -> FileRules.referenced(draft.state(), spec, VersionChoice.CREATED))
+            .hasMessageContaining(text));
   }
 }

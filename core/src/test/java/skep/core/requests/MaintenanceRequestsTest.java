@@ -212,11 +212,10 @@ class MaintenanceRequestsTest {
     assertThat(table.httpRoutes())
         .filteredOn(route -> route.pages().equals(Map.of("503", config.versionId())))
         .hasSize(2);
-    assertThatThrownBy(
-            () ->
-                ask(
-                    new ControlRequest.UpdateFile(
-                        Config.KIND, "page", config.version().index(), larger, false)))
+    assertThatThrownBy(() ->
+            ask(
+                new ControlRequest.UpdateFile(
+                    Config.KIND, "page", config.version().index(), larger, false)))
         .hasMessageContaining("the limit is 64 KiB");
     assertThatThrownBy(() -> ask(new ControlRequest.Remove(Config.KIND, "page")))
         .hasMessageContaining("in use by the following services: shop_a, shop_b");

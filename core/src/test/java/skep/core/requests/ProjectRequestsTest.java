@@ -54,11 +54,10 @@ class ProjectRequestsTest {
   private void up(Version read, String source, String web, String db) {
     var specs =
         Stream.of(Map.entry("web", web), Map.entry("db", db))
-            .map(
-                each ->
-                    StoredObjects.spec(each.getKey(), 1)
-                        .withLabels(new TreeMap<>(Map.of(ClusterObject.STACK_LABEL, "shop")))
-                        .withTaskTemplate(TaskSpec.of(ContainerSpec.ofImage(each.getValue()))))
+            .map(each ->
+                StoredObjects.spec(each.getKey(), 1)
+                    .withLabels(new TreeMap<>(Map.of(ClusterObject.STACK_LABEL, "shop")))
+                    .withTaskTemplate(TaskSpec.of(ContainerSpec.ofImage(each.getValue()))))
             .toList();
     var sources = List.of(new ServicesSource(List.of("web", "db"), source));
     var change =

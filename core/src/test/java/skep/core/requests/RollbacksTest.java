@@ -264,10 +264,9 @@ class RollbacksTest {
   private List<String> sources(String name) {
     var history = Rollbacks.history(state, name, name.equals("shop"));
     return history.numbers().stream()
-        .map(
-            n ->
-                history.source(n).commit()
-                    + (history.source(n).isRollback() ? "<" + history.rollbackTarget(n) : ""))
+        .map(n ->
+            history.source(n).commit()
+                + (history.source(n).isRollback() ? "<" + history.rollbackTarget(n) : ""))
         .toList();
   }
 

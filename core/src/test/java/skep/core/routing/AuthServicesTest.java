@@ -80,11 +80,8 @@ class AuthServicesTest {
     world.run().run();
 
     assertThat(world.state().tasks().values())
-        .extracting(
-            task ->
-                task.name()
-                    + " "
-                    + task.endpoint().ports().stream().map(PortConfig::target).toList())
+        .extracting(task ->
+            task.name() + " " + task.endpoint().ports().stream().map(PortConfig::target).toList())
         .containsExactlyInAnyOrder("sso_authelia.1 [9091/tcp]", "other.1 []");
   }
 }

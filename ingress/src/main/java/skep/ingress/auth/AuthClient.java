@@ -126,13 +126,12 @@ public final class AuthClient implements AutoCloseable {
     var call = new Call(address, endpoints, fields, System.nanoTime() + TIMEOUT.toNanos());
     return attempt(call, 0)
         .thenApply(response -> read(response, isResolved))
-        .whenComplete(
-            (_, failure) -> {
-              pendingBytes.release(bytes);
-              if (failure != null) {
-                log(address, failure.getCause() == null ? failure : failure.getCause());
-              }
-            });
+        .whenComplete((_, failure) -> {
+          pendingBytes.release(bytes);
+          if (failure != null) {
+            log(address, failure.getCause() == null ? failure : failure.getCause());
+          }
+        });
   }
 
   private record Call(
@@ -154,11 +153,10 @@ public final class AuthClient implements AutoCloseable {
     var response = send(call, call.endpoints().get(number % call.endpoints().size()));
     return number + 1 == ATTEMPTS
         ? response
-        : response.exceptionallyCompose(
-            failure ->
-                failure instanceof TimeoutException
-                    ? CompletableFuture.failedFuture(failure)
-                    : attempt(call, number + 1));
+        : response.exceptionallyCompose(failure ->
+            failure instanceof TimeoutException
+                ? CompletableFuture.failedFuture(failure)
+                : attempt(call, number + 1));
   }
 
   private CompletableFuture<ContentResponse> send(Call call, Endpoint to) {
@@ -171,11 +169,10 @@ public final class AuthClient implements AutoCloseable {
               .path(call.address().target())
               .timeout(millis, MILLISECONDS)
               .idleTimeout(millis, MILLISECONDS)
-              .headers(
-                  headers -> {
-                    headers.put(HttpHeader.HOST, call.address().authority());
-                    call.fields().forEach(field -> headers.add(field.name(), field.value()));
-                  });
+              .headers(headers -> {
+                headers.put(HttpHeader.HOST, call.address().authority());
+                call.fields().forEach(field -> headers.add(field.name(), field.value()));
+              });
       return new CompletableResponseListener(request, BODY_BYTES_MAX).send();
     } catch (IllegalArgumentException e) {
       return CompletableFuture.failedFuture(e);

@@ -167,11 +167,10 @@ public record WebCertificate(
               .map(AuthorityKeyIdentifier::getKeyIdentifierOctets);
       var encoder = Base64.getUrlEncoder().withoutPadding();
       return issuer
-          .map(
-              id ->
-                  encoder.encodeToString(id)
-                      + "."
-                      + encoder.encodeToString(leaf.getSerialNumber().toByteArray()))
+          .map(id ->
+              encoder.encodeToString(id)
+                  + "."
+                  + encoder.encodeToString(leaf.getSerialNumber().toByteArray()))
           .orElse("");
     } catch (GeneralSecurityException e) {
       throw new UncheckedIOException(new IOException("a parsed certificate has an encoding", e));

@@ -46,11 +46,10 @@ public final class ProxyConnection implements AutoCloseable {
     var _ =
         response
             .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-            .exceptionally(
-                _ -> {
-                  close();
-                  return ProxyResponse.EMPTY;
-                });
+            .exceptionally(_ -> {
+              close();
+              return ProxyResponse.EMPTY;
+            });
     try {
       ControlFrames.write(channel, request);
     } catch (IOException e) {

@@ -65,20 +65,18 @@ public final class AuthMessages {
             new AuthField("X-Real-IP", origin.address()));
     fields.addAll(own);
     auth.setHeaders()
-        .forEach(
-            (name, value) -> {
-              fields.removeIf(field -> field.key().equals(keyOf(name)));
-              if (!value.isEmpty()) {
-                fields.add(new AuthField(name, value));
-              }
-            });
+        .forEach((name, value) -> {
+          fields.removeIf(field -> field.key().equals(keyOf(name)));
+          if (!value.isEmpty()) {
+            fields.add(new AuthField(name, value));
+          }
+        });
     var wanted = auth.requestHeaders().stream().map(AuthMessages::keyOf).toList();
-    fields.removeIf(
-        field ->
-            FRAMING.contains(field.key())
-                || !(wanted.isEmpty()
-                    || wanted.contains(field.key())
-                    || field.key().startsWith("x-forwarded-")));
+    fields.removeIf(field ->
+        FRAMING.contains(field.key())
+            || !(wanted.isEmpty()
+                || wanted.contains(field.key())
+                || field.key().startsWith("x-forwarded-")));
     return fields;
   }
 

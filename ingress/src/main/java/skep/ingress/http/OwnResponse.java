@@ -39,15 +39,14 @@ public record OwnResponse(int status, String headerLines, String text) {
   /// HTTPS (RFC 6797, 7.2).
   public OwnResponse withHeaders(SortedMap<String, String> fixed, boolean isTls) {
     var lines = new StringBuilder(headerLines);
-    fixed.forEach(
-        (name, value) -> {
-          if (!value.isEmpty()
-              && !OF_TASK.matcher(name).matches()
-              && (isTls || !name.equals("strict-transport-security"))
-              && !("\n" + headerLines).toLowerCase(Locale.ROOT).contains("\n" + name + ":")) {
-            lines.append(name).append(": ").append(value.replaceAll("[^ -~]", "?")).append("\r\n");
-          }
-        });
+    fixed.forEach((name, value) -> {
+      if (!value.isEmpty()
+          && !OF_TASK.matcher(name).matches()
+          && (isTls || !name.equals("strict-transport-security"))
+          && !("\n" + headerLines).toLowerCase(Locale.ROOT).contains("\n" + name + ":")) {
+        lines.append(name).append(": ").append(value.replaceAll("[^ -~]", "?")).append("\r\n");
+      }
+    });
     return new OwnResponse(status, lines.toString(), text);
   }
 

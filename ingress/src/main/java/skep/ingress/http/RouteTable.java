@@ -51,10 +51,8 @@ public final class RouteTable<R> {
     routes.stream()
         .map(route -> new Entry<>(route, spec.apply(route)))
         .sorted(Comparator.comparing(entry -> entry.spec().match(), LONGEST_PATH_FIRST))
-        .forEach(
-            entry ->
-                own.computeIfAbsent(entry.spec().match().host(), _ -> new ArrayList<>())
-                    .add(entry));
+        .forEach(entry ->
+            own.computeIfAbsent(entry.spec().match().host(), _ -> new ArrayList<>()).add(entry));
     for (var host : own.keySet()) {
       var names = Stream.of(host, wildcard(host), ALL_HOSTS).distinct();
       byHost.put(host, names.flatMap(name -> own.getOrDefault(name, List.of()).stream()).toList());

@@ -60,12 +60,11 @@ public final class HeadEncoder {
         .add(":path", request.target())
         // gRPC's servers ask for it; proxies remove the client's.
         .add("te", "trailers");
-    request.eachLine(
-        (known, bytes, name, nameEnd, value, valueEnd) -> {
-          if (known != HeaderName.HOST && known != HeaderName.TE) {
-            hpack.line(known, bytes, name, nameEnd, value, valueEnd);
-          }
-        });
+    request.eachLine((known, bytes, name, nameEnd, value, valueEnd) -> {
+      if (known != HeaderName.HOST && known != HeaderName.TE) {
+        hpack.line(known, bytes, name, nameEnd, value, valueEnd);
+      }
+    });
     return hpack;
   }
 

@@ -96,15 +96,14 @@ final class AccessChecks {
     }
     var password = new CompletableFuture<Passwords.Result>();
     http.routes().passwords().check(spec.users(), request.credentials(), password::complete);
-    return password.thenCompose(
-        result ->
-            switch (result) {
-              case RIGHT -> ask(0, head);
-              case WRONG -> denied(UNAUTHORIZED);
-              case BUSY ->
-                  CompletableFuture.completedFuture(
-                      new Undecided("too many passwords wait to be checked"));
-            });
+    return password.thenCompose(result ->
+        switch (result) {
+          case RIGHT -> ask(0, head);
+          case WRONG -> denied(UNAUTHORIZED);
+          case BUSY ->
+              CompletableFuture.completedFuture(
+                  new Undecided("too many passwords wait to be checked"));
+        });
   }
 
   /// Asks the auth servers from number `index` on.

@@ -251,11 +251,10 @@ final class EpollTcpPair implements Attempt.Dialing, HeldClients.HeldClient {
   }
 
   private void leaveTask(boolean isReset) {
-    taken.ifPresent(
-        by -> {
-          by.task().release(isReset);
-          by.target().closed();
-        });
+    taken.ifPresent(by -> {
+      by.task().release(isReset);
+      by.target().closed();
+    });
     taken = Optional.empty();
   }
 

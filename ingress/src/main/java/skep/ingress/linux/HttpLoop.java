@@ -224,13 +224,12 @@ final class HttpLoop {
       client.checkTimeouts(now);
     }
     idle.values()
-        .removeIf(
-            waiting -> {
-              while (!waiting.isEmpty() && isOld(waiting.getLast(), now)) {
-                waiting.removeLast().release(false);
-              }
-              return waiting.isEmpty();
-            });
+        .removeIf(waiting -> {
+          while (!waiting.isEmpty() && isOld(waiting.getLast(), now)) {
+            waiting.removeLast().release(false);
+          }
+          return waiting.isEmpty();
+        });
     if (!clients.isEmpty() || !idle.isEmpty()) {
       scheduleCheck();
     }

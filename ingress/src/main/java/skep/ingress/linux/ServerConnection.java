@@ -283,11 +283,10 @@ final class ServerConnection extends HttpEnd {
   void resumeLater() {
     if (!isResumeQueued) {
       isResumeQueued = true;
-      loop.again(
-          () -> {
-            isResumeQueued = false;
-            resume();
-          });
+      loop.again(() -> {
+        isResumeQueued = false;
+        resume();
+      });
     }
   }
 

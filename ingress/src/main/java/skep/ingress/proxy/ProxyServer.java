@@ -49,12 +49,11 @@ final class ProxyServer implements AutoCloseable {
   void serve(ServerSocketChannel control) {
     thread().start(() -> accept(control));
     CompletableFuture.delayedExecutor(FIRST_TABLE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-        .execute(
-            () -> {
-              if (path.isEmpty()) {
-                ended.complete(null);
-              }
-            });
+        .execute(() -> {
+          if (path.isEmpty()) {
+            ended.complete(null);
+          }
+        });
     ended.join();
   }
 
@@ -128,16 +127,15 @@ final class ProxyServer implements AutoCloseable {
         .certificates()
         .ifPresent(given -> certificates.replace(given.swarmId(), given.certificates()));
     var problems = request.table().map(this::apply).orElse(List.of());
-    return path.map(
-            open ->
-                new ProxyResponse(
-                    problems,
-                    open.traffic(),
-                    open.routes(),
-                    open.canaries(),
-                    open.awaited(),
-                    open.healthCheckSeconds(),
-                    Optional.empty()))
+    return path.map(open ->
+            new ProxyResponse(
+                problems,
+                open.traffic(),
+                open.routes(),
+                open.canaries(),
+                open.awaited(),
+                open.healthCheckSeconds(),
+                Optional.empty()))
         .orElse(ProxyResponse.EMPTY);
   }
 

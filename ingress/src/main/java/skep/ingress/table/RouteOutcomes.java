@@ -82,11 +82,10 @@ public record RouteOutcomes(
   /// The same as [#failure], or else the requests of a spell in which a clear share fails now.
   public Optional<Outcome> shownFailure(Instant since, Instant now, double thresholdPercent) {
     return failure(since, now, thresholdPercent)
-        .or(
-            () ->
-                spell
-                    .filter(errors -> errors.lastFailure().isAfter(since))
-                    .flatMap(errors -> errors.failure(now, thresholdPercent)));
+        .or(() ->
+            spell
+                .filter(errors -> errors.lastFailure().isAfter(since))
+                .flatMap(errors -> errors.failure(now, thresholdPercent)));
   }
 
   public boolean isExpired(Instant now) {

@@ -81,10 +81,9 @@ final class AttemptsTest {
             new HoldLimit(loop.budget()),
             1 << 20,
             DataPathSettings.of("here", bugs::add, SampleCertificates.none()));
-    running.execute(
-        () -> {
-          throw bug;
-        });
+    running.execute(() -> {
+      throw bug;
+    });
     running.execute(turned::countDown);
 
     running.start();

@@ -137,26 +137,24 @@ public final class DataGuard {
           .forEach(start -> starts.put(question(start), start));
     }
     var kept = choice.kept(List.copyOf(starts.keySet()));
-    starts.forEach(
-        (question, start) -> {
-          if (kept.contains(question)) {
-            aliases = aliases.plus(start.mount().source(), start.kept());
-            replaced.addAll(orphansOf(start));
-          } else {
-            declined.addAll(start.former());
-          }
-        });
+    starts.forEach((question, start) -> {
+      if (kept.contains(question)) {
+        aliases = aliases.plus(start.mount().source(), start.kept());
+        replaced.addAll(orphansOf(start));
+      } else {
+        declined.addAll(start.former());
+      }
+    });
     findRivals();
     stored
         .sources()
-        .forEach(
-            (alias, source) -> {
-              if (isWanted(alias)) {
-                context.warn(
-                    "note: %s is kept in volume %s"
-                        .formatted(DataMount.shown(alias), DataMount.shown(source)));
-              }
-            });
+        .forEach((alias, source) -> {
+          if (isWanted(alias)) {
+            context.warn(
+                "note: %s is kept in volume %s"
+                    .formatted(DataMount.shown(alias), DataMount.shown(source)));
+          }
+        });
     return aliases;
   }
 
@@ -172,16 +170,15 @@ public final class DataGuard {
   private void requireDistinct() {
     stored
         .sources()
-        .forEach(
-            (alias, source) -> {
-              if (isWanted(source) && (isWanted(alias) || isNewBesideOthers(source))) {
-                throw new UserError(
-                    Exit.CONFLICT,
-                    "volume %s has the data of %s since a rename, so its name is taken"
-                        .formatted(DataMount.shown(source), DataMount.shown(alias)),
-                    "give the new volume, directory or service another name; nothing was changed");
-              }
-            });
+        .forEach((alias, source) -> {
+          if (isWanted(source) && (isWanted(alias) || isNewBesideOthers(source))) {
+            throw new UserError(
+                Exit.CONFLICT,
+                "volume %s has the data of %s since a rename, so its name is taken"
+                    .formatted(DataMount.shown(source), DataMount.shown(alias)),
+                "give the new volume, directory or service another name; nothing was changed");
+          }
+        });
   }
 
   /// Whether a service gets the volume while one that this run leaves out has it.

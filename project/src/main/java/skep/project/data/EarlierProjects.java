@@ -16,17 +16,16 @@ record EarlierProjects(
   SortedMap<String, List<DataMount>> find() {
     var found = new TreeMap<String, List<DataMount>>();
     for (var former : swarm.formerMounts()) {
-      services.forEach(
-          (service, spec) -> {
-            var key = service.substring(app.name().length());
-            var old = former.mount();
-            if (old.service().endsWith(key)) {
-              var project = old.service().substring(0, old.service().length() - key.length());
-              if (isCandidate(project, former) && matches(project, old, service, spec)) {
-                found.merge(project, List.of(old), EarlierProjects::both);
-              }
-            }
-          });
+      services.forEach((service, spec) -> {
+        var key = service.substring(app.name().length());
+        var old = former.mount();
+        if (old.service().endsWith(key)) {
+          var project = old.service().substring(0, old.service().length() - key.length());
+          if (isCandidate(project, former) && matches(project, old, service, spec)) {
+            found.merge(project, List.of(old), EarlierProjects::both);
+          }
+        }
+      });
     }
     return found;
   }

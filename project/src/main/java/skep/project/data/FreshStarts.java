@@ -85,12 +85,11 @@ final class FreshStarts {
       return own.stream().filter(old -> !usersOf(old).contains(mount.service())).toList();
     }
     var left =
-        former(
-            old ->
-                !inFiles.contains(old.service())
-                    && old.isAt(mount.target())
-                    && usersOf(old).isEmpty()
-                    && swarm.usersOf(old).stream().noneMatch(inFiles::contains));
+        former(old ->
+            !inFiles.contains(old.service())
+                && old.isAt(mount.target())
+                && usersOf(old).isEmpty()
+                && swarm.usersOf(old).stream().noneMatch(inFiles::contains));
     var alike = left.stream().filter(old -> old.image().equals(mount.image())).toList();
     if (!alike.isEmpty()) {
       return alike;

@@ -49,11 +49,10 @@ public record MountRecorder(VolumeCensus swarm, String project) {
               project,
               VolumeHistory.ORIGIN,
               Optional.of(history.origin())
-                  .filter(
-                      old ->
-                          isOwn
-                              && (!replacesOrigin
-                                  || (!old.isEmpty() && origin.equals(VolumeHistory.EXPLICIT))))
+                  .filter(old ->
+                      isOwn
+                          && (!replacesOrigin
+                              || (!old.isEmpty() && origin.equals(VolumeHistory.EXPLICIT))))
                   .orElse(origin),
               VolumeHistory.MOUNTS,
               VolumeHistory.text(mounts.toList())));

@@ -246,24 +246,22 @@ public final class ProjectName {
     // A directory may be renamed together with its volumes or services.
     projects
         .atSamePaths()
-        .forEach(
-            (name, mounts) -> {
-              if (!origin.isEmpty()
-                  && !origin.startsWith(IN_FILE)
-                  && hasOrigin(swarm, name, origin::equals)) {
-                found.put(name, mounts);
-              }
-            });
+        .forEach((name, mounts) -> {
+          if (!origin.isEmpty()
+              && !origin.startsWith(IN_FILE)
+              && hasOrigin(swarm, name, origin::equals)) {
+            found.put(name, mounts);
+          }
+        });
     var same = found.keySet().stream().filter(name -> wasHere(swarm, name)).toList();
     // From elsewhere, a name that was chosen means another project.
     found
         .entrySet()
-        .removeIf(
-            each ->
-                !same.contains(each.getKey())
-                    && (origin.startsWith(IN_FILE)
-                        || hasOrigin(swarm, each.getKey(), old -> old.startsWith(IN_FILE))
-                        || !projects.isAlike(each.getKey(), each.getValue())));
+        .removeIf(each ->
+            !same.contains(each.getKey())
+                && (origin.startsWith(IN_FILE)
+                    || hasOrigin(swarm, each.getKey(), old -> old.startsWith(IN_FILE))
+                    || !projects.isAlike(each.getKey(), each.getValue())));
     // A stack that runs from elsewhere is another installation, such as staging.
     var earlier =
         same.isEmpty()
@@ -329,10 +327,9 @@ public final class ProjectName {
   /// The labels that make the choice last.
   Stream<LabelChange> labels() {
     return claimed.stream()
-        .flatMap(
-            volume ->
-                VolumeHistory.update(
-                    volume, VolumeHistory.PROJECT, stack, VolumeHistory.KEPT_BY, logical)
-                    .stream());
+        .flatMap(volume ->
+            VolumeHistory.update(
+                volume, VolumeHistory.PROJECT, stack, VolumeHistory.KEPT_BY, logical)
+                .stream());
   }
 }

@@ -24,12 +24,11 @@ public record VolumeAliases(SortedMap<String, String> sources) {
   /// @param keptAs see {@link #label}; by volume
   public static VolumeAliases ofLabels(SortedMap<String, String> keptAs) {
     var sources = new TreeMap<String, String>();
-    keptAs.forEach(
-        (volume, label) -> {
-          // NAME=SOURCE where each slot has a volume.
-          var parts = label.split("=", 2);
-          sources.putIfAbsent(parts[0], parts.length > 1 ? parts[1] : volume);
-        });
+    keptAs.forEach((volume, label) -> {
+      // NAME=SOURCE where each slot has a volume.
+      var parts = label.split("=", 2);
+      sources.putIfAbsent(parts[0], parts.length > 1 ? parts[1] : volume);
+    });
     return new VolumeAliases(sources);
   }
 

@@ -48,12 +48,10 @@ record VolumeHistory(
   /// The value of {@link #MOUNTS}.
   static String text(List<DataMount> mounts) {
     return mounts.stream()
-        .map(
-            each ->
-                Stream.of(
-                        each.service(), each.target(), each.source(), each.subpath(), each.image())
-                    .map(VolumeHistory::escaped)
-                    .collect(joining(":")))
+        .map(each ->
+            Stream.of(each.service(), each.target(), each.source(), each.subpath(), each.image())
+                .map(VolumeHistory::escaped)
+                .collect(joining(":")))
         .distinct()
         .sorted()
         .collect(joining(" "));

@@ -147,9 +147,8 @@ public record DeployRights(PlanContext context, SwarmVariables variables, Compos
     return context.get(ServicesApi.ofStack(stack).json()).items().stream()
             .anyMatch(service -> SpecBackups.areIn(service.get("Spec")))
         || VolumeCensus.volumesOf(context, stack)
-            .filter(
-                it ->
-                    it.services().isEmpty() || it.backup().flatMap(BackupInfo::nextRun).isPresent())
+            .filter(it ->
+                it.services().isEmpty() || it.backup().flatMap(BackupInfo::nextRun).isPresent())
             .anyMatch(it -> it.backup().flatMap(BackupInfo::plan).isPresent());
   }
 
@@ -211,12 +210,11 @@ public record DeployRights(PlanContext context, SwarmVariables variables, Compos
             .toList();
     return (use.field().endsWith(".content") || !names.isEmpty())
         && SpecJson.read(app.specs()).values().stream()
-            .flatMap(
-                service ->
-                    Stream.concat(
-                        Stream.of(service.labels()),
-                        service.taskTemplate().containerSpec().mounts().stream()
-                            .map(mount -> DataMounts.spec(mount).labels())))
+            .flatMap(service ->
+                Stream.concat(
+                    Stream.of(service.labels()),
+                    service.taskTemplate().containerSpec().mounts().stream()
+                        .map(mount -> DataMounts.spec(mount).labels())))
             .flatMap(labels -> labels.entrySet().stream())
             .noneMatch(it -> it.getKey().contains(".backup.") && names.contains(it.getValue()));
   }
@@ -252,12 +250,11 @@ public record DeployRights(PlanContext context, SwarmVariables variables, Compos
   private Value withoutProjectFiles(Value service) {
     var mounts =
         SpecJson.mounts(service).stream()
-            .filter(
-                mount -> {
-                  var source = mount.source();
-                  return !mount.parsed().type().equals("bind")
-                      || (source.startsWith("/") && !isInProject(Utf8Paths.of(source)));
-                })
+            .filter(mount -> {
+              var source = mount.source();
+              return !mount.parsed().type().equals("bind")
+                  || (source.startsWith("/") && !isInProject(Utf8Paths.of(source)));
+            })
             .toList();
     return SpecJson.withMounts(service, mounts);
   }

@@ -41,13 +41,12 @@ public final class SpecBackups {
   /// @param specs with their final mounts
   public static StackSpecs excluded(StackSpecs specs) {
     var services = new TreeMap<>(specs.services());
-    services.replaceAll(
-        (_, spec) -> {
-          var names = String.join("\n", written(SpecJson.read(spec)));
-          return names.isEmpty()
-              ? spec
-              : SpecJson.withLabel(spec, ProjectBackup.NO_BACKUP_LABEL, names);
-        });
+    services.replaceAll((_, spec) -> {
+      var names = String.join("\n", written(SpecJson.read(spec)));
+      return names.isEmpty()
+          ? spec
+          : SpecJson.withLabel(spec, ProjectBackup.NO_BACKUP_LABEL, names);
+    });
     return specs.withServices(services);
   }
 
@@ -56,21 +55,20 @@ public final class SpecBackups {
   public static StackSpecs withUntracked(StackSpecs specs, Predicate<String> isUntracked) {
     var saved = SpecJson.read(specs).values().stream().flatMap(it -> written(it).stream()).toList();
     var services = new TreeMap<>(specs.services());
-    services.replaceAll(
-        (_, spec) -> {
-          var parsed = SpecJson.read(spec);
-          var paths =
-              parsed.taskTemplate().containerSpec().mounts().stream()
-                  .filter(it -> it.readOnly() && it.source().startsWith("./"))
-                  .filter(_ -> ProjectBackup.of(parsed.labels()).isPresent())
-                  .map(Mount::source)
-                  .filter(path -> saved.stream().noneMatch(it -> DataMounts.isWithin(path, it)))
-                  .filter(path -> isUntracked.test(path.substring(2)))
-                  .toList();
-          return paths.isEmpty()
-              ? spec
-              : SpecJson.withLabel(spec, ComposeLabels.UNTRACKED, String.join("\n", paths));
-        });
+    services.replaceAll((_, spec) -> {
+      var parsed = SpecJson.read(spec);
+      var paths =
+          parsed.taskTemplate().containerSpec().mounts().stream()
+              .filter(it -> it.readOnly() && it.source().startsWith("./"))
+              .filter(_ -> ProjectBackup.of(parsed.labels()).isPresent())
+              .map(Mount::source)
+              .filter(path -> saved.stream().noneMatch(it -> DataMounts.isWithin(path, it)))
+              .filter(path -> isUntracked.test(path.substring(2)))
+              .toList();
+      return paths.isEmpty()
+          ? spec
+          : SpecJson.withLabel(spec, ComposeLabels.UNTRACKED, String.join("\n", paths));
+    });
     return specs.withServices(services);
   }
 
@@ -95,11 +93,10 @@ public final class SpecBackups {
             .map(Service::name)
             .toList();
     var services = new TreeMap<>(specs.services());
-    services.replaceAll(
-        (name, spec) ->
-            !having.isEmpty() && !having.contains(name) && hasNeedless(SpecJson.read(spec))
-                ? withoutOwn(spec)
-                : spec);
+    services.replaceAll((name, spec) ->
+        !having.isEmpty() && !having.contains(name) && hasNeedless(SpecJson.read(spec))
+            ? withoutOwn(spec)
+            : spec);
     return specs.withServices(services);
   }
 

@@ -34,13 +34,12 @@ record DirectoryHomes(SwarmFacts facts) {
   /// The homes of the volumes that stand for the directory, or for one above or below it.
   List<DirectoryHome> of(Path directory) {
     return facts.volumes().stream()
-        .flatMap(
-            volume ->
-                InPlaceVolumes.hostDirectory(volume.name())
-                    .map(Utf8Paths::of)
-                    .filter(root -> root.startsWith(directory) || directory.startsWith(root))
-                    .stream()
-                    .flatMap(root -> homes(volume, root, directory).stream()))
+        .flatMap(volume ->
+            InPlaceVolumes.hostDirectory(volume.name())
+                .map(Utf8Paths::of)
+                .filter(root -> root.startsWith(directory) || directory.startsWith(root))
+                .stream()
+                .flatMap(root -> homes(volume, root, directory).stream()))
         .toList();
   }
 

@@ -81,12 +81,11 @@ final class FilePlan {
       local
           .find(local.project())
           .filter(root -> root.uid() / 100 == 5 && root.gid() == MAC_STAFF)
-          .ifPresent(
-              root ->
-                  warnings.add(
-                      ("the files keep a Mac's owner, %d:%d, so other users may lack access;"
-                              + " %s=container gives them to each container's user")
-                          .formatted(root.uid(), root.gid(), ContainerUsers.VARIABLE)));
+          .ifPresent(root ->
+              warnings.add(
+                  ("the files keep a Mac's owner, %d:%d, so other users may lack access;"
+                          + " %s=container gives them to each container's user")
+                      .formatted(root.uid(), root.gid(), ContainerUsers.VARIABLE)));
     }
   }
 

@@ -104,9 +104,8 @@ record ImageVolumeMounts(NodeReader reader, SwarmFacts facts, FilePlan plan) {
   private boolean hasData(ServiceMounts service, MountJson mount) {
     var name = mount.source();
     return facts.mountsOf(service.name()).stream()
-            .anyMatch(
-                each ->
-                    facts.mounts(each, name) && DataMounts.spec(each).storage() != Storage.SCRATCH)
+            .anyMatch(each ->
+                facts.mounts(each, name) && DataMounts.spec(each).storage() != Storage.SCRATCH)
         || facts
             .volume(name.replace("{{.Task.Slot}}", "1"))
             .filter(volume -> !volume.copies(CopyRole.HOME).isEmpty())

@@ -56,11 +56,10 @@ record InPlaceMounts(
   /// The specs with the label and the constraint.
   static StackSpecs placed(StackSpecs specs, InPlaceSite site) {
     var services = new TreeMap<>(specs.services());
-    services.replaceAll(
-        (_, spec) ->
-            SpecJson.withConstraint(
-                SpecJson.withLabel(withPaths(spec, site), ComposeLabels.IN_PLACE, site.directory()),
-                site.constraint()));
+    services.replaceAll((_, spec) ->
+        SpecJson.withConstraint(
+            SpecJson.withLabel(withPaths(spec, site), ComposeLabels.IN_PLACE, site.directory()),
+            site.constraint()));
     return specs.withServices(services);
   }
 
@@ -84,39 +83,37 @@ record InPlaceMounts(
   void bind(ServiceMounts service, Map<BindMount, Path> sources, boolean isJob) {
     var directories = new LinkedHashMap<BindMount, Path>();
     var realPaths = new TreeMap<String, Value>();
-    sources.forEach(
-        (bind, source) -> {
-          if (bind.source().startsWith("/") && HostMounts.isSystemPath(source)) {
-            return;
-          }
-          guarded.requireHere(local, LocalFiles.real(source));
-          if (!isJob && holdsData(local, bind, source)) {
-            directories.put(bind, LocalFiles.real(source));
-          } else {
-            bindPlainly(bind, source);
-            var real = LocalFiles.real(source);
-            if (bind.isWritable() && !real.equals(source)) {
-              realPaths.put(Utf8Paths.text(source), Value.of(Utf8Paths.text(real)));
-            }
-          }
-        });
+    sources.forEach((bind, source) -> {
+      if (bind.source().startsWith("/") && HostMounts.isSystemPath(source)) {
+        return;
+      }
+      guarded.requireHere(local, LocalFiles.real(source));
+      if (!isJob && holdsData(local, bind, source)) {
+        directories.put(bind, LocalFiles.real(source));
+      } else {
+        bindPlainly(bind, source);
+        var real = LocalFiles.real(source);
+        if (bind.isWritable() && !real.equals(source)) {
+          realPaths.put(Utf8Paths.text(source), Value.of(Utf8Paths.text(real)));
+        }
+      }
+    });
     if (!realPaths.isEmpty()) {
       service.setLabel(ProjectBackup.REAL_PATHS_LABEL, JsonText.write(new Value.Fields(realPaths)));
     }
     // Other services do not count, so that `up SERVICE` gives the same mounts as `up`.
     var layout = new MountLayout(directories.values(), List.of());
-    directories.forEach(
-        (bind, source) -> {
-          var root = layout.rootOf(source).orElseThrow();
-          var path = Utf8Paths.text(root);
-          var name = InPlaceVolumes.name(path);
-          var project =
-              new ProjectMount(path, Utf8Paths.text(root.relativize(source)), Optional.empty());
-          var mount =
-              ServiceMounts.volume(name, project, bind.target(), true, "")
-                  .withLocalDriver(HostMounts.options(path));
-          put(service, source, guarded.guard(mount, source, facts));
-        });
+    directories.forEach((bind, source) -> {
+      var root = layout.rootOf(source).orElseThrow();
+      var path = Utf8Paths.text(root);
+      var name = InPlaceVolumes.name(path);
+      var project =
+          new ProjectMount(path, Utf8Paths.text(root.relativize(source)), Optional.empty());
+      var mount =
+          ServiceMounts.volume(name, project, bind.target(), true, "")
+              .withLocalDriver(HostMounts.options(path));
+      put(service, source, guarded.guard(mount, source, facts));
+    });
   }
 
   /// Docker makes a directory of a source that is missing.
@@ -145,11 +142,10 @@ record InPlaceMounts(
             .toList();
     boolean isSettled =
         homes.stream()
-            .anyMatch(
-                it ->
-                    it.isInPlace()
-                        && it.isOn(site.node())
-                        && LocalFiles.real(source).startsWith(it.root()));
+            .anyMatch(it ->
+                it.isInPlace()
+                    && it.isOn(site.node())
+                    && LocalFiles.real(source).startsWith(it.root()));
     if (isSettled && !handling.isNewSite()) {
       return;
     }
@@ -262,10 +258,9 @@ record InPlaceMounts(
         var command = InPlaceVolumes.isOne(name) ? "home --empty" : "mv";
         var copy =
             InPlaceVolumes.directory(name)
-                .map(
-                    path ->
-                        "bring its files here with %s, and "
-                            .formatted(copyCommand(homes.getFirst(), path)))
+                .map(path ->
+                    "bring its files here with %s, and "
+                        .formatted(copyCommand(homes.getFirst(), path)))
                 .orElse("");
         throw new UserError(
             Exit.CONFLICT,
@@ -292,9 +287,8 @@ record InPlaceMounts(
             .anyMatch(it -> ProjectBackup.of(it.labels()).isPresent());
     for (var files : List.of(secrets, configs)) {
       files.keySet().removeIf(name -> unused.contains(name) && !hasBackups);
-      files.replaceAll(
-          (name, file) ->
-              unused.contains(name) ? SpecJson.withLabel(file, HOST_COPY, "true") : file);
+      files.replaceAll((name, file) ->
+          unused.contains(name) ? SpecJson.withLabel(file, HOST_COPY, "true") : file);
     }
     return new StackSpecs(
         after.stack(), after.networks(), secrets, configs, after.services(), after.warnings());

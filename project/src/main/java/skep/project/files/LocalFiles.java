@@ -194,10 +194,9 @@ final class LocalFiles implements BlobSource {
     listing.unreadable().entrySet().stream()
         .filter(each -> wanted.test(each.getKey()))
         .findFirst()
-        .ifPresent(
-            each -> {
-              throw unreadable(display(root.resolve(Utf8Paths.of(each.getKey()))), each.getValue());
-            });
+        .ifPresent(each -> {
+          throw unreadable(display(root.resolve(Utf8Paths.of(each.getKey()))), each.getValue());
+        });
     if (listing.files().keySet().stream().filter(wanted).count() > FileTree.ENTRIES_MAX) {
       throw new UserError(
           Exit.FAILED,

@@ -184,11 +184,10 @@ public final class ProjectFiles {
     return service
         .mountAt(deployed.target())
         .filter(mount -> !isSameCopy(mount.parsed(), deployed.parsed()))
-        .filter(
-            mount ->
-                ProjectMount.isOne(deployed.parsed())
-                    ? mount.source().equals(deployed.source())
-                    : ProjectMount.shippedTree(mount.parsed()).isPresent());
+        .filter(mount ->
+            ProjectMount.isOne(deployed.parsed())
+                ? mount.source().equals(deployed.source())
+                : ProjectMount.shippedTree(mount.parsed()).isPresent());
   }
 
   private static boolean isSameCopy(Mount one, Mount other) {
@@ -223,9 +222,8 @@ public final class ProjectFiles {
     var paths = new TreeSet<String>();
     var bound =
         deployed.stream()
-            .flatMap(
-                each ->
-                    DataMounts.writableBinds(each.spec().taskTemplate().containerSpec()).stream())
+            .flatMap(each ->
+                DataMounts.writableBinds(each.spec().taskTemplate().containerSpec()).stream())
             .toList();
     for (var bind : handling.site().isPresent() ? List.<BindMount>of() : binds) {
       var path = Utf8Paths.text(absolute(bind));
@@ -372,53 +370,46 @@ public final class ProjectFiles {
   private void rewrite(Map<BindMount, Path> sources, List<BindMount> ofHost, SecretFiles secrets) {
     var existing = existingVolumes();
     var writable = new ArrayList<>(writtenByOthers());
-    sources.forEach(
-        (bind, source) -> {
-          if (bind.isWritable()) {
-            writable.add(source);
-          }
-        });
+    sources.forEach((bind, source) -> {
+      if (bind.isWritable()) {
+        writable.add(source);
+      }
+    });
     untracked.requireWithin(writable);
     var layout = new MountLayout(writable, existing.keySet());
-    sources.forEach(
-        (bind, source) -> {
-          // Data that is in a volume already needs no directory on this machine.
-          boolean isMounted =
-              facts.mountsOf(bind.service().name()).stream()
-                  .anyMatch(old -> old.target().equals(Utf8Paths.text(bind.target())));
-          if (layout
-              .rootOf(source)
-              .filter(root -> existing.containsKey(root) && (root.equals(source) || isMounted))
-              .isEmpty()) {
-            guarded.requireHere(local, absolute(bind));
-          }
-        });
+    sources.forEach((bind, source) -> {
+      // Data that is in a volume already needs no directory on this machine.
+      boolean isMounted =
+          facts.mountsOf(bind.service().name()).stream()
+              .anyMatch(old -> old.target().equals(Utf8Paths.text(bind.target())));
+      if (layout
+          .rootOf(source)
+          .filter(root -> existing.containsKey(root) && (root.equals(source) || isMounted))
+          .isEmpty()) {
+        guarded.requireHere(local, absolute(bind));
+      }
+    });
     var parts = new TreeMap<Path, List<VolumePart>>();
-    sources.forEach(
-        (bind, source) ->
-            layout
-                .parts(bind, source)
-                .forEach(
-                    part -> parts.computeIfAbsent(part.root(), _ -> new ArrayList<>()).add(part)));
+    sources.forEach((bind, source) ->
+        layout
+            .parts(bind, source)
+            .forEach(part -> parts.computeIfAbsent(part.root(), _ -> new ArrayList<>()).add(part)));
     var aliases = data.check(dataMounts(parts, existing));
     services.forEach(service -> service.resolve(aliases));
     var tools =
         new WritableVolume.Tools(reader, local, facts, aliases, plan, size, users, untracked);
-    parts.forEach(
-        (root, own) -> {
-          boolean isFile = existing.getOrDefault(root, local.isFile(root));
-          volumes.add(new WritableVolume(tools, layout, isFile, own));
-        });
+    parts.forEach((root, own) -> {
+      boolean isFile = existing.getOrDefault(root, local.isFile(root));
+      volumes.add(new WritableVolume(tools, layout, isFile, own));
+    });
     var copies = new LinkedHashMap<BindMount, ReadOnlyCopy>();
-    sources.forEach(
-        (bind, source) -> {
-          if (layout.rootOf(source).isEmpty()) {
-            var files = fileTargets(bind.service(), sources, existing, ofHost);
-            var targets = bind.service().targets();
-            copies.put(
-                bind, new ReadOnlyCopy(local, source, bind.target(), targets, files::contains));
-          }
-        });
+    sources.forEach((bind, source) -> {
+      if (layout.rootOf(source).isEmpty()) {
+        var files = fileTargets(bind.service(), sources, existing, ofHost);
+        var targets = bind.service().targets();
+        copies.put(bind, new ReadOnlyCopy(local, source, bind.target(), targets, files::contains));
+      }
+    });
     askBeforeReading(copies.values(), secrets);
     volumes.forEach(WritableVolume::plan);
     var readOnly = new ReadOnlyMounts(local, facts, plan, users);
@@ -431,18 +422,17 @@ public final class ProjectFiles {
       Map<Path, List<VolumePart>> parts, Map<Path, Boolean> existing) {
     var all = new ArrayList<DataMount>();
     services.forEach(service -> all.addAll(service.dataMounts()));
-    parts.forEach(
-        (root, own) -> {
-          boolean isFile = existing.getOrDefault(root, local.isFile(root));
-          var name = new ProjectVolume(local.relative(root), isFile).name(given.stack());
-          for (var part : own) {
-            var service = part.bind().service();
-            var subpath = Utf8Paths.text(root.relativize(part.source()));
-            all.add(
-                new DataMount(
-                    service.name(), Utf8Paths.text(part.target()), name, subpath, service.image()));
-          }
-        });
+    parts.forEach((root, own) -> {
+      boolean isFile = existing.getOrDefault(root, local.isFile(root));
+      var name = new ProjectVolume(local.relative(root), isFile).name(given.stack());
+      for (var part : own) {
+        var service = part.bind().service();
+        var subpath = Utf8Paths.text(root.relativize(part.source()));
+        all.add(
+            new DataMount(
+                service.name(), Utf8Paths.text(part.target()), name, subpath, service.image()));
+      }
+    });
     return all;
   }
 
@@ -483,11 +473,10 @@ public final class ProjectFiles {
         if (!mount.readOnly() && !given.services().containsKey(service.name())) {
           ProjectMount.of(mount)
               .filter(project -> !project.isHostDirectory())
-              .map(
-                  project ->
-                      ProjectVolume.isOfFile(mount.source())
-                          ? project.path()
-                          : project.path() + "/" + project.subpath())
+              .map(project ->
+                  ProjectVolume.isOfFile(mount.source())
+                      ? project.path()
+                      : project.path() + "/" + project.subpath())
               .ifPresent(path -> paths.add(pathOf(path)));
         }
       }
@@ -508,9 +497,8 @@ public final class ProjectFiles {
                     each -> existing.getOrDefault(each.getValue(), local.isFile(each.getValue())))
                 .map(Map.Entry::getKey),
             ofHost.stream()
-                .filter(
-                    bind ->
-                        new HostPathCensus(Utf8Paths.text(absolute(bind)), facts).isNoDirectory()))
+                .filter(bind ->
+                    new HostPathCensus(Utf8Paths.text(absolute(bind)), facts).isNoDirectory()))
         .filter(bind -> bind.service().equals(service))
         .forEach(bind -> targets.add(bind.target()));
     return targets;
@@ -519,11 +507,10 @@ public final class ProjectFiles {
   /// The specs with their mounts rewritten.
   public StackSpecs specs() {
     var specs = new TreeMap<String, Value>();
-    services.forEach(
-        service ->
-            specs.put(
-                service.name(),
-                earlier.contains(service.name()) ? EarlierForms.kept(service) : service.spec()));
+    services.forEach(service ->
+        specs.put(
+            service.name(),
+            earlier.contains(service.name()) ? EarlierForms.kept(service) : service.spec()));
     var rewritten = given.withServices(specs);
     return handling.site().isPresent()
         ? InPlaceMounts.withoutBoundFiles(given, rewritten)

@@ -68,17 +68,15 @@ final class ReadOnlyCopy {
     listing
         .files()
         .entrySet()
-        .removeIf(
-            each ->
-                mountPoints.containsKey(each.getKey()) && each.getValue().kind() != EntryKind.LINK);
+        .removeIf(each ->
+            mountPoints.containsKey(each.getKey()) && each.getValue().kind() != EntryKind.LINK);
     local.requireComplete(source, listing, path -> !mountPoints.containsKey(path));
-    mountPoints.replaceAll(
-        (path, assumed) ->
-            local
-                .find(source.resolve(Utf8Paths.of(path)))
-                .filter(found -> found.kind() == EntryKind.FILE)
-                .map(_ -> EMPTY_FILE)
-                .orElse(assumed));
+    mountPoints.replaceAll((path, assumed) ->
+        local
+            .find(source.resolve(Utf8Paths.of(path)))
+            .filter(found -> found.kind() == EntryKind.FILE)
+            .map(_ -> EMPTY_FILE)
+            .orElse(assumed));
     files.putAll(listing.files());
   }
 
@@ -98,12 +96,11 @@ final class ReadOnlyCopy {
   FileTree tree(Predicate<String> includes, UnaryOperator<TreeEntry> change) {
     var entries = new TreeMap<String, TreeEntry>();
     entries.put("", TreeEntry.NEW_DIRECTORY);
-    files.forEach(
-        (path, file) -> {
-          if (path.equals(name) || includes.test(path)) {
-            entries.put(path, change.apply(local.entry(file, true)));
-          }
-        });
+    files.forEach((path, file) -> {
+      if (path.equals(name) || includes.test(path)) {
+        entries.put(path, change.apply(local.entry(file, true)));
+      }
+    });
     mountPoints.forEach((path, entry) -> addIfAbsent(entries, path, entry));
     return new FileTree(entries);
   }

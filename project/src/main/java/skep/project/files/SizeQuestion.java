@@ -87,12 +87,10 @@ final class SizeQuestion {
             Map.Entry.<Path, Long>comparingByValue(Comparator.reverseOrder())
                 .thenComparing(Map.Entry.comparingByKey()))
         .limit(FILES_SHOWN)
-        .forEach(
-            file ->
-                context.warn(
-                    "  %10s  %s"
-                        .formatted(
-                            ByteSize.format(file.getValue()), local.display(file.getKey()))));
+        .forEach(file ->
+            context.warn(
+                "  %10s  %s"
+                    .formatted(ByteSize.format(file.getValue()), local.display(file.getKey()))));
     if (!isDry && !(context.canAsk() && context.answer(new Question.Upload(total)))) {
       throw new UserError(
           Exit.NEEDS_CONFIRMATION,

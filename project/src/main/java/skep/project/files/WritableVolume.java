@@ -138,9 +138,8 @@ final class WritableVolume {
               .map(inner -> FileTree.child(subpath, inner) + "/")
               .toList();
       shown =
-          shown.or(
-              path ->
-                  FileTree.isWithin(path, subpath) && hidden.stream().noneMatch(path::startsWith));
+          shown.or(path ->
+              FileTree.isWithin(path, subpath) && hidden.stream().noneMatch(path::startsWith));
     }
     return shown;
   }
@@ -225,12 +224,11 @@ final class WritableVolume {
             path -> includes.test(path) && (!path.isEmpty() || !git.paths().isEmpty()));
     listing
         .files()
-        .forEach(
-            (path, file) -> {
-              if (includes.test(path) && !(path.isEmpty() && volume.isFile())) {
-                entries.put(path, entry(path, file, given));
-              }
-            });
+        .forEach((path, file) -> {
+          if (includes.test(path) && !(path.isEmpty() && volume.isFile())) {
+            entries.put(path, entry(path, file, given));
+          }
+        });
     return new FileTree(entries);
   }
 
@@ -303,14 +301,12 @@ final class WritableVolume {
             .filter(old -> ids.contains(old.tree()) && !isRequested);
     var content =
         same.findFirst()
-            .orElseThrow(
-                () ->
-                    new UserError(
-                        Exit.CONFLICT,
-                        "cannot compare %s with volume %s: %s"
-                            .formatted(volume.display(), name, Failures.message(cause)),
-                        "see `skep volume inspect --pretty %s`; nothing was changed"
-                            .formatted(name)));
+            .orElseThrow(() ->
+                new UserError(
+                    Exit.CONFLICT,
+                    "cannot compare %s with volume %s: %s"
+                        .formatted(volume.display(), name, Failures.message(cause)),
+                    "see `skep volume inspect --pretty %s`; nothing was changed".formatted(name)));
     parts.forEach(part -> mount(part, deployed(part).orElse(content)));
   }
 
@@ -369,19 +365,18 @@ final class WritableVolume {
 
   private List<String> conflicts(List<SyncReport> reports) {
     return paths(reports, SyncReport::conflicts).stream()
-        .map(
-            path -> {
-              var part =
-                  parts.stream()
-                      .filter(each -> FileTree.isWithin(path, subpath(each)))
-                      .findFirst()
-                      .orElse(parts.getFirst());
-              return "%s (%s in %s)"
-                  .formatted(
-                      tools.local().display(local(path)),
-                      Utf8Paths.text(part.target().resolve(part.source().relativize(local(path)))),
-                      part.bind().service().name());
-            })
+        .map(path -> {
+          var part =
+              parts.stream()
+                  .filter(each -> FileTree.isWithin(path, subpath(each)))
+                  .findFirst()
+                  .orElse(parts.getFirst());
+          return "%s (%s in %s)"
+              .formatted(
+                  tools.local().display(local(path)),
+                  Utf8Paths.text(part.target().resolve(part.source().relativize(local(path)))),
+                  part.bind().service().name());
+        })
         .toList();
   }
 

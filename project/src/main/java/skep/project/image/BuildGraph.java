@@ -102,9 +102,8 @@ record BuildGraph(ComposeApp app, SortedMap<String, ComposeBuild> builds, Set<St
     var inputs = new BuildInputs(new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
     build
         .additionalContexts()
-        .forEach(
-            (name, given) ->
-                builderOf(build, given).ifPresent(base -> inputs.contexts().put(name, base)));
+        .forEach((name, given) ->
+            builderOf(build, given).ifPresent(base -> inputs.contexts().put(name, base)));
     var replaced = build.additionalContexts().keySet().stream().map(ImageName::complete).toList();
     var predefined = new HashMap<>(variables("TARGET", platform));
     predefined.putAll(variables("BUILD", ownPlatform.isEmpty() ? platform : ownPlatform));

@@ -39,14 +39,13 @@ record BuildLine(List<String> arguments, Map<String, String> variables) {
     line.add("--target", build.target());
     build
         .args()
-        .forEach(
-            (name, value) -> {
-              if (build.storedArgs().contains(name) && !SecretText.isCredentialName(name)) {
-                line.add("--build-arg", name + "=" + value);
-              } else {
-                line.addArgument(name, value, environment);
-              }
-            });
+        .forEach((name, value) -> {
+          if (build.storedArgs().contains(name) && !SecretText.isCredentialName(name)) {
+            line.add("--build-arg", name + "=" + value);
+          } else {
+            line.addArgument(name, value, environment);
+          }
+        });
     build.labels().forEach((name, value) -> line.add("--label", name + "=" + value));
     build
         .secrets()

@@ -51,12 +51,11 @@ record BuildNodes(SwarmImages swarm, List<SharedBuild> builds) {
   private static Node find(PlanContext context, String name) {
     return context
         .get(NodesApi.get(name).ifFound())
-        .orElseThrow(
-            () ->
-                new UserError(
-                    Exit.NOT_FOUND,
-                    "cannot build on %s: the swarm has no such node".formatted(name),
-                    "`skep node ls` lists the nodes, and " + OTHERWISE));
+        .orElseThrow(() ->
+            new UserError(
+                Exit.NOT_FOUND,
+                "cannot build on %s: the swarm has no such node".formatted(name),
+                "`skep node ls` lists the nodes, and " + OTHERWISE));
   }
 
   Optional<UserError> refusal(Node node) {

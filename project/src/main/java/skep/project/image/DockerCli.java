@@ -206,10 +206,9 @@ public final class DockerCli implements AutoCloseable {
   /// @return the path of the program
   String requireInstalled(String hint) {
     return find(context)
-        .orElseThrow(
-            () ->
-                new UserError(
-                    Exit.FAILED, "the docker program is not installed on this machine", hint));
+        .orElseThrow(() ->
+            new UserError(
+                Exit.FAILED, "the docker program is not installed on this machine", hint));
   }
 
   private static ProcessResult await(Subprocess docker) throws IOException {

@@ -130,15 +130,13 @@ final class DockerfileImages {
       text =
           VARIABLE
               .matcher(text)
-              .replaceAll(
-                  use -> {
-                    var value =
-                        globals.getOrDefault(
-                            use.group(1) == null ? use.group(2) : use.group(1), "");
-                    boolean isReplaced =
-                        use.group(3) != null && use.group(3).equals("-") == value.isEmpty();
-                    return Matcher.quoteReplacement(isReplaced ? use.group(4) : value);
-                  });
+              .replaceAll(use -> {
+                var value =
+                    globals.getOrDefault(use.group(1) == null ? use.group(2) : use.group(1), "");
+                boolean isReplaced =
+                    use.group(3) != null && use.group(3).equals("-") == value.isEmpty();
+                return Matcher.quoteReplacement(isReplaced ? use.group(4) : value);
+              });
     }
     return text;
   }

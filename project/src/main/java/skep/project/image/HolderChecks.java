@@ -49,11 +49,9 @@ record HolderChecks(ProjectContext context, SwarmImages swarm, HeldLines lines) 
         case INTACT -> intact.add(node);
         case MISSING -> {}
         case DISCARDED ->
-            lines.print(
-                () ->
-                    context.line(
-                        "replacing the damaged copy of %s on %s"
-                            .formatted(image.name(), node.name())));
+            lines.print(() ->
+                context.line(
+                    "replacing the damaged copy of %s on %s".formatted(image.name(), node.name())));
         case DAMAGED ->
             throw new IOException(
                 "its copy on %s is damaged, and a running container or another image there uses its layers; stop or remove these, then try again"
@@ -73,10 +71,9 @@ record HolderChecks(ProjectContext context, SwarmImages swarm, HeldLines lines) 
     return services.length == 0
         ? List.of()
         : context.get(TasksApi.ofService(services)).stream()
-            .filter(
-                task ->
-                    PushedImage.idIn(task.spec().containerSpec().image())
-                        .equals(Optional.of(image.id())))
+            .filter(task ->
+                PushedImage.idIn(task.spec().containerSpec().image())
+                    .equals(Optional.of(image.id())))
             .toList();
   }
 
@@ -87,11 +84,10 @@ record HolderChecks(ProjectContext context, SwarmImages swarm, HeldLines lines) 
         context.api().transfer(new TransferRequest(node.id(), PushedImages.CHECK, params))) {
       return CopyState.valueOf(stream.readText());
     } catch (IOException | ApiException e) {
-      lines.print(
-          () ->
-              context.warn(
-                  "warning: %s cannot check its copy of %s: %s"
-                      .formatted(node.name(), image.name(), ApiException.reason(e))));
+      lines.print(() ->
+          context.warn(
+              "warning: %s cannot check its copy of %s: %s"
+                  .formatted(node.name(), image.name(), ApiException.reason(e))));
       return CopyState.INTACT;
     }
   }

@@ -40,11 +40,10 @@ public record HostEngine(PlanContext context, Node node) {
   public static Optional<HostEngine> find(PlanContext context) {
     return new ThisNode(context)
         .find()
-        .filter(
-            own ->
-                context.get(NodesApi.list()).stream()
-                    .filter(node -> node.isManagerOrToBe() || node.id().equals(own.id()))
-                    .allMatch(node -> node.description().level() >= Feature.HOST_IMAGES.level()))
+        .filter(own ->
+            context.get(NodesApi.list()).stream()
+                .filter(node -> node.isManagerOrToBe() || node.id().equals(own.id()))
+                .allMatch(node -> node.description().level() >= Feature.HOST_IMAGES.level()))
         .map(own -> new HostEngine(context, own))
         .filter(engine -> engine.pushedImages().isPresent());
   }

@@ -71,32 +71,31 @@ public final class HostImages {
     var built = BuildGraph.of(app).builds().keySet();
     app.specs()
         .services()
-        .forEach(
-            (service, spec) -> {
-              var name = SpecJson.image(spec);
-              var old = deployed.stream().filter(it -> it.name().equals(service)).findFirst();
-              var pin = pin(app.name(), service, name, old);
-              // A service that only names another one's build follows that one.
-              var wish = wishes.apply(builderOf(app, service, name));
-              var supply = supply(app.name(), name, wish, pin, old);
-              switch (supply) {
-                case HOST -> services.put(service, pinned(spec, pin, old, built.contains(name)));
-                case SWARM -> rest.put(service, spec);
-                case PULL, BUILD -> {
-                  if (supply == Supply.PULL) {
-                    work.pulls().add(name);
-                  }
-                  if (supply == Supply.BUILD || (wish.build() != When.NEVER && !engine.has(name))) {
-                    work.builds().add(name);
-                  }
-                }
-                case NONE ->
-                    throw new UserError(
-                        Exit.FAILED,
-                        "No such image on this host: " + name,
-                        "pull, load or build it, or let `up` do that; no service was changed");
+        .forEach((service, spec) -> {
+          var name = SpecJson.image(spec);
+          var old = deployed.stream().filter(it -> it.name().equals(service)).findFirst();
+          var pin = pin(app.name(), service, name, old);
+          // A service that only names another one's build follows that one.
+          var wish = wishes.apply(builderOf(app, service, name));
+          var supply = supply(app.name(), name, wish, pin, old);
+          switch (supply) {
+            case HOST -> services.put(service, pinned(spec, pin, old, built.contains(name)));
+            case SWARM -> rest.put(service, spec);
+            case PULL, BUILD -> {
+              if (supply == Supply.PULL) {
+                work.pulls().add(name);
               }
-            });
+              if (supply == Supply.BUILD || (wish.build() != When.NEVER && !engine.has(name))) {
+                work.builds().add(name);
+              }
+            }
+            case NONE ->
+                throw new UserError(
+                    Exit.FAILED,
+                    "No such image on this host: " + name,
+                    "pull, load or build it, or let `up` do that; no service was changed");
+          }
+        });
     services.putAll(others.apply(app.specs().withServices(rest)).services());
     return new HostPlan(app.specs().withServices(services), work);
   }

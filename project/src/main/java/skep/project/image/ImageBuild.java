@@ -50,13 +50,12 @@ public record ImageBuild(
     var order = BuildGraph.of(app).wanting(names).inOrder();
     var place = node.map(it -> " on " + new BuildNodes(swarm, order).require(context, it).name());
     return order.stream()
-        .map(
-            build ->
-                "would build %s for %s%s, and update its services if it has changed"
-                    .formatted(
-                        String.join(", ", build.names()),
-                        String.join(", ", platforms(build, swarm.usable())),
-                        place.orElse("")))
+        .map(build ->
+            "would build %s for %s%s, and update its services if it has changed"
+                .formatted(
+                    String.join(", ", build.names()),
+                    String.join(", ", platforms(build, swarm.usable())),
+                    place.orElse("")))
         .sorted()
         .toList();
   }

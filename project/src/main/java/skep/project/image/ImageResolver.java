@@ -177,10 +177,9 @@ public final class ImageResolver {
         reasons.computeIfAbsent(response.error(), _ -> new ArrayList<>()).add(response.image());
       }
     }
-    reasons.forEach(
-        (reason, images) ->
-            context.warn(
-                "nodes use the tag of %s, without a digest: %s"
-                    .formatted(String.join(", ", images), reason)));
+    reasons.forEach((reason, images) ->
+        context.warn(
+            "nodes use the tag of %s, without a digest: %s"
+                .formatted(String.join(", ", images), reason)));
   }
 }

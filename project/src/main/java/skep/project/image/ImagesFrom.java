@@ -54,42 +54,38 @@ public final class ImagesFrom {
     lastRelease(context, source).ifPresent(it -> FailedRelease.confirm(context, source, it, asks));
     var pushed = new StackImages(context, source).all();
     var services = new TreeMap<>(app.specs().services());
-    tested.forEach(
-        (name, image) -> {
-          var spec = services.getOrDefault(name, Value.noFields());
-          var own = SpecJson.image(spec);
-          var reference = image.reference();
-          if (HostPins.isOne(reference)) {
-            throw new UserError(
-                Exit.FAILED,
-                "%s runs in place, and only its host has its image"
-                    .formatted(image.health().name()),
-                "release from a movable project, or give the image to a registry; nothing was changed");
-          }
-          var id = PushedImage.idIn(reference);
-          var stored = pushed.stream().filter(it -> id.equals(Optional.of(it.id()))).findFirst();
-          if (stored.filter(it -> StackImages.digest(it).isEmpty()).isPresent()) {
-            throw new UserError(
-                Exit.FAILED,
-                "only a deployer of %s may take its images; nothing was changed".formatted(source),
-                "release with a key for both projects, or as an administrator");
-          }
-          var built = stored.filter(_ -> isBuilt(app, own));
-          if (built.isPresent()) {
-            reference = own + "@" + built.get().digest();
-            named.accept(reference);
-            Optional.ofNullable(app.builds().get(name))
-                .flatMap(it -> BuildArguments.warning(built.get(), it, image.health().name()))
-                .ifPresent(context::warn);
-          }
-          var released = withImage(spec, reference, image.health().service());
-          services.put(
-              name,
-              reference.contains("@") ? released : withTag(context, released, image, deployed));
-          context.line(
-              "%s gets the image of %s: %s"
-                  .formatted(name, image.health().name(), image.reference()));
-        });
+    tested.forEach((name, image) -> {
+      var spec = services.getOrDefault(name, Value.noFields());
+      var own = SpecJson.image(spec);
+      var reference = image.reference();
+      if (HostPins.isOne(reference)) {
+        throw new UserError(
+            Exit.FAILED,
+            "%s runs in place, and only its host has its image".formatted(image.health().name()),
+            "release from a movable project, or give the image to a registry; nothing was changed");
+      }
+      var id = PushedImage.idIn(reference);
+      var stored = pushed.stream().filter(it -> id.equals(Optional.of(it.id()))).findFirst();
+      if (stored.filter(it -> StackImages.digest(it).isEmpty()).isPresent()) {
+        throw new UserError(
+            Exit.FAILED,
+            "only a deployer of %s may take its images; nothing was changed".formatted(source),
+            "release with a key for both projects, or as an administrator");
+      }
+      var built = stored.filter(_ -> isBuilt(app, own));
+      if (built.isPresent()) {
+        reference = own + "@" + built.get().digest();
+        named.accept(reference);
+        Optional.ofNullable(app.builds().get(name))
+            .flatMap(it -> BuildArguments.warning(built.get(), it, image.health().name()))
+            .ifPresent(context::warn);
+      }
+      var released = withImage(spec, reference, image.health().service());
+      services.put(
+          name, reference.contains("@") ? released : withTag(context, released, image, deployed));
+      context.line(
+          "%s gets the image of %s: %s".formatted(name, image.health().name(), image.reference()));
+    });
     return pins.pinned(app.specs().withServices(services), Resolve.NEVER);
   }
 

@@ -69,10 +69,9 @@ record LocalBuild(ProjectContext context, BuildGraph graph, Naming naming) {
           order.stream().flatMap(build -> ImageBuild.platforms(build, nodes).stream()).toList();
       if (needed.stream().anyMatch(builder::emulates)) {
         flag()
-            .map(
-                it ->
-                    "note: this machine may have to emulate %s, which is slow; %s builds on that node"
-                        .formatted(needed.getFirst(), it))
+            .map(it ->
+                "note: this machine may have to emulate %s, which is slow; %s builds on that node"
+                    .formatted(needed.getFirst(), it))
             .ifPresent(context::warn);
       }
       // The classic store holds one platform under a tag. The local platform is built last, so

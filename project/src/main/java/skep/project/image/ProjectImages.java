@@ -195,9 +195,8 @@ public final class ProjectImages {
   }
 
   private static void pin(Map<String, Value> services, String name, String reference) {
-    services.replaceAll(
-        (_, service) ->
-            imageOf(service).equals(name) ? SpecJson.withImage(service, reference) : service);
+    services.replaceAll((_, service) ->
+        imageOf(service).equals(name) ? SpecJson.withImage(service, reference) : service);
   }
 
   private static String imageOf(Value service) {

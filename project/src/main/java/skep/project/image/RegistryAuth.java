@@ -92,12 +92,11 @@ public final class RegistryAuth {
     var entries = config.get("auths").fields();
     var entry =
         Optional.ofNullable(entries.get(registry))
-            .or(
-                () ->
-                    entries.keySet().stream()
-                        .filter(key -> host(key).equals(host(registry)))
-                        .findFirst()
-                        .map(entries::get))
+            .or(() ->
+                entries.keySet().stream()
+                    .filter(key -> host(key).equals(host(registry)))
+                    .findFirst()
+                    .map(entries::get))
             .orElse(Value.noFields());
     if (entry.get("identitytoken").isTrue()) {
       return login("<token>", entry.get("identitytoken").text());

@@ -39,13 +39,11 @@ public record RegistryImages(StackImages pushed, List<Service> deployed) {
       var images = new RegistryImages(pushed, context.get(ServicesApi.ofStack(specs.stack())));
       specs
           .services()
-          .forEach(
-              (name, given) ->
-                  services.computeIfPresent(
-                      name,
-                      (_, spec) ->
-                          images.chosen(
-                              name, SpecJson.image(given), spec, always.containsKey(name))));
+          .forEach((name, given) ->
+              services.computeIfPresent(
+                  name,
+                  (_, spec) ->
+                      images.chosen(name, SpecJson.image(given), spec, always.containsKey(name))));
     }
     return specs.withServices(services);
   }
@@ -72,10 +70,9 @@ public record RegistryImages(StackImages pushed, List<Service> deployed) {
             : Optional.<ResolvedImage>empty();
     return found
         .or(() -> earlier)
-        .map(
-            registry ->
-                SpecJson.withLabel(
-                    ImageResolver.pinnedTo(spec, registry), ComposeLabels.REPLACES_IMAGE, id))
+        .map(registry ->
+            SpecJson.withLabel(
+                ImageResolver.pinnedTo(spec, registry), ComposeLabels.REPLACES_IMAGE, id))
         .orElse(spec);
   }
 
@@ -119,14 +116,13 @@ public record RegistryImages(StackImages pushed, List<Service> deployed) {
     return (own.isEmpty() ? users : own)
         .stream()
             .filter(spec -> pushedId.equals(spec.labels().get(ComposeLabels.REPLACES_IMAGE)))
-            .map(
-                spec ->
-                    new ResolvedImage(
-                        image,
-                        imageOf(spec).substring(image.length() + 1),
-                        spec.taskTemplate().placement().platforms(),
-                        false,
-                        ""))
+            .map(spec ->
+                new ResolvedImage(
+                    image,
+                    imageOf(spec).substring(image.length() + 1),
+                    spec.taskTemplate().placement().platforms(),
+                    false,
+                    ""))
             .findFirst();
   }
 

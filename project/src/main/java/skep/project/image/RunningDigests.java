@@ -26,18 +26,17 @@ public final class RunningDigests {
   public static StackSpecs applied(
       PlanContext context, StackSpecs specs, List<Service> deployed, Predicate<String> isCreated) {
     var services = new TreeMap<>(specs.services());
-    services.replaceAll(
-        (name, spec) -> {
-          var tagged = SpecJson.image(spec);
-          var model =
-              deployed.stream()
-                  .filter(service -> Stacks.runs(service, tagged))
-                  .min(Comparator.comparing(service -> !service.name().equals(name)));
-          if (model.isEmpty() || (model.get().name().equals(name) && !isCreated.test(name))) {
-            return spec;
-          }
-          return pinned(context, spec, model.get(), specs);
-        });
+    services.replaceAll((name, spec) -> {
+      var tagged = SpecJson.image(spec);
+      var model =
+          deployed.stream()
+              .filter(service -> Stacks.runs(service, tagged))
+              .min(Comparator.comparing(service -> !service.name().equals(name)));
+      if (model.isEmpty() || (model.get().name().equals(name) && !isCreated.test(name))) {
+        return spec;
+      }
+      return pinned(context, spec, model.get(), specs);
+    });
     return specs.withServices(services);
   }
 

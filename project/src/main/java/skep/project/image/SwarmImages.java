@@ -37,10 +37,9 @@ public record SwarmImages(List<ImageUse> images, List<Node> nodes) {
   void requireManagersUpgraded() {
     var old = nodes.stream().filter(node -> node.managerStatus().isPresent() && !knowsImages(node));
     old.findFirst()
-        .ifPresent(
-            node -> {
-              throw tooOld(node.name());
-            });
+        .ifPresent(node -> {
+          throw tooOld(node.name());
+        });
   }
 
   public static boolean knowsImages(Node node) {

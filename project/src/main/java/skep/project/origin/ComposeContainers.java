@@ -62,11 +62,12 @@ record ComposeContainers(String project, List<Value> containers, List<Value> tas
     }
     var writers = tasks.stream().filter(task -> twice.stream().anyMatch(it -> it.isIn(task)));
     return """
-        two versions of the data exist, and you have to choose one:
-          %s
-        To go on with skep's data, run `%s`%s. Compose's volumes remain. Do not choose this after an interrupted first copy, which leaves skep's data incomplete.
-        To take Compose's data, run `%s` as root. That sets skep's data aside in %s.
-        Then repeat this command"""
+    two versions of the data exist, and you have to choose one:
+      %s
+    To go on with skep's data, run `%s`%s. Compose's volumes remain. Do not choose this after an interrupted first copy, which leaves skep's data incomplete.
+    To take Compose's data, run `%s` as root. That sets skep's data aside in %s.
+    Then repeat this command\
+    """
         .formatted(
             joined(twice, AnonymousVolume::versions, "\n  "),
             command(List.of(), copies),

@@ -159,11 +159,10 @@ public final class OriginGuard {
     stored()
         .map(old -> old.selection().files())
         .filter(old -> notesFiles && doubts.isEmpty() && !old.equals(selection.files()))
-        .ifPresent(
-            old ->
-                context.warn(
-                    "note: %s was last deployed with %s, and now with %s"
-                        .formatted(stack, listed(old), listed(selection.files()))));
+        .ifPresent(old ->
+            context.warn(
+                "note: %s was last deployed with %s, and now with %s"
+                    .formatted(stack, listed(old), listed(selection.files()))));
     var location = stored().map(StackOrigin::location).filter(this::staysAt);
     imagesFrom.ifPresent(other -> source = Optional.of(lastCommitOf(other)));
     return Optional.of(
@@ -291,11 +290,10 @@ public final class OriginGuard {
   private List<String> relative(List<String> paths, Path directory) {
     var current = WorkingDirectory.of(environment);
     return paths.stream()
-        .map(
-            path ->
-                path.equals("-") || path.startsWith("/dev/fd/")
-                    ? "-"
-                    : directory.relativize(current.resolve(path).normalize()).toString())
+        .map(path ->
+            path.equals("-") || path.startsWith("/dev/fd/")
+                ? "-"
+                : directory.relativize(current.resolve(path).normalize()).toString())
         .toList();
   }
 

@@ -66,9 +66,8 @@ record MemberRestores(
     var all = clusters.values().stream().flatMap(List::stream).toList();
     options.members().forEach(name -> named(all, name));
     var empty = new TreeMap<String, List<String>>();
-    clusters.forEach(
-        (name, members) ->
-            chosen(name, members).ifPresent(own -> empty.put(name, wantedBeside(own, members))));
+    clusters.forEach((name, members) ->
+        chosen(name, members).ifPresent(own -> empty.put(name, wantedBeside(own, members))));
     empty.values().removeIf(List::isEmpty);
     return empty;
   }
@@ -79,11 +78,10 @@ record MemberRestores(
       var slots = new TreeMap<Integer, List<String>>();
       uses.stream()
           .filter(use -> use.service().equals(spec.name()) && !use.mount().readOnly())
-          .forEach(
-              use ->
-                  slots
-                      .computeIfAbsent(Math.max(1, use.slot()), _ -> new ArrayList<>())
-                      .add(use.volume()));
+          .forEach(use ->
+              slots
+                  .computeIfAbsent(Math.max(1, use.slot()), _ -> new ArrayList<>())
+                  .add(use.volume()));
       var service =
           spec.name()
               .substring(spec.labels().getOrDefault(ClusterObject.STACK_LABEL, "").length() + 1);
@@ -157,12 +155,11 @@ record MemberRestores(
     members.forEach(member -> ui.warn("  " + member.service() + "  " + backupText(member)));
     var name =
         ui.chooseMember()
-            .orElseThrow(
-                () ->
-                    new UserError(
-                        Exit.NEEDS_CONFIRMATION,
-                        "no member of cluster %s was chosen%s".formatted(cluster, UNCHANGED),
-                        "name the one that starts as the primary with %s SERVICE".formatted(FLAG)));
+            .orElseThrow(() ->
+                new UserError(
+                    Exit.NEEDS_CONFIRMATION,
+                    "no member of cluster %s was chosen%s".formatted(cluster, UNCHANGED),
+                    "name the one that starts as the primary with %s SERVICE".formatted(FLAG)));
     return named(members, name);
   }
 
@@ -202,11 +199,10 @@ record MemberRestores(
 
   private String backupText(Candidate member) {
     return member.volumes().stream()
-        .map(
-            volume ->
-                wanted.contains(volume)
-                    ? newest(volume).map(describe).orElse("no snapshot")
-                    : "has data")
+        .map(volume ->
+            wanted.contains(volume)
+                ? newest(volume).map(describe).orElse("no snapshot")
+                : "has data")
         .distinct()
         .collect(Collectors.joining("; "));
   }

@@ -58,12 +58,8 @@ record NestedRestores(List<RestoreStep> steps, List<NodeDirectory> directories) 
   /// The steps, split so that each restores directories of one depth, outer ones first.
   List<RestoreStep> ordered() {
     return steps.stream()
-        .flatMap(
-            step ->
-                step.names().keySet().stream()
-                    .map(this::depth)
-                    .distinct()
-                    .map(it -> part(step, it)))
+        .flatMap(step ->
+            step.names().keySet().stream().map(this::depth).distinct().map(it -> part(step, it)))
         .sorted(Comparator.comparingLong(step -> depth(step.names().firstKey())))
         .toList();
   }

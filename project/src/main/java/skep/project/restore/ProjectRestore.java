@@ -290,13 +290,12 @@ public final class ProjectRestore {
             context.ui(),
             this::describe)
         .startingEmpty(SpecJson.read(specs).values())
-        .forEach(
-            (cluster, volumes) -> {
-              volumes.forEach(wanted::remove);
-              context.line(
-                  "cluster %s continues from the data of one member; starting empty once that is healthy: %s"
-                      .formatted(cluster, String.join(", ", volumes)));
-            });
+        .forEach((cluster, volumes) -> {
+          volumes.forEach(wanted::remove);
+          context.line(
+              "cluster %s continues from the data of one member; starting empty once that is healthy: %s"
+                  .formatted(cluster, String.join(", ", volumes)));
+        });
   }
 
   /// An empty file that a task mounts may be empty by design.
@@ -449,19 +448,17 @@ public final class ProjectRestore {
     return volume.copies(CopyRole.HOME).stream()
         .filter(home -> !List.of(CopyInfo.READY, CopyInfo.REMOVED).contains(home.nodeState()))
         .findFirst()
-        .map(
-            home ->
-                "its data is on %1$s, which is %2$s; if that host is lost for good, power it off and run `skep node rm --force %1$s` first"
-                    .formatted(home.node(), home.nodeState()));
+        .map(home ->
+            "its data is on %1$s, which is %2$s; if that host is lost for good, power it off and run `skep node rm --force %1$s` first"
+                .formatted(home.node(), home.nodeState()));
   }
 
   private boolean isFile(String name) {
     return vacant.stream().anyMatch(file -> file.name().equals(name))
         || data.items().stream()
-            .anyMatch(
-                item ->
-                    item.kind() == DataKind.FILE
-                        && ProjectVolume.nameOfHostFile(item.name()).equals(name));
+            .anyMatch(item ->
+                item.kind() == DataKind.FILE
+                    && ProjectVolume.nameOfHostFile(item.name()).equals(name));
   }
 
   /// In place, a volume outlasts the deletion of its directory. One that a service mounts may be

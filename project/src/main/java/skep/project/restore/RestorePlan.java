@@ -82,9 +82,8 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
       var meant = uses.stream().anyMatch(use -> use.volume().equals(former)) ? name : former;
       var newest =
           snapshots.reversed().stream()
-              .filter(
-                  found ->
-                      found.snapshot().volumes().stream().anyMatch(List.of(name, meant)::contains))
+              .filter(found ->
+                  found.snapshot().volumes().stream().anyMatch(List.of(name, meant)::contains))
               .findFirst();
       if (newest.isPresent()) {
         names.put(name, newest.get().snapshot().volumes().contains(meant) ? meant : name);
@@ -117,31 +116,28 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
           };
       var node = node(tied, homes, bySource.keySet(), takes);
       node.ifPresent(it -> tied.forEach(use -> placed.put(use.volume(), it.id())));
-      bySource.forEach(
-          (source, volumes) -> {
-            if (node.isEmpty()) {
-              var why = refusals.isEmpty() ? noNode(tied) : String.join("; ", refusals);
-              volumes.forEach(name -> obstacles.put(name, why));
-              return;
-            }
-            var own = new TreeMap<>(names);
-            own.keySet().retainAll(volumes);
-            var bound = bound(tied, volumes);
-            // An older node would restore into a plain volume, which then hides the directory.
-            if (node.get().description().level() < Feature.RESTORED_DIRECTORIES.level()) {
-              bound.forEach(
-                  it ->
-                      obstacles.put(
-                          it.name(),
-                          "it is a host directory; upgrade skep on " + node.get().name()));
-            }
-            if (ProjectVolume.hostFile(own.firstKey()).isPresent()
-                && node.get().description().level() < Feature.FILE_BACKUPS.level()) {
+      bySource.forEach((source, volumes) -> {
+        if (node.isEmpty()) {
+          var why = refusals.isEmpty() ? noNode(tied) : String.join("; ", refusals);
+          volumes.forEach(name -> obstacles.put(name, why));
+          return;
+        }
+        var own = new TreeMap<>(names);
+        own.keySet().retainAll(volumes);
+        var bound = bound(tied, volumes);
+        // An older node would restore into a plain volume, which then hides the directory.
+        if (node.get().description().level() < Feature.RESTORED_DIRECTORIES.level()) {
+          bound.forEach(it ->
               obstacles.put(
-                  own.firstKey(), "it is a single file; upgrade skep on " + node.get().name());
-            }
-            steps.add(new RestoreStep(source, own, bound, List.of(), node.get()));
-          });
+                  it.name(), "it is a host directory; upgrade skep on " + node.get().name()));
+        }
+        if (ProjectVolume.hostFile(own.firstKey()).isPresent()
+            && node.get().description().level() < Feature.FILE_BACKUPS.level()) {
+          obstacles.put(
+              own.firstKey(), "it is a single file; upgrade skep on " + node.get().name());
+        }
+        steps.add(new RestoreStep(source, own, bound, List.of(), node.get()));
+      });
     }
     var nested = NestedRestores.of(uses, steps);
     nested.obstacles().forEach(obstacles::putIfAbsent);
@@ -173,10 +169,9 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
   private static List<VolumeCreation> bound(List<DataUse> uses, List<String> volumes) {
     return uses.stream()
         .filter(use -> volumes.contains(use.volume()) && isBound(use))
-        .map(
-            use ->
-                new VolumeCreation(
-                    use.volume(), "", DataMounts.spec(use.mount()).options(), new TreeMap<>(), ""))
+        .map(use ->
+            new VolumeCreation(
+                use.volume(), "", DataMounts.spec(use.mount()).options(), new TreeMap<>(), ""))
         .distinct()
         .toList();
   }
@@ -219,10 +214,9 @@ record RestorePlan(List<RestoreStep> steps, SortedMap<String, String> obstacles)
     sources.forEach(source -> nodes.retainAll(source.nodes()));
     nodes.removeIf(node -> node.spec().availability() != Availability.ACTIVE);
     for (var use : tied) {
-      nodes.removeIf(
-          node ->
-              !Constraint.allMet(use.constraints(), node)
-                  || !homes.getOrDefault(use.volume(), node.id()).equals(node.id()));
+      nodes.removeIf(node ->
+          !Constraint.allMet(use.constraints(), node)
+              || !homes.getOrDefault(use.volume(), node.id()).equals(node.id()));
     }
     int slot = tied.stream().mapToInt(use -> Math.max(use.slot(), 1)).min().orElse(1);
     Collections.rotate(nodes, 1 - slot);

@@ -49,10 +49,9 @@ record RestorePoint(
         doubt.get().warn(ui);
       } else if (doubt.isPresent()) {
         var later = listed.subList(listed.indexOf(asked(doubt.get())) + 1, listed.size());
-        usable.removeIf(
-            found ->
-                later.contains(found.snapshot())
-                    && found.snapshot().volumes().stream().anyMatch(volumes::contains));
+        usable.removeIf(found ->
+            later.contains(found.snapshot())
+                && found.snapshot().volumes().stream().anyMatch(volumes::contains));
       }
     }
     return planner.apply(usable);
@@ -126,10 +125,9 @@ record RestorePoint(
   /// @param until the time that selects `earlier`
   private static UserError notChosen(Optional<Instant> until, String earlier) {
     var first =
-        until.map(
-            time ->
-                "%s with --restore-at %s, or "
-                    .formatted(earlier, time.truncatedTo(ChronoUnit.SECONDS)));
+        until.map(time ->
+            "%s with --restore-at %s, or "
+                .formatted(earlier, time.truncatedTo(ChronoUnit.SECONDS)));
     return new UserError(
         Exit.NEEDS_CONFIRMATION,
         "no snapshot was chosen; nothing was restored or started",

@@ -32,9 +32,8 @@ record RestoredProject(ProjectContext context, Map<String, ServiceSpec> specs, L
   private Optional<DumpLoad> load(DataUse use) {
     var spec = Objects.requireNonNull(specs.get(use.service()));
     return use.labels()
-        .or(
-            () ->
-                ProjectBackup.of(spec.labels()).map(it -> it.optionsFor(it.methodOf(use.mount()))))
+        .or(() ->
+            ProjectBackup.of(spec.labels()).map(it -> it.optionsFor(it.methodOf(use.mount()))))
         .map(BackupOptions::plan)
         .filter(plan -> plan.service().isEmpty() || plan.service().equals(spec.name()))
         .flatMap(BackupPlan::loadCommand)

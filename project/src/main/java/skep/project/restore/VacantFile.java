@@ -69,9 +69,8 @@ record VacantFile(String path, DataUse use, Optional<String> directory) {
     return data.items().stream()
         .filter(DataItem::needsBackup)
         .flatMap(item -> InPlaceVolumes.directory(item.name()).stream())
-        .anyMatch(
-            outer ->
-                !outer.equals(path) && DataMounts.isWithin(path, outer) && !passesLinkIn(outer));
+        .anyMatch(outer ->
+            !outer.equals(path) && DataMounts.isWithin(path, outer) && !passesLinkIn(outer));
   }
 
   private boolean passesLinkIn(String directory) {
@@ -126,10 +125,9 @@ record VacantFile(String path, DataUse use, Optional<String> directory) {
   List<String> users(List<Task> tasks) {
     return tasks.stream()
         .filter(Task::isLive)
-        .filter(
-            task ->
-                task.spec().containerSpec().mounts().stream()
-                    .anyMatch(mount -> mount.source().equals(path)))
+        .filter(task ->
+            task.spec().containerSpec().mounts().stream()
+                .anyMatch(mount -> mount.source().equals(path)))
         .map(Task::serviceName)
         .distinct()
         .sorted()

@@ -138,13 +138,12 @@ final class ProgressFeed implements AutoCloseable {
   Optional<RolloutJudge> judge(String id) {
     var known = Map.copyOf(nodes);
     return Optional.ofNullable(services.get(id))
-        .map(
-            service ->
-                new RolloutJudge(
-                    service,
-                    tasksOfService.getOrDefault(id, List.of()),
-                    node -> Optional.ofNullable(known.get(node)),
-                    pacer.now()));
+        .map(service ->
+            new RolloutJudge(
+                service,
+                tasksOfService.getOrDefault(id, List.of()),
+                node -> Optional.ofNullable(known.get(node)),
+                pacer.now()));
   }
 
   /// The next refresh connects again.

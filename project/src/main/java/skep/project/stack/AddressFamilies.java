@@ -62,12 +62,10 @@ public final class AddressFamilies {
           .add(port.publishedPort() == 0 ? port.target() : port.published());
       ports.add(given.with(PortSpec.HOST_IPS, Value.ofTexts(List.of())));
     }
-    widened.forEach(
-        (addresses, numbers) ->
-            context.warn(
-                "warning: port %s of %s is open on all addresses, not only on %s, until skep on %s is upgraded; run `skep bootstrap apply`, then deploy again"
-                    .formatted(
-                        String.join(", ", numbers), name, addresses, String.join(", ", older))));
+    widened.forEach((addresses, numbers) ->
+        context.warn(
+            "warning: port %s of %s is open on all addresses, not only on %s, until skep on %s is upgraded; run `skep bootstrap apply`, then deploy again"
+                .formatted(String.join(", ", numbers), name, addresses, String.join(", ", older))));
     return spec.with(PORTS, new Value.Items(ports));
   }
 

@@ -44,12 +44,11 @@ public final class FileFaults {
       var key = warning.path().replaceFirst("^services\\.[^.]+\\.", "") + ": " + warning.message();
       alike.computeIfAbsent(key, _ -> new ArrayList<>()).add(warning);
     }
-    alike.forEach(
-        (text, all) ->
-            context.warn(
-                all.size() == 1
-                    ? "warning: " + all.getFirst()
-                    : "warning: %s and %d more: %s"
-                        .formatted(all.getFirst().place(), all.size() - 1, text)));
+    alike.forEach((text, all) ->
+        context.warn(
+            all.size() == 1
+                ? "warning: " + all.getFirst()
+                : "warning: %s and %d more: %s"
+                    .formatted(all.getFirst().place(), all.size() - 1, text)));
   }
 }

@@ -91,18 +91,17 @@ public final class StackBasis {
     state = snapshot.load(stack, reads);
     if (before.isPresent() && state.isPresent()) {
       rival(before.get(), state.get(), isIncluded)
-          .ifPresent(
-              other -> {
-                throw new UserError(
-                    Exit.CONFLICT,
-                    "%s was %s while this command ran (%s); nothing was changed"
-                        .formatted(
-                            stack,
-                            other.cause() == DeploymentCause.ROLLBACK ? "rolled back" : "deployed",
-                            describe(other)),
-                    "see `skep releases -p %s`; to replace it with your version, run this command again"
-                        .formatted(stack));
-              });
+          .ifPresent(other -> {
+            throw new UserError(
+                Exit.CONFLICT,
+                "%s was %s while this command ran (%s); nothing was changed"
+                    .formatted(
+                        stack,
+                        other.cause() == DeploymentCause.ROLLBACK ? "rolled back" : "deployed",
+                        describe(other)),
+                "see `skep releases -p %s`; to replace it with your version, run this command again"
+                    .formatted(stack));
+          });
     }
   }
 

@@ -140,17 +140,16 @@ final class AddressClashes {
     report
         .inFile(at)
         .fields()
-        .forEach(
-            (label, given) -> {
-              var name = movedLabel(label, hosts);
-              var value = movedValue(label, given.text(), hosts);
-              if (!name.equals(label)) {
-                report.patch.reset(path(at, label));
-              }
-              if (!name.equals(label) || !value.equals(given.text())) {
-                report.patch.put(path(at, name), Value.of(value));
-              }
-            });
+        .forEach((label, given) -> {
+          var name = movedLabel(label, hosts);
+          var value = movedValue(label, given.text(), hosts);
+          if (!name.equals(label)) {
+            report.patch.reset(path(at, label));
+          }
+          if (!name.equals(label) || !value.equals(given.text())) {
+            report.patch.put(path(at, name), Value.of(value));
+          }
+        });
   }
 
   private String movedLabel(String label, SortedMap<String, String> hosts) {

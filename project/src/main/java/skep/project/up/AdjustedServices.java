@@ -65,19 +65,16 @@ final class AdjustedServices {
     overrides.scale().forEach((key, replicas) -> scale(services, key, replicas));
     overrides
         .oneOff()
-        .ifPresent(
-            run ->
-                services.computeIfPresent(
-                    name(run.key()), (_, spec) -> withMounts(spec, run.mounts())));
+        .ifPresent(run ->
+            services.computeIfPresent(
+                name(run.key()), (_, spec) -> withMounts(spec, run.mounts())));
     overrides
         .watch()
-        .ifPresent(
-            watch ->
-                services.replaceAll(
-                    (name, spec) ->
-                        runsOnce(watch, name, spec)
-                            ? SpecJson.withRestartCondition(spec, RestartCondition.NONE)
-                            : spec));
+        .ifPresent(watch ->
+            services.replaceAll((name, spec) ->
+                runsOnce(watch, name, spec)
+                    ? SpecJson.withRestartCondition(spec, RestartCondition.NONE)
+                    : spec));
     var specs = EngineLabels.fitted(context, app.specs().withServices(services), overrides);
     var builds = new TreeMap<>(app.builds());
     boolean hasBases =

@@ -44,14 +44,13 @@ final class ClashReport {
   /// The keys under `volumes`, `networks`, `secrets` or `configs` that mean this name in the swarm.
   List<String> keysOf(String kind, String stack, String name) {
     return inFile(List.of(kind)).fields().entrySet().stream()
-        .filter(
-            each ->
-                name.equals(
-                    each.getValue().get("name").isTrue()
-                        ? each.getValue().get("name").text()
-                        : each.getValue().get("external").isTrue()
-                            ? each.getKey()
-                            : stack + "_" + each.getKey()))
+        .filter(each ->
+            name.equals(
+                each.getValue().get("name").isTrue()
+                    ? each.getValue().get("name").text()
+                    : each.getValue().get("external").isTrue()
+                        ? each.getKey()
+                        : stack + "_" + each.getKey()))
         .map(each -> each.getKey())
         .toList();
   }

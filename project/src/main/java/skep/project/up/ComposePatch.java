@@ -86,12 +86,11 @@ final class ComposePatch {
   }
 
   private void write(StringBuilder text, String indent) {
-    fields.forEach(
-        (key, node) -> {
-          text.append(indent).append(YamlText.write(Value.of(key)).strip()).append(':');
-          text.append(node.rest.isEmpty() ? "" : " " + node.rest).append('\n');
-          node.write(text, indent + "  ");
-        });
+    fields.forEach((key, node) -> {
+      text.append(indent).append(YamlText.write(Value.of(key)).strip()).append(':');
+      text.append(node.rest.isEmpty() ? "" : " " + node.rest).append('\n');
+      node.write(text, indent + "  ");
+    });
     items.forEach(item -> text.append(indent).append("- ").append(item).append('\n'));
   }
 }

@@ -184,15 +184,12 @@ public final class EditedFiles {
         .filter(use -> use.service().equals(service))
         .forEach(use -> found.put(target(use), use.source()));
     var directory = Utf8Paths.of(project.directory());
-    found.replaceAll(
-        (_, source) -> {
-          var path = directory.resolve(Utf8Paths.of(source)).normalize();
-          var shown =
-              path.startsWith(directory) || !source.startsWith("/")
-                  ? directory.relativize(path)
-                  : path;
-          return new ProjectVolume(Utf8Paths.text(shown), false).display();
-        });
+    found.replaceAll((_, source) -> {
+      var path = directory.resolve(Utf8Paths.of(source)).normalize();
+      var shown =
+          path.startsWith(directory) || !source.startsWith("/") ? directory.relativize(path) : path;
+      return new ProjectVolume(Utf8Paths.text(shown), false).display();
+    });
     return found;
   }
 
@@ -200,15 +197,14 @@ public final class EditedFiles {
   private Value withLocalMounts(String service) {
     var local = SpecJson.mounts(app.specs().services().getOrDefault(service, Value.nothing()));
     var mounts = new ArrayList<>(SpecJson.mounts(live(service)));
-    mounts.replaceAll(
-        old ->
-            isCopy(old.parsed()) && sourcesOf(service).containsKey(old.target())
-                ? local.stream()
-                    .filter(mount -> mount.target().equals(old.target()))
-                    .filter(mount -> mount.parsed().readOnly() == old.parsed().readOnly())
-                    .findFirst()
-                    .orElse(old)
-                : old);
+    mounts.replaceAll(old ->
+        isCopy(old.parsed()) && sourcesOf(service).containsKey(old.target())
+            ? local.stream()
+                .filter(mount -> mount.target().equals(old.target()))
+                .filter(mount -> mount.parsed().readOnly() == old.parsed().readOnly())
+                .findFirst()
+                .orElse(old)
+            : old);
     return mounts.isEmpty() ? live(service) : SpecJson.withMounts(live(service), mounts);
   }
 

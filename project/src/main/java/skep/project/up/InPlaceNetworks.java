@@ -140,10 +140,9 @@ record InPlaceNetworks(
       reserved.merge(fixed.network(), fixed.address(), (all, one) -> all + "," + one);
     }
     var networks = new TreeMap<>(specs.networks());
-    reserved.forEach(
-        (name, all) ->
-            networks.computeIfPresent(
-                name, (_, spec) -> SpecJson.withLabel(spec, ComposeLabels.RESERVED, all)));
+    reserved.forEach((name, all) ->
+        networks.computeIfPresent(
+            name, (_, spec) -> SpecJson.withLabel(spec, ComposeLabels.RESERVED, all)));
     ipv6Networks.forEach(name -> networks.computeIfPresent(name, InPlaceNetworks::withIpv6));
     return new StackSpecs(
         specs.stack(), networks, specs.secrets(), specs.configs(), services, specs.warnings());

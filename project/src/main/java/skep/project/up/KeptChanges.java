@@ -60,9 +60,8 @@ public record KeptChanges(
       var lost =
           ServiceSetting.of(service.spec(), networkNames(context)).values().stream()
               .filter(setting -> names.contains(setting.name()))
-              .filter(
-                  setting ->
-                      setting.kind() != SettingKind.IMAGE && setting.kind() != SettingKind.FIELD)
+              .filter(setting ->
+                  setting.kind() != SettingKind.IMAGE && setting.kind() != SettingKind.FIELD)
               .map(KeptChanges::shown)
               .collect(joining(", "));
       if (!lost.isEmpty()) {
@@ -83,24 +82,23 @@ public record KeptChanges(
   }
 
   public void show(PlanContext context) {
-    merges.forEach(
-        (name, merge) -> {
-          var overruled = merge.overruled().stream().filter(each -> !isStart(each)).toList();
-          if (!overruled.isEmpty()) {
-            context.warn(
-                "warning: the file overrules what was set by command in %s: %s"
-                    .formatted(
-                        name, overruled.stream().map(KeptChanges::shown).collect(joining(", "))));
-          }
-          if (!merge.kept().isEmpty()) {
-            context.line(
-                "%s %s what was set by command: %s"
-                    .formatted(
-                        name,
-                        resets ? "drops" : "keeps",
-                        merge.kept().stream().map(KeptChanges::shown).collect(joining(", "))));
-          }
-        });
+    merges.forEach((name, merge) -> {
+      var overruled = merge.overruled().stream().filter(each -> !isStart(each)).toList();
+      if (!overruled.isEmpty()) {
+        context.warn(
+            "warning: the file overrules what was set by command in %s: %s"
+                .formatted(
+                    name, overruled.stream().map(KeptChanges::shown).collect(joining(", "))));
+      }
+      if (!merge.kept().isEmpty()) {
+        context.line(
+            "%s %s what was set by command: %s"
+                .formatted(
+                    name,
+                    resets ? "drops" : "keeps",
+                    merge.kept().stream().map(KeptChanges::shown).collect(joining(", "))));
+      }
+    });
     var lines = KeptLines.of(files.stack(), merges.values());
     if (!lines.isEmpty() && !resets) {
       context.line("`skep up --reset` drops that. These lines would put it into the file:");

@@ -29,13 +29,12 @@ record LocalNetwork(
     var containers = new TreeMap<String, List<String>>();
     json.get("Containers")
         .fields()
-        .forEach(
-            (id, place) ->
-                containers.put(
-                    id,
-                    List.of(
-                        IpRange.withoutLength(place.get("IPv4Address").text()),
-                        IpRange.withoutLength(place.get("IPv6Address").text()))));
+        .forEach((id, place) ->
+            containers.put(
+                id,
+                List.of(
+                    IpRange.withoutLength(place.get("IPv4Address").text()),
+                    IpRange.withoutLength(place.get("IPv6Address").text()))));
     var labels = json.get("Labels");
     return Optional.of(
         new LocalNetwork(

@@ -38,13 +38,12 @@ final class OutdatedServices {
     }
     var specs = new TreeMap<>(wanted.services());
     // As a restart, the preview is not refused for a paused container.
-    existing.forEach(
-        old ->
-            specs.computeIfPresent(
-                old.name(),
-                (_, spec) ->
-                    SpecJson.withoutLabels(
-                        SpecJson.restarted(spec, old.spec()), ComposeLabels.CREATED::equals)));
+    existing.forEach(old ->
+        specs.computeIfPresent(
+            old.name(),
+            (_, spec) ->
+                SpecJson.withoutLabels(
+                    SpecJson.restarted(spec, old.spec()), ComposeLabels.CREATED::equals)));
     var changes = preview.apply(wanted.withServices(specs)).changes();
     var outdated = new ArrayList<Service>();
     for (var old : existing) {

@@ -50,13 +50,12 @@ record ProjectCopies(
     var theirs = new TreeMap<String, String>();
     swarm.stream()
         .filter(service -> service.name().startsWith(stack + "_") && service.stack().equals(stack))
-        .forEach(
-            service ->
-                put(
-                    theirs,
-                    stack,
-                    service.name(),
-                    service.spec().taskTemplate().containerSpec().image()));
+        .forEach(service ->
+            put(
+                theirs,
+                stack,
+                service.name(),
+                service.spec().taskTemplate().containerSpec().image()));
     var ours = new TreeMap<String, String>();
     app.specs()
         .services()

@@ -128,13 +128,12 @@ public final class ProjectUp {
       } catch (OutdatedPlan _) {
         planner = Optional.empty();
         target.retry();
-        shownStack.ifPresent(
-            stack ->
-                planContext
-                    .ui()
-                    .warn(
-                        "note: %s has changed meanwhile; planning again"
-                            .formatted(stack.specs().stack())));
+        shownStack.ifPresent(stack ->
+            planContext
+                .ui()
+                .warn(
+                    "note: %s has changed meanwhile; planning again"
+                        .formatted(stack.specs().stack())));
       }
     }
   }

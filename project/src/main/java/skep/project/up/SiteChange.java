@@ -87,11 +87,10 @@ public record SiteChange(String stack, Optional<InPlaceSite> before, Optional<In
   List<VolumeInfo> volumes(PlanContext context) {
     var prefix = before.orElseThrow().directory() + "/";
     return context.get(VolumesApi.list()).stream()
-        .filter(
-            volume ->
-                InPlaceVolumes.directory(volume.name())
-                    .filter(path -> (path + "/").startsWith(prefix))
-                    .isPresent())
+        .filter(volume ->
+            InPlaceVolumes.directory(volume.name())
+                .filter(path -> (path + "/").startsWith(prefix))
+                .isPresent())
         .filter(volume -> volume.services().stream().allMatch(it -> it.startsWith(stack + "_")))
         .toList();
   }

@@ -90,7 +90,8 @@ record SiteChoice(
           %1$s mounts paths of its directory, and this machine is a node.
             In place:  services use the directory itself, as under Docker Compose, and stay on this node.
             Otherwise: they use copies and can move to other nodes, but the directory never gets their data.
-          --in-place and --no-in-place answer this in advance."""
+          --in-place and --no-in-place answer this in advance.\
+          """
               .formatted(app.name()));
       wish = context.answer(new Question.InPlace()) ? SiteWish.IN_PLACE : SiteWish.NOT_IN_PLACE;
     }
@@ -131,10 +132,9 @@ record SiteChoice(
         && !exists(app, deployed)
         && copies(app).isEmpty()
         && here.find()
-            .filter(
-                node ->
-                    OlderNodes.of(context).withoutInPlace(node).isEmpty()
-                        && here.sees(node, here.directory(app)))
+            .filter(node ->
+                OlderNodes.of(context).withoutInPlace(node).isEmpty()
+                    && here.sees(node, here.directory(app)))
             .isPresent();
   }
 
@@ -143,11 +143,10 @@ record SiteChoice(
         .flatMap(spec -> SpecJson.mounts(spec).stream())
         .filter(mount -> mount.parsed().type().equals("bind"))
         .map(mount -> Utf8Paths.of(mount.source()))
-        .anyMatch(
-            path ->
-                !path.isAbsolute()
-                    || WorkingDirectory.withoutLink(path, context.environment())
-                        .startsWith(here.directory(app)));
+        .anyMatch(path ->
+            !path.isAbsolute()
+                || WorkingDirectory.withoutLink(path, context.environment())
+                    .startsWith(here.directory(app)));
   }
 
   private List<CopiedPath> copies(ComposeApp app) {
@@ -157,12 +156,11 @@ record SiteChoice(
   private InPlaceSite establish(ComposeApp app) {
     var node =
         here.find()
-            .orElseThrow(
-                () ->
-                    refusal(
-                        "a project runs in place only if the command runs on a node, and this one reaches the swarm through "
-                            + context.place(),
-                        "put the project on a node, and run the command there"));
+            .orElseThrow(() ->
+                refusal(
+                    "a project runs in place only if the command runs on a node, and this one reaches the swarm through "
+                        + context.place(),
+                    "put the project on a node, and run the command there"));
     var old = OlderNodes.of(context).withoutInPlace(node);
     if (!old.isEmpty()) {
       throw refusal(

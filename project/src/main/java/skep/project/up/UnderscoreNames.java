@@ -27,21 +27,20 @@ public final class UnderscoreNames {
   static StackSpecs added(
       PlanContext context, StackSpecs specs, List<Service> deployed, boolean areWanted) {
     var services = new TreeMap<>(specs.services());
-    services.replaceAll(
-        (service, spec) -> {
-          var name = service + "_1";
-          var old = deployed.stream().filter(each -> each.name().equals(service)).findFirst();
-          if (SpecJson.read(spec).labels().containsKey(ComposeLabels.CONTAINER_NAME)) {
-            return spec;
-          } else if (old.map(each -> hasByFlag(each.spec(), name)).orElse(areWanted)) {
-            return SpecJson.withLabel(spec, ComposeLabels.CONTAINER_NAME, name);
-          } else if (areWanted) {
-            context.warn(
-                "warning: --compatibility renames no container of %s, which exists already; `down` and `up` do"
-                    .formatted(service));
-          }
-          return spec;
-        });
+    services.replaceAll((service, spec) -> {
+      var name = service + "_1";
+      var old = deployed.stream().filter(each -> each.name().equals(service)).findFirst();
+      if (SpecJson.read(spec).labels().containsKey(ComposeLabels.CONTAINER_NAME)) {
+        return spec;
+      } else if (old.map(each -> hasByFlag(each.spec(), name)).orElse(areWanted)) {
+        return SpecJson.withLabel(spec, ComposeLabels.CONTAINER_NAME, name);
+      } else if (areWanted) {
+        context.warn(
+            "warning: --compatibility renames no container of %s, which exists already; `down` and `up` do"
+                .formatted(service));
+      }
+      return spec;
+    });
     return specs.withServices(services);
   }
 

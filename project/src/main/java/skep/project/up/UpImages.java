@@ -82,9 +82,8 @@ final class UpImages {
   /// The specs with the images that this run has pushed, and those of [#keep].
   StackSpecs completed(StackSpecs specs) {
     var services = new TreeMap<>(built.withPushed(specs).services());
-    kept.forEach(
-        (name, image) ->
-            services.computeIfPresent(name, (_, spec) -> SpecJson.withImage(spec, image)));
+    kept.forEach((name, image) ->
+        services.computeIfPresent(name, (_, spec) -> SpecJson.withImage(spec, image)));
     return specs.withServices(services);
   }
 
@@ -180,10 +179,8 @@ final class UpImages {
     var pulled = new TreeMap<>(specs.services());
     pulled
         .entrySet()
-        .removeIf(
-            each ->
-                !options.isNamed(specs.stack(), each.getKey())
-                    && !Stacks.isOneShot(each.getValue()));
+        .removeIf(each ->
+            !options.isNamed(specs.stack(), each.getKey()) && !Stacks.isOneShot(each.getValue()));
     var kept = new TreeMap<>(specs.services());
     kept.keySet().removeAll(pulled.keySet());
     var all =

@@ -71,13 +71,11 @@ final class UpOmissions {
     var services = new TreeMap<>(specs.services());
     for (var network : context.get(NetworksApi.list())) {
       if (shared.contains(network.name())) {
-        services.replaceAll(
-            (name, spec) ->
-                isOnlyWay(specs, parsed, name, network)
-                    ? spec
-                    : SpecJson.withAliases(
-                        spec,
-                        use -> freeAliases(context, specs.stack(), name, use, network, swarm)));
+        services.replaceAll((name, spec) ->
+            isOnlyWay(specs, parsed, name, network)
+                ? spec
+                : SpecJson.withAliases(
+                    spec, use -> freeAliases(context, specs.stack(), name, use, network, swarm)));
       }
     }
     return specs.withServices(services);
@@ -122,10 +120,9 @@ final class UpOmissions {
   private static boolean hasName(Service service, Network network, String name) {
     return service.spec().taskTemplate().networks().stream()
         .filter(use -> use.target().equals(network.id()))
-        .anyMatch(
-            use ->
-                service.name().equalsIgnoreCase(name)
-                    || use.aliases().stream().anyMatch(name::equalsIgnoreCase));
+        .anyMatch(use ->
+            service.name().equalsIgnoreCase(name)
+                || use.aliases().stream().anyMatch(name::equalsIgnoreCase));
   }
 
   private static List<String> networksOf(ServiceSpec spec) {

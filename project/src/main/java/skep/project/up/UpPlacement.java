@@ -43,10 +43,8 @@ final class UpPlacement {
     var own = devices(spec);
     var lacking =
         nodes.stream()
-            .filter(
-                node ->
-                    node.paths().stream()
-                        .anyMatch(path -> own.contains(path.path()) && !path.exists()))
+            .filter(node ->
+                node.paths().stream().anyMatch(path -> own.contains(path.path()) && !path.exists()))
             .map(NodeSources::nodeId)
             .sorted()
             .toList();

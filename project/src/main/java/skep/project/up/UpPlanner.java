@@ -229,11 +229,10 @@ final class UpPlanner {
   private List<String> leftOutServices() {
     return deployed.stream()
         .map(Service::name)
-        .filter(
-            name ->
-                app.specs().services().containsKey(name)
-                    ? adjusted.withholds(name)
-                    : !options.prunes() || app.omitted().contains(name))
+        .filter(name ->
+            app.specs().services().containsKey(name)
+                ? adjusted.withholds(name)
+                : !options.prunes() || app.omitted().contains(name))
         .toList();
   }
 

@@ -91,9 +91,8 @@ public record UpRestarts(SortedMap<String, Service> services) {
   /// The specs with a higher count of restarts for these services.
   StackSpecs addedTo(StackSpecs specs) {
     var all = new TreeMap<>(specs.services());
-    services.forEach(
-        (name, old) ->
-            all.computeIfPresent(name, (_, spec) -> SpecJson.restarted(spec, old.spec())));
+    services.forEach((name, old) ->
+        all.computeIfPresent(name, (_, spec) -> SpecJson.restarted(spec, old.spec())));
     return specs.withServices(all);
   }
 
@@ -105,16 +104,15 @@ public record UpRestarts(SortedMap<String, Service> services) {
     var restarted = new TreeMap<String, String>();
     var planned = Stacks.changedServices(plan);
     var changed = Stacks.changedServices(done);
-    services.forEach(
-        (name, old) -> {
-          if (!planned.containsKey(name)) {
-            context.line("restarting " + name);
-          }
-          if (!changed.containsKey(name)) {
-            VersionConflicts.retry(() -> restart(context, old));
-          }
-          restarted.put(name, old.id());
-        });
+    services.forEach((name, old) -> {
+      if (!planned.containsKey(name)) {
+        context.line("restarting " + name);
+      }
+      if (!changed.containsKey(name)) {
+        VersionConflicts.retry(() -> restart(context, old));
+      }
+      restarted.put(name, old.id());
+    });
     return restarted;
   }
 

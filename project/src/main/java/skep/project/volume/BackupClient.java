@@ -160,12 +160,11 @@ public record BackupClient(ProjectContext context, String volume) {
       BackupSnapshot snapshot, Node node, SortedMap<String, String> options) {
     return snapshot
         .sizeBytes()
-        .or(
-            () ->
-                list(node, options, Map.of(VolumeBackups.SIZE_OF, snapshot.id())).stream()
-                    .filter(each -> each.id().equals(snapshot.id()))
-                    .findFirst()
-                    .flatMap(BackupSnapshot::sizeBytes));
+        .or(() ->
+            list(node, options, Map.of(VolumeBackups.SIZE_OF, snapshot.id())).stream()
+                .filter(each -> each.id().equals(snapshot.id()))
+                .findFirst()
+                .flatMap(BackupSnapshot::sizeBytes));
   }
 
   private List<BackupSnapshot> list(

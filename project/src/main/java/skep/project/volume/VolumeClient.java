@@ -101,9 +101,8 @@ public record VolumeClient(ProjectContext context) {
     }
     var ready =
         context.get(NodesApi.list()).stream()
-            .filter(
-                node ->
-                    node.names().contains(reference) && node.status().state() == NodeState.READY)
+            .filter(node ->
+                node.names().contains(reference) && node.status().state() == NodeState.READY)
             .toList();
     return ready.size() == 1 ? ready.getFirst() : context.get(NodesApi.get(reference));
   }
@@ -114,11 +113,10 @@ public record VolumeClient(ProjectContext context) {
     return nodes.stream()
         .filter(node -> node.names().contains(reference))
         .max(Comparator.comparing(node -> node.status().state() == NodeState.DOWN))
-        .or(
-            () ->
-                nodes.stream()
-                    .filter(node -> !reference.isEmpty() && node.id().startsWith(reference))
-                    .findFirst());
+        .or(() ->
+            nodes.stream()
+                .filter(node -> !reference.isEmpty() && node.id().startsWith(reference))
+                .findFirst());
   }
 
   /// Risks to a service's data that show only once its tasks run.
@@ -173,10 +171,8 @@ public record VolumeClient(ProjectContext context) {
     advice(volume)
         .next()
         .filter(it -> !it.loss().isEmpty() && !it.command().startsWith(typed))
-        .ifPresent(
-            it ->
-                context.warn(
-                    "warning: skep advises another way, which has newer data. " + it.text()));
+        .ifPresent(it ->
+            context.warn("warning: skep advises another way, which has newer data. " + it.text()));
   }
 
   /// Tells the user which old copies these volumes have, after a command has replaced their data.

@@ -34,13 +34,12 @@ class ReceiverChoiceTest implements Pacer {
 
   private String deliver(Node... nodes) throws IOException {
     return new ReceiverChoice(this, _ -> List.of(nodes), warnings::add)
-        .deliver(
-            node -> {
-              tried.add(node.id());
-              if (failures.containsKey(node.id())) {
-                throw new IOException(failures.get(node.id()));
-              }
-            })
+        .deliver(node -> {
+          tried.add(node.id());
+          if (failures.containsKey(node.id())) {
+            throw new IOException(failures.get(node.id()));
+          }
+        })
         .id();
   }
 

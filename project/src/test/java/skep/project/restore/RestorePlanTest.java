@@ -43,7 +43,8 @@ class RestorePlanTest {
         Node.class,
         """
         {"ID": "%1$s", "Spec": {"Role": "worker", "Availability": "active"},
-         "Description": {"Hostname": "%1$s"}, "Status": {"State": "ready"}}"""
+         "Description": {"Hostname": "%1$s"}, "Status": {"State": "ready"}}\
+        """
             .formatted(name));
   }
 
@@ -212,7 +213,8 @@ class RestorePlanTest {
         ModelJson.read(
             VolumeInfo.class,
             """
-            {"Name": "p_up", "Type": "local", "Backup": {"NextRun": "2026-01-01T00:00:00Z"}}""");
+            {"Name": "p_up", "Type": "local", "Backup": {"NextRun": "2026-01-01T00:00:00Z"}}\
+            """);
 
     assertThat(data(files).uncovered()).containsExactly("p_cache", "p_nfs", "p_up");
     assertThat(data(files, planned).uncovered()).containsExactly("p_cache", "p_nfs");

@@ -55,9 +55,8 @@ record BackupSetup(CommandContext context, ProjectVolumes project, SetupFile fil
     BackupRound round;
     try (var _ = context.pacer().onInterrupt(secrets::close);
         secrets) {
-      values.forEach(
-          (credential, value) ->
-              settings.put(credential.option(), secrets.store(secretName(credential), value)));
+      values.forEach((credential, value) ->
+          settings.put(credential.option(), secrets.store(secretName(credential), value)));
       round = backUp(volumes, settings, secrets);
     }
     if (!round.hasRepository()) {

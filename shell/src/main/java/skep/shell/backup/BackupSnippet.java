@@ -30,17 +30,15 @@ final class BackupSnippet {
   /// @param settings their `repo` is a [#location]
   static String of(SequencedMap<String, String> settings) {
     var text = new StringBuilder("\n" + ProjectBackup.KEY + ":\n");
-    settings.forEach(
-        (key, value) -> {
-          var literal = value.replace("$", "$$");
-          var shown =
-              key.equals("repo")
-                  ? literal.substring(0, literal.lastIndexOf('/') + 1) + PROJECT
-                  : literal;
-          boolean isPlain = shown.matches("[\\w/][\\w/.:@=,${}+-]*(?<!:)");
-          text.append(
-              "  %s: %s\n".formatted(key, isPlain ? shown : JsonText.write(Value.of(shown))));
-        });
+    settings.forEach((key, value) -> {
+      var literal = value.replace("$", "$$");
+      var shown =
+          key.equals("repo")
+              ? literal.substring(0, literal.lastIndexOf('/') + 1) + PROJECT
+              : literal;
+      boolean isPlain = shown.matches("[\\w/][\\w/.:@=,${}+-]*(?<!:)");
+      text.append("  %s: %s\n".formatted(key, isPlain ? shown : JsonText.write(Value.of(shown))));
+    });
     return text.toString();
   }
 }

@@ -196,13 +196,12 @@ public final class ProjectBackupCommand {
   private static Optional<String> storedOwner(CommandContext context, VolumeInfo volume) {
     var source = BackupsApi.source(volume.name(), Optional.empty(), Optional.empty());
     return context.get(source).volumes().stream()
-        .filter(
-            name ->
-                new BackupClient(context, name)
-                    .stored()
-                    .plan()
-                    .filter(plan -> plan.command().isEmpty())
-                    .isPresent())
+        .filter(name ->
+            new BackupClient(context, name)
+                .stored()
+                .plan()
+                .filter(plan -> plan.command().isEmpty())
+                .isPresent())
         .findFirst();
   }
 }

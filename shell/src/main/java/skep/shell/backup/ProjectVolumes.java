@@ -102,12 +102,11 @@ record ProjectVolumes(String stack, ProjectData data) {
         .flatMap(name -> items().filter(item -> item.aliases().contains(name)))
         .flatMap(item -> item.volume().stream())
         .findFirst()
-        .orElseThrow(
-            () ->
-                new UserError(
-                    Exit.NOT_FOUND,
-                    "project %s backs up no volume \"%s\"".formatted(stack, word),
-                    "its volumes: " + items().map(this::shown).collect(joining(", "))));
+        .orElseThrow(() ->
+            new UserError(
+                Exit.NOT_FOUND,
+                "project %s backs up no volume \"%s\"".formatted(stack, word),
+                "its volumes: " + items().map(this::shown).collect(joining(", "))));
   }
 
   private String shown(DataItem item) {

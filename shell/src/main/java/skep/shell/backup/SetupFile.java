@@ -91,12 +91,11 @@ record SetupFile(ProjectOptions options) {
 
   private Path path() {
     return regularFile()
-        .orElseThrow(
-            () ->
-                new UserError(
-                    Exit.FAILED,
-                    "--write found no Compose file to add the lines to",
-                    "run it in the project's directory, or name a regular file with -f"));
+        .orElseThrow(() ->
+            new UserError(
+                Exit.FAILED,
+                "--write found no Compose file to add the lines to",
+                "run it in the project's directory, or name a regular file with -f"));
   }
 
   private byte[] edited(String lines) throws IOException {

@@ -373,11 +373,10 @@ final class ApplyCommand {
     for (var sight : bootstrap.sights()) {
       sight
           .facts()
-          .ifPresent(
-              facts ->
-                  addresses.put(
-                      sight.name(),
-                      Addressing.of(sight.entry(), facts, network) + ":" + network.swarmPort()));
+          .ifPresent(facts ->
+              addresses.put(
+                  sight.name(),
+                  Addressing.of(sight.entry(), facts, network) + ":" + network.swarmPort()));
     }
     var hosts = new TreeMap<>(bootstrap.probe().hosts());
     bootstrap.away().forEach(away -> hosts.remove(away.name()));
@@ -404,12 +403,11 @@ final class ApplyCommand {
     states.forEach((host, state) -> context.warn(bootstrap.shown(host) + "  " + state));
     result
         .failures()
-        .forEach(
-            (host, e) -> {
-              if (!e.hint().isEmpty()) {
-                context.warn("hint for " + bootstrap.shown(host) + ":  " + e.hint());
-              }
-            });
+        .forEach((host, e) -> {
+          if (!e.hint().isEmpty()) {
+            context.warn("hint for " + bootstrap.shown(host) + ":  " + e.hint());
+          }
+        });
     throw new UserError(
         Exit.PARTLY_FAILED,
         "%d of %d hosts failed; what was reached is safe, log %s"

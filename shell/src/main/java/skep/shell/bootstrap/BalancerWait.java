@@ -37,15 +37,14 @@ record BalancerWait(Duration length, String reason) {
     }
     return node.description()
         .healthCheckSeconds()
-        .map(
-            interval ->
-                new BalancerWait(
-                    Duration.ofSeconds(
-                        Math.clamp(
-                            (long) RESULTS * interval + SLACK_SECONDS,
-                            SECONDS_MIN,
-                            LONGEST.toSeconds())),
-                    "its health path is checked at least every %d s".formatted(interval)))
+        .map(interval ->
+            new BalancerWait(
+                Duration.ofSeconds(
+                    Math.clamp(
+                        (long) RESULTS * interval + SLACK_SECONDS,
+                        SECONDS_MIN,
+                        LONGEST.toSeconds())),
+                "its health path is checked at least every %d s".formatted(interval)))
         .orElse(new BalancerWait(Duration.ZERO, "nothing checks its health path"));
   }
 

@@ -454,13 +454,12 @@ final class Bootstrap implements AutoCloseable {
   /// Whether the run adds no manager, and so is not the cause of an even number.
   private boolean hasAllManagers() {
     return inventory.managers().stream()
-        .allMatch(
-            host ->
-                swarmHosts
-                    .of(host.name())
-                    .flatMap(MatchedHost::node)
-                    .filter(node -> node.spec().role() == NodeRole.MANAGER)
-                    .isPresent());
+        .allMatch(host ->
+            swarmHosts
+                .of(host.name())
+                .flatMap(MatchedHost::node)
+                .filter(node -> node.spec().role() == NodeRole.MANAGER)
+                .isPresent());
   }
 
   private static boolean isUnconfirmed(HostReport sight) {
@@ -474,13 +473,12 @@ final class Bootstrap implements AutoCloseable {
     var text = new StringBuilder("New host keys, to be confirmed before logging in:\n");
     sights.stream()
         .filter(Bootstrap::isUnconfirmed)
-        .forEach(
-            sight ->
-                text.append("  ")
-                    .append(sight.shownName())
-                    .append("  ")
-                    .append(sight.trouble().map(HostReport.Trouble::text).orElse(""))
-                    .append('\n'));
+        .forEach(sight ->
+            text.append("  ")
+                .append(sight.shownName())
+                .append("  ")
+                .append(sight.trouble().map(HostReport.Trouble::text).orElse(""))
+                .append('\n'));
     HostProbe.newKeys(sights).forEach(key -> text.append("  ").append(key).append('\n'));
     return text + "Are they theirs? [y/N] ";
   }

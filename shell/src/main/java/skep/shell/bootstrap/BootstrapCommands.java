@@ -101,14 +101,13 @@ public final class BootstrapCommands {
                 HostsOptions.POOL,
                 HostsOptions.POOL_MASK)
             .examples("skep bootstrap init root@m1 root@m2 root@m3 >hosts.yaml")
-            .runs(
-                (context, arguments) -> {
-                  context
-                      .console()
-                      .out()
-                      .print(InventoryText.of(HostsOptions.inventory(context, arguments)));
-                  return Exit.OK;
-                }),
+            .runs((context, arguments) -> {
+              context
+                  .console()
+                  .out()
+                  .print(InventoryText.of(HostsOptions.inventory(context, arguments)));
+              return Exit.OK;
+            }),
         Command.of("bootstrap plan", "Print what apply would do")
             .takes(HOSTS)
             .flags(
@@ -196,11 +195,10 @@ public final class BootstrapCommands {
             .runs(RemoveCommand::run),
         Command.of("bootstrap schema", "Print the JSON Schema of inventory files, for editors")
             .examples("skep bootstrap schema >inventory.schema.json")
-            .runs(
-                (context, _) -> {
-                  context.console().out().print(FactsScript.resource("inventory.schema.json"));
-                  return Exit.OK;
-                }),
+            .runs((context, _) -> {
+              context.console().out().print(FactsScript.resource("inventory.schema.json"));
+              return Exit.OK;
+            }),
         Command.of(
                 "bootstrap status",
                 "Show what is on each host, and the last step that was done there")
@@ -336,17 +334,16 @@ public final class BootstrapCommands {
         var before = engines(bootstrap);
         bootstrap.see();
         var after = engines(bootstrap);
-        before.forEach(
-            (host, engine) -> {
-              var now = after.getOrDefault(host, engine);
-              if (!now.process().equals(engine.process())
-                  || !now.foreign().containsAll(engine.foreign())) {
-                throw new UserError(
-                    Exit.FAILED,
-                    "containers of " + bootstrap.shown(host) + " are not those of before",
-                    "see `docker ps -a` there");
-              }
-            });
+        before.forEach((host, engine) -> {
+          var now = after.getOrDefault(host, engine);
+          if (!now.process().equals(engine.process())
+              || !now.foreign().containsAll(engine.foreign())) {
+            throw new UserError(
+                Exit.FAILED,
+                "containers of " + bootstrap.shown(host) + " are not those of before",
+                "see `docker ps -a` there");
+          }
+        });
         if (bootstrap.isJson()) {
           return exit;
         }

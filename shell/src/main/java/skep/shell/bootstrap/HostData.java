@@ -53,11 +53,10 @@ final class HostData {
       through(context, manager).api().get(ServicesApi.clusters()).stream()
           .flatMap(cluster -> cluster.members().stream())
           .filter(member -> member.nodeId().equals(nodeId) && member.volumes().isEmpty())
-          .forEach(
-              member ->
-                  context.warn(
-                      "warning: a member of %s starts empty on another host, if its cluster has a majority"
-                          .formatted(member.service())));
+          .forEach(member ->
+              context.warn(
+                  "warning: a member of %s starts empty on another host, if its cluster has a majority"
+                      .formatted(member.service())));
     } catch (ApiException | UnreachableException _) {
       // The warning about its volumes has said that the swarm cannot tell.
     }
@@ -99,9 +98,8 @@ final class HostData {
   static List<String> keptVolumes(NodeData data) {
     return data.volumes().stream()
         .filter(volume -> volume.copyOn(data.nodeId()).filter(CopyInfo::exists).isPresent())
-        .map(
-            volume ->
-                "volume %s stays in the Docker Engine of %s".formatted(volume.name(), data.node()))
+        .map(volume ->
+            "volume %s stays in the Docker Engine of %s".formatted(volume.name(), data.node()))
         .toList();
   }
 }

@@ -78,12 +78,11 @@ final class HostNames {
   static List<HostReport> named(Bootstrap bootstrap, List<HostReport> hosts) {
     var own =
         hosts.stream()
-            .map(
-                host ->
-                    host.facts()
-                        .filter(facts -> !facts.isMember() || nodeName(bootstrap, host).isEmpty())
-                        .map(facts -> facts.platform().hostname())
-                        .orElse(nodeName(bootstrap, host)))
+            .map(host ->
+                host.facts()
+                    .filter(facts -> !facts.isMember() || nodeName(bootstrap, host).isEmpty())
+                    .map(facts -> facts.platform().hostname())
+                    .orElse(nodeName(bootstrap, host)))
             .toList();
     var names = ShownNames.of(hosts.stream().map(HostReport::entry).toList(), own);
     return IntStream.range(0, hosts.size())
@@ -118,9 +117,8 @@ final class HostNames {
         .swarmHosts()
         .of(host.name())
         .map(MatchedHost::nodeName)
-        .or(
-            () ->
-                host.member().flatMap(_ -> host.facts()).map(facts -> facts.platform().hostname()))
+        .or(() ->
+            host.member().flatMap(_ -> host.facts()).map(facts -> facts.platform().hostname()))
         .orElse("");
   }
 

@@ -88,14 +88,13 @@ record HostStore(Api api) {
 
   /// Applies a change to the latest list, again if another administrator wrote in between.
   void update(Function<HostRoster, HostList> change) {
-    VersionConflicts.retry(
-        () -> {
-          var before = read();
-          var after = change.apply(before);
-          if (!after.equals(before.list())) {
-            api.send(NodesApi.storeHosts(after));
-          }
-        });
+    VersionConflicts.retry(() -> {
+      var before = read();
+      var after = change.apply(before);
+      if (!after.equals(before.list())) {
+        api.send(NodesApi.storeHosts(after));
+      }
+    });
   }
 
   /// Whether the daemon lacks the route, or another manager lacks the feature.

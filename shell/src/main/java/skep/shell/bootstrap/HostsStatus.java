@@ -53,15 +53,13 @@ final class HostsStatus {
     long silent = bootstrap.sights().stream().filter(sight -> sight.facts().isEmpty()).count();
     bootstrap
         .sights()
-        .forEach(
-            sight ->
-                sight
-                    .trouble()
-                    .ifPresent(
-                        trouble -> {
-                          context.warn(" X " + sight.shownName() + " " + trouble.text());
-                          context.warn("     " + trouble.fix());
-                        }));
+        .forEach(sight ->
+            sight
+                .trouble()
+                .ifPresent(trouble -> {
+                  context.warn(" X " + sight.shownName() + " " + trouble.text());
+                  context.warn("     " + trouble.fix());
+                }));
     if (silent == bootstrap.sights().size()) {
       return Exit.UNREACHABLE;
     }

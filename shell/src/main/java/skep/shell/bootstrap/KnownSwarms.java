@@ -138,9 +138,8 @@ final class KnownSwarms {
   boolean sharesHostWithSaved(Inventory inventory) {
     return read(inventory.cluster()).stream()
         .flatMap(saved -> saved.hosts().stream())
-        .anyMatch(
-            host ->
-                inventory.hosts().stream().anyMatch(one -> one.address().equals(host.address())));
+        .anyMatch(host ->
+            inventory.hosts().stream().anyMatch(one -> one.address().equals(host.address())));
   }
 
   /// The swarm that is meant, if this machine has no inventory of it and it has stored its hosts.
@@ -211,15 +210,14 @@ final class KnownSwarms {
       return inventories.firstEntry().getValue();
     }
     return name.flatMap(known -> Optional.ofNullable(inventories.get(known)))
-        .orElseThrow(
-            () ->
-                new UserError(
-                    Exit.NOT_FOUND,
-                    name.map(known -> "no inventory of the swarm " + known + " is kept here")
-                        .orElse("it is not clear which swarm is meant"),
-                    inventories.isEmpty()
-                        ? "list all hosts, old and new: skep bootstrap apply -f hosts.yaml"
-                        : "use --swarm " + String.join(" or --swarm ", inventories.keySet())));
+        .orElseThrow(() ->
+            new UserError(
+                Exit.NOT_FOUND,
+                name.map(known -> "no inventory of the swarm " + known + " is kept here")
+                    .orElse("it is not clear which swarm is meant"),
+                inventories.isEmpty()
+                    ? "list all hosts, old and new: skep bootstrap apply -f hosts.yaml"
+                    : "use --swarm " + String.join(" or --swarm ", inventories.keySet())));
   }
 
   /// The inventory that `apply` is to bring about. Hosts that belong to a known swarm stand for all
@@ -269,12 +267,11 @@ final class KnownSwarms {
   static Inventory withLogins(Inventory known, Inventory asked) {
     return known.withHosts(
         known.hosts().stream()
-            .map(
-                host ->
-                    asked
-                        .find(host)
-                        .map(word -> host.withLogin(asked.login(word).orElse(host.login())))
-                        .orElse(host))
+            .map(host ->
+                asked
+                    .find(host)
+                    .map(word -> host.withLogin(asked.login(word).orElse(host.login())))
+                    .orElse(host))
             .toList());
   }
 
@@ -335,10 +332,8 @@ final class KnownSwarms {
       boolean isOther =
           saved.isPresent()
               && saved.get().managers().stream()
-                  .noneMatch(
-                      way ->
-                          asked.hosts().stream()
-                              .anyMatch(host -> way.url().contains(host.address())));
+                  .noneMatch(way ->
+                      asked.hosts().stream().anyMatch(host -> way.url().contains(host.address())));
       if (isOther) {
         throw new UserError(
             Exit.CONFLICT,

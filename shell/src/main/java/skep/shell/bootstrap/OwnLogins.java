@@ -37,9 +37,8 @@ final class OwnLogins {
   static List<HostEntry> of(List<Contexts.Way> ways) {
     return ways.stream()
         .filter(way -> way.url().startsWith("ssh://"))
-        .map(
-            way ->
-                new HostEntry("", way.host(), Role.MANAGER, way.login(), "", "", new TreeMap<>()))
+        .map(way ->
+            new HostEntry("", way.host(), Role.MANAGER, way.login(), "", "", new TreeMap<>()))
         .toList();
   }
 

@@ -39,10 +39,9 @@ final class PlanText {
     add(parts, bootstrap, plan, BootstrapPlan.OPTIONAL_PROGRAMS, "install rsync or restic on ");
     var downloading =
         plan.steps().stream()
-            .filter(
-                step ->
-                    step.work() instanceof Work.Bring bring
-                        && bring.cargo().id().startsWith(Runtimes.Source.TEMURIN.id("")))
+            .filter(step ->
+                step.work() instanceof Work.Bring bring
+                    && bring.cargo().id().startsWith(Runtimes.Source.TEMURIN.id("")))
             .map(BootstrapStep::host)
             .toList();
     if (!downloading.isEmpty()) {
@@ -81,17 +80,15 @@ final class PlanText {
       hosts.computeIfAbsent(effect(step), _ -> new ArrayList<>()).add(step.host());
     }
     var byHosts = new LinkedHashMap<String, List<String>>();
-    hosts.forEach(
-        (text, names) ->
-            byHosts
-                .computeIfAbsent(bootstrap.shown(names.stream().distinct()), _ -> new ArrayList<>())
-                .add("  - " + text));
+    hosts.forEach((text, names) ->
+        byHosts
+            .computeIfAbsent(bootstrap.shown(names.stream().distinct()), _ -> new ArrayList<>())
+            .add("  - " + text));
     var lines = new ArrayList<String>();
-    byHosts.forEach(
-        (names, texts) -> {
-          lines.add("On " + names + ":");
-          lines.addAll(texts);
-        });
+    byHosts.forEach((names, texts) -> {
+      lines.add("On " + names + ":");
+      lines.addAll(texts);
+    });
     return lines;
   }
 

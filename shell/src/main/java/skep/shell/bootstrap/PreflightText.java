@@ -55,14 +55,13 @@ final class PreflightText {
   private static String key(HostReport sight) {
     return sight
         .trouble()
-        .map(
-            trouble ->
-                switch (trouble.reason()) {
-                  case KEY_CHANGED -> "CHANGED";
-                  case KEY_UNKNOWN -> "unknown";
-                  case KEY_UNCONFIRMED -> "NEW";
-                  case UNREACHABLE, AUTHENTICATION, FAILED, TIMED_OUT -> "-";
-                })
+        .map(trouble ->
+            switch (trouble.reason()) {
+              case KEY_CHANGED -> "CHANGED";
+              case KEY_UNKNOWN -> "unknown";
+              case KEY_UNCONFIRMED -> "NEW";
+              case UNREACHABLE, AUTHENTICATION, FAILED, TIMED_OUT -> "-";
+            })
         .orElse("-");
   }
 

@@ -83,11 +83,10 @@ record RebootCommand(CommandContext context, Arguments arguments, Bootstrap boot
     var listed = bootstrap.sights().stream().map(this::nodeId).toList();
     nodes.stream()
         .filter(node -> arguments.positionals().isEmpty() && !listed.contains(node.id()))
-        .forEach(
-            node ->
-                context.warn(
-                    "note: the node %s is left out; to include it: skep bootstrap add USER@HOST"
-                        .formatted(node.name())));
+        .forEach(node ->
+            context.warn(
+                "note: the node %s is left out; to include it: skep bootstrap add USER@HOST"
+                    .formatted(node.name())));
     return RebootPlan.of(
             hosts.stream().map(this::candidate).toList(),
             nodes,
@@ -190,12 +189,11 @@ record RebootCommand(CommandContext context, Arguments arguments, Bootstrap boot
     var manager =
         bootstrap.managers().stream()
             .min(Comparator.comparing(one -> one.name().equals(name)))
-            .orElseThrow(
-                () ->
-                    new UserError(
-                        Exit.UNREACHABLE,
-                        "no manager answers; nothing was changed",
-                        "see skep bootstrap status"));
+            .orElseThrow(() ->
+                new UserError(
+                    Exit.UNREACHABLE,
+                    "no manager answers; nothing was changed",
+                    "see skep bootstrap status"));
     return HostStore.on(bootstrap.probe().connected(manager.name())).api();
   }
 

@@ -135,16 +135,12 @@ record RebootPlan(List<Turn> turns, List<String> notes) {
     }
     var obstacle =
         host.obstacle()
-            .or(
-                () ->
-                    node.isEmpty()
-                        ? Optional.of("it is not a node of the swarm")
-                        : Optional.empty())
-            .or(
-                () ->
-                    hasBegun || node.orElseThrow().status().state() == NodeState.READY
-                        ? Optional.empty()
-                        : Optional.of("its node is not ready"));
+            .or(() ->
+                node.isEmpty() ? Optional.of("it is not a node of the swarm") : Optional.empty())
+            .or(() ->
+                hasBegun || node.orElseThrow().status().state() == NodeState.READY
+                    ? Optional.empty()
+                    : Optional.of("its node is not ready"));
     if (obstacle.isPresent()) {
       throw refusal(
           "cannot reboot %s: %s".formatted(name, obstacle.get()),

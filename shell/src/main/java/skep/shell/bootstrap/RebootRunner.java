@@ -280,17 +280,14 @@ final class RebootRunner {
           var api = hosts.manager(host);
           var missing =
               api.get(NodesApi.list()).stream()
-                  .filter(
-                      node ->
-                          RebootPlan.isMissingManager(node)
-                              || (node.id().equals(host.nodeId()) && !isReady(node)))
+                  .filter(node ->
+                      RebootPlan.isMissingManager(node)
+                          || (node.id().equals(host.nodeId()) && !isReady(node)))
                   .map(Node::name)
                   .collect(Collectors.joining(", "));
           return missingIf(!missing.isEmpty(), "the swarm misses " + missing)
-              .or(
-                  () ->
-                      missingIf(
-                          !api.get(ManagersApi.status()).writable(), "the swarm has no leader"));
+              .or(() ->
+                  missingIf(!api.get(ManagersApi.status()).writable(), "the swarm has no leader"));
         });
   }
 
@@ -358,12 +355,11 @@ final class RebootRunner {
     var tasks = api.get(TasksApi.list());
     return tasks.stream()
         .filter(task -> task.jobIteration().isEmpty() && !task.staysStopped())
-        .filter(
-            task ->
-                (NodeAbility.of(node).takesWork() && isLeaving(task, node, tasks))
-                    || (!task.desiredState().isTerminal()
-                        && !serves(task, ready)
-                        && (needsAll || !lacksNode(task))))
+        .filter(task ->
+            (NodeAbility.of(node).takesWork() && isLeaving(task, node, tasks))
+                || (!task.desiredState().isTerminal()
+                    && !serves(task, ready)
+                    && (needsAll || !lacksNode(task))))
         .map(Task::name)
         .collect(Collectors.toCollection(TreeSet::new));
   }
@@ -432,16 +428,15 @@ final class RebootRunner {
 
   private static RebootTurn update(
       Api api, RebootHost host, Function<RebootTurn, NodeSpec> change) {
-    return VersionConflicts.retried(
-        () -> {
-          var node = api.get(NodesApi.get(host.nodeId()));
-          var spec = change.apply(new RebootTurn(node));
-          if (!spec.equals(node.spec())) {
-            var document = JsonText.read(ModelJson.write(spec));
-            api.send(NodesApi.update(node.id(), node.version().index(), document));
-          }
-          return new RebootTurn(node.withSpec(spec));
-        });
+    return VersionConflicts.retried(() -> {
+      var node = api.get(NodesApi.get(host.nodeId()));
+      var spec = change.apply(new RebootTurn(node));
+      if (!spec.equals(node.spec())) {
+        var document = JsonText.read(ModelJson.write(spec));
+        api.send(NodesApi.update(node.id(), node.version().index(), document));
+      }
+      return new RebootTurn(node.withSpec(spec));
+    });
   }
 
   private void say(RebootHost host, String text) {

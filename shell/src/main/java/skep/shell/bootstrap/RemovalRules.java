@@ -182,12 +182,8 @@ final class RemovalRules {
   static void requireNoHome(HostEntry host, NodeData data) {
     var homes =
         data.volumes().stream()
-            .filter(
-                volume ->
-                    volume
-                        .copyOn(data.nodeId())
-                        .filter(on -> on.role() == CopyRole.HOME)
-                        .isPresent())
+            .filter(volume ->
+                volume.copyOn(data.nodeId()).filter(on -> on.role() == CopyRole.HOME).isPresent())
             .map(VolumeInfo::name)
             .toList();
     if (!homes.isEmpty()) {

@@ -72,9 +72,8 @@ final class RemoveCommand {
             swarm.nodes(manager),
             arguments.text("--node"));
     var node =
-        found.filter(
-            it ->
-                arguments.has("--node") || RemovalRules.removesNode(host.shownName(), hasLeft, it));
+        found.filter(it ->
+            arguments.has("--node") || RemovalRules.removesNode(host.shownName(), hasLeft, it));
     if (found.isPresent() && node.isEmpty()) {
       say(
           "note: the node %s stays, because it is not down, and seems to run on another host at %s"
@@ -198,9 +197,8 @@ final class RemoveCommand {
     say("  deletes it from the swarm's hosts, the saved inventory and the context");
     if (node.isPresent()) {
       var evacuation = evacuation(manager, node.get());
-      evacuation.ifPresent(
-          moves ->
-              moves.plan().forEach(move -> say("  but first moves " + Evacuation.describe(move))));
+      evacuation.ifPresent(moves ->
+          moves.plan().forEach(move -> say("  but first moves " + Evacuation.describe(move))));
       HostData.warn(
           context,
           manager,

@@ -162,12 +162,11 @@ final class Replacement {
   private RemoteHost manager() {
     return managers().stream()
         .findFirst()
-        .orElseThrow(
-            () ->
-                new UserError(
-                    Exit.UNREACHABLE,
-                    "no manager answers but " + shown(old) + "; nothing was changed",
-                    "see skep bootstrap status"));
+        .orElseThrow(() ->
+            new UserError(
+                Exit.UNREACHABLE,
+                "no manager answers but " + shown(old) + "; nothing was changed",
+                "see skep bootstrap status"));
   }
 
   private void requireAgreement() {

@@ -174,9 +174,8 @@ final class ResetCommand {
   private void warnOfData(List<HostEntry> chosen) {
     var manager =
         bootstrap.inventory().hosts().stream()
-            .filter(
-                host ->
-                    bootstrap.sight(host).member().filter(SwarmMembership::isManager).isPresent())
+            .filter(host ->
+                bootstrap.sight(host).member().filter(SwarmMembership::isManager).isPresent())
             .findFirst();
     boolean isWholeSwarm = chosen.size() == bootstrap.inventory().hosts().size();
     for (var host : chosen) {

@@ -64,17 +64,16 @@ final class RunLines implements RunListener {
     isOpen = true;
     printed = pacer.now();
     var ticker =
-        Thread.startVirtualThread(
-            () -> {
-              try {
-                while (true) {
-                  Thread.sleep(REDRAW);
-                  tick();
-                }
-              } catch (InterruptedException _) {
-                // Closed.
-              }
-            });
+        Thread.startVirtualThread(() -> {
+          try {
+            while (true) {
+              Thread.sleep(REDRAW);
+              tick();
+            }
+          } catch (InterruptedException _) {
+            // Closed.
+          }
+        });
     return () -> {
       close();
       ticker.interrupt();

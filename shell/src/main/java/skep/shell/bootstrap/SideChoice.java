@@ -67,11 +67,8 @@ final class SideChoice {
 
   static Stream<HostReport> notKept(List<HostReport> marked) {
     return marked.stream()
-        .filter(
-            host ->
-                host.member()
-                    .flatMap(it -> it.standing().lapse())
-                    .equals(Optional.of(Lapse.NOT_KEPT)));
+        .filter(host ->
+            host.member().flatMap(it -> it.standing().lapse()).equals(Optional.of(Lapse.NOT_KEPT)));
   }
 
   private static String advice(
@@ -82,10 +79,9 @@ final class SideChoice {
             .filter(host -> LeftBehind.canBeKept(host, hosts))
             .findFirst()
             .map(host -> "`skep bootstrap apply --keep %s`".formatted(host.shownName()))
-            .orElseGet(
-                () ->
-                    "`skep swarm backup FILE` and `skep swarm leave --force` on %s%s, then `skep bootstrap apply`"
-                        .formatted(names(others), Deletions.LEAVE));
+            .orElseGet(() ->
+                "`skep swarm backup FILE` and `skep swarm leave --force` on %s%s, then `skep bootstrap apply`"
+                    .formatted(names(others), Deletions.LEAVE));
     boolean hasManager = side.stream().anyMatch(host -> host.member().orElseThrow().isManager());
     return "to keep %s: %s"
         .formatted(names(side.stream()), hasManager ? way : "first start that side's manager");

@@ -182,10 +182,9 @@ final class SwarmHosts {
             .filter(membership -> !membership.swarm().isEmpty())
             .collect(groupingBy(SwarmMembership::swarm, counting()));
     return managers.entrySet().stream()
-        .filter(
-            one ->
-                counts.size() <= 1
-                    || 2 * counts.getOrDefault(one.getValue().swarm(), 0L) > managers.size())
+        .filter(one ->
+            counts.size() <= 1
+                || 2 * counts.getOrDefault(one.getValue().swarm(), 0L) > managers.size())
         .map(one -> HostStore.on(probe.host(one.getKey())))
         .toList();
   }

@@ -94,14 +94,13 @@ final class SwarmOverSsh implements SwarmAdmin {
             new PoolSettings(
                 cluster.get("DefaultAddrPool").texts(), (int) cluster.get("SubnetSize").number()),
             member
-                .map(
-                    it ->
-                        new MemberStanding(
-                            it.epoch().number(),
-                            it.epoch().id(),
-                            it.hasLog(),
-                            self.controlAvailable() && self.isActive() && hasQuorum(host),
-                            Optional.empty()))
+                .map(it ->
+                    new MemberStanding(
+                        it.epoch().number(),
+                        it.epoch().id(),
+                        it.hasLog(),
+                        self.controlAvailable() && self.isActive() && hasQuorum(host),
+                        Optional.empty()))
                 .orElse(MemberStanding.UNKNOWN));
     if (member.filter(MemberState::isOutdated).isPresent()) {
       return membership.leftBehind(MemberStanding.Lapse.EARLIER_EPOCH);
@@ -122,14 +121,13 @@ final class SwarmOverSsh implements SwarmAdmin {
 
   /// Empty if the daemon is locked, is still joining, or is of a version before 0.8.0.
   private static Optional<MemberState> memberState(RemoteHost host) throws HostException {
-    return answer(
-        () -> {
-          try {
-            return Optional.of(read(host, ManagersApi.member(MemberState.class)));
-          } catch (ApiException _) {
-            return Optional.empty();
-          }
-        });
+    return answer(() -> {
+      try {
+        return Optional.of(read(host, ManagersApi.member(MemberState.class)));
+      } catch (ApiException _) {
+        return Optional.empty();
+      }
+    });
   }
 
   @Override
@@ -165,26 +163,25 @@ final class SwarmOverSsh implements SwarmAdmin {
   void keepHomes(RemoteHost manager, KeptHomes.OtherSide other, boolean isDry)
       throws HostException {
 
-    answer(
-        () -> {
-          try {
-            return write(manager, VolumesApi.keepHomes(other, isDry));
-          } catch (ApiException e) {
-            throw switch (e.status()) {
-              case 400 ->
-                  new UserError(
-                      Exit.CONFLICT,
-                      ApiException.reason(e) + "; no node was brought back",
-                      e.hint().orElse(""));
-              case 404 ->
-                  new UserError(
-                      Exit.CONFLICT,
-                      "the side that you keep runs an older skep, and cannot be upgraded while the swarm is split; no node was brought back",
-                      "run this command with skep 0.9.0 (hosts with that version have it in /opt/skep/current/skep.jar, for `java -jar`); then `skep bootstrap apply` upgrades all hosts");
-              default -> e;
-            };
-          }
-        });
+    answer(() -> {
+      try {
+        return write(manager, VolumesApi.keepHomes(other, isDry));
+      } catch (ApiException e) {
+        throw switch (e.status()) {
+          case 400 ->
+              new UserError(
+                  Exit.CONFLICT,
+                  ApiException.reason(e) + "; no node was brought back",
+                  e.hint().orElse(""));
+          case 404 ->
+              new UserError(
+                  Exit.CONFLICT,
+                  "the side that you keep runs an older skep, and cannot be upgraded while the swarm is split; no node was brought back",
+                  "run this command with skep 0.9.0 (hosts with that version have it in /opt/skep/current/skep.jar, for `java -jar`); then `skep bootstrap apply` upgrades all hosts");
+          default -> e;
+        };
+      }
+    });
   }
 
   @Override
@@ -244,15 +241,12 @@ final class SwarmOverSsh implements SwarmAdmin {
   /// A node changes by itself, most of all just after it has joined: then the edit is made again.
   private static void update(RemoteHost manager, String node, UnaryOperator<Value> edit)
       throws HostException {
-    answer(
-        () ->
-            VersionConflicts.retried(
-                () -> {
-                  var now = read(manager, NodesApi.get(node).json());
-                  long version = now.at("Version.Index").number();
-                  return write(
-                      manager, NodesApi.update(node, version, edit.apply(now.get("Spec"))));
-                }));
+    answer(() ->
+        VersionConflicts.retried(() -> {
+          var now = read(manager, NodesApi.get(node).json());
+          long version = now.at("Version.Index").number();
+          return write(manager, NodesApi.update(node, version, edit.apply(now.get("Spec"))));
+        }));
   }
 
   @Override
@@ -354,18 +348,15 @@ final class SwarmOverSsh implements SwarmAdmin {
 
   List<NodeRow> nodes(RemoteHost manager) throws HostException {
     return ask(manager, NodesApi.list()).stream()
-        .map(
-            node ->
-                new NodeRow(
-                    node.id(),
-                    node.spec()
-                        .labels()
-                        .getOrDefault(BootstrapPlan.INVENTORY_NAME, node.hostname()),
-                    node.hostname(),
-                    node.status().addr(),
-                    node.spec().role() == NodeRole.MANAGER || hasManagerAddress(node),
-                    node.status().state(),
-                    node.status().copies()))
+        .map(node ->
+            new NodeRow(
+                node.id(),
+                node.spec().labels().getOrDefault(BootstrapPlan.INVENTORY_NAME, node.hostname()),
+                node.hostname(),
+                node.status().addr(),
+                node.spec().role() == NodeRole.MANAGER || hasManagerAddress(node),
+                node.status().state(),
+                node.status().copies()))
         .toList();
   }
 

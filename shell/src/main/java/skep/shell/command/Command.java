@@ -148,9 +148,8 @@ public record Command(
     public Builder group(String heading, Option... flags) {
       var grouped =
           Stream.of(flags)
-              .map(
-                  it ->
-                      new Option(it.name, it.letter, it.type, it.help, it.isMany, heading, it.use));
+              .map(it ->
+                  new Option(it.name, it.letter, it.type, it.help, it.isMany, heading, it.use));
       return flags(Stream.concat(options.stream(), grouped).toList());
     }
 
@@ -378,10 +377,8 @@ public record Command(
   /// Whether the word is a flag whose value is the next word.
   public boolean takesValue(String word) {
     return options.stream()
-            .anyMatch(
-                option ->
-                    !option.isSwitch()
-                        && (option.name().equals(word) || option.letter().equals(word)))
+            .anyMatch(option ->
+                !option.isSwitch() && (option.name().equals(word) || option.letter().equals(word)))
         || lacking.values().contains(word);
   }
 

@@ -93,12 +93,11 @@ public record CommandContext(
             .option("--timeout")
             .filter(flag -> flag.type().equals("duration"))
             .flatMap(flag -> arguments.duration(flag.name()))
-            .or(
-                () ->
-                    arguments
-                        .count("--wait-timeout")
-                        .filter(seconds -> seconds > 0)
-                        .map(Duration::ofSeconds))
+            .or(() ->
+                arguments
+                    .count("--wait-timeout")
+                    .filter(seconds -> seconds > 0)
+                    .map(Duration::ofSeconds))
             .orElse(RETRY_TIMEOUT);
     return with(new RetryingApi(api, pacer, timeout, this::warn));
   }

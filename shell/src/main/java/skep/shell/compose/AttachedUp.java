@@ -99,12 +99,11 @@ final class AttachedUp {
     int code =
         decisive
             .map(AttachedUp::code)
-            .orElseThrow(
-                () ->
-                    new UserError(
-                        Exit.FAILED,
-                        arguments.text(CODE_FROM) + " was still running when the project stopped",
-                        ""));
+            .orElseThrow(() ->
+                new UserError(
+                    Exit.FAILED,
+                    arguments.text(CODE_FROM) + " was still running when the project stopped",
+                    ""));
     if (code != 0) {
       throw new PassedOnExit(code);
     }
@@ -146,10 +145,9 @@ final class AttachedUp {
     }
     var watched =
         services.stream()
-            .filter(
-                service ->
-                    !ComposeOrder.of(service.spec()).isOneShot()
-                        || stack.keyOf(service.name()).equals(arguments.text(CODE_FROM)))
+            .filter(service ->
+                !ComposeOrder.of(service.spec()).isOneShot()
+                    || stack.keyOf(service.name()).equals(arguments.text(CODE_FROM)))
             .toList();
     return exited(stack, watched).filter(task -> abortsOnAnyExit() || code(task) != 0).findFirst();
   }
@@ -158,9 +156,8 @@ final class AttachedUp {
   private Stream<Task> exited(ComposeStack stack, List<Service> services) {
     return services.stream()
         .flatMap(service -> stack.tasks(service).stream())
-        .filter(
-            task ->
-                (task.state().isTerminal() || task.staysStopped()) && TaskStart.hasStarted(task))
+        .filter(task ->
+            (task.state().isTerminal() || task.staysStopped()) && TaskStart.hasStarted(task))
         .filter(task -> !endedEarlier.contains(task.id()))
         .sorted(Comparator.comparing(task -> task.status().timestamp()));
   }

@@ -88,12 +88,11 @@ record ComposeCopies(ComposeStack stack) {
     return all.stream()
         .filter(copy -> below(project(), copy).equals(path))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new UserError(
-                    Exit.FAILED,
-                    "no volume has the data of " + word,
-                    "%s has: %s".formatted(stack.name(), CopiedPath.shown(all))));
+        .orElseThrow(() ->
+            new UserError(
+                Exit.FAILED,
+                "no volume has the data of " + word,
+                "%s has: %s".formatted(stack.name(), CopiedPath.shown(all))));
   }
 
   private Exit fetch() {

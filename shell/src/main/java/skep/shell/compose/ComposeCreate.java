@@ -52,13 +52,12 @@ final class ComposeCreate {
                     "--timeout")))
         .examples("skep compose create")
         .deploysProject()
-        .runs(
-            (context, arguments) -> {
-              if (arguments.isOn("--wait")) {
-                context.warn("warning: --wait has no effect, because create starts nothing");
-              }
-              return run(ComposeDeploy.open(context, arguments, arguments.positionals()));
-            });
+        .runs((context, arguments) -> {
+          if (arguments.isOn("--wait")) {
+            context.warn("warning: --wait has no effect, because create starts nothing");
+          }
+          return run(ComposeDeploy.open(context, arguments, arguments.positionals()));
+        });
   }
 
   static Exit run(ComposeDeploy deploy) {

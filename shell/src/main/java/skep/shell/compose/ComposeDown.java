@@ -101,12 +101,11 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
       return stack.deployed();
     }
     return stack.selected().stream()
-        .filter(
-            service ->
-                stack.removesOrphans()
-                    || stack.isByName()
-                    || !known.isTrue()
-                    || known.get(stack.keyOf(service.name())).isPresent())
+        .filter(service ->
+            stack.removesOrphans()
+                || stack.isByName()
+                || !known.isTrue()
+                || known.get(stack.keyOf(service.name())).isPresent())
         .toList();
   }
 
@@ -140,9 +139,8 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
     if (!volumes.isEmpty()) {
       progress.warn(
           isDry ? "It would delete these volumes:" : "This deletes these volumes for good:");
-      volumes.forEach(
-          volume ->
-              progress.warn("    %s: %s".formatted(volume.name(), VolumeText.location(volume))));
+      volumes.forEach(volume ->
+          progress.warn("    %s: %s".formatted(volume.name(), VolumeText.location(volume))));
     }
     var remains =
         purges() ? ProjectRemains.of(progress, stack.name(), leaving) : ProjectRemains.NONE;
@@ -197,14 +195,12 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
 
   /// @param staying names of the services that are not removed
   static void announce(ComposeStack stack, List<String> staying, List<String> volumes) {
-    ComposeProgress.announce(
-        () -> {
-          var plan = StackRemoval.send(stack.context(), stack.name(), staying, true);
-          var events = new ArrayList<>(ComposeEvent.of(stack, plan.changes()));
-          volumes.forEach(
-              name -> events.add(new ComposeEvent("Volume " + name, EventAction.REMOVE)));
-          return events;
-        });
+    ComposeProgress.announce(() -> {
+      var plan = StackRemoval.send(stack.context(), stack.name(), staying, true);
+      var events = new ArrayList<>(ComposeEvent.of(stack, plan.changes()));
+      volumes.forEach(name -> events.add(new ComposeEvent("Volume " + name, EventAction.REMOVE)));
+      return events;
+    });
   }
 
   /// What Compose would delete: the volumes that the files declare, and the anonymous ones. The
@@ -221,13 +217,12 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
         .complete()
         .get("volumes")
         .fields()
-        .forEach(
-            (key, volume) -> {
-              if (isWhole() || keys().stream().anyMatch(service -> mounts(service, key))) {
-                (volume.get("external").isTrue() ? external : declared)
-                    .add(aliases.resolve(files.objectName("volumes", key)));
-              }
-            });
+        .forEach((key, volume) -> {
+          if (isWhole() || keys().stream().anyMatch(service -> mounts(service, key))) {
+            (volume.get("external").isTrue() ? external : declared)
+                .add(aliases.resolve(files.objectName("volumes", key)));
+          }
+        });
     boolean hasFiles = files.complete().get("services").isTrue();
     if (!hasFiles && !purges()) {
       stack
@@ -288,18 +283,14 @@ record ComposeDown(ComposeStack stack, List<Service> leaving) {
   /// to `web-api`, and not to `web`.
   boolean isAnonymous(VolumeInfo volume) {
     return stack.keys().stream()
-        .filter(
-            key ->
-                volume
-                    .name()
-                    .matches(Pattern.quote(stack.serviceName(key)) + "-.*-[0-9a-f]{8}\\.\\d+"))
+        .filter(key ->
+            volume.name().matches(Pattern.quote(stack.serviceName(key)) + "-.*-[0-9a-f]{8}\\.\\d+"))
         .max(Comparator.comparingInt(String::length))
         .filter(keys()::contains)
-        .filter(
-            _ ->
-                stack
-                    .name()
-                    .equals(volume.labels().getOrDefault(ClusterObject.STACK_LABEL, stack.name())))
+        .filter(_ ->
+            stack
+                .name()
+                .equals(volume.labels().getOrDefault(ClusterObject.STACK_LABEL, stack.name())))
         .isPresent();
   }
 

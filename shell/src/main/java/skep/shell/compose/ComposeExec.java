@@ -99,10 +99,9 @@ final class ComposeExec {
   static List<String> environment(ComposeStack stack) {
     var arguments = stack.arguments();
     return arguments.texts("--env").stream()
-        .map(
-            entry ->
-                arguments.parsed(
-                    "--env", entry, text -> Environment.completed(text, stack.files().variables())))
+        .map(entry ->
+            arguments.parsed(
+                "--env", entry, text -> Environment.completed(text, stack.files().variables())))
         .filter(entry -> entry.contains("="))
         .toList();
   }

@@ -126,10 +126,9 @@ final class ComposeImages {
       var deployed =
           stack
               .service(key)
-              .filter(
-                  service ->
-                      ImageName.withoutDigest(imageOf(service)).equals(image)
-                          || imageOf(service).equals(image));
+              .filter(service ->
+                  ImageName.withoutDigest(imageOf(service)).equals(image)
+                      || imageOf(service).equals(image));
       boolean isBuilt = files.chosen().get("services").get(key).get("build").isPresent();
       if (new StackImages(context, stack.name()).has(image)) {
         context.warn(
@@ -195,19 +194,17 @@ final class ComposeImages {
     var failures = HostWork.pull(progress, new TreeSet<>(images.values()), false);
     var failed = keys.stream().filter(key -> failures.containsKey(images.get(key))).toList();
     images.keySet().removeAll(failed);
-    images.forEach(
-        (key, image) -> {
-          // The host's tag replaces what an earlier lookup has noted.
-          stack.service(key).ifPresent(it -> PendingPulls.store(progress, it, imageOf(it)));
-          if (!host.idOf(image).equals(before.get(image))) {
-            ComposeProgress.report(key, PullPhase.DOWNLOADING);
-          }
-          ComposeProgress.report(key, PullPhase.PULLED);
-        });
-    failures.forEach(
-        (image, why) ->
-            progress.warn(
-                "warning: cannot pull %s, so the swarm looks it up: %s".formatted(image, why)));
+    images.forEach((key, image) -> {
+      // The host's tag replaces what an earlier lookup has noted.
+      stack.service(key).ifPresent(it -> PendingPulls.store(progress, it, imageOf(it)));
+      if (!host.idOf(image).equals(before.get(image))) {
+        ComposeProgress.report(key, PullPhase.DOWNLOADING);
+      }
+      ComposeProgress.report(key, PullPhase.PULLED);
+    });
+    failures.forEach((image, why) ->
+        progress.warn(
+            "warning: cannot pull %s, so the swarm looks it up: %s".formatted(image, why)));
     return failed;
   }
 
@@ -271,10 +268,9 @@ final class ComposeImages {
     args.putAll(
         Environment.toMap(
             arguments.texts("--build-arg").stream()
-                .map(
-                    entry ->
-                        arguments.parsed(
-                            "--build-arg", entry, text -> Environment.completed(text, variables)))
+                .map(entry ->
+                    arguments.parsed(
+                        "--build-arg", entry, text -> Environment.completed(text, variables)))
                 .filter(entry -> entry.contains("="))
                 .toList()));
     var ssh = new ArrayList<>(build.ssh());

@@ -63,23 +63,21 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
         .flags(flag("--wait", "", "Wait until they are healthy"), ComposeArguments.WAIT_TIMEOUT)
         .examples("skep compose start web")
         .changesProject()
-        .runs(
-            (context, arguments) -> {
-              var stack = ComposeStack.open(context, arguments, arguments.positionals());
-              stack.requireDeployed();
-              var lifecycle = new ComposeLifecycle(stack);
-              var wanted = ComposeStack.closure(stack.selected(), stack::dependencies);
-              if (!wanted.isEmpty()
-                  && stack.deployed().stream().allMatch(lifecycle.in(RunCase.REMOVED))) {
-                throw new UserError(
-                    Exit.FAILED,
-                    stack.name() + " has no container to start",
-                    "`skep compose up -d` creates them");
-              }
-              wanted.forEach(service -> requireDependencies(stack, service));
-              return lifecycle.startWithFiles(
-                  lifecycle.withContainers(RunVerb.COMPOSE_START, wanted));
-            });
+        .runs((context, arguments) -> {
+          var stack = ComposeStack.open(context, arguments, arguments.positionals());
+          stack.requireDeployed();
+          var lifecycle = new ComposeLifecycle(stack);
+          var wanted = ComposeStack.closure(stack.selected(), stack::dependencies);
+          if (!wanted.isEmpty()
+              && stack.deployed().stream().allMatch(lifecycle.in(RunCase.REMOVED))) {
+            throw new UserError(
+                Exit.FAILED,
+                stack.name() + " has no container to start",
+                "`skep compose up -d` creates them");
+          }
+          wanted.forEach(service -> requireDependencies(stack, service));
+          return lifecycle.startWithFiles(lifecycle.withContainers(RunVerb.COMPOSE_START, wanted));
+        });
   }
 
   /// As in Compose, only a dependency whose health or completion is awaited has to exist.
@@ -105,19 +103,18 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
         .flags(ComposeArguments.STOP_TIMEOUT)
         .examples("skep compose stop", "skep compose stop web")
         .changesProject()
-        .runs(
-            (context, arguments) -> {
-              var stack = opened(context, arguments);
-              var lifecycle = new ComposeLifecycle(stack);
-              FileLossWarning.print(
-                  stack,
-                  stack.selected().stream()
-                      .filter(lifecycle.in(RunCase.GLOBAL).or(lifecycle.in(RunCase.KEPT)).negate())
-                      .toList());
-              var exit = lifecycle.stop(stack.selected());
-              DownCommand.warnOfCopies(context, stack.selected());
-              return exit;
-            });
+        .runs((context, arguments) -> {
+          var stack = opened(context, arguments);
+          var lifecycle = new ComposeLifecycle(stack);
+          FileLossWarning.print(
+              stack,
+              stack.selected().stream()
+                  .filter(lifecycle.in(RunCase.GLOBAL).or(lifecycle.in(RunCase.KEPT)).negate())
+                  .toList());
+          var exit = lifecycle.stop(stack.selected());
+          DownCommand.warnOfCopies(context, stack.selected());
+          return exit;
+        });
   }
 
   static Command restartCommand() {
@@ -433,14 +430,13 @@ record ComposeLifecycle(ComposeStack stack, CommandContext progress) {
   /// The services that have `restart: true` for this one.
   List<Service> followers(Service service) {
     return stack.deployed().stream()
-        .filter(
-            other -> {
-              var dependency = ComposeOrder.of(other.spec()).dependencies().get(service.name());
-              return dependency != null
-                  && dependency.restarts()
-                  && other.schedule().isEmpty()
-                  && !other.rollout().isPaused();
-            })
+        .filter(other -> {
+          var dependency = ComposeOrder.of(other.spec()).dependencies().get(service.name());
+          return dependency != null
+              && dependency.restarts()
+              && other.schedule().isEmpty()
+              && !other.rollout().isPaused();
+        })
         .toList();
   }
 }

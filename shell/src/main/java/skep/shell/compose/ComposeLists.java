@@ -72,17 +72,16 @@ final class ComposeLists {
   /// The values of `--filter KEY=VALUE`.
   private static List<String> filters(Arguments arguments, String key) {
     return arguments.texts("--filter").stream()
-        .map(
-            filter ->
-                arguments.parsed(
-                    "--filter",
-                    filter,
-                    text -> {
-                      if (!text.startsWith(key + "=")) {
-                        throw new IllegalArgumentException("write %s=VALUE".formatted(key));
-                      }
-                      return text.substring(key.length() + 1);
-                    }))
+        .map(filter ->
+            arguments.parsed(
+                "--filter",
+                filter,
+                text -> {
+                  if (!text.startsWith(key + "=")) {
+                    throw new IllegalArgumentException("write %s=VALUE".formatted(key));
+                  }
+                  return text.substring(key.length() + 1);
+                }))
         .toList();
   }
 
@@ -172,11 +171,10 @@ final class ComposeLists {
         var own = tasks.stream().filter(task -> task.serviceId().equals(service.id())).toList();
         ContainerRow.of("", service, own).stream()
             .filter(row -> row.isActive() || arguments.isOn("--all"))
-            .forEach(
-                row ->
-                    projects
-                        .computeIfAbsent(service.stack(), _ -> new TreeMap<>())
-                        .merge(row.state(), 1, Integer::sum));
+            .forEach(row ->
+                projects
+                    .computeIfAbsent(service.stack(), _ -> new TreeMap<>())
+                    .merge(row.state(), 1, Integer::sum));
       }
     }
     var files = new TreeMap<String, String>();

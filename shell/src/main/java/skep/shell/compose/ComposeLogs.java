@@ -163,26 +163,23 @@ final class ComposeLogs implements MergedLog.Lines {
     var newest = new TreeMap<String, Task>();
     tasks.stream().filter(TaskStart::hasStarted).forEach(t -> newest.putIfAbsent(t.name(), t));
     return tasks.stream()
-        .filter(
-            task -> {
-              var last = newest.getOrDefault(task.name(), task);
-              return task.state().isTerminal()
-                  && task.createdAt().isBefore(last.createdAt())
-                  && (isTail || !task.spec().containerSpec().equals(last.spec().containerSpec()));
-            })
+        .filter(task -> {
+          var last = newest.getOrDefault(task.name(), task);
+          return task.state().isTerminal()
+              && task.createdAt().isBefore(last.createdAt())
+              && (isTail || !task.spec().containerSpec().equals(last.spec().containerSpec()));
+        })
         .map(Task::id)
         .toList();
   }
 
   static boolean haveEnded(ComposeStack stack, List<Service> services) {
     return services.stream()
-        .allMatch(
-            service ->
-                service.schedule().isEmpty()
-                    && stack.tasks(service).stream()
-                        .noneMatch(
-                            task ->
-                                (task.isLive() && !task.staysStopped()) || TaskStart.isUp(task)));
+        .allMatch(service ->
+            service.schedule().isEmpty()
+                && stack.tasks(service).stream()
+                    .noneMatch(
+                        task -> (task.isLive() && !task.staysStopped()) || TaskStart.isUp(task)));
   }
 
   @Override

@@ -163,12 +163,11 @@ final class ComposeQueries {
         row.ports().stream()
             .filter(each -> each.target().equals(target))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new UserError(
-                        Exit.FAILED,
-                        "%s does not publish port %s".formatted(key, target),
-                        "`skep compose ps` shows the ports; `skep forward` reaches the others"));
+            .orElseThrow(() ->
+                new UserError(
+                    Exit.FAILED,
+                    "%s does not publish port %s".formatted(key, target),
+                    "`skep compose ps` shows the ports; `skep forward` reaches the others"));
     context.line(ContainerRow.address(port));
     return Exit.OK;
   }
@@ -246,12 +245,9 @@ final class ComposeQueries {
         stack.tasks(row.service()).stream()
             .filter(each -> each.id().equals(id))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new UserError(
-                        Exit.FAILED,
-                        row.name() + " was removed before its exit code was seen",
-                        ""));
+            .orElseThrow(() ->
+                new UserError(
+                    Exit.FAILED, row.name() + " was removed before its exit code was seen", ""));
     if (!task.state().isTerminal() && !task.isStopped()) {
       return false;
     }

@@ -210,10 +210,9 @@ record ComposeStack(
 
   void requireDeployed() {
     absence()
-        .ifPresent(
-            text -> {
-              throw new UserError(Exit.FAILED, text, "");
-            });
+        .ifPresent(text -> {
+          throw new UserError(Exit.FAILED, text, "");
+        });
   }
 
   /// Warns if `--timeout` cannot reach the tasks of these services.

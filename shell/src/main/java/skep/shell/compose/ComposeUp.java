@@ -69,10 +69,9 @@ final class ComposeUp {
   /// Returns a command's `own` flags, and the other flags of `skep up` except those in `without`.
   static List<Option> withFlagsOfUp(List<Option> own, List<String> without) {
     var all = new ArrayList<>(UpCommand.command().options());
-    all.removeIf(
-        flag ->
-            without.contains(flag.name())
-                || own.stream().anyMatch(other -> other.name().equals(flag.name())));
+    all.removeIf(flag ->
+        without.contains(flag.name())
+            || own.stream().anyMatch(other -> other.name().equals(flag.name())));
     all.addAll(own);
     return all;
   }
@@ -122,13 +121,12 @@ final class ComposeUp {
         .flags(flag("--no-deps", "", "Do not start the dependencies"))
         .examples("skep compose scale worker=3")
         .deploysProject()
-        .runs(
-            (context, arguments) -> {
-              var scales = arguments.positionals();
-              var flags = ComposeArguments.with(arguments, "--detach", "true");
-              var keys = scales.stream().map(scale -> scale.split("=", 2)[0]).toList();
-              return ComposeCommands.call(command(), context, flags.with("--scale", scales), keys);
-            });
+        .runs((context, arguments) -> {
+          var scales = arguments.positionals();
+          var flags = ComposeArguments.with(arguments, "--detach", "true");
+          var keys = scales.stream().map(scale -> scale.split("=", 2)[0]).toList();
+          return ComposeCommands.call(command(), context, flags.with("--scale", scales), keys);
+        });
   }
 
   private static boolean isGiven(Arguments arguments, String flag) {

@@ -180,13 +180,12 @@ record ConfigPrinter(ComposeConfig config, Arguments arguments, boolean isPlugin
   private Value asCompose(Value service) {
     var order = new LinkedHashMap<>(service.get("depends_on").fields());
     service.get("depends_on").items().forEach(key -> order.put(key.text(), Value.nothing()));
-    order.replaceAll(
-        (_, need) -> {
-          var fields = new LinkedHashMap<>(need.fields());
-          fields.putIfAbsent("condition", Value.of("service_started"));
-          fields.putIfAbsent("required", Value.of(true));
-          return new Value.Fields(fields);
-        });
+    order.replaceAll((_, need) -> {
+      var fields = new LinkedHashMap<>(need.fields());
+      fields.putIfAbsent("condition", Value.of("service_started"));
+      fields.putIfAbsent("required", Value.of(true));
+      return new Value.Fields(fields);
+    });
     var ports =
         Value.list(
             service.get("ports").items(),
@@ -201,15 +200,13 @@ record ConfigPrinter(ComposeConfig config, Arguments arguments, boolean isPlugin
       return shaped;
     }
     args.keySet()
-        .removeIf(
-            name ->
-                !service.at("build.args").get(name).isPresent()
-                    && !config.variables().containsKey(name));
-    args.replaceAll(
-        (name, given) ->
-            given.isPresent()
-                ? given
-                : Value.of(config.variables().getOrDefault(name, "").replace("$", "$$")));
+        .removeIf(name ->
+            !service.at("build.args").get(name).isPresent()
+                && !config.variables().containsKey(name));
+    args.replaceAll((name, given) ->
+        given.isPresent()
+            ? given
+            : Value.of(config.variables().getOrDefault(name, "").replace("$", "$$")));
     return shaped.with("build.args", new Value.Fields(args));
   }
 

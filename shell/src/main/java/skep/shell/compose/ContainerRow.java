@@ -216,16 +216,14 @@ record ContainerRow(String key, Service service, Optional<Task> task) {
     var chosen =
         task.flatMap(own -> own.status().portStatus()).map(PortStatus::ports).orElse(List.of());
     return service.ports().stream()
-        .map(
-            port ->
-                chosen.stream()
-                    .filter(
-                        own ->
-                            port.publishedPort() == 0
-                                && own.isHostMode()
-                                && own.target().equals(port.target()))
-                    .findFirst()
-                    .orElse(port))
+        .map(port ->
+            chosen.stream()
+                .filter(own ->
+                    port.publishedPort() == 0
+                        && own.isHostMode()
+                        && own.target().equals(port.target()))
+                .findFirst()
+                .orElse(port))
         .toList();
   }
 

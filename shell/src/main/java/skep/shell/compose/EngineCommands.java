@@ -121,16 +121,14 @@ final class EngineCommands {
         .flags(with(flags, ComposeArguments.INDEX))
         .examples("skep compose %s web".formatted(verb))
         .changesProject()
-        .runs(
-            (context, arguments) -> {
-              var given = arguments.positionals();
-              var stack =
-                  open(context, arguments, given.subList(0, 1), "`skep compose exec` or `cp`");
-              var line = line(verb, arguments, flags);
-              line.add(ComposeLists.one(stack, !verb.equals("attach")).containerId().orElseThrow());
-              line.addAll(given.subList(1, given.size()));
-              return passOn(change(stack, line));
-            });
+        .runs((context, arguments) -> {
+          var given = arguments.positionals();
+          var stack = open(context, arguments, given.subList(0, 1), "`skep compose exec` or `cp`");
+          var line = line(verb, arguments, flags);
+          line.add(ComposeLists.one(stack, !verb.equals("attach")).containerId().orElseThrow());
+          line.addAll(given.subList(1, given.size()));
+          return passOn(change(stack, line));
+        });
   }
 
   /// @param instead the commands that work for any project

@@ -79,19 +79,18 @@ final class FileLossWarning {
   static List<String> lines(SortedMap<String, List<Optional<UnsavedFiles>>> replicas) {
     var lines = new ArrayList<String>();
     var unknown = new ArrayList<String>();
-    replicas.forEach(
-        (key, own) -> {
-          var most =
-              own.stream()
-                  .flatMap(Optional::stream)
-                  .filter(files -> files.count() > 0)
-                  .max(Comparator.comparingInt(UnsavedFiles::count));
-          if (most.isPresent()) {
-            lines.add(line(key, most.get()));
-          } else if (own.contains(Optional.<UnsavedFiles>empty())) {
-            unknown.add(key);
-          }
-        });
+    replicas.forEach((key, own) -> {
+      var most =
+          own.stream()
+              .flatMap(Optional::stream)
+              .filter(files -> files.count() > 0)
+              .max(Comparator.comparingInt(UnsavedFiles::count));
+      if (most.isPresent()) {
+        lines.add(line(key, most.get()));
+      } else if (own.contains(Optional.<UnsavedFiles>empty())) {
+        unknown.add(key);
+      }
+    });
     if (!unknown.isEmpty()) {
       lines.add(
           "warning: any files outside the volumes of %s are lost, because each start makes a new container"

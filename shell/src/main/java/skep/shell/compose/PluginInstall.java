@@ -48,38 +48,38 @@ final class PluginInstall {
   /// knows which Engine these, its variables and its contexts select.
   private static String script(String version, String program) {
     return """
-      case ${1-} in
-      docker-cli-plugin-metadata)
-        echo '{"SchemaVersion":"0.1.0","Vendor":"skep","Version":"v%1$s","ShortDescription":"Compose projects on skep"}'
-        exit
-        ;;
-      __complete*) exit 0 ;;
-      esac
-      docker=${DOCKER_CLI_PLUGIN_ORIGINAL_CLI_COMMAND-}
-      unset DOCKER_CLI_PLUGIN_ORIGINAL_CLI_COMMAND
-      flags=
-      while [ -n "$docker" ] && [ $# -gt 0 ]; do
-        word=$1
+    case ${1-} in
+    docker-cli-plugin-metadata)
+      echo '{"SchemaVersion":"0.1.0","Vendor":"skep","Version":"v%1$s","ShortDescription":"Compose projects on skep"}'
+      exit
+      ;;
+    __complete*) exit 0 ;;
+    esac
+    docker=${DOCKER_CLI_PLUGIN_ORIGINAL_CLI_COMMAND-}
+    unset DOCKER_CLI_PLUGIN_ORIGINAL_CLI_COMMAND
+    flags=
+    while [ -n "$docker" ] && [ $# -gt 0 ]; do
+      word=$1
+      shift
+      case $word in
+      compose) break ;;
+      help) set -- compose --help ;;
+      -c | --context | -H | --host | --config)
+        flags="$flags $word ${1-}"
         shift
-        case $word in
-        compose) break ;;
-        help) set -- compose --help ;;
-        -c | --context | -H | --host | --config)
-          flags="$flags $word ${1-}"
-          shift
-          ;;
-        -c?* | --context=* | -H?* | --host=* | --config=*) flags="$flags $word" ;;
-        -l | --log-level | --tlscacert | --tlscert | --tlskey) shift ;;
-        esac
-      done
-      case ${1-} in
-      -v | --version) set -- version ;;
+        ;;
+      -c?* | --context=* | -H?* | --host=* | --config=*) flags="$flags $word" ;;
+      -l | --log-level | --tlscacert | --tlscert | --tlskey) shift ;;
       esac
-      set -f
-      # shellcheck disable=SC2086
-      engine=$("${docker:-docker}" $flags context inspect --format '{{.Endpoints.docker.Host}}' </dev/null)
-      %2$s=$engine SKEP_CONTEXT=default exec %3$s compose "$@"
-      """
+    done
+    case ${1-} in
+    -v | --version) set -- version ;;
+    esac
+    set -f
+    # shellcheck disable=SC2086
+    engine=$("${docker:-docker}" $flags context inspect --format '{{.Endpoints.docker.Host}}' </dev/null)
+    %2$s=$engine SKEP_CONTEXT=default exec %3$s compose "$@"
+    """
         .formatted(version, DockerPlugin.VARIABLE, program);
   }
 
@@ -156,12 +156,11 @@ final class PluginInstall {
   private static String program(Map<String, String> environment) {
     return onPath(environment, "skep")
         .map(Path::toString)
-        .orElseThrow(
-            () ->
-                new UserError(
-                    Exit.FAILED,
-                    "the plugin runs the program skep, which is not on the PATH",
-                    "run `skep install` first"));
+        .orElseThrow(() ->
+            new UserError(
+                Exit.FAILED,
+                "the plugin runs the program skep, which is not on the PATH",
+                "run `skep install` first"));
   }
 
   private static Exit install(CommandContext context, Arguments arguments, String version) {
@@ -198,14 +197,13 @@ final class PluginInstall {
   private static void warnOfProgram(CommandContext context, Path plugin) {
     onPath(context.environment(), FILE)
         .filter(other -> !leadsToOwn(other))
-        .ifPresent(
-            other ->
-                context.warn(
-                    "warning: scripts that prefer the program %s bypass skep; remove it, or replace it: `ln -sf %s %s`"
-                        .formatted(
-                            other,
-                            ShellWords.quoted(plugin.toString()),
-                            ShellWords.quoted(other.toString()))));
+        .ifPresent(other ->
+            context.warn(
+                "warning: scripts that prefer the program %s bypass skep; remove it, or replace it: `ln -sf %s %s`"
+                    .formatted(
+                        other,
+                        ShellWords.quoted(plugin.toString()),
+                        ShellWords.quoted(other.toString()))));
   }
 
   private static boolean leadsToOwn(Path program) {
@@ -291,13 +289,12 @@ final class PluginInstall {
     candidates(context.environment()).stream()
         .filter(Files::exists)
         .findFirst()
-        .ifPresent(
-            next ->
-                context.warn(
-                    isOwn(next)
-                        ? "note: `docker compose` is still skep's, through " + next
-                        : "warning: `docker compose` runs %s now, which does not know skep's containers; remove a project with `skep down` before you start it there"
-                            .formatted(next)));
+        .ifPresent(next ->
+            context.warn(
+                isOwn(next)
+                    ? "note: `docker compose` is still skep's, through " + next
+                    : "warning: `docker compose` runs %s now, which does not know skep's containers; remove a project with `skep down` before you start it there"
+                        .formatted(next)));
     return Exit.OK;
   }
 

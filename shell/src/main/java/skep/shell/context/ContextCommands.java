@@ -54,15 +54,13 @@ public final class ContextCommands {
                 value("--jump", "string", "Hosts to go through, user@host[:port],..."))
             .lacks("--description --docker --from")
             .examples("skep context create prod --host ssh://root@m1 --host ssh://root@m2")
-            .runs(
-                (context, arguments) ->
-                    with(context, contexts -> runCreate(context, arguments, contexts))),
+            .runs((context, arguments) ->
+                with(context, contexts -> runCreate(context, arguments, contexts))),
         Command.of("context disconnect", "End kept SSH logins; without a name, all of them")
             .takes(Positionals.any("[CONTEXT...]"))
             .examples("skep context disconnect", "skep context disconnect prod")
-            .runs(
-                (context, arguments) ->
-                    with(context, contexts -> runDisconnect(arguments, contexts))),
+            .runs((context, arguments) ->
+                with(context, contexts -> runDisconnect(arguments, contexts))),
         Command.of("context ls", "List contexts")
             .flags(
                 value(
@@ -72,68 +70,63 @@ public final class ContextCommands {
                 flag("--quiet", "-q", "Only show context names"))
             .examples("skep context ls")
             .changes(Command.Effect.NEVER)
-            .runs(
-                (context, arguments) ->
-                    with(context, contexts -> runList(context, arguments, contexts))),
+            .runs((context, arguments) ->
+                with(context, contexts -> runList(context, arguments, contexts))),
         Command.of("context rm", "Remove contexts; their swarms stay")
             .takes(Positionals.some("CONTEXT [CONTEXT...]"))
             .lacks("--force!")
             .examples("skep context rm prod")
-            .runs(
-                (context, arguments) ->
-                    with(
-                        context,
-                        contexts -> {
-                          for (var name : arguments.positionals()) {
-                            known(contexts, name);
-                            contexts.remove(name);
-                            context.line(name);
-                          }
-                          return Exit.OK;
-                        })),
+            .runs((context, arguments) ->
+                with(
+                    context,
+                    contexts -> {
+                      for (var name : arguments.positionals()) {
+                        known(contexts, name);
+                        contexts.remove(name);
+                        context.line(name);
+                      }
+                      return Exit.OK;
+                    })),
         Command.of("context show", "Print the context in use, and how it is reached")
             .takes(Positionals.any("[CONTEXT]"))
             .examples("skep context show")
             .changes(Command.Effect.NEVER)
-            .runs(
-                (context, arguments) ->
-                    with(
-                        context,
-                        contexts -> {
-                          var name =
-                              arguments.positionals().isEmpty()
-                                  ? contexts.inUse().orElse(DaemonEndpoint.DEFAULT)
-                                  : arguments.positional(0);
-                          context.line(
-                              name.equals(DaemonEndpoint.DEFAULT)
-                                  ? name
-                                  : JsonText.write(Contexts.json(known(contexts, name))));
-                          return Exit.OK;
-                        })),
+            .runs((context, arguments) ->
+                with(
+                    context,
+                    contexts -> {
+                      var name =
+                          arguments.positionals().isEmpty()
+                              ? contexts.inUse().orElse(DaemonEndpoint.DEFAULT)
+                              : arguments.positional(0);
+                      context.line(
+                          name.equals(DaemonEndpoint.DEFAULT)
+                              ? name
+                              : JsonText.write(Contexts.json(known(contexts, name))));
+                      return Exit.OK;
+                    })),
         Command.of("context update", "Change a context")
             .takes(Positionals.one("CONTEXT"))
             .flags(KEEP)
             .lacks("--description --docker")
             .examples("skep context update prod --keep-connection=false")
-            .runs(
-                (context, arguments) ->
-                    with(context, contexts -> runUpdate(context, arguments, contexts))),
+            .runs((context, arguments) ->
+                with(context, contexts -> runUpdate(context, arguments, contexts))),
         Command.of("context use", "Set the context that commands are for")
             .takes(Positionals.one("CONTEXT"))
             .examples("skep context use prod", "skep context use default")
-            .runs(
-                (context, arguments) ->
-                    with(
-                        context,
-                        contexts -> {
-                          var name = arguments.positional(0);
-                          if (!name.equals(DaemonEndpoint.DEFAULT)) {
-                            known(contexts, name);
-                          }
-                          contexts.use(name);
-                          context.line(name);
-                          return Exit.OK;
-                        })));
+            .runs((context, arguments) ->
+                with(
+                    context,
+                    contexts -> {
+                      var name = arguments.positional(0);
+                      if (!name.equals(DaemonEndpoint.DEFAULT)) {
+                        known(contexts, name);
+                      }
+                      contexts.use(name);
+                      context.line(name);
+                      return Exit.OK;
+                    })));
   }
 
   /// `skep dial-stdio`, which `ssh` runs on a host to reach its daemon.
@@ -300,22 +293,20 @@ public final class ContextCommands {
     var socket =
         DaemonEndpoint.of(List.of(), context.console().environment())
             .socket()
-            .orElseThrow(
-                () ->
-                    UserError.usage("the daemon in use is not this machine's", "unset SKEP_HOST"));
+            .orElseThrow(() ->
+                UserError.usage("the daemon in use is not this machine's", "unset SKEP_HOST"));
     try (var channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
       var in = new FileInputStream(FileDescriptor.in);
       Thread.ofPlatform()
           .daemon()
-          .start(
-              () -> {
-                try {
-                  ConnectionBridge.copy(in, Channels.newOutputStream(channel));
-                  channel.shutdownOutput();
-                } catch (IOException _) {
-                  // the daemon has hung up: its response is what counts
-                }
-              });
+          .start(() -> {
+            try {
+              ConnectionBridge.copy(in, Channels.newOutputStream(channel));
+              channel.shutdownOutput();
+            } catch (IOException _) {
+              // the daemon has hung up: its response is what counts
+            }
+          });
       ConnectionBridge.copy(
           Channels.newInputStream(channel), new FileOutputStream(FileDescriptor.out));
       return Exit.OK;

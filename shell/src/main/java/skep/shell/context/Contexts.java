@@ -102,10 +102,9 @@ public record Contexts(UserDirectories places, ContextListener listener) {
     public Login login() {
       var word =
           HostWords.parse(url)
-              .orElseThrow(
-                  () ->
-                      UserError.usage(
-                          "no valid host and port in " + url, "write it as ssh://user@host:22"));
+              .orElseThrow(() ->
+                  UserError.usage(
+                      "no valid host and port in " + url, "write it as ssh://user@host:22"));
       return word.login().orElse(new Login("", 0, identity, jump));
     }
 
@@ -207,14 +206,13 @@ public record Contexts(UserDirectories places, ContextListener listener) {
 
   private static List<Way> ways(Value list) {
     return list.items().stream()
-        .map(
-            way ->
-                new Way(
-                    way.get("Url").text(),
-                    way.get("Identity").text(),
-                    way.get("Jump").text(),
-                    way.get("HostKey").text(),
-                    way.get("SshConfig").text()))
+        .map(way ->
+            new Way(
+                way.get("Url").text(),
+                way.get("Identity").text(),
+                way.get("Jump").text(),
+                way.get("HostKey").text(),
+                way.get("SshConfig").text()))
         .toList();
   }
 

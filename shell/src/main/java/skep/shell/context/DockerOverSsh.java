@@ -28,11 +28,11 @@ public final class DockerOverSsh {
     // Other uses of ssh in the line, as in `docker save app | ssh backup ...`, get no options.
     var script =
         """
-      #!/bin/sh
-      PATH=${PATH#*:}
-      case "$*" in *dial-stdio*) exec ssh %s "$@" ;; esac
-      exec ssh "$@"
-      """
+        #!/bin/sh
+        PATH=${PATH#*:}
+        case "$*" in *dial-stdio*) exec ssh %s "$@" ;; esac
+        exec ssh "$@"
+        """
             .formatted(options.stream().map(Script::quoted).collect(Collectors.joining(" ")));
     var name = "ssh-" + UUID.nameUUIDFromBytes(script.getBytes(UTF_8));
     var directory = Files.createDirectories(UserDirectories.of(environment).cache().resolve(name));

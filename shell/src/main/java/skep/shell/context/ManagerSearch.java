@@ -84,11 +84,10 @@ final class ManagerSearch {
         showNotices();
         var front =
             attempts.stream()
-                .filter(
-                    it ->
-                        running.contains(it)
-                            ? it.hasTurn()
-                            : it.reached().filter(isGoodEnough).isPresent())
+                .filter(it ->
+                    running.contains(it)
+                        ? it.hasTurn()
+                        : it.reached().filter(isGoodEnough).isPresent())
                 .findFirst();
         if (front.isPresent() && !running.contains(front.get())) {
           chosen = front.get().reached();

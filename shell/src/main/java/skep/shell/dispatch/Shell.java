@@ -128,9 +128,8 @@ public final class Shell {
     }
     return table
         .find(words.subList(0, length))
-        .filter(
-            command ->
-                command.isReading() || asksForHelp(command, words.subList(length, words.size())))
+        .filter(command ->
+            command.isReading() || asksForHelp(command, words.subList(length, words.size())))
         .isPresent();
   }
 

@@ -76,10 +76,8 @@ public final class Listing<T> {
   public Listing<T> time(String field, Function<T, Optional<Instant>> time) {
     return field(
         field,
-        time.andThen(
-            it ->
-                it.map(at -> Value.of(at.truncatedTo(SECONDS).toString()))
-                    .orElse(Value.nothing())));
+        time.andThen(it ->
+            it.map(at -> Value.of(at.truncatedTo(SECONDS).toString())).orElse(Value.nothing())));
   }
 
   /// A boolean that no table shows.

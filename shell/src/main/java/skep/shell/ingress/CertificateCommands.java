@@ -227,11 +227,10 @@ public final class CertificateCommands {
   private static String expires(Certificate certificate, Instant now) {
     return certificate
         .notAfter()
-        .map(
-            end ->
-                end.isBefore(now)
-                    ? HumanTime.of(Duration.between(end, now)) + " ago"
-                    : "in " + HumanTime.of(Duration.between(now, end)))
+        .map(end ->
+            end.isBefore(now)
+                ? HumanTime.of(Duration.between(end, now)) + " ago"
+                : "in " + HumanTime.of(Duration.between(now, end)))
         .orElse("");
   }
 

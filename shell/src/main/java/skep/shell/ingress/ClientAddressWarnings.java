@@ -47,11 +47,10 @@ public final class ClientAddressWarnings {
       var nodes = context.get(NodesApi.list());
       for (var service : sensitive) {
         afterDeploy(service, nodes)
-            .ifPresent(
-                warning -> {
-                  context.warn(SafeText.line("warning: " + warning.text()));
-                  context.warn(SafeText.line("hint:  " + warning.fix()));
-                });
+            .ifPresent(warning -> {
+              context.warn(SafeText.line("warning: " + warning.text()));
+              context.warn(SafeText.line("hint:  " + warning.fix()));
+            });
       }
     } catch (ApiException | UnreachableException _) {
       // The change has been made, and the wait that follows reports a swarm that does not respond.
@@ -139,10 +138,9 @@ public final class ClientAddressWarnings {
     return service.ports().stream()
         .filter(port -> !port.isHostMode() && !port.isLoopback())
         .filter(port -> port.ingress().flatMap(IngressOptions::proxyProtocol).isEmpty())
-        .filter(
-            port ->
-                SENSITIVE_PORTS.contains(port.targetPort())
-                    || SENSITIVE_PORTS.contains(port.publishedPort()))
+        .filter(port ->
+            SENSITIVE_PORTS.contains(port.targetPort())
+                || SENSITIVE_PORTS.contains(port.publishedPort()))
         .toList();
   }
 }

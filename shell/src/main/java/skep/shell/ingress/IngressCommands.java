@@ -57,11 +57,10 @@ public final class IngressCommands {
             .flags(OutputFlags.FORMAT, OutputFlags.QUIET)
             .examples("skep ingress ls", "skep ingress ls --format '{{.Port}} {{.Tasks}}'")
             .reads()
-            .runs(
-                (context, arguments) -> {
-                  OutputFlags.list(context, arguments, listing(context.get(IngressApi.ports())));
-                  return Exit.OK;
-                }),
+            .runs((context, arguments) -> {
+              OutputFlags.list(context, arguments, listing(context.get(IngressApi.ports())));
+              return Exit.OK;
+            }),
         Command.of("ingress test", "Ask every node for a published port and show who answers")
             .takes(Positionals.one("PORT"))
             .flags(
@@ -133,10 +132,9 @@ public final class IngressCommands {
         .filter(port -> name(port).equals(wanted))
         .findFirst()
         .or(() -> all.stream().filter(port -> name(port).startsWith(name + "/")).findFirst())
-        .orElseThrow(
-            () ->
-                new UserError(
-                    Exit.NOT_FOUND, "no such published port: " + name, "see `skep ingress ls`"));
+        .orElseThrow(() ->
+            new UserError(
+                Exit.NOT_FOUND, "no such published port: " + name, "see `skep ingress ls`"));
   }
 
   private static Exit runTest(CommandContext context, Arguments arguments) {
@@ -367,11 +365,10 @@ public final class IngressCommands {
       var others = notServing < port.nodes().size() ? " (the other nodes serve it)" : "";
       return port.nodes().stream()
           .filter(node -> node.state().equals("failed") || node.state().equals("degraded"))
-          .map(
-              node ->
-                  SafeText.line(
-                      "port %s on %s: %s%s"
-                          .formatted(IngressCommands.name(port), node.node(), node.text(), others)))
+          .map(node ->
+              SafeText.line(
+                  "port %s on %s: %s%s"
+                      .formatted(IngressCommands.name(port), node.node(), node.text(), others)))
           .toList();
     }
   }

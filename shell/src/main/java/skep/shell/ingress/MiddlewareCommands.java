@@ -69,16 +69,15 @@ public final class MiddlewareCommands {
       var file = read(context, path);
       file.warnings().forEach(context::warn);
       file.middlewares()
-          .forEach(
-              (name, options) -> {
-                if (!found.computeIfAbsent(name, _ -> options).equals(options)) {
-                  throw new UserError(
-                      Exit.FAILED,
-                      "middleware %s differs in %s and %s".formatted(name, origins.get(name), path),
-                      "remove one of them; nothing was imported");
-                }
-                origins.put(name, path);
-              });
+          .forEach((name, options) -> {
+            if (!found.computeIfAbsent(name, _ -> options).equals(options)) {
+              throw new UserError(
+                  Exit.FAILED,
+                  "middleware %s differs in %s and %s".formatted(name, origins.get(name), path),
+                  "remove one of them; nothing was imported");
+            }
+            origins.put(name, path);
+          });
     }
     if (found.isEmpty()) {
       throw new UserError(
@@ -105,9 +104,8 @@ public final class MiddlewareCommands {
     }
     try (var below = Files.walk(path, FileVisitOption.FOLLOW_LINKS)) {
       return below
-          .filter(
-              file ->
-                  file.toString().matches("(?is).*\\.(ya?ml|toml)") && Files.isRegularFile(file))
+          .filter(file ->
+              file.toString().matches("(?is).*\\.(ya?ml|toml)") && Files.isRegularFile(file))
           .sorted()
           .toList()
           .stream();
@@ -156,10 +154,9 @@ public final class MiddlewareCommands {
         .filter(each -> each.name().equalsIgnoreCase(name.replaceFirst("@file$", "")))
         .findFirst()
         .map(each -> JsonText.read(ModelJson.write(each)))
-        .orElseThrow(
-            () ->
-                new UserError(
-                    Exit.NOT_FOUND, "no such middleware: " + name, "see `skep middleware ls`"));
+        .orElseThrow(() ->
+            new UserError(
+                Exit.NOT_FOUND, "no such middleware: " + name, "see `skep middleware ls`"));
   }
 
   private static Exit runLs(CommandContext context, Arguments arguments) {

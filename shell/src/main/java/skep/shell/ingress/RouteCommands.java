@@ -38,11 +38,10 @@ public final class RouteCommands {
             .flags(OutputFlags.FORMAT, OutputFlags.QUIET)
             .examples("skep route ls", "skep route ls --format '{{.Route}} {{.Service}}'")
             .reads()
-            .runs(
-                (context, arguments) -> {
-                  OutputFlags.list(context, arguments, listing(context.get(IngressApi.routes())));
-                  return Exit.OK;
-                }));
+            .runs((context, arguments) -> {
+              OutputFlags.list(context, arguments, listing(context.get(IngressApi.routes())));
+              return Exit.OK;
+            }));
   }
 
   private static Listing<RouteInfo> listing(List<RouteInfo> routes) {

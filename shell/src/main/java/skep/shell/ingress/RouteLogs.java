@@ -25,11 +25,10 @@ record RouteLogs(CommandContext context, Arguments arguments) implements MergedL
             value("--tail", "-n", "string", "Number of requests from the end of each node's log"))
         .examples("skep route logs --tail 20", "skep route logs -f app.example.com")
         .reads()
-        .runs(
-            (context, arguments) -> {
-              MergedLog.checkFormat(arguments);
-              return MergedLog.print(context, arguments, new RouteLogs(context, arguments));
-            });
+        .runs((context, arguments) -> {
+          MergedLog.checkFormat(arguments);
+          return MergedLog.print(context, arguments, new RouteLogs(context, arguments));
+        });
   }
 
   @Override
@@ -42,24 +41,22 @@ record RouteLogs(CommandContext context, Arguments arguments) implements MergedL
   @Override
   public void write(LogLine line) {
     line.request()
-        .ifPresent(
-            request -> {
-              var columns =
-                  List.of(
-                      line.time().truncatedTo(ChronoUnit.MILLIS).toString(),
-                      line.node(),
-                      request.client(),
-                      request.method(),
-                      request.host(),
-                      request.path(),
-                      request.status() == 0 ? "" : String.valueOf(request.status()),
-                      String.valueOf(request.bytes()),
-                      "%.1fms".formatted(request.micros() / 1000.0),
-                      line.task());
-              var text =
-                  String.join(" ", columns.stream().map(c -> c.isEmpty() ? "-" : c).toList());
-              context.line(request.isCut() ? text + " (cut off)" : text);
-            });
+        .ifPresent(request -> {
+          var columns =
+              List.of(
+                  line.time().truncatedTo(ChronoUnit.MILLIS).toString(),
+                  line.node(),
+                  request.client(),
+                  request.method(),
+                  request.host(),
+                  request.path(),
+                  request.status() == 0 ? "" : String.valueOf(request.status()),
+                  String.valueOf(request.bytes()),
+                  "%.1fms".formatted(request.micros() / 1000.0),
+                  line.task());
+          var text = String.join(" ", columns.stream().map(c -> c.isEmpty() ? "-" : c).toList());
+          context.line(request.isCut() ? text + " (cut off)" : text);
+        });
     context.console().out().flush();
   }
 }

@@ -98,16 +98,15 @@ public final class RouteNames {
       all.addAll(canonical(node.description().addresses().stream()));
       for (boolean isCertain : List.of(true, false)) {
         var names = new ArrayList<String>();
-        lookups.forEach(
-            (name, lookup) -> {
-              var addresses = canonical(lookup.join().stream());
-              if (!addresses.isEmpty()
-                  && all.containsAll(addresses)
-                  && addresses.stream().anyMatch(fixed::contains) == isCertain
-                  && !isShared(addresses, node, nodes, hosts)) {
-                names.add(name);
-              }
-            });
+        lookups.forEach((name, lookup) -> {
+          var addresses = canonical(lookup.join().stream());
+          if (!addresses.isEmpty()
+              && all.containsAll(addresses)
+              && addresses.stream().anyMatch(fixed::contains) == isCertain
+              && !isShared(addresses, node, nodes, hosts)) {
+            names.add(name);
+          }
+        });
         if (!names.isEmpty()) {
           found.add(new SingleNode(node.name(), names, isCertain));
         }

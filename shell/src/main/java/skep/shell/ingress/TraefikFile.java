@@ -53,11 +53,9 @@ record TraefikFile(
     // Only a middleware that uses an unset variable is refused; routers often have them.
     var expanded =
         ENV.matcher(text.replace("\uFEFF", ""))
-            .replaceAll(
-                action ->
-                    Matcher.quoteReplacement(
-                        environment.getOrDefault(
-                            action.group(1), "skep-unset-" + action.group(1))));
+            .replaceAll(action ->
+                Matcher.quoteReplacement(
+                    environment.getOrDefault(action.group(1), "skep-unset-" + action.group(1))));
     var lines = expanded.lines().toList();
     for (int i = 0; i < lines.size(); i++) {
       if (lines.get(i).contains("{{") && !lines.get(i).stripLeading().startsWith("#")) {

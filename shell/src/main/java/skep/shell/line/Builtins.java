@@ -80,13 +80,12 @@ public final class Builtins {
     if (!arguments.isEmpty()) {
       LineWords.known(arguments.getFirst());
     }
-    LineWords.SETTINGS.forEach(
-        (name, values) -> {
-          if (arguments.isEmpty() || arguments.contains(name)) {
-            var value = words.setting(name).orElse(values.isEmpty() ? "table" : values.getFirst());
-            console.line(name + " " + value);
-          }
-        });
+    LineWords.SETTINGS.forEach((name, values) -> {
+      if (arguments.isEmpty() || arguments.contains(name)) {
+        var value = words.setting(name).orElse(values.isEmpty() ? "table" : values.getFirst());
+        console.line(name + " " + value);
+      }
+    });
     return Exit.OK.code();
   }
 

@@ -524,10 +524,9 @@ public final class Completer {
 
     private static List<Candidate> keys(Names.Kind kind, String start, String end, Names names) {
       return names.of(kind).entrySet().stream()
-          .map(
-              key ->
-                  new Candidate(
-                      start + key.getKey() + end, key.getValue(), kind.group(), end.isEmpty()))
+          .map(key ->
+              new Candidate(
+                  start + key.getKey() + end, key.getValue(), kind.group(), end.isEmpty()))
           .toList();
     }
 

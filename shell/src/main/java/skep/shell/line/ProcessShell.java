@@ -171,14 +171,13 @@ public final class ProcessShell implements LocalShell {
     return Thread.ofPlatform()
         .daemon(true)
         .name("skep-pump")
-        .start(
-            () -> {
-              try (from) {
-                from.transferTo(to);
-                to.flush();
-              } catch (IOException _) {
-                // the process is gone, or nobody reads
-              }
-            });
+        .start(() -> {
+          try (from) {
+            from.transferTo(to);
+            to.flush();
+          } catch (IOException _) {
+            // the process is gone, or nobody reads
+          }
+        });
   }
 }

@@ -12,13 +12,12 @@ final class ProjectNames {
   static Names offered(Names names, NameForm form, boolean isTyped) {
     return form == NameForm.FULL
         ? names
-        : new Names(
-            kind ->
-                switch (kind) {
-                  case SERVICE, TASK, NETWORK, VOLUME, SECRET, CONFIG ->
-                      withShort(names, kind, form == NameForm.SHORT, isTyped);
-                  default -> names.of(kind);
-                });
+        : new Names(kind ->
+            switch (kind) {
+              case SERVICE, TASK, NETWORK, VOLUME, SECRET, CONFIG ->
+                  withShort(names, kind, form == NameForm.SHORT, isTyped);
+              default -> names.of(kind);
+            });
   }
 
   private static SequencedMap<String, String> withShort(
@@ -30,16 +29,15 @@ final class ProjectNames {
     }
     var offered = new LinkedHashMap<String, String>();
     var others = new LinkedHashMap<>(all);
-    all.forEach(
-        (name, description) -> {
-          var key = name.startsWith(prefix) ? name.substring(prefix.length()) : "";
-          if (!key.isEmpty() && (isShortOnly || !all.containsKey(key))) {
-            offered.put(key, description);
-            if (!isTyped) {
-              others.remove(name);
-            }
-          }
-        });
+    all.forEach((name, description) -> {
+      var key = name.startsWith(prefix) ? name.substring(prefix.length()) : "";
+      if (!key.isEmpty() && (isShortOnly || !all.containsKey(key))) {
+        offered.put(key, description);
+        if (!isTyped) {
+          others.remove(name);
+        }
+      }
+    });
     if (!isShortOnly) {
       offered.putAll(others);
     }

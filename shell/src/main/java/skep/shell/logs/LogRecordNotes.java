@@ -42,13 +42,12 @@ final class LogRecordNotes {
   /// @param isComplete whether the whole log was read. A leader that keeps logs has then said where
   ///   they begin
   void print(boolean isComplete) {
-    begins.forEach(
-        (text, time) -> {
-          if (since.isBefore(time)) {
-            var local = LOCAL.format(time.atZone(context.pacer().zone()));
-            say(text.isEmpty() ? "the record begins at " + local : text + " before " + local);
-          }
-        });
+    begins.forEach((text, time) -> {
+      if (since.isBefore(time)) {
+        var local = LOCAL.format(time.atZone(context.pacer().zone()));
+        say(text.isEmpty() ? "the record begins at " + local : text + " before " + local);
+      }
+    });
     notes.forEach(this::say);
     if (isComplete && begins.isEmpty()) {
       say("the swarm's leader runs an earlier skep, so logs of removed tasks are missing");

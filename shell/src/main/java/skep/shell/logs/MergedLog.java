@@ -208,16 +208,15 @@ public final class MergedLog {
     }
     return JsonLogLine.of(isPart || line.isBase64() ? "" : line.text())
         .map(json -> json.text(context.pacer().zone()))
-        .map(
-            text ->
-                LogLine.of(
-                        line.time(),
-                        line.taskId(),
-                        line.stream().equals(LogLine.ERR),
-                        text,
-                        false,
-                        false)
-                    .of(line.nodeId(), line.node(), line.serviceId(), line.task()))
+        .map(text ->
+            LogLine.of(
+                    line.time(),
+                    line.taskId(),
+                    line.stream().equals(LogLine.ERR),
+                    text,
+                    false,
+                    false)
+                .of(line.nodeId(), line.node(), line.serviceId(), line.task()))
         .orElse(line);
   }
 
@@ -261,9 +260,8 @@ public final class MergedLog {
     if (missing.isEmpty()) {
       return Exit.OK;
     }
-    missing.forEach(
-        (node, why) ->
-            context.warn("warning: incomplete log stream: node " + node + " is missing: " + why));
+    missing.forEach((node, why) ->
+        context.warn("warning: incomplete log stream: node " + node + " is missing: " + why));
     return Exit.PARTLY_FAILED;
   }
 }

@@ -71,10 +71,8 @@ public final class NameSlots {
     var words = List.of(SEPARATORS.split(place.replace("SERVICE:", "SERVICE|TASK:"), -1));
     var kinds =
         Stream.of(NameKind.values())
-            .filter(
-                kind ->
-                    words.contains(kind.name())
-                        || (kind == NameKind.SERVICE && words.contains("JOB")))
+            .filter(kind ->
+                words.contains(kind.name()) || (kind == NameKind.SERVICE && words.contains("JOB")))
             .toList();
     return kinds.stream().anyMatch(NameKind::isInProjects) ? kinds : List.of();
   }

@@ -69,20 +69,18 @@ public record NamedContainer(Service service, Optional<Task> task) {
       return Optional.empty();
     }
     return context.get(TasksApi.list()).stream()
-        .filter(
-            task ->
-                word.equals(task.name() + "." + task.id())
-                    || task.status()
-                        .containerStatus()
-                        .filter(container -> container.containerId().startsWith(word))
-                        .isPresent())
+        .filter(task ->
+            word.equals(task.name() + "." + task.id())
+                || task.status()
+                    .containerStatus()
+                    .filter(container -> container.containerId().startsWith(word))
+                    .isPresent())
         .findFirst()
-        .flatMap(
-            task ->
-                services.stream()
-                    .filter(service -> service.id().equals(task.serviceId()))
-                    .findFirst()
-                    .map(service -> new NamedContainer(service, Optional.of(task))));
+        .flatMap(task ->
+            services.stream()
+                .filter(service -> service.id().equals(task.serviceId()))
+                .findFirst()
+                .map(service -> new NamedContainer(service, Optional.of(task))));
   }
 
   private static boolean isSingle(Service service) {

@@ -164,13 +164,12 @@ public final class ShortNames {
         resolved.texts(flag).stream()
             .collect(partitioningBy(name -> isOnlyForOrigin || name.equals(stack)));
     CurrentProject.directory(context.console().environment())
-        .ifPresent(
-            directory ->
-                OriginGuard.check(
-                    context,
-                    Confirmation.ofOrigin(resolved.with(flag, given.getOrDefault(true, List.of()))),
-                    stack,
-                    directory));
+        .ifPresent(directory ->
+            OriginGuard.check(
+                context,
+                Confirmation.ofOrigin(resolved.with(flag, given.getOrDefault(true, List.of()))),
+                stack,
+                directory));
     return resolved.with(flag, given.getOrDefault(false, List.of()));
   }
 

@@ -34,17 +34,16 @@ public final class DrainProgress {
   public List<String> remaining(Map<String, String> nodes) {
     var open = new ArrayList<String>();
     var stopped = new ArrayList<Task>();
-    nodes.forEach(
-        (name, id) -> {
-          var tasks = api.get(TasksApi.ofNode(id));
-          var live = tasks.stream().filter(task -> !task.state().isTerminal()).toList();
-          live.forEach(task -> moved.add(task.id()));
-          live.forEach(task -> slots.add(task.name()));
-          tasks.stream().filter(task -> task.state() == TaskState.SHUTDOWN).forEach(stopped::add);
-          if (!live.isEmpty()) {
-            open.add("%s still has %d tasks".formatted(name, live.size()));
-          }
-        });
+    nodes.forEach((name, id) -> {
+      var tasks = api.get(TasksApi.ofNode(id));
+      var live = tasks.stream().filter(task -> !task.state().isTerminal()).toList();
+      live.forEach(task -> moved.add(task.id()));
+      live.forEach(task -> slots.add(task.name()));
+      tasks.stream().filter(task -> task.state() == TaskState.SHUTDOWN).forEach(stopped::add);
+      if (!live.isEmpty()) {
+        open.add("%s still has %d tasks".formatted(name, live.size()));
+      }
+    });
     return open.isEmpty() && !(slots.isEmpty() && stopped.isEmpty()) ? starting(stopped) : open;
   }
 

@@ -68,9 +68,8 @@ public final class NodeCommands {
             .takes(Positionals.some("NODE [NODE...]"))
             .examples("skep node forget n3")
             .dryRunEach()
-            .runs(
-                (context, arguments) ->
-                    ForEachName.delete(context, arguments, NodesApi::forgetWrites)),
+            .runs((context, arguments) ->
+                ForEachName.delete(context, arguments, NodesApi::forgetWrites)),
         Command.of("node inspect", "Display detailed information on one or more nodes")
             .takes(Positionals.some("self|NODE [NODE...]"))
             .flags(OutputFlags.INSPECT_FORMAT, OutputFlags.PRETTY)
@@ -134,11 +133,10 @@ public final class NodeCommands {
 
   private static void warnOfResources(CommandContext context, Node node) {
     NodeHealth.engineFix(node)
-        .ifPresent(
-            fix ->
-                context.warn(
-                    "%s gets no new tasks, because %s; %s"
-                        .formatted(node.name(), NodeAbility.of(node).reason(), fix)));
+        .ifPresent(fix ->
+            context.warn(
+                "%s gets no new tasks, because %s; %s"
+                    .formatted(node.name(), NodeAbility.of(node).reason(), fix)));
     NodeHealth.resourceProblems(node)
         .forEach(problem -> context.warn(problem.text() + ": " + problem.fix()));
   }
@@ -263,13 +261,11 @@ public final class NodeCommands {
   /// A node changes by itself too, as when it comes and goes: then the edit is made on what it has
   /// become.
   static void update(CommandContext context, String name, UnaryOperator<Value> edit) {
-    VersionConflicts.retry(
-        () -> {
-          var node = document(context, name);
-          long version = node.at("Version.Index").number();
-          context.send(
-              NodesApi.update(node.get("ID").text(), version, edit.apply(node.get("Spec"))));
-        });
+    VersionConflicts.retry(() -> {
+      var node = document(context, name);
+      long version = node.at("Version.Index").number();
+      context.send(NodesApi.update(node.get("ID").text(), version, edit.apply(node.get("Spec"))));
+    });
   }
 
   static Node fetch(CommandContext context, String name) {

@@ -85,15 +85,14 @@ public final class NodeTools {
         .takes(Positionals.some("NODE [NODE...]"))
         .examples(example)
         .dryRunEach()
-        .runs(
-            (context, arguments) ->
-                ForEachName.run(
-                    context.console(),
-                    arguments.positionals(),
-                    name -> {
-                      setAvailability(context, name, wanted);
-                      context.line(name);
-                    }));
+        .runs((context, arguments) ->
+            ForEachName.run(
+                context.console(),
+                arguments.positionals(),
+                name -> {
+                  setAvailability(context, name, wanted);
+                  context.line(name);
+                }));
   }
 
   private static Exit runDrain(CommandContext context, Arguments arguments) {

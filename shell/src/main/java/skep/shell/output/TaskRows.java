@@ -239,11 +239,9 @@ public final class TaskRows {
   private static String ports(Task task) {
     return task.status()
         .portStatus()
-        .map(
-            status ->
-                String.join(
-                    ",",
-                    status.ports().stream().map(port -> port(onAddresses(task, port))).toList()))
+        .map(status ->
+            String.join(
+                ",", status.ports().stream().map(port -> port(onAddresses(task, port))).toList()))
         .orElse("");
   }
 
@@ -283,17 +281,13 @@ public final class TaskRows {
           .max(
               Comparator.comparing((Task task) -> task.state() == TaskState.RUNNING)
                   .thenComparing(Task::createdAt))
-          .or(
-              () ->
-                  NamedContainer.find(context, name, Optional.empty())
-                      .flatMap(NamedContainer::task)
-                      .map(task -> context.get(TasksApi.get(task.id()))))
-          .orElseThrow(
-              () ->
-                  new UserError(
-                      Exit.NOT_FOUND,
-                      "no such task or service: " + name,
-                      nearService(context, name)));
+          .or(() ->
+              NamedContainer.find(context, name, Optional.empty())
+                  .flatMap(NamedContainer::task)
+                  .map(task -> context.get(TasksApi.get(task.id()))))
+          .orElseThrow(() ->
+              new UserError(
+                  Exit.NOT_FOUND, "no such task or service: " + name, nearService(context, name)));
     }
 
     private static String nearService(CommandContext context, String name) {

@@ -95,10 +95,8 @@ final class ProjectUrls {
     return all.stream()
         .filter(it -> id.map(it.id()::equals).orElse(it.equals(all.getLast())))
         .flatMap(it -> it.urlCheck().stream())
-        .filter(
-            check ->
-                id.isPresent()
-                    || check.baselines().stream().anyMatch(it -> it.failure().isPresent()))
+        .filter(check ->
+            id.isPresent() || check.baselines().stream().anyMatch(it -> it.failure().isPresent()))
         .anyMatch(check -> check.outcome() == UrlOutcome.PASSED);
   }
 
@@ -107,19 +105,15 @@ final class ProjectUrls {
     return ports.stream()
         .filter(each -> !each.port().isHostMode())
         .filter(each -> PortConfig.coversFamily(each.port().hostIps(), each.host()))
-        .filter(
-            each ->
-                Stream.of("", "http", "https")
-                    .map(
-                        scheme ->
-                            ProjectAddresses.of(best.service(), each.port(), each.host(), scheme)
-                                .address())
-                    .anyMatch(best.address()::equals))
+        .filter(each ->
+            Stream.of("", "http", "https")
+                .map(scheme ->
+                    ProjectAddresses.of(best.service(), each.port(), each.host(), scheme).address())
+                .anyMatch(best.address()::equals))
         .findFirst()
-        .map(
-            each ->
-                "note: port %d is published on every host, not only on %s"
-                    .formatted(each.port().publishedPort(), each.host()));
+        .map(each ->
+            "note: port %d is published on every host, not only on %s"
+                .formatted(each.port().publishedPort(), each.host()));
   }
 
   private static boolean isReady(Node node) {
@@ -163,10 +157,9 @@ final class ProjectUrls {
         hosts.isEmpty()
             ? ownAddress(nodes)
             : services.stream()
-                .flatMap(
-                    service ->
-                        service.ports().stream()
-                            .filter(port -> !DatabasePorts.isExposed(service.spec(), port)))
+                .flatMap(service ->
+                    service.ports().stream()
+                        .filter(port -> !DatabasePorts.isExposed(service.spec(), port)))
                 .filter(port -> !port.isHostMode())
                 .filter(port -> PortConfig.coversFamily(port.hostIps(), hosts.getFirst()))
                 .filter(port -> WebPorts.rank(port) > 0)
@@ -191,10 +184,8 @@ final class ProjectUrls {
       CommandContext context, Service service, PortConfig port, List<Node> nodes) {
     var running =
         context.get(TasksApi.ofStack(service.stack())).stream()
-            .filter(
-                task ->
-                    task.serviceId().equals(service.id())
-                        && task.desiredState() == TaskState.RUNNING)
+            .filter(task ->
+                task.serviceId().equals(service.id()) && task.desiredState() == TaskState.RUNNING)
             .flatMap(task -> task.nodeId().stream())
             .toList();
     return nodes.stream()

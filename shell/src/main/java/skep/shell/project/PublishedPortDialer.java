@@ -40,9 +40,8 @@ final class PublishedPortDialer implements HttpProbe.Dialer {
       // A task that was kept on a Down node has an error.
       var running =
           context.get(TasksApi.runningOf(serviceId)).stream()
-              .filter(
-                  task ->
-                      task.containerState() == TaskState.RUNNING && task.status().err().isEmpty())
+              .filter(task ->
+                  task.containerState() == TaskState.RUNNING && task.status().err().isEmpty())
               .sorted(Comparator.comparing(task -> task.unhealthy().isPresent()))
               .toList();
       if (running.isEmpty()) {

@@ -51,15 +51,14 @@ public final class ReleaseCommands {
             Stream.concat(ofStack.options().stream(), selecting)
                 .sorted(Comparator.comparing(Option::name))
                 .toList())
-        .runs(
-            (context, arguments) -> {
-              var command = arguments.command();
-              if (!arguments.positionals().isEmpty()) {
-                throw UserError.usage("\"" + command.fullName() + "\" accepts no arguments", hint);
-              }
-              var stack = List.of(stack(context, arguments));
-              return ofStack.handler().run(context, arguments.withPositionals(stack));
-            });
+        .runs((context, arguments) -> {
+          var command = arguments.command();
+          if (!arguments.positionals().isEmpty()) {
+            throw UserError.usage("\"" + command.fullName() + "\" accepts no arguments", hint);
+          }
+          var stack = List.of(stack(context, arguments));
+          return ofStack.handler().run(context, arguments.withPositionals(stack));
+        });
   }
 
   private static String stack(CommandContext context, Arguments arguments) {

@@ -26,9 +26,8 @@ public record StopTimeout(Duration time) {
     long max = Task.STOP_TIMEOUT_MAX.toSeconds();
     return arguments
         .parsed(flag, Integer::parseInt)
-        .map(
-            seconds ->
-                new StopTimeout(Duration.ofSeconds(seconds < 0 ? max : Math.min(seconds, max))));
+        .map(seconds ->
+            new StopTimeout(Duration.ofSeconds(seconds < 0 ? max : Math.min(seconds, max))));
   }
 
   /// The same command, whose writes carry the timeout. The leader knows which of them stop tasks.

@@ -58,12 +58,11 @@ final class ProjectNews {
       }
     }
     // After a restore, a changed service can have a lower version than before.
-    newest.forEach(
-        (stack, version) -> {
-          if (!version.equals(versions.put(stack, version))) {
-            due.putIfAbsent(stack, now);
-          }
-        });
+    newest.forEach((stack, version) -> {
+      if (!version.equals(versions.put(stack, version))) {
+        due.putIfAbsent(stack, now);
+      }
+    });
     due.entrySet().stream()
         .min(Map.Entry.comparingByValue())
         .filter(next -> !next.getValue().isAfter(now))

@@ -121,10 +121,9 @@ public final class ConvergenceWait {
                         .orElse("look again with: skep service ps " + name)));
     var members = last.filter(health -> ServiceCluster.isMember(health.service()));
     throw members
-        .map(
-            health ->
-                ClusterWaits.ofServices(context.api(), List.of(health.name()))
-                    .explained(late, arguments))
+        .map(health ->
+            ClusterWaits.ofServices(context.api(), List.of(health.name()))
+                .explained(late, arguments))
         .orElse(late);
   }
 

@@ -211,14 +211,11 @@ public record KeptContainers(CommandContext context) {
   /// The tasks whose containers are not as they were last reported.
   private List<Task> differing(List<Task> tasks) {
     return reportingNode(tasks).map(this::running).stream()
-        .flatMap(
-            running ->
-                tasks.stream()
-                    .filter(
-                        task ->
-                            running.get(task.id()).isPresent() == task.isStopped()
-                                || running.get(task.id()).text().equals("paused")
-                                    != task.isPaused()))
+        .flatMap(running ->
+            tasks.stream()
+                .filter(task ->
+                    running.get(task.id()).isPresent() == task.isStopped()
+                        || running.get(task.id()).text().equals("paused") != task.isPaused()))
         .toList();
   }
 

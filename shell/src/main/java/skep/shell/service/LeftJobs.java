@@ -24,9 +24,8 @@ public final class LeftJobs {
   /// The attached jobs of a stack's services. Only their containers have the stack's label.
   public static List<Service> ofStack(CommandContext context, String stack) {
     return context.get(ServicesApi.named(stack + "_")).stream()
-        .filter(
-            job ->
-                isOfRun(job) && stack.equals(containerLabels(job).get(ClusterObject.STACK_LABEL)))
+        .filter(job ->
+            isOfRun(job) && stack.equals(containerLabels(job).get(ClusterObject.STACK_LABEL)))
         .toList();
   }
 

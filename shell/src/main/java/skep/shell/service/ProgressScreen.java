@@ -93,11 +93,9 @@ public final class ProgressScreen {
     return health.desired() > MAX_BARS
         ? List.of()
         : IntStream.range(0, (int) health.desired())
-            .mapToObj(
-                i ->
-                    "%d/%d: %s"
-                        .formatted(
-                            i + 1, health.desired(), i < rows.size() ? bar(rows.get(i)) : ""))
+            .mapToObj(i ->
+                "%d/%d: %s"
+                    .formatted(i + 1, health.desired(), i < rows.size() ? bar(rows.get(i)) : ""))
             .toList();
   }
 

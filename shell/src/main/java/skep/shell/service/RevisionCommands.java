@@ -289,13 +289,12 @@ public record RevisionCommands(String noun) {
             : byVerdicts(context, stack, revisions);
     return target
         .map(RevisionInfo::number)
-        .orElseThrow(
-            () ->
-                new UserError(
-                    Exit.FAILED,
-                    "project %s has no other release that has succeeded; nothing was changed"
-                        .formatted(stack),
-                    "see `skep releases -p %s`, and choose a release with --to".formatted(stack)));
+        .orElseThrow(() ->
+            new UserError(
+                Exit.FAILED,
+                "project %s has no other release that has succeeded; nothing was changed"
+                    .formatted(stack),
+                "see `skep releases -p %s`, and choose a release with --to".formatted(stack)));
   }
 
   /// For managers of earlier versions. Before verdicts were kept, a hold named what serves.

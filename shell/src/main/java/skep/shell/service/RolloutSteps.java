@@ -56,14 +56,13 @@ public final class RolloutSteps {
             .canary()
             .filter(it -> rollout.phase() == RolloutPhase.CANARY && it.startedAt().isPresent())
             .map(CanaryProgress::counts)
-            .map(
-                counts ->
-                    "%d of %d failed, old tasks %d of %d"
-                        .formatted(
-                            counts.failed(),
-                            counts.requests(),
-                            counts.oldFailed(),
-                            counts.oldRequests()));
+            .map(counts ->
+                "%d of %d failed, old tasks %d of %d"
+                    .formatted(
+                        counts.failed(),
+                        counts.requests(),
+                        counts.oldFailed(),
+                        counts.oldRequests()));
     return score
         .or(() -> RolloutText.download(row))
         .or(() -> RolloutText.line(row))

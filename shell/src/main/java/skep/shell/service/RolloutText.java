@@ -118,11 +118,10 @@ public final class RolloutText {
     return rollout
         .comparison()
         .filter(_ -> !rollout.phase().isOver())
-        .flatMap(
-            comparison ->
-                comparison.doubtedUntil().isPresent()
-                    ? Optional.of("it seems to fail more requests than the old tasks, which stay")
-                    : comparison.urlDeadline().map(_ -> comparison.reason()));
+        .flatMap(comparison ->
+            comparison.doubtedUntil().isPresent()
+                ? Optional.of("it seems to fail more requests than the old tasks, which stay")
+                : comparison.urlDeadline().map(_ -> comparison.reason()));
   }
 
   /// What is wrong with tasks, one line each.
@@ -181,10 +180,9 @@ public final class RolloutText {
     health.tasks().stream()
         .filter(TaskHealth::isFailed)
         .findFirst()
-        .ifPresent(
-            failed ->
-                ServiceWhy.lastLines(context, failed.task().id(), 1)
-                    .forEach(line -> context.warn(failed.name() + " printed last: " + line)));
+        .ifPresent(failed ->
+            ServiceWhy.lastLines(context, failed.task().id(), 1)
+                .forEach(line -> context.warn(failed.name() + " printed last: " + line)));
   }
 
   /// Prints the end of the log of a one-shot that has failed. Call it when the wait has ended,

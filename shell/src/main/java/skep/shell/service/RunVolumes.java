@@ -43,9 +43,8 @@ final class RunVolumes {
     var volumes = new VolumeClient(context).ofService(service.id());
     var perNode =
         volumes.stream()
-            .filter(
-                volume ->
-                    volume.type() == VolumeType.PER_NODE && volume.copies(CopyRole.HOME).isEmpty())
+            .filter(volume ->
+                volume.type() == VolumeType.PER_NODE && volume.copies(CopyRole.HOME).isEmpty())
             .map(VolumeInfo::name)
             .toList();
     for (int i = 0; i < mounts.size(); i++) {
@@ -114,11 +113,10 @@ final class RunVolumes {
       CommandContext context, Service service, List<Node> nodes) {
     var active = nodes.stream().map(Node::id).toList();
     return context.get(TasksApi.ofService(service.id())).stream()
-        .filter(
-            task ->
-                task.isLive()
-                    && task.containerState() == TaskState.RUNNING
-                    && active.contains(task.nodeId().orElse("")))
+        .filter(task ->
+            task.isLive()
+                && task.containerState() == TaskState.RUNNING
+                && active.contains(task.nodeId().orElse("")))
         .min(Comparator.comparingInt(Task::number));
   }
 }

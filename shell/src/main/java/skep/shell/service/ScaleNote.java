@@ -33,11 +33,10 @@ final class ScaleNote {
         .flatMap(change -> change.byFile().stream())
         .filter(setting -> setting.kind().isScale())
         .findFirst()
-        .ifPresent(
-            setting ->
-                context.warn(
-                    "note: the next `skep up` scales %s back to %d, unless you edit the file"
-                        .formatted(service.name(), setting.value().number())));
+        .ifPresent(setting ->
+            context.warn(
+                "note: the next `skep up` scales %s back to %d, unless you edit the file"
+                    .formatted(service.name(), setting.value().number())));
   }
 
   /// `shop_web runs 3 tasks on n1; its volume shop_media keeps them all there`

@@ -206,11 +206,10 @@ public final class ServiceCommands {
         .skip(1)
         .limit(1)
         .filter(word -> arguments.command().option(word.replaceFirst("=.*", "")).isPresent())
-        .forEach(
-            word ->
-                context.warn(
-                    "warning: %1$s is a part of the container's command, since it stands behind the image; a flag of skep stands before it"
-                        .formatted(word)));
+        .forEach(word ->
+            context.warn(
+                "warning: %1$s is a part of the container's command, since it stands behind the image; a flag of skep stands before it"
+                    .formatted(word)));
   }
 
   private static Exit runUpdate(CommandContext context, Arguments arguments) {
@@ -490,12 +489,11 @@ public final class ServiceCommands {
           .sorted(
               Comparator.comparing(PortConfig::protocol)
                   .thenComparingInt(PortConfig::publishedPort))
-          .forEach(
-              port -> {
-                if (ranges.isEmpty() || !ranges.getLast().takes(port)) {
-                  ranges.add(new PortRanges(port));
-                }
-              });
+          .forEach(port -> {
+            if (ranges.isEmpty() || !ranges.getLast().takes(port)) {
+              ranges.add(new PortRanges(port));
+            }
+          });
       return String.join(", ", ranges.stream().map(PortRanges::text).toList());
     }
 

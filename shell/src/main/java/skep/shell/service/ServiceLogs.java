@@ -265,12 +265,11 @@ public final class ServiceLogs implements MergedLog.Lines {
       CommandContext context, Arguments arguments, String name, UserError absent) {
     var rows = SavedLogClient.of(context, name);
     if (rows.stream().allMatch(row -> !row.error().isEmpty())) {
-      rows.forEach(
-          row ->
-              context.warn(
-                  SafeText.line(
-                      "note: node %s: its saved logs are missing: %s"
-                          .formatted(row.node(), row.error()))));
+      rows.forEach(row ->
+          context.warn(
+              SafeText.line(
+                  "note: node %s: its saved logs are missing: %s"
+                      .formatted(row.node(), row.error()))));
       throw absent;
     } else if (!MergedLog.isSearch(arguments)) {
       throw new UserError(

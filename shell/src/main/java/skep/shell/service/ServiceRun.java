@@ -216,10 +216,9 @@ public final class ServiceRun {
   /// The nodes that may get a job.
   public static List<Node> activeNodes(CommandContext context) {
     return context.get(NodesApi.list()).stream()
-        .filter(
-            node ->
-                node.status().state() == NodeState.READY
-                    && node.spec().availability() == Availability.ACTIVE)
+        .filter(node ->
+            node.status().state() == NodeState.READY
+                && node.spec().availability() == Availability.ACTIVE)
         .toList();
   }
 

@@ -134,14 +134,13 @@ public final class ServiceSpecEdit {
     }
     arguments
         .parsed("--time-limit", GoDuration::parse)
-        .ifPresent(
-            limit -> {
-              if (limit.isZero()) {
-                labels.remove(JobSchedule.TIME_LIMIT_LABEL);
-              } else {
-                labels.put(JobSchedule.TIME_LIMIT_LABEL, Value.of(arguments.text("--time-limit")));
-              }
-            });
+        .ifPresent(limit -> {
+          if (limit.isZero()) {
+            labels.remove(JobSchedule.TIME_LIMIT_LABEL);
+          } else {
+            labels.put(JobSchedule.TIME_LIMIT_LABEL, Value.of(arguments.text("--time-limit")));
+          }
+        });
     if (arguments.text("--schedule").equals("none")) {
       labels.keySet().removeIf(JobSchedule::isLabel);
     } else if (arguments.has("--schedule")) {

@@ -108,12 +108,11 @@ public final class ServiceWhy {
           swarm
               .health()
               .service(service.id())
-              .orElseThrow(
-                  () ->
-                      new UserError(
-                          Exit.NOT_FOUND,
-                          "service %s has just been removed".formatted(service.name()),
-                          ""));
+              .orElseThrow(() ->
+                  new UserError(
+                      Exit.NOT_FOUND,
+                      "service %s has just been removed".formatted(service.name()),
+                      ""));
       var why = new ServiceWhy(context, swarm, health);
       var findings = why.findings();
       why.explain(findings, shown);
@@ -271,10 +270,8 @@ public final class ServiceWhy {
   private boolean isWholeReason(Diagnosis incident) {
     return incident.node().filter(node -> node.services().contains(health.name())).isPresent()
         || incident.consequences().stream()
-            .anyMatch(
-                it ->
-                    it.kind() == ProblemKind.VOLUME_WENT_BACK
-                        && it.services().contains(health.name()));
+            .anyMatch(it ->
+                it.kind() == ProblemKind.VOLUME_WENT_BACK && it.services().contains(health.name()));
   }
 
   private void incident(Diagnosis incident) {
@@ -450,23 +447,20 @@ public final class ServiceWhy {
         .filter(_ -> task.desiredState() == TaskState.READY)
         .map(start -> Duration.between(now, start))
         .filter(Duration::isPositive)
-        .ifPresent(
-            left ->
-                line(
-                    "    held back for %s more: %s"
-                        .formatted(
-                            HumanTime.of(left).toLowerCase(Locale.ROOT),
-                            failed.stream().allMatch(TaskHealth::isInterrupted)
-                                    && task.attempt() == 0
-                                ? "the restart delay after the last task ended"
-                                : "the delay doubles with each failure in a row")));
+        .ifPresent(left ->
+            line(
+                "    held back for %s more: %s"
+                    .formatted(
+                        HumanTime.of(left).toLowerCase(Locale.ROOT),
+                        failed.stream().allMatch(TaskHealth::isInterrupted) && task.attempt() == 0
+                            ? "the restart delay after the last task ended"
+                            : "the delay doubles with each failure in a row")));
     slot.stream()
         .skip(1)
-        .filter(
-            old ->
-                task.desiredState() == TaskState.READY
-                    && !old.isLost()
-                    && old.task().state() == TaskState.RUNNING)
+        .filter(old ->
+            task.desiredState() == TaskState.READY
+                && !old.isLost()
+                && old.task().state() == TaskState.RUNNING)
         .findFirst()
         .ifPresent(
             old -> line("    it starts when the task before it has stopped on " + old.node()));
@@ -478,10 +472,8 @@ public final class ServiceWhy {
       boolean isInterrupted = last.task().status().cause().kind() == CauseKind.INTERRUPTED;
       long count =
           failed.stream()
-              .filter(
-                  row ->
-                      (row.task().status().cause().kind() == CauseKind.INTERRUPTED)
-                          == isInterrupted)
+              .filter(row ->
+                  (row.task().status().cause().kind() == CauseKind.INTERRUPTED) == isInterrupted)
               .count();
       line(
           "    %d of its tasks %s; the last %s ago on %s: %s"
@@ -510,12 +502,10 @@ public final class ServiceWhy {
     for (var text : template.placement().constraints()) {
       var values =
           Constraint.parse(text).stream()
-              .flatMap(
-                  constraint ->
-                      nodes.stream()
-                          .map(
-                              node ->
-                                  node.name() + "=" + constraint.valueOn(node).orElse("(nothing)")))
+              .flatMap(constraint ->
+                  nodes.stream()
+                      .map(
+                          node -> node.name() + "=" + constraint.valueOn(node).orElse("(nothing)")))
               .collect(Collectors.joining(", "));
       line(
           "    asks for %s%s"
@@ -533,9 +523,8 @@ public final class ServiceWhy {
               .formatted(
                   words(reserved.generic()),
                   nodes.stream()
-                      .map(
-                          node ->
-                              node.name() + ": " + words(node.description().resources().generic()))
+                      .map(node ->
+                          node.name() + ": " + words(node.description().resources().generic()))
                       .collect(Collectors.joining("; "))));
     }
   }

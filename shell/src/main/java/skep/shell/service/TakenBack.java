@@ -59,12 +59,11 @@ final class TakenBack {
   private static boolean fails(CommandContext context, String stack) {
     var routes = context.get(IngressApi.routes());
     return health(context, stack).stream()
-        .anyMatch(
-            health ->
-                health.state() == ServiceState.FAILING
-                    || routes.stream()
-                        .filter(route -> route.serviceId().equals(health.service().id()))
-                        .anyMatch(route -> route.state().equals(RouteInfo.FAILING)));
+        .anyMatch(health ->
+            health.state() == ServiceState.FAILING
+                || routes.stream()
+                    .filter(route -> route.serviceId().equals(health.service().id()))
+                    .anyMatch(route -> route.state().equals(RouteInfo.FAILING)));
   }
 
   /// Waits, because the tasks of the good release may still be starting. Services that came later
@@ -105,11 +104,10 @@ final class TakenBack {
     var nodes = context.get(NodesApi.list());
     var tasks = context.get(TasksApi.ofStack(stack));
     return context.get(ServicesApi.ofStack(stack)).stream()
-        .map(
-            service -> {
-              var own = tasks.stream().filter(it -> it.serviceId().equals(service.id())).toList();
-              return ServiceHealth.of(service, own, nodes, context.pacer().now());
-            })
+        .map(service -> {
+          var own = tasks.stream().filter(it -> it.serviceId().equals(service.id())).toList();
+          return ServiceHealth.of(service, own, nodes, context.pacer().now());
+        })
         .toList();
   }
 }

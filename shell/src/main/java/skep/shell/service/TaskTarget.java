@@ -44,17 +44,15 @@ record TaskTarget(String id, String nodeId, boolean isUp) {
       // A task that was kept on a Down node has an error.
       return context.get(tasks).stream()
           .filter(task -> task.serviceId().equals(service.id()))
-          .filter(
-              task ->
-                  (runs(task) || task.state() != task.containerState())
-                      && task.status().err().isEmpty())
+          .filter(task ->
+              (runs(task) || task.state() != task.containerState())
+                  && task.status().err().isEmpty())
           .min(Comparator.comparing(task -> !runs(task)))
-          .orElseThrow(
-              () ->
-                  new UserError(
-                      Exit.CONFLICT,
-                      "no task of service " + name + " is running",
-                      "`skep service why " + name + "` says why"));
+          .orElseThrow(() ->
+              new UserError(
+                  Exit.CONFLICT,
+                  "no task of service " + name + " is running",
+                  "`skep service why " + name + "` says why"));
     } catch (ApiException e) {
       if (Failure.of(e).exit() != Exit.NOT_FOUND) {
         throw e;

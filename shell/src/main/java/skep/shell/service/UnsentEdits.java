@@ -25,11 +25,10 @@ final class UnsentEdits {
       edits
           .map(EditedFiles::paths)
           .filter(paths -> !paths.isEmpty())
-          .ifPresent(
-              paths ->
-                  context.warn(
-                      "warning: %s does not get the changes in %s; `skep compose restart` or `skep up` sends them"
-                          .formatted(service.name(), String.join(", ", paths))));
+          .ifPresent(paths ->
+              context.warn(
+                  "warning: %s does not get the changes in %s; `skep compose restart` or `skep up` sends them"
+                      .formatted(service.name(), String.join(", ", paths))));
     } catch (ComposeException | UserError | ApiException _) {
       // The restart is under way, and needs none of this.
       context.warn(

@@ -91,12 +91,11 @@ final class OutageReport {
     var cause =
         crash
             .map(it -> it.name() + " " + ReleaseCrashes.describe(it))
-            .or(
-                () ->
-                    health.tasks().stream()
-                        .map(TaskHealth::error)
-                        .filter(it -> !it.isEmpty())
-                        .findFirst())
+            .or(() ->
+                health.tasks().stream()
+                    .map(TaskHealth::error)
+                    .filter(it -> !it.isEmpty())
+                    .findFirst())
             .orElse("the next one is not ready yet");
     var text = "no task of %s serves: %s".formatted(rollout.name(), cause);
     for (var url : urls(rollout)) {

@@ -255,17 +255,16 @@ public final class StackCommands {
         state.deployments().reversed().stream()
             .filter(each -> revision.isEmpty() || revision.get() == each.revision())
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new UserError(
-                        Exit.NOT_FOUND,
-                        "no deployment of %s%s is kept"
-                            .formatted(
-                                revision
-                                    .map(n -> "%s %d of ".formatted(context.releaseWord(), n))
-                                    .orElse(""),
-                                stack),
-                        "see `skep releases -p %s`".formatted(stack)));
+            .orElseThrow(() ->
+                new UserError(
+                    Exit.NOT_FOUND,
+                    "no deployment of %s%s is kept"
+                        .formatted(
+                            revision
+                                .map(n -> "%s %d of ".formatted(context.releaseWord(), n))
+                                .orElse(""),
+                            stack),
+                    "see `skep releases -p %s`".formatted(stack)));
     if (state.revision() == 0 && deployment.verdict() == DeploymentVerdict.SUCCEEDED) {
       throw new UserError(
           Exit.NOT_FOUND,
@@ -275,14 +274,13 @@ public final class StackCommands {
     if (deployment.isRunning()) {
       var services =
           deployment.services().stream()
-              .map(
-                  each ->
-                      new AwaitedService(
-                          each.id(),
-                          each.name(),
-                          true,
-                          Optional.of(each.specVersion()),
-                          each.isOptional()))
+              .map(each ->
+                  new AwaitedService(
+                      each.id(),
+                      each.name(),
+                      true,
+                      Optional.of(each.specVersion()),
+                      each.isOptional()))
               .toList();
       var watch =
           RolloutWatch.ofDeployment(

@@ -129,10 +129,9 @@ public final class StackDeploy {
             .map(Service::name)
             .toList();
     return ids.entrySet().stream()
-        .map(
-            each ->
-                AwaitedService.changed(each.getValue(), each.getKey())
-                    .withIsOptional(optional.contains(each.getKey())))
+        .map(each ->
+            AwaitedService.changed(each.getValue(), each.getKey())
+                .withIsOptional(optional.contains(each.getKey())))
         .toList();
   }
 

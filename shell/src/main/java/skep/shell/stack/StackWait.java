@@ -139,11 +139,10 @@ public final class StackWait {
   private Exit run() {
     var exit =
         ConvergenceWait.asLongAs(context, arguments)
-            .extendedWhile(
-                () ->
-                    visitors.isAhead()
-                        || (awaitsStarts
-                            && (starts.isAhead(context.pacer().now()) || graces.areRunning())))
+            .extendedWhile(() ->
+                visitors.isAhead()
+                    || (awaitsStarts
+                        && (starts.isAhead(context.pacer().now()) || graces.areRunning())))
             .until(
                 context,
                 "Operation continuing in background.\nUse %s to check progress."
@@ -216,9 +215,8 @@ public final class StackWait {
         && !rollout.phase().isFailure()
         && row.health()
             .map(ServiceHealth::service)
-            .filter(
-                it ->
-                    !it.spec().runsToEnd() && !it.rollout().isHeld() && !it.rollout().isRollback())
+            .filter(it ->
+                !it.spec().runsToEnd() && !it.rollout().isHeld() && !it.rollout().isRollback())
             .isPresent();
   }
 
@@ -266,10 +264,9 @@ public final class StackWait {
         Exit.FAILED,
         watch
             .deployment()
-            .map(
-                ended ->
-                    "release %d of %s was %s: %s"
-                        .formatted(ended.revision(), stack, ended.outcome(), ended.reason()))
+            .map(ended ->
+                "release %d of %s was %s: %s"
+                    .formatted(ended.revision(), stack, ended.outcome(), ended.reason()))
             .map(StatusTexts::forPerson)
             .orElse("this change of %s was replaced before it had succeeded".formatted(stack)),
         "`skep changes %s` shows by whom".formatted(stack));
@@ -413,19 +410,18 @@ public final class StackWait {
   private void draw() {
     int width = rows.keySet().stream().mapToInt(String::length).max().orElse(0);
     var lines = new ArrayList<String>();
-    rows.forEach(
-        (name, shown) -> {
-          var line = name + " ".repeat(width - name.length() + 2) + shown.state();
-          var download = download(shown);
-          var whole = line + download.map(said -> "  " + said).orElse("");
-          lines.add(whole);
-          if (!context.console().isTerminal()) {
-            boolean isDownloadDue = download.isPresent() && takeDownloadTurn(name);
-            if (!line.equals(printed.put(name, line)) || isDownloadDue) {
-              context.line(whole);
-            }
-          }
-        });
+    rows.forEach((name, shown) -> {
+      var line = name + " ".repeat(width - name.length() + 2) + shown.state();
+      var download = download(shown);
+      var whole = line + download.map(said -> "  " + said).orElse("");
+      lines.add(whole);
+      if (!context.console().isTerminal()) {
+        boolean isDownloadDue = download.isPresent() && takeDownloadTurn(name);
+        if (!line.equals(printed.put(name, line)) || isDownloadDue) {
+          context.line(whole);
+        }
+      }
+    });
     var waiting = watch.deployment().flatMap(visitors::line);
     waiting.ifPresent(lines::add);
     if (context.console().isTerminal()) {

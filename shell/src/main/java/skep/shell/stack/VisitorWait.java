@@ -101,14 +101,9 @@ final class VisitorWait {
     return deployment
         .urlCheck()
         .filter(check -> check.isRunning() && !check.reason().isEmpty())
-        .map(
-            check ->
-                new TableRow(
-                    deployment.stack(),
-                    "checking",
-                    check.reason(),
-                    check.deadline(),
-                    RowState.ACTIVE));
+        .map(check ->
+            new TableRow(
+                deployment.stack(), "checking", check.reason(), check.deadline(), RowState.ACTIVE));
   }
 
   private String until(Instant deadline) {

@@ -105,15 +105,9 @@ public final class RecoveryCommands {
       var name = row.name() + (row.id().equals(survey.self()) ? " *" : "");
       lines.row(
           row.report()
-              .map(
-                  report ->
-                      List.of(
-                          name,
-                          row.addr(),
-                          report.role(),
-                          epoch(report),
-                          term(report),
-                          end(report)))
+              .map(report ->
+                  List.of(
+                      name, row.addr(), report.role(), epoch(report), term(report), end(report)))
               .orElse(List.of(name, row.addr(), "no answer", "-", "-", "-")));
     }
     return lines.toString();
@@ -159,11 +153,10 @@ public final class RecoveryCommands {
 
   private static Survey.Row named(Survey survey, String name) {
     return survey.managers().stream()
-        .filter(
-            row ->
-                row.id().equals(name)
-                    || row.hostname().equals(name)
-                    || (name.equals("self") && row.id().equals(survey.self())))
+        .filter(row ->
+            row.id().equals(name)
+                || row.hostname().equals(name)
+                || (name.equals("self") && row.id().equals(survey.self())))
         .findFirst()
         .orElseThrow(
             () -> new UserError(Exit.NOT_FOUND, "no manager of this swarm is named " + name, ""));

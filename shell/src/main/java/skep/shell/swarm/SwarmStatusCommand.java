@@ -113,14 +113,12 @@ public final class SwarmStatusCommand {
       return status
           .leader()
           .map(id -> status.nameOf(id) + ", term " + status.term())
-          .orElseGet(
-              () ->
-                  status.leaderlessMs() > 0
-                      ? "none for %s, term %d"
-                          .formatted(
-                              QuorumText.age(Duration.ofMillis(status.leaderlessMs())),
-                              status.term())
-                      : "not known");
+          .orElseGet(() ->
+              status.leaderlessMs() > 0
+                  ? "none for %s, term %d"
+                      .formatted(
+                          QuorumText.age(Duration.ofMillis(status.leaderlessMs())), status.term())
+                  : "not known");
     }
 
     private static String asOf(SwarmStatus status) {

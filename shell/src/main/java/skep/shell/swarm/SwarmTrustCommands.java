@@ -329,11 +329,10 @@ public final class SwarmTrustCommands {
         .map(Service::spec)
         .filter(SocketAccess::isAskedBy)
         .filter(service -> !service.labels().containsKey(SocketAccess.LABEL))
-        .forEach(
-            service ->
-                context.warn(
-                    "The containers of %s keep '%s' until: skep service update --force %s"
-                        .formatted(service.name(), was, service.name())));
+        .forEach(service ->
+            context.warn(
+                "The containers of %s keep '%s' until: skep service update --force %s"
+                    .formatted(service.name(), was, service.name())));
   }
 
   /// The spec with the settings that were given.

@@ -123,20 +123,19 @@ public final class DaemonService implements DaemonStarter {
               : "warning: the daemon still starts at boot: sudo systemctl disable skep");
       return;
     }
-    attempt(
-        () -> {
-          if (isWanted) {
-            install();
-          }
-          boolean isDone = isWanted ? unit.enable() : unit.disable();
-          if (!isDone) {
-            throw new IOException("see systemctl status skep");
-          }
-          notes.accept(
-              isWanted
-                  ? ENABLED
-                  : "The daemon does not start at boot any more: skep.service is disabled");
-        });
+    attempt(() -> {
+      if (isWanted) {
+        install();
+      }
+      boolean isDone = isWanted ? unit.enable() : unit.disable();
+      if (!isDone) {
+        throw new IOException("see systemctl status skep");
+      }
+      notes.accept(
+          isWanted
+              ? ENABLED
+              : "The daemon does not start at boot any more: skep.service is disabled");
+    });
   }
 
   /// Something of systemd's.

@@ -300,10 +300,9 @@ final class DoctorCommand {
       boolean isListed =
           checkedStatus.stream()
               .flatMap(it -> it.problems().stream())
-              .anyMatch(
-                  it ->
-                      ProblemKind.of(it.kind()) == ProblemKind.MANAGER_UNUSABLE
-                          && it.name().equals(name));
+              .anyMatch(it ->
+                  ProblemKind.of(it.kind()) == ProblemKind.MANAGER_UNUSABLE
+                      && it.name().equals(name));
       if (isManager && !isListed && e.kind().filter("NOT_A_MANAGER"::equals).isPresent()) {
         var found = name + " cannot run commands: the leader treats it as a worker";
         addOnce(SwarmFindings.unusableManager(name, found));
@@ -390,11 +389,10 @@ final class DoctorCommand {
 
   private List<Finding> routeNames() {
     return RouteNames.of(context.api(), context.get(NodesApi.list())).stream()
-        .map(
-            one ->
-                one.isCertain()
-                    ? Finding.note(DoctorCheck.DNS, one.text(), RouteNames.FIX)
-                    : Finding.unknown(DoctorCheck.DNS, one.text()))
+        .map(one ->
+            one.isCertain()
+                ? Finding.note(DoctorCheck.DNS, one.text(), RouteNames.FIX)
+                : Finding.unknown(DoctorCheck.DNS, one.text()))
         .toList();
   }
 
@@ -410,12 +408,11 @@ final class DoctorCommand {
           var blocked = context.get(IngressApi.blockedPorts(false));
           blocked.stream()
               .filter(port -> !port.problem().isEmpty())
-              .forEach(
-                  port -> {
-                    found.removeIf(
-                        same -> same.grade() == Grade.OK || same.found().contains(port.problem()));
-                    findings.removeIf(same -> same.found().contains(port.problem()));
-                  });
+              .forEach(port -> {
+                found.removeIf(
+                    same -> same.grade() == Grade.OK || same.found().contains(port.problem()));
+                findings.removeIf(same -> same.found().contains(port.problem()));
+              });
           return FirewallWarnings.of(blocked).stream()
               .map(warning -> Finding.fail(DoctorCheck.INGRESS, warning.text(), warning.fix()))
               .toList();

@@ -170,12 +170,11 @@ final class InstallCommand {
     var texts = new TreeMap<String, String>();
     texts.put("bin/skep", launcher(prefix));
     GeneratedDocs.of(table)
-        .forEach(
-            (file, text) ->
-                texts.put(
-                    Optional.ofNullable(COMPLETIONS.get(file))
-                        .orElse("share/man/man1/" + file.substring(file.indexOf('/') + 1)),
-                    text));
+        .forEach((file, text) ->
+            texts.put(
+                Optional.ofNullable(COMPLETIONS.get(file))
+                    .orElse("share/man/man1/" + file.substring(file.indexOf('/') + 1)),
+                text));
     return texts;
   }
 

@@ -17,10 +17,9 @@ final class OutgoingFindings {
     return checks.stream()
         .map(OutgoingCheck::target)
         .distinct()
-        .flatMap(
-            target ->
-                ofTarget(checks.stream().filter(check -> check.target().equals(target)).toList())
-                    .stream())
+        .flatMap(target ->
+            ofTarget(checks.stream().filter(check -> check.target().equals(target)).toList())
+                .stream())
         .toList();
   }
 

@@ -134,11 +134,9 @@ final class ProbeFindings {
     return merged(
         testers.stream()
             .filter(tester -> !tester.report().error().isEmpty())
-            .map(
-                tester ->
-                    new Partial(
-                        tester.node().name(),
-                        notTested(DoctorCheck.PROBES, tester.report().error()))));
+            .map(tester ->
+                new Partial(
+                    tester.node().name(), notTested(DoctorCheck.PROBES, tester.report().error()))));
   }
 
   private static Finding notTested(DoctorCheck check, String why) {
@@ -149,10 +147,9 @@ final class ProbeFindings {
     var active =
         merged(
             testers.stream()
-                .flatMap(
-                    tester ->
-                        tester.report().firewall().stream()
-                            .map(found -> new Partial(tester.node().name(), firewall(found)))));
+                .flatMap(tester ->
+                    tester.report().firewall().stream()
+                        .map(found -> new Partial(tester.node().name(), firewall(found)))));
     return active.isEmpty()
         ? List.of(Finding.ok(DoctorCheck.FIREWALL, "no active ufw or firewalld was found"))
         : active;
@@ -176,9 +173,8 @@ final class ProbeFindings {
 
   private List<Run> runs(String kind) {
     return testers.stream()
-        .flatMap(
-            tester ->
-                tester.report().results().stream().map(result -> new Run(tester.node(), result)))
+        .flatMap(tester ->
+            tester.report().results().stream().map(result -> new Run(tester.node(), result)))
         .filter(run -> run.probe().kind().equals(kind))
         .toList();
   }
@@ -191,13 +187,12 @@ final class ProbeFindings {
         merged(
             runs.stream()
                 .filter(run -> !run.result().outcome().equals(Result.OK))
-                .map(
-                    run ->
-                        new Partial(
-                            run.node().name(),
-                            run.result().outcome().equals(Result.NOT_RUN)
-                                ? notTested(check, run.result().detail())
-                                : withKnownCause(run, failure.apply(run)))));
+                .map(run ->
+                    new Partial(
+                        run.node().name(),
+                        run.result().outcome().equals(Result.NOT_RUN)
+                            ? notTested(check, run.result().detail())
+                            : withKnownCause(run, failure.apply(run)))));
     return problems.isEmpty() && !runs.isEmpty()
         ? List.of(Finding.ok(check, "%s (%d tested)".formatted(success, runs.size())))
         : problems;
@@ -288,14 +283,13 @@ final class ProbeFindings {
     partials.forEach(
         each -> nodes.computeIfAbsent(each.finding(), _ -> new TreeSet<>()).add(each.node()));
     var findings = new ArrayList<Finding>();
-    nodes.forEach(
-        (finding, names) ->
-            findings.add(
-                new Finding(
-                    finding.check(),
-                    finding.grade(),
-                    finding.found() + " " + String.join(", ", names),
-                    finding.fix())));
+    nodes.forEach((finding, names) ->
+        findings.add(
+            new Finding(
+                finding.check(),
+                finding.grade(),
+                finding.found() + " " + String.join(", ", names),
+                finding.fix())));
     return findings;
   }
 
@@ -413,11 +407,9 @@ final class ProbeFindings {
     return tester(node)
         .flatMap(tester -> tester.report().firewall())
         .filter(firewall -> !firewall.isManaged() && !firewall.trustCommand().isEmpty())
-        .map(
-            firewall ->
-                "on %s: %s"
-                    .formatted(
-                        node, firewall.trustCommand().replace(ActiveFirewall.ADDRESS, address)));
+        .map(firewall ->
+            "on %s: %s"
+                .formatted(node, firewall.trustCommand().replace(ActiveFirewall.ADDRESS, address)));
   }
 
   private Optional<Tester> tester(String name) {

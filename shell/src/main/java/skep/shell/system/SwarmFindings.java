@@ -246,14 +246,13 @@ public final class SwarmFindings {
       nodes.computeIfAbsent(task.service(), _ -> new TreeSet<>()).add(task.node());
     }
     var findings = new ArrayList<Finding>();
-    nodes.forEach(
-        (service, on) ->
-            findings.add(
-                Finding.note(
-                    DoctorCheck.SOCKETS,
-                    "%s has the Docker Engine's socket on %s: it controls the host and sees no swarm"
-                        .formatted(service, String.join(", ", on)),
-                    "skep service update --force " + service)));
+    nodes.forEach((service, on) ->
+        findings.add(
+            Finding.note(
+                DoctorCheck.SOCKETS,
+                "%s has the Docker Engine's socket on %s: it controls the host and sees no swarm"
+                    .formatted(service, String.join(", ", on)),
+                "skep service update --force " + service)));
     return findings;
   }
 

@@ -42,9 +42,8 @@ final class UninstallCommand {
             Option.flag("--purge", "", "Also remove contexts, inventories, history and logs"),
             Confirmation.YES)
         .examples("skep uninstall", "skep uninstall --purge", "skep uninstall --dry-run")
-        .runs(
-            (context, arguments) ->
-                run(context, arguments, plan(context, arguments, host.get(), program.get())));
+        .runs((context, arguments) ->
+            run(context, arguments, plan(context, arguments, host.get(), program.get())));
   }
 
   private static Exit run(CommandContext context, Arguments arguments, UninstallPlan plan) {

@@ -154,11 +154,10 @@ public final class Editor extends LineReaderImpl {
   /// Takes the status row off the screen for good.
   public void close() {
     Status.getExistingStatus(terminal)
-        .ifPresent(
-            row -> {
-              row.hide();
-              row.close();
-            });
+        .ifPresent(row -> {
+          row.hide();
+          row.close();
+        });
   }
 
   private List<AttributedString> rows(AttributedString status) {

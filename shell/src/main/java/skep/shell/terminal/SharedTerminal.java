@@ -188,11 +188,10 @@ public final class SharedTerminal implements TerminalDevice, AutoCloseable {
   /// that sends the signal is stopped as well, so its end is the sign to resume.
   @Override
   public void suspend() {
-    lend(
-        () -> {
-          original.ifPresent(RawTerminal::resetLineDiscipline);
-          Subprocess.of("/bin/sh", "-c", "kill -TSTP 0").inheritStreams().noTimeout().run();
-        });
+    lend(() -> {
+      original.ifPresent(RawTerminal::resetLineDiscipline);
+      Subprocess.of("/bin/sh", "-c", "kill -TSTP 0").inheritStreams().noTimeout().run();
+    });
   }
 
   /// Makes Ctrl-Z a key, so that the shell can clear its rows away before it is stopped.

@@ -37,11 +37,10 @@ public final class TerminalProgram {
     var _ =
         process
             .onExit()
-            .thenRun(
-                () -> {
-                  ENDED.incrementAndGet();
-                  Runtime.getRuntime().removeShutdownHook(hook);
-                });
+            .thenRun(() -> {
+              ENDED.incrementAndGet();
+              Runtime.getRuntime().removeShutdownHook(hook);
+            });
     return process;
   }
 

@@ -132,7 +132,8 @@ public record UserCommands(CommandContext context, Arguments arguments) {
           secrets:         skep secret update --roll SECRET FILE
           variables:       skep env set -p STACK NAME
           registry logins: skep registry login REGISTRY
-          root's SSH keys, in /root/.ssh/authorized_keys on each host"""
+          root's SSH keys, in /root/.ssh/authorized_keys on each host\
+        """
             .formatted(isLocked ? "  the unlock key:  skep swarm unlock-key --rotate\n" : ""));
   }
 

@@ -94,14 +94,10 @@ final class MoveCommands {
     var done =
         volume
             .move()
-            .filter(
-                move ->
-                    move.phase() == VolumeMove.MovePhase.DONE
-                        && move.target().nodeId().equals(node))
-            .filter(
-                _ ->
-                    volume.copies(CopyRole.HOME).stream()
-                        .allMatch(home -> home.nodeId().equals(node)));
+            .filter(move ->
+                move.phase() == VolumeMove.MovePhase.DONE && move.target().nodeId().equals(node))
+            .filter(_ ->
+                volume.copies(CopyRole.HOME).stream().allMatch(home -> home.nodeId().equals(node)));
     if (done.isPresent() && !arguments.isOn("--dry-run")) {
       return finish(context, arguments, done.get());
     }
@@ -166,12 +162,11 @@ final class MoveCommands {
         volume.replaced().stream()
             .filter(each -> each.id().equals(id))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new UserError(
-                        Exit.NOT_FOUND,
-                        "volume %s has no old copy with the id \"%s\"".formatted(volume.name(), id),
-                        "see `skep volume old-copies %s`".formatted(volume.name())));
+            .orElseThrow(() ->
+                new UserError(
+                    Exit.NOT_FOUND,
+                    "volume %s has no old copy with the id \"%s\"".formatted(volume.name(), id),
+                    "see `skep volume old-copies %s`".formatted(volume.name())));
     var order = new InstallOrder(copy.volumes(), copy.nodeId(), copy.id());
     var install = MovesApi.install(order, Optional.empty());
     context.send(install.dryRun());

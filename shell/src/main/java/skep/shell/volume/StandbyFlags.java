@@ -46,12 +46,11 @@ final class StandbyFlags {
     if (arguments.text("--standby").equals(StandbyPolicy.OFF)) {
       volume
           .standby()
-          .ifPresent(
-              standby ->
-                  client.warn(
-                      List.of(
-                          "the standby copy of %s stays while one of these volumes asks for it, or while their home is not available"
-                              .formatted(String.join(", ", standby.volumes())))));
+          .ifPresent(standby ->
+              client.warn(
+                  List.of(
+                      "the standby copy of %s stays while one of these volumes asks for it, or while their home is not available"
+                          .formatted(String.join(", ", standby.volumes())))));
     } else if (trouble.isPresent()) {
       client.warn(List.of(trouble.get()));
     } else if (volume.standby().isEmpty()) {

@@ -194,10 +194,8 @@ public final class VolumeCommands {
       client.warn(
           volumes.stream()
               .flatMap(it -> BackupText.problems(it, now).stream())
-              .map(
-                  problem ->
-                      SafeText.line(problem.text())
-                          + (problem.isError() ? "" : "; " + problem.fix()))
+              .map(problem ->
+                  SafeText.line(problem.text()) + (problem.isError() ? "" : "; " + problem.fix()))
               .toList());
     }
     return Exit.OK;
@@ -302,12 +300,11 @@ public final class VolumeCommands {
       volume
           .standby()
           .filter(standby -> mayBeEmpty && standby.asOf().isPresent())
-          .ifPresent(
-              standby ->
-                  others.add(
-                      "%s: standby copy, %s old"
-                          .formatted(
-                              standby.node(), StandbyText.age(standby.asOf().orElseThrow(), now))));
+          .ifPresent(standby ->
+              others.add(
+                  "%s: standby copy, %s old"
+                      .formatted(
+                          standby.node(), StandbyText.age(standby.asOf().orElseThrow(), now))));
       context.warn(
           "Volume %s starts EMPTY on %s.".formatted(name, node.name())
               + (others.isEmpty() ? "" : " Other copies are set aside, not deleted:"));

@@ -203,10 +203,8 @@ final class VolumeRestore {
     confirm(node, sources, Optional.of(describe(snapshot, node, options)), takenAt);
     String copy;
     try {
-      load.ifPresent(
-          it ->
-              context.warn(
-                  "Loading the dump with an isolated container of " + it.service().name()));
+      load.ifPresent(it ->
+          context.warn("Loading the dump with an isolated container of " + it.service().name()));
       copy = holder.restore(RestoreSpec.of(snapshot.id(), sources), node, options, load);
     } catch (IOException e) {
       throw BackupClient.failed("cannot restore snapshot " + id, e, UNCHANGED);
@@ -293,12 +291,11 @@ final class VolumeRestore {
     return client
         .usualNode(options, usesRepository)
         .or(() -> ready.stream().filter(_ -> !hasHome && ready.size() == 1).findFirst())
-        .orElseThrow(
-            () ->
-                UserError.usage(
-                    "volume %s has %s"
-                        .formatted(volume, hasHome ? "no single home that is ready" : "no home"),
-                    "name the node that is to get the data with --node"));
+        .orElseThrow(() ->
+            UserError.usage(
+                "volume %s has %s"
+                    .formatted(volume, hasHome ? "no single home that is ready" : "no home"),
+                "name the node that is to get the data with --node"));
   }
 
   /// Says what the restore replaces, and asks for confirmation unless it replaces nothing.

@@ -69,15 +69,13 @@ public record ClusterWaits(Api api, Predicate<MemberInfo> isMeant) {
   /// One that waits for a repair comes first.
   public Optional<HeldMember> held() {
     return api.get(ServicesApi.clusters()).stream()
-        .flatMap(
-            cluster ->
-                cluster.members().stream()
-                    .filter(isMeant)
-                    .flatMap(
-                        member ->
-                            cluster.members().stream()
-                                .filter(other -> other.name().equals(member.waitsFor()))
-                                .map(other -> new HeldMember(member, other))))
+        .flatMap(cluster ->
+            cluster.members().stream()
+                .filter(isMeant)
+                .flatMap(member ->
+                    cluster.members().stream()
+                        .filter(other -> other.name().equals(member.waitsFor()))
+                        .map(other -> new HeldMember(member, other))))
         .min(
             Comparator.comparing((HeldMember held) -> held.awaited().repair().isEmpty())
                 .thenComparing(held -> held.member().equals(held.awaited())));
@@ -124,12 +122,11 @@ public record ClusterWaits(Api api, Predicate<MemberInfo> isMeant) {
     try {
       return held()
           .filter(held -> !held.awaited().repair().isEmpty())
-          .map(
-              held ->
-                  new UserError(
-                      late.exit(),
-                      late.getMessage() + "; " + held.text(),
-                      "it goes on when that has ended; " + held.hint(arguments)))
+          .map(held ->
+              new UserError(
+                  late.exit(),
+                  late.getMessage() + "; " + held.text(),
+                  "it goes on when that has ended; " + held.hint(arguments)))
           .orElse(late);
     } catch (ApiException | UnreachableException | UserError _) {
       return late;

@@ -22,12 +22,11 @@ public sealed class SystemPacer implements Pacer {
 
   @Override
   public Watch onInterrupt(Runnable farewell) {
-    return onExit(
-        () -> {
-          if (isInterrupted()) {
-            farewell.run();
-          }
-        });
+    return onExit(() -> {
+      if (isInterrupted()) {
+        farewell.run();
+      }
+    });
   }
 
   /// A signal ends the JVM by itself, with 128 plus its number as the exit code.
@@ -70,11 +69,10 @@ public sealed class SystemPacer implements Pacer {
       if (!isClosed) {
         // The process must end even if the daemon does not respond.
         var _ =
-            Retries.off(
-                () -> {
-                  action.run();
-                  return true;
-                });
+            Retries.off(() -> {
+              action.run();
+              return true;
+            });
       }
     }
 

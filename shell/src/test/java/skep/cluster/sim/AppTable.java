@@ -48,11 +48,12 @@ final class AppTable {
 
     String report() {
       return """
-          %s: %s
-            the application: %s
-            replay: ./test 'WholeApplicationTableTest#every*' -Pslow \
-          -Dskep.row=%s -Dskep.shape=%s -Dskep.cell=%s -Dskep.seed=%d
-          %s"""
+      %s: %s
+        the application: %s
+        replay: ./test 'WholeApplicationTableTest#every*' -Pslow \
+      -Dskep.row=%s -Dskep.shape=%s -Dskep.cell=%s -Dskep.seed=%d
+      %s\
+      """
           .formatted(
               cell,
               wrongs.isEmpty() ? "right" : wrongs,

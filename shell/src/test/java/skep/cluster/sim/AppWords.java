@@ -40,10 +40,8 @@ final class AppWords {
         .results()
         .reduce((_, last) -> last)
         .filter(counts -> hasSucceeded ? isClearlyWorse(counts) : !isWorse(counts))
-        .map(
-            it ->
-                "it %s, and says \"%s\""
-                    .formatted(hasSucceeded ? "succeeds" : "fails", it.group()));
+        .map(it ->
+            "it %s, and says \"%s\"".formatted(hasSucceeded ? "succeeds" : "fails", it.group()));
   }
 
   /// What the success of a bad version leaves unsaid about the evidence.

@@ -212,11 +212,10 @@ final class Applications {
     int start = 25;
     var row = bad(name, "a query that fits no schema, deployed after an incident", ERROR, 0, 1, 1);
     return row.pausing(start + outage + calm)
-        .behaving(
-            call ->
-                call.sinceFirstRelease() >= start && call.sinceFirstRelease() < start + outage
-                    ? ERROR
-                    : row.behaviour().apply(call));
+        .behaving(call ->
+            call.sinceFirstRelease() >= start && call.sinceFirstRelease() < start + outage
+                ? ERROR
+                : row.behaviour().apply(call));
   }
 
   /// The new version responds well while it runs and listens.

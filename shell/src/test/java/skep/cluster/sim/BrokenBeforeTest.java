@@ -229,9 +229,8 @@ class BrokenBeforeTest {
   @ValueSource(booleans = {true, false})
   void the_command_that_leaves_a_release_with_more_errors_says_that_it_is_bad(boolean rollsBack) {
     var row =
-        failing(
-            call ->
-                call.isToNewVersion() && call.age() > 15 && !call.path().equals(Application.HOME));
+        failing(call ->
+            call.isToNewVersion() && call.age() > 15 && !call.path().equals(Application.HOME));
     play(
         row,
         AppShape.ROUTE,
@@ -307,11 +306,10 @@ class BrokenBeforeTest {
   @CsvSource({"ROUTE, true", "ROUTE, false", "VOLUME, true"})
   void a_fix_that_turns_a_hang_into_an_error_stays(AppShape shape, boolean isImpatient) {
     var row =
-        behaving(
-            call ->
-                !call.path().equals(Application.API)
-                    ? Reply.OK
-                    : call.isToNewVersion() ? Reply.status(503) : new Reply.Hangs());
+        behaving(call ->
+            !call.path().equals(Application.API)
+                ? Reply.OK
+                : call.isToNewVersion() ? Reply.status(503) : new Reply.Hangs());
     play(
         isImpatient ? row.with(Trait.IMPATIENT_VISITORS) : row,
         shape,

@@ -49,12 +49,10 @@ abstract class InstantManager extends SimManager {
     var arrived = new CompletableFuture<Void>();
     boolean isReached = cluster.network().areConnected(manager.host(), task.address());
     world.schedule(Duration.ofMillis(isReached ? 10 : 5_000), () -> arrived.complete(null));
-    return arrived.thenCompose(
-        _ ->
-            isReached
-                ? tasks.get(task, request, timeout)
-                : CompletableFuture.completedFuture(
-                    new ProbeReply.NoConnection("Connect timed out")));
+    return arrived.thenCompose(_ ->
+        isReached
+            ? tasks.get(task, request, timeout)
+            : CompletableFuture.completedFuture(new ProbeReply.NoConnection("Connect timed out")));
   }
 
   @Override
@@ -81,12 +79,11 @@ abstract class InstantManager extends SimManager {
             .filter(host -> cluster.network().areConnected(host.name, manager.host()))
             .findFirst()
             .map(host -> CompletableFuture.completedFuture(answer(host, request)))
-            .orElseGet(
-                () ->
-                    CompletableFuture.failedFuture(
-                        new ControlException(
-                            ControlException.Kind.PRECONDITION,
-                            "the node is not connected to the leader")));
+            .orElseGet(() ->
+                CompletableFuture.failedFuture(
+                    new ControlException(
+                        ControlException.Kind.PRECONDITION,
+                        "the node is not connected to the leader")));
   }
 
   private static ApiResponse answer(SimCluster.Host host, ApiRequest request) {

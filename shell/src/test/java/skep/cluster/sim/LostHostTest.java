@@ -20,11 +20,10 @@ class LostHostTest {
     var row =
         Applications.ALL
             .getFirst()
-            .behaving(
-                call ->
-                    call.sinceNewVersion() > 17 && call.sinceNewVersion() < 17.6
-                        ? Reply.status(500)
-                        : Reply.OK);
+            .behaving(call ->
+                call.sinceNewVersion() > 17 && call.sinceNewVersion() < 17.6
+                    ? Reply.status(500)
+                    : Reply.OK);
     var cell = new AppCell(row, AppShape.SEVERAL, 4, Traffic.NONE, false, Broken.NOTHING);
     var run = new AppRun(cell, AppTable.SEED, directory);
     Runnable script =

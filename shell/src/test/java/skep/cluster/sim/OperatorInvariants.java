@@ -185,17 +185,13 @@ final class OperatorInvariants {
         RESTORED
             .matcher(text)
             .results()
-            .map(
-                it ->
-                    LocalDateTime.parse(it.group(1) + "T" + it.group(2)).toInstant(ZoneOffset.UTC));
+            .map(it ->
+                LocalDateTime.parse(it.group(1) + "T" + it.group(2)).toInstant(ZoneOffset.UTC));
     promoted
         .findFirst()
         .or(restored::findFirst)
-        .ifPresent(
-            since ->
-                site.ledger
-                    .lastOn(home, begin)
-                    .ifPresent(head -> site.ledger.announce(since, head)));
+        .ifPresent(since ->
+            site.ledger.lastOn(home, begin).ifPresent(head -> site.ledger.announce(since, head)));
   }
 
   void visited(Visit visit) {

@@ -442,10 +442,9 @@ final class OperatorRun implements Operator.Terminal {
         host.engine.removeByHand(program.containerId);
       }
     }
-    services.forEach(
-        it ->
-            host.engine.foreign.put(
-                "shop/" + it, new ForeignContainer("shop-%s-1".formatted(it), true)));
+    services.forEach(it ->
+        host.engine.foreign.put(
+            "shop/" + it, new ForeignContainer("shop-%s-1".formatted(it), true)));
     cures.put(Fault.TAKEOVER, host.engine.foreign::clear);
     if (random.nextInt(3) == 0) {
       otherUser = byOtherUser(oneOf(List.of("start", "restart")) + " --timeout 20s db");

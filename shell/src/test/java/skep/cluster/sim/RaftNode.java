@@ -177,11 +177,9 @@ final class RaftNode implements Entrances, Entrances.Entrance {
           var own = Objects.requireNonNull(agent);
           var _ =
               exchange(address, this::reaches, it -> CompletableFuture.completedFuture(it.epoch()))
-                  .thenAccept(
-                      epoch ->
-                          own.removedIn(
-                              Optional.of(epoch),
-                              () -> own.leave(new Messages()::removedFromSwarm)));
+                  .thenAccept(epoch ->
+                      own.removedIn(
+                          Optional.of(epoch), () -> own.leave(new Messages()::removedFromSwarm)));
           return CompletableFuture.failedFuture(new IOException("the certificate was refused"));
         };
     agentLoop = loop;

@@ -299,12 +299,8 @@ final class ReleaseOracle {
       containers
           .of(dependent)
           .filter(it -> it.isRunning() && it.wasHealthy && !it.isStopping())
-          .filter(
-              it ->
-                  before
-                      .task(it.task.id())
-                      .filter(old -> old.state() == TaskState.RUNNING)
-                      .isPresent())
+          .filter(it ->
+              before.task(it.task.id()).filter(old -> old.state() == TaskState.RUNNING).isPresent())
           .forEach(it -> invariants.fail(Check.STOP_ORDER, "%s is stopped before %s", name, it));
     }
   }
@@ -323,16 +319,14 @@ final class ReleaseOracle {
     if (container.service.equals(DB)) {
       containers
           .of(DB)
-          .filter(
-              other ->
-                  other.hasStarted && other.task.serviceId().equals(container.task.serviceId()))
+          .filter(other ->
+              other.hasStarted && other.task.serviceId().equals(container.task.serviceId()))
           .filter(other -> other.task.specVersion().index() > container.task.specVersion().index())
           .filter(other -> !other.code.equals(container.code))
-          .filter(
-              _ ->
-                  service(cluster.committed(), DB)
-                      .filter(it -> code(it).equals(container.code))
-                      .isEmpty())
+          .filter(_ ->
+              service(cluster.committed(), DB)
+                  .filter(it -> code(it).equals(container.code))
+                  .isEmpty())
           .forEach(later -> invariants.fail(Check.DATA, "%s starts after %s", container, later));
     }
   }

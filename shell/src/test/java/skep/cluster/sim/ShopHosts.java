@@ -118,10 +118,9 @@ final class ShopHosts {
   private String composeContainers() {
     return inPlace.stream()
         .flatMap(host -> host.engine.foreign.values().stream())
-        .map(
-            it ->
-                "{\"Names\":[\"/%s\"],\"Labels\":{\"com.docker.compose.config-hash\":\"1\"}}"
-                    .formatted(it.name()))
+        .map(it ->
+            "{\"Names\":[\"/%s\"],\"Labels\":{\"com.docker.compose.config-hash\":\"1\"}}"
+                .formatted(it.name()))
         .collect(Collectors.joining(",", "[", "]"));
   }
 

@@ -111,9 +111,8 @@ final class ShopSite implements SimProxy.Tasks {
   void cutPower(Host host) {
     var running = all(host).filter(it -> it.isRunning).toList();
     host.die(true);
-    running.forEach(
-        it ->
-            host.engine.all().computeIfPresent(it.containerId, (_, ended) -> ended.interrupted()));
+    running.forEach(it ->
+        host.engine.all().computeIfPresent(it.containerId, (_, ended) -> ended.interrupted()));
   }
 
   void onStart(Consumer<Program> listener) {

@@ -131,11 +131,10 @@ final class SimProject {
   /// A release that changes some images of the last one, and may break one.
   Release nextRelease() {
     var images = new TreeMap<>(releases.getLast().images());
-    images.replaceAll(
-        (service, image) ->
-            quality(image) != Quality.GOOD || random.nextInt(10) < (service.equals(DB) ? 1 : 8)
-                ? newImage(service)
-                : image);
+    images.replaceAll((service, image) ->
+        quality(image) != Quality.GOOD || random.nextInt(10) < (service.equals(DB) ? 1 : 8)
+            ? newImage(service)
+            : image);
     if (random.nextInt(5) < 2) {
       var broken = List.of(DB, MIGRATE, MIGRATE, API, API, API, WEB, WEB).get(random.nextInt(8));
       boolean crashes = random.nextBoolean() || broken.equals(MIGRATE);
@@ -152,9 +151,8 @@ final class SimProject {
   /// A release that changes web, which stays healthy.
   Release webRelease(Quality quality) {
     var images = new TreeMap<>(releases.getLast().images());
-    images.replaceAll(
-        (service, image) ->
-            quality(image) != Quality.GOOD || service.equals(WEB) ? newImage(service) : image);
+    images.replaceAll((service, image) ->
+        quality(image) != Quality.GOOD || service.equals(WEB) ? newImage(service) : image);
     qualities.put(newImage(WEB), quality);
     return write(images);
   }
@@ -198,11 +196,10 @@ final class SimProject {
     } else {
       lines.add(
           dependencies(service).stream()
-              .map(
-                  other ->
-                      "%s: {condition: service_%s}"
-                          .formatted(
-                              other, other.equals(MIGRATE) ? "completed_successfully" : "healthy"))
+              .map(other ->
+                  "%s: {condition: service_%s}"
+                      .formatted(
+                          other, other.equals(MIGRATE) ? "completed_successfully" : "healthy"))
               .collect(Collectors.joining(", ", "depends_on: {", "}")));
     }
     if (service.equals(WEB) && hasRoute) {

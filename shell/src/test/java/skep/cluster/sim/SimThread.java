@@ -22,11 +22,10 @@ final class SimThread {
     this.thread =
         Thread.ofVirtual()
             .uncaughtExceptionHandler((_, thrown) -> finish(thrown))
-            .unstarted(
-                () -> {
-                  body.run();
-                  finish(null);
-                });
+            .unstarted(() -> {
+              body.run();
+              finish(null);
+            });
   }
 
   /// Runs the body until it first waits. Call it in an event.

@@ -279,11 +279,10 @@ final class UserInvariants implements SimContainers.Listener {
   private static boolean changesSomething(
       UserCommand command, ClusterState before, ClusterState after, Batch batch) {
     return SERVICES.stream()
-            .anyMatch(
-                name ->
-                    !service(before, name)
-                        .map(Service::spec)
-                        .equals(service(after, name).map(Service::spec)))
+            .anyMatch(name ->
+                !service(before, name)
+                    .map(Service::spec)
+                    .equals(service(after, name).map(Service::spec)))
         || batch.actions().stream()
             .map(StoreAction::kind)
             .anyMatch(
@@ -316,11 +315,10 @@ final class UserInvariants implements SimContainers.Listener {
   private static boolean isTakenAway(String name, ClusterState before, ClusterState after) {
     var now = service(after, name);
     return service(before, name)
-        .filter(
-            old ->
-                now.isEmpty()
-                    || !isSame(old, now.get())
-                    || (replicas(old) > 0 && replicas(now.get()) == 0))
+        .filter(old ->
+            now.isEmpty()
+                || !isSame(old, now.get())
+                || (replicas(old) > 0 && replicas(now.get()) == 0))
         .isPresent();
   }
 
@@ -530,13 +528,12 @@ final class UserInvariants implements SimContainers.Listener {
     var served =
         earlier
             .filter(it -> it.wasHealthy && it.createdAt.plusSeconds(10).isBefore(up.startedAt))
-            .filter(
-                it ->
-                    up.wroteAt.isPresent()
-                        && it.signalledAt
-                            .or(() -> it.endedAt)
-                            .filter(up.wroteAt.get().plusSeconds(3)::isAfter)
-                            .isEmpty())
+            .filter(it ->
+                up.wroteAt.isPresent()
+                    && it.signalledAt
+                        .or(() -> it.endedAt)
+                        .filter(up.wroteAt.get().plusSeconds(3)::isAfter)
+                        .isEmpty())
             .map(it -> project.quality(it.code.image()))
             .toList();
     boolean isCompared =
@@ -556,11 +553,10 @@ final class UserInvariants implements SimContainers.Listener {
   /// A version that the command deployed, and that has not run.
   private Optional<Code> notRun(UserCommand command) {
     return command.deployed.entrySet().stream()
-        .filter(
-            each ->
-                containers
-                    .of(each.getKey())
-                    .noneMatch(it -> it.code.equals(each.getValue()) && ran(it, command)))
+        .filter(each ->
+            containers
+                .of(each.getKey())
+                .noneMatch(it -> it.code.equals(each.getValue()) && ran(it, command)))
         .map(Map.Entry::getValue)
         .findFirst();
   }
@@ -595,9 +591,8 @@ final class UserInvariants implements SimContainers.Listener {
     if (container.service.equals(DB)) {
       containers
           .of(DB)
-          .filter(
-              other ->
-                  other.isRunning() || (other.hasStarted && !other.host.equals(container.host)))
+          .filter(other ->
+              other.isRunning() || (other.hasStarted && !other.host.equals(container.host)))
           .forEach(other -> fail(Check.WRITER, "%s starts, but %s has the data", container, other));
     }
     if (stoppingInSlotOf(container).isPresent()) {
@@ -607,11 +602,10 @@ final class UserInvariants implements SimContainers.Listener {
 
   private boolean isFulfilled(Permit permit) {
     return permit.awaited().entrySet().stream()
-        .allMatch(
-            each ->
-                containers
-                    .of(each.getKey())
-                    .anyMatch(it -> it.code.image().equals(each.getValue()) && it.hasSucceeded()));
+        .allMatch(each ->
+            containers
+                .of(each.getKey())
+                .anyMatch(it -> it.code.image().equals(each.getValue()) && it.hasSucceeded()));
   }
 
   @Override
@@ -634,12 +628,11 @@ final class UserInvariants implements SimContainers.Listener {
         containers
             .of(old.service)
             .filter(other -> !other.equals(old) && other.task.slot() == old.task.slot())
-            .anyMatch(
-                other ->
-                    other.isServing()
-                        || (!startsFirst
-                            && !other.hasStarted
-                            && other.createdAt.isAfter(old.createdAt)));
+            .anyMatch(other ->
+                other.isServing()
+                    || (!startsFirst
+                        && !other.hasStarted
+                        && other.createdAt.isAfter(old.createdAt)));
     var others =
         containers
             .of(old.service)
@@ -665,10 +658,9 @@ final class UserInvariants implements SimContainers.Listener {
         .filter(it -> !it.hasStarted && it.createdAt.isBefore(limit))
         .filter(it -> project.quality(it.code.image()) == Quality.GOOD)
         .filter(it -> state.task(it.task.id()).filter(Task::isLive).isPresent())
-        .forEach(
-            waiting ->
-                stoppingInSlotOf(waiting)
-                    .ifPresent(old -> fail(Check.START_FIRST, "%s waits for %s", waiting, old)));
+        .forEach(waiting ->
+            stoppingInSlotOf(waiting)
+                .ifPresent(old -> fail(Check.START_FIRST, "%s waits for %s", waiting, old)));
   }
 
   private Optional<Container> stoppingInSlotOf(Container container) {

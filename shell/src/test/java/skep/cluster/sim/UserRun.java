@@ -114,15 +114,14 @@ final class UserRun {
   }
 
   void run() {
-    world.afterEveryEvent(
-        () -> {
-          if (!isRestored) {
-            invariants.afterEvent();
-          }
-          disturbCanary();
-          ann.poll();
-          bob.poll();
-        });
+    world.afterEveryEvent(() -> {
+      if (!isRestored) {
+        invariants.afterEvent();
+      }
+      disturbCanary();
+      ann.poll();
+      bob.poll();
+    });
     checkRegularly();
     invariants.releases.watchVisitors();
     try {
@@ -327,13 +326,11 @@ final class UserRun {
   private void disturbCanary() {
     var canary =
         cluster.committed().all(Canary.KIND).values().stream()
-            .filter(
-                it ->
-                    cluster.committed().tasksOfService(it.id()).values().stream()
-                        .anyMatch(
-                            task ->
-                                task.specVersion().equals(it.specVersion())
-                                    && task.state() == TaskState.RUNNING))
+            .filter(it ->
+                cluster.committed().tasksOfService(it.id()).values().stream()
+                    .anyMatch(task ->
+                        task.specVersion().equals(it.specVersion())
+                            && task.state() == TaskState.RUNNING))
             .findFirst();
     if (canary.isEmpty()
         || issued > COMMANDS

@@ -122,10 +122,11 @@ class UserSimulationTest {
       cause = cause.getCause();
     }
     return """
-        seed %d: %s
-          at %s
-          replay: ./test 'UserSimulationTest#overlapping*' -Dskep.seed=%d -Dskep.verbose=true
-        %s"""
+    seed %d: %s
+      at %s
+      replay: ./test 'UserSimulationTest#overlapping*' -Dskep.seed=%d -Dskep.verbose=true
+    %s\
+    """
         .formatted(
             seed, cause, List.of(cause.getStackTrace()).stream().limit(4).toList(), seed, script);
   }

@@ -58,13 +58,12 @@ final class VirtualNetwork implements NodeCalls {
         CompletableFuture.supplyAsync(
                 () -> agent.get().response(request), Thread::startVirtualThread)
             .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-            .exceptionallyCompose(
-                failure ->
-                    failure instanceof TimeoutException
-                        ? failed(
-                            Kind.PRECONDITION,
-                            "the node did not answer within " + limit.toMillis() + " ms")
-                        : CompletableFuture.failedFuture(failure));
+            .exceptionallyCompose(failure ->
+                failure instanceof TimeoutException
+                    ? failed(
+                        Kind.PRECONDITION,
+                        "the node did not answer within " + limit.toMillis() + " ms")
+                    : CompletableFuture.failedFuture(failure));
     clock.holdUntil(response);
     return response;
   }

@@ -134,10 +134,9 @@ final class VirtualNode implements NodeControl, AutoCloseable {
     var directory = machine.directory().resolve(machine.hostname());
     var started =
         host.manager()
-            .map(
-                parts ->
-                    new VirtualManager(
-                        parts, api, network, new StatsStore(directory.resolve("stats"), clock)));
+            .map(parts ->
+                new VirtualManager(
+                    parts, api, network, new StatsStore(directory.resolve("stats"), clock)));
     started.ifPresent(each -> each.start(clock));
     manager = started.map(ManagerAccess.class::cast);
     var config =

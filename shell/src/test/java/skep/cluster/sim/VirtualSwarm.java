@@ -137,17 +137,15 @@ public final class VirtualSwarm extends ScriptedSwarm {
     cluster.group().loseNoResponses();
     cluster.group().transferTo(address(1));
     world.runFor(Duration.ofSeconds(2));
-    cluster.runAgents(
-        (host, loop, sessions) ->
-            nodes.get(addresses.indexOf(host.name)).start(founded, host, loop, sessions));
+    cluster.runAgents((host, loop, sessions) ->
+        nodes.get(addresses.indexOf(host.name)).start(founded, host, loop, sessions));
     clock.start();
     await(
         "all nodes are ready",
         () ->
             state().nodes().values().stream()
-                .allMatch(
-                    node ->
-                        node.status().state() == NodeState.READY && !node.hostname().isEmpty()));
+                .allMatch(node ->
+                    node.status().state() == NodeState.READY && !node.hostname().isEmpty()));
     pass(Duration.ofSeconds(2));
   }
 
@@ -243,12 +241,11 @@ public final class VirtualSwarm extends ScriptedSwarm {
         result.completeAsync(
             () -> Run.paced(actor, new VirtualApi(api, this::leader), NO_HOME, line),
             command ->
-                Thread.startVirtualThread(
-                    () -> {
-                      try (actor) {
-                        command.run();
-                      }
-                    }));
+                Thread.startVirtualThread(() -> {
+                  try (actor) {
+                    command.run();
+                  }
+                }));
     return result;
   }
 

@@ -60,11 +60,12 @@ class WebReleaseTest {
   /// @param deploy the `deploy` section of `web`, which has a volume and so is updated stop-first
   private static String file(int version, String deploy, String... others) {
     return """
-        name: shop
-        volumes: {data: {}}
-        services:
-          web: {image: 'web:%d', restart: always, volumes: ['data:/data'], labels: {skep.route.shop.test: '80,tls=off'}, deploy: {%s}}
-        %s"""
+    name: shop
+    volumes: {data: {}}
+    services:
+      web: {image: 'web:%d', restart: always, volumes: ['data:/data'], labels: {skep.route.shop.test: '80,tls=off'}, deploy: {%s}}
+    %s\
+    """
         .formatted(version, deploy, String.join("\n", others).indent(2));
   }
 

@@ -57,12 +57,11 @@ final class WriteOracle {
             .get(number % managers.size())
             .answering(request)
             .handle(request)
-            .thenAccept(
-                response -> {
-                  if (response.status() == 201) {
-                    configs.add(name);
-                  }
-                });
+            .thenAccept(response -> {
+              if (response.status() == 201) {
+                configs.add(name);
+              }
+            });
     swarm.world.schedule(PERIOD, () -> createConfig(number + 1));
   }
 
@@ -117,12 +116,11 @@ final class WriteOracle {
     var kept = new ArrayList<>(exported);
     kept.add(WriteLedger.content(databases.getFirst().host));
     data()
-        .forEach(
-            (name, content) -> {
-              if (isNamed(name, KEPT_VOLUME)) {
-                kept.add(content);
-              }
-            });
+        .forEach((name, content) -> {
+          if (isNamed(name, KEPT_VOLUME)) {
+            kept.add(content);
+          }
+        });
     requireNone(
         "rows",
         site.ledger.missingFrom(kept.stream()).stream()

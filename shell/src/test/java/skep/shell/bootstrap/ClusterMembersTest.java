@@ -78,10 +78,9 @@ final class ClusterMembersTest {
     var drain = db.skep("node drain node3 --wait --deadline 20s").exits(5);
     var restart = db.skep("restart " + task).exits(4);
     assertThat(List.of(up, drain, restart))
-        .allSatisfy(
-            run ->
-                assertThat(run.err())
-                    .contains(DOWN, "skep bootstrap replace node2", "--ignore-clusters"));
+        .allSatisfy(run ->
+            assertThat(run.err())
+                .contains(DOWN, "skep bootstrap replace node2", "--ignore-clusters"));
     db.skep("node activate node3").exits(0);
     assertThatThrownBy(() -> db.reboot(3, false, () -> {}))
         .hasMessageContaining(DOWN)
@@ -135,11 +134,10 @@ final class ClusterMembersTest {
     for (int node : List.of(3, 4)) {
       db.swarm
           .engine(node)
-          .beforeStop(
-              _ ->
-                  fewest.accumulateAndGet(
-                      (int) db.members().stream().filter(ScriptedContainer::isHealthy).count(),
-                      Math::min));
+          .beforeStop(_ ->
+              fewest.accumulateAndGet(
+                  (int) db.members().stream().filter(ScriptedContainer::isHealthy).count(),
+                  Math::min));
     }
 
     db.write(2, "idle");

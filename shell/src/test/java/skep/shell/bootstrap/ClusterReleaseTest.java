@@ -124,12 +124,11 @@ final class ClusterReleaseTest {
     start(Shape.NAMED);
     db.write(2, Build.NEVER_READY, text -> text);
 
-    replication.release(
-        () -> {
-          List.of("pg2", "pg3").forEach(name -> replication.sicken(member(name)));
-          pass(3);
-          db.skep("up --no-wait").exits(0);
-        });
+    replication.release(() -> {
+      List.of("pg2", "pg3").forEach(name -> replication.sicken(member(name)));
+      pass(3);
+      db.skep("up --no-wait").exits(0);
+    });
     pass(120);
 
     assertThat(withVersion(2)).hasSize(2);

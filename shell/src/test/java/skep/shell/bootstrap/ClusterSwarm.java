@@ -116,14 +116,14 @@ final class ClusterSwarm implements AutoCloseable {
     note("# version %d runs `%s`".formatted(version, command));
     var anchors =
         """
-      x-member: &member
-        image: registry.test/pg
-        command: %s
-        environment: {VERSION: "%d"}
-        healthcheck: {test: [CMD, slow], interval: 3s, timeout: 1s, retries: 2}
-        labels: {%s}
-      x-workers: &workers {constraints: [node.role==worker]}
-      """
+        x-member: &member
+          image: registry.test/pg
+          command: %s
+          environment: {VERSION: "%d"}
+          healthcheck: {test: [CMD, slow], interval: 3s, timeout: 1s, retries: 2}
+          labels: {%s}
+        x-workers: &workers {constraints: [node.role==worker]}
+        """
             .formatted(command, version, labels);
     try {
       Files.writeString(project.resolve("compose.yaml"), edit.apply(anchors + services));
@@ -199,12 +199,11 @@ final class ClusterSwarm implements AutoCloseable {
     members().stream()
         .filter(other -> other.isHealthy() && !other.isToldToStop())
         .forEach(other -> well.add(other.task().name()));
-    unknownUntil.forEach(
-        (other, until) -> {
-          if (swarm.now().isBefore(until)) {
-            well.add(other);
-          }
-        });
+    unknownUntil.forEach((other, until) -> {
+      if (swarm.now().isBefore(until)) {
+        well.add(other);
+      }
+    });
     note("# stops %s, which is %s".formatted(name, stopped.isHealthy() ? "healthy" : "unwell"));
     if (stopped.isHealthy() && !stopped.isToldToStop() && well.size() < 3) {
       violations.add(

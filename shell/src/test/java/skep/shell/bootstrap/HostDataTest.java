@@ -13,20 +13,20 @@ final class HostDataTest {
           .on(
               "GET /skep/volumes",
               """
-      [{"Name":"old","Type":"local","State":"ok","Copies":[
-        {"NodeID":"n2","Node":"two","NodeState":"ready","Role":"leftover","Exists":true}]},
-       {"Name":"pgdata","Type":"local","State":"ok","Services":["db"],"Copies":[
-        {"NodeID":"n2","Node":"two","NodeState":"ready","Role":"home","Exists":true,
-         "Tasks":["db.1"]}]},
-       {"Name":"planned","Type":"local","State":"unused","Copies":[
-        {"NodeID":"n2","Node":"two","NodeState":"ready","Role":"home"}]}]
-      """)
+              [{"Name":"old","Type":"local","State":"ok","Copies":[
+                {"NodeID":"n2","Node":"two","NodeState":"ready","Role":"leftover","Exists":true}]},
+               {"Name":"pgdata","Type":"local","State":"ok","Services":["db"],"Copies":[
+                {"NodeID":"n2","Node":"two","NodeState":"ready","Role":"home","Exists":true,
+                 "Tasks":["db.1"]}]},
+               {"Name":"planned","Type":"local","State":"unused","Copies":[
+                {"NodeID":"n2","Node":"two","NodeState":"ready","Role":"home"}]}]
+              """)
           .on(
               "GET /tasks",
               """
-      [{"ID":"t","Slot":1,"NodeID":"n2","Status":{"State":"running"},"Spec":{"ContainerSpec":
-        {"Image":"web","Mounts":[{"Type":"bind","Source":"/srv","Target":"/d"}]}}}]
-      """);
+              [{"ID":"t","Slot":1,"NodeID":"n2","Status":{"State":"running"},"Spec":{"ContainerSpec":
+                {"Image":"web","Mounts":[{"Type":"bind","Source":"/srv","Target":"/d"}]}}}]
+              """);
 
   @Test
   void a_host_that_leaves_has_its_homes_bind_mounts_and_copies_named() {

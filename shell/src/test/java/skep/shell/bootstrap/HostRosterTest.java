@@ -47,9 +47,9 @@ class HostRosterTest {
         ModelJson.read(
             Node.class,
             """
-        {"ID":"id%1$d","Spec":{"Role":"%2$s","Availability":"active","Labels":{%3$s}},
-         "Description":{"Hostname":"node%1$d"},"Status":{"State":"ready","Addr":"10.0.0.%1$d"}}
-        """
+            {"ID":"id%1$d","Spec":{"Role":"%2$s","Availability":"active","Labels":{%3$s}},
+             "Description":{"Hostname":"node%1$d"},"Status":{"State":"ready","Addr":"10.0.0.%1$d"}}
+            """
                 .formatted(number, role, labels)));
   }
 
@@ -90,12 +90,8 @@ class HostRosterTest {
 
   private static List<String> text(MergedHosts merged) {
     return merged.entries().stream()
-        .map(
-            host ->
-                host.name()
-                    + " "
-                    + host.role()
-                    + (host.labels().isEmpty() ? "" : " " + host.labels()))
+        .map(host ->
+            host.name() + " " + host.role() + (host.labels().isEmpty() ? "" : " " + host.labels()))
         .toList();
   }
 

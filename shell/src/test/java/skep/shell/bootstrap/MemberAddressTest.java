@@ -30,12 +30,11 @@ final class MemberAddressTest {
   private List<String> ofNames() {
     var format = "{{range .Endpoint.VirtualIPs}}{{.Addr}}{{end}}";
     return Stream.of("db_pg1", "db_pg2", "db_pg3")
-        .map(
-            name ->
-                db.skep("service inspect %s --format '%s'".formatted(name, format))
-                    .exits(0)
-                    .out()
-                    .strip())
+        .map(name ->
+            db.skep("service inspect %s --format '%s'".formatted(name, format))
+                .exits(0)
+                .out()
+                .strip())
         .toList();
   }
 
@@ -70,10 +69,9 @@ final class MemberAddressTest {
         text ->
             apart
                 .matcher(text)
-                .replaceAll(
-                    found ->
-                        "$1{constraints: [node.hostname==node%d]}"
-                            .formatted(1 + Integer.parseInt(found.group(2)))));
+                .replaceAll(found ->
+                    "$1{constraints: [node.hostname==node%d]}"
+                        .formatted(1 + Integer.parseInt(found.group(2)))));
     db.skep("up").exits(0);
     var virtual = ofNames();
     UnaryOperator<String> rollsBack =

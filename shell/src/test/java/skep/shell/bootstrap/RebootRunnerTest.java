@@ -89,11 +89,11 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
     Files.writeString(
         Files.createDirectory(directory.resolve("here")).resolve("compose.yaml"),
         """
-            services:
-              on: {image: busybox, restart: always}
-              off: {image: busybox, restart: always}
-              once: {image: busybox, restart: "no"}
-            """);
+        services:
+          on: {image: busybox, restart: always}
+          off: {image: busybox, restart: always}
+          once: {image: busybox, restart: "no"}
+        """);
     compose(directory, "up --in-place");
     compose(directory, "compose stop off");
     swarm.skep("node update --availability pause node1").exits(0);
@@ -196,13 +196,13 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
     Files.writeString(
         here.resolve("compose.yaml"),
         """
-            services:
-              cache: {image: registry.test/app, restart: always, volumes: ['./app.conf:/app.conf:ro']}
-              spread: {image: registry.test/app, restart: always, deploy: {replicas: 3}}
-              web: {image: registry.test/app, restart: always, deploy: {update_config: {order: start-first}}}
-              routed: {image: registry.test/app, restart: always, command: http 80 200 ok, deploy: {labels: {skep.route.a.test: 80/http}}}
-              port: {image: registry.test/app, restart: always, ports: ['2525:25'], deploy: {update_config: {failure_action: rollback}}}
-            """);
+        services:
+          cache: {image: registry.test/app, restart: always, volumes: ['./app.conf:/app.conf:ro']}
+          spread: {image: registry.test/app, restart: always, deploy: {replicas: 3}}
+          web: {image: registry.test/app, restart: always, deploy: {update_config: {order: start-first}}}
+          routed: {image: registry.test/app, restart: always, command: http 80 200 ok, deploy: {labels: {skep.route.a.test: 80/http}}}
+          port: {image: registry.test/app, restart: always, ports: ['2525:25'], deploy: {update_config: {failure_action: rollback}}}
+        """);
     compose(directory, "up");
 
     assertThat(plan().turns().stream().flatMap(turn -> turn.costs().stream()))
@@ -262,12 +262,12 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
     Files.writeString(
         Files.createDirectory(directory.resolve("here")).resolve("compose.yaml"),
         """
-            services:
-              web:
-                image: registry.test/app
-                restart: always
-                deploy: {replicas: 3, update_config: {order: start-first, monitor: 20s}}
-            """);
+        services:
+          web:
+            image: registry.test/app
+            restart: always
+            deploy: {replicas: 3, update_config: {order: start-first, monitor: 20s}}
+        """);
     compose(directory, "up");
 
     var plan = plan();
@@ -526,9 +526,8 @@ class RebootRunnerTest implements RebootRunner.Hosts, Pacer {
 
   private List<String> nodes() {
     return api(1).get(NodesApi.list()).stream()
-        .map(
-            node ->
-                node.name() + " " + node.spec().availability().wire() + " " + node.spec().labels())
+        .map(node ->
+            node.name() + " " + node.spec().availability().wire() + " " + node.spec().labels())
         .sorted()
         .toList();
   }

@@ -79,12 +79,11 @@ final class Replication {
     var known = db.swarm.now().minus(ClusterSwarm.DETECTION);
     brokenByRelease.clear();
     healthyAtRelease.clear();
-    healthySince.forEach(
-        (name, since) -> {
-          if (since.isBefore(known)) {
-            healthyAtRelease.add(name);
-          }
-        });
+    healthySince.forEach((name, since) -> {
+      if (since.isBefore(known)) {
+        healthyAtRelease.add(name);
+      }
+    });
   }
 
   private synchronized void step() {

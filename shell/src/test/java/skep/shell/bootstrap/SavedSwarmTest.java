@@ -115,8 +115,8 @@ class SavedSwarmTest {
             .on(
                 "GET /skep/hosts",
                 """
-        {"Hosts":[{"Name":"far","NodeName":"node9","Role":"manager","SSH":{"Address":"%s","Port":1}}]}
-        """
+                {"Hosts":[{"Name":"far","NodeName":"node9","Role":"manager","SSH":{"Address":"%s","Port":1}}]}
+                """
                     .formatted(address))
             .on("GET /nodes", "[]");
     return Run.in(environment, api, "bootstrap " + line + " --jar " + jar);

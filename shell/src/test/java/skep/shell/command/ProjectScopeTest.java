@@ -67,14 +67,16 @@ final class ProjectScopeTest {
 
   private static String service(String name) {
     return """
-        {"ID":"%s","Spec":{"Name":"%s",%s,"TaskTemplate":{"ContainerSpec":{}}}}"""
+    {"ID":"%s","Spec":{"Name":"%s",%s,"TaskTemplate":{"ContainerSpec":{}}}}\
+    """
         .formatted(name, name, labels(name));
   }
 
   private static String task(String id, String service, String state, Instant time) {
     return """
-        {"ID":"%s","ServiceID":"%s","ServiceName":"%s","Slot":1,"DesiredState":"running",
-         "Spec":{"ContainerSpec":{%s}},"Status":{"State":"%s","Timestamp":"%s"}}"""
+    {"ID":"%s","ServiceID":"%s","ServiceName":"%s","Slot":1,"DesiredState":"running",
+     "Spec":{"ContainerSpec":{%s}},"Status":{"State":"%s","Timestamp":"%s"}}\
+    """
         .formatted(id, service, service, labels(service), state, time);
   }
 

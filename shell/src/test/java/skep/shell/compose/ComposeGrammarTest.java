@@ -25,37 +25,37 @@ final class ComposeGrammarTest {
   /// From the help of Docker Compose 5.5.1, and its hidden switches in the last lines.
   private static final String FLAGS =
       """
-          up --abort-on-container-exit --abort-on-container-failure --always-recreate-deps --attach --attach-dependencies --attach-dependencies --build -d --detach --exit-code-from --abort-on-container-exit --force-recreate --menu --detach --no-attach --no-build --no-color --no-deps --no-log-prefix --no-recreate --force-recreate --no-start --pull --quiet-build --quiet-pull --remove-orphans -V --renew-anon-volumes --scale -t --timeout --timestamps --wait --wait-timeout -w --watch -y --yes
-          down --remove-orphans --rmi -t --timeout -v --volumes
-          ps -a --all --filter --format --no-trunc --orphans -q --quiet --services --status
-          logs -f --follow --index --no-color --no-log-prefix --since -n --tail -t --timestamps --until
-          exec -d --detach -e --env --index -T --no-tty --privileged -u --user -w --workdir
-          run --build --cap-add --cap-drop -d --detach --entrypoint -e --env --env-from-file -i --interactive -l --label --name --no-deps -T --no-tty -p --publish --pull -q --quiet --quiet-build --quiet-pull --remove-orphans --rm -P --service-ports --use-aliases -u --user -v --volume -w --workdir
-          restart --no-deps -t --timeout
-          create --build --force-recreate --no-build --no-recreate --pull --quiet-pull --remove-orphans --scale -y --yes
-          rm -f --force -s --stop -v --volumes
-          stop -t --timeout
-          start --wait --wait-timeout
-          pull --ignore-buildable --ignore-pull-failures --include-deps --policy -q --quiet
-          build --build-arg --builder --check -m --memory --no-cache --print --provenance --pull --push -q --quiet --sbom --ssh --with-dependencies
-          config --environment --format --hash --images --lock-image-digests --models --networks --no-consistency --no-env-resolution --no-interpolate --no-normalize --no-path-resolution -o --output --profiles -q --quiet --resolve-image-digests --services --variables --volumes
-          cp --all -a --archive -L --follow-link --index
-          ls -a --all --filter --format -q --quiet
-          images --format -q --quiet
-          port --index --protocol
-          stats -a --all --format --no-stream --no-trunc
-          volumes --format -q --quiet
-          wait --down-project
-          scale --no-deps
-          events --json --since --until
-          attach --detach-keys --index --no-stdin --sig-proxy
-          export --index -o --output
-          commit -a --author -c --change --index -m --message -p --pause
-          push --ignore-push-failures --include-deps -q --quiet
-          version -f --format --short
-          build --compress --force-rm --no-rm --parallel --no-ansi --verbose
-          pull --parallel --no-parallel
-          """;
+      up --abort-on-container-exit --abort-on-container-failure --always-recreate-deps --attach --attach-dependencies --attach-dependencies --build -d --detach --exit-code-from --abort-on-container-exit --force-recreate --menu --detach --no-attach --no-build --no-color --no-deps --no-log-prefix --no-recreate --force-recreate --no-start --pull --quiet-build --quiet-pull --remove-orphans -V --renew-anon-volumes --scale -t --timeout --timestamps --wait --wait-timeout -w --watch -y --yes
+      down --remove-orphans --rmi -t --timeout -v --volumes
+      ps -a --all --filter --format --no-trunc --orphans -q --quiet --services --status
+      logs -f --follow --index --no-color --no-log-prefix --since -n --tail -t --timestamps --until
+      exec -d --detach -e --env --index -T --no-tty --privileged -u --user -w --workdir
+      run --build --cap-add --cap-drop -d --detach --entrypoint -e --env --env-from-file -i --interactive -l --label --name --no-deps -T --no-tty -p --publish --pull -q --quiet --quiet-build --quiet-pull --remove-orphans --rm -P --service-ports --use-aliases -u --user -v --volume -w --workdir
+      restart --no-deps -t --timeout
+      create --build --force-recreate --no-build --no-recreate --pull --quiet-pull --remove-orphans --scale -y --yes
+      rm -f --force -s --stop -v --volumes
+      stop -t --timeout
+      start --wait --wait-timeout
+      pull --ignore-buildable --ignore-pull-failures --include-deps --policy -q --quiet
+      build --build-arg --builder --check -m --memory --no-cache --print --provenance --pull --push -q --quiet --sbom --ssh --with-dependencies
+      config --environment --format --hash --images --lock-image-digests --models --networks --no-consistency --no-env-resolution --no-interpolate --no-normalize --no-path-resolution -o --output --profiles -q --quiet --resolve-image-digests --services --variables --volumes
+      cp --all -a --archive -L --follow-link --index
+      ls -a --all --filter --format -q --quiet
+      images --format -q --quiet
+      port --index --protocol
+      stats -a --all --format --no-stream --no-trunc
+      volumes --format -q --quiet
+      wait --down-project
+      scale --no-deps
+      events --json --since --until
+      attach --detach-keys --index --no-stdin --sig-proxy
+      export --index -o --output
+      commit -a --author -c --change --index -m --message -p --pause
+      push --ignore-push-failures --include-deps -q --quiet
+      version -f --format --short
+      build --compress --force-rm --no-rm --parallel --no-ansi --verbose
+      pull --parallel --no-parallel
+      """;
 
   private static final String VERBS =
       "bridge attach build commit config cp create down events exec export images kill logs ls pause port ps publish pull push restart rm run scale start stats stop top unpause up version volumes wait watch";
@@ -67,11 +67,10 @@ final class ComposeGrammarTest {
       var command = table.find(List.of("compose", line.getFirst())).orElseThrow();
       assertThat(line.subList(1, line.size()))
           .as(command.fullName())
-          .allMatch(
-              flag ->
-                  command.lacking().reasons().containsKey(flag)
-                      != command.options().stream()
-                          .anyMatch(own -> own.name().equals(flag) || own.letter().equals(flag)));
+          .allMatch(flag ->
+              command.lacking().reasons().containsKey(flag)
+                  != command.options().stream()
+                      .anyMatch(own -> own.name().equals(flag) || own.letter().equals(flag)));
     }
   }
 
@@ -183,11 +182,8 @@ final class ComposeGrammarTest {
             "--profile full config --images", "postgres:7\nshop-web\n",
             "--progress json --no-ansi --verbose config -q", "",
             "config -q", "")
-        .forEach(
-            (line, out) ->
-                Run.in(environment, new FakeApi(), "compose -f a.yaml " + line)
-                    .exits(0)
-                    .prints(out));
+        .forEach((line, out) ->
+            Run.in(environment, new FakeApi(), "compose -f a.yaml " + line).exits(0).prints(out));
     var json =
         Run.in(environment, new FakeApi(), "compose -f a.yaml -p other config --format json");
     assertThat(JsonText.read(json.out()).at("volumes.data.name").text()).isEqualTo("other_data");

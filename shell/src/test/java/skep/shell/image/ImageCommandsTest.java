@@ -213,10 +213,9 @@ final class ImageCommandsTest {
     SampleImages.write(directory.resolve("built.tar"), "ordered");
     skep("up --no-wait -f DIR/order.yaml").exits(0);
     return Files.readAllLines(directory.resolve("log")).stream()
-        .map(
-            line ->
-                line.replaceAll(" --(platform|file)=\\S+| -- /.*", "")
-                    .replaceAll("skep.invalid/build:[\\w-]+", "ALIAS"))
+        .map(line ->
+            line.replaceAll(" --(platform|file)=\\S+| -- /.*", "")
+                .replaceAll("skep.invalid/build:[\\w-]+", "ALIAS"))
         .toList();
   }
 
@@ -225,13 +224,13 @@ final class ImageCommandsTest {
     var calls =
         dockerCalls(
             """
-        name: order
-        services:
-          a: {build: {dockerfile_inline: "FROM r.test/z\\nCOPY --from=tool:1 / /", pull: true}}
-          b: {build: {dockerfile_inline: FROM ctx, additional_contexts: {ctx: "service:z"}}, depends_on: [c]}
-          c: {build: {dockerfile_inline: FROM alpine, pull: true}}
-          z: {build: {dockerfile_inline: FROM alpine}, image: r.test/z}
-        """);
+            name: order
+            services:
+              a: {build: {dockerfile_inline: "FROM r.test/z\\nCOPY --from=tool:1 / /", pull: true}}
+              b: {build: {dockerfile_inline: FROM ctx, additional_contexts: {ctx: "service:z"}}, depends_on: [c]}
+              c: {build: {dockerfile_inline: FROM alpine, pull: true}}
+              z: {build: {dockerfile_inline: FROM alpine}, image: r.test/z}
+            """);
 
     assertThat(calls)
         .containsExactly(

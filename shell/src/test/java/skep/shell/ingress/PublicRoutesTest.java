@@ -139,10 +139,9 @@ class PublicRoutesTest {
       for (var file : files.filter(each -> each.toString().matches(".*\\.(ya?ml|toml)")).toList()) {
         TraefikFile.read(file.toString(), Files.readString(file), Map.of(), _ -> Optional.empty())
             .middlewares()
-            .forEach(
-                (name, options) ->
-                    labels.putAll(
-                        new Middleware(name, Version.NONE, Instant.EPOCH, options).asLabels()));
+            .forEach((name, options) ->
+                labels.putAll(
+                    new Middleware(name, Version.NONE, Instant.EPOCH, options).asLabels()));
       }
     }
     return labels;

@@ -81,19 +81,18 @@ final class ShortNamesTest {
         };
     var commands =
         TABLE.commands().stream()
-            .map(
-                c ->
-                    new Command(
-                        c.path(),
-                        "",
-                        c.positionals(),
-                        c.options(),
-                        c.lacking(),
-                        List.of(),
-                        false,
-                        c.projectUse(),
-                        c.safety(),
-                        noting))
+            .map(c ->
+                new Command(
+                    c.path(),
+                    "",
+                    c.positionals(),
+                    c.options(),
+                    c.lacking(),
+                    List.of(),
+                    false,
+                    c.projectUse(),
+                    c.safety(),
+                    noting))
             .toList();
     return Run.with(
         new CommandTable(TABLE.nouns(), commands), api(), Map.of("PWD", root.toString()), line);

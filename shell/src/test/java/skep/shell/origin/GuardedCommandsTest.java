@@ -171,13 +171,12 @@ final class GuardedCommandsTest {
     var undeclared =
         commands()
             .filter(command -> command.projectUse() == ProjectUse.NONE)
-            .filter(
-                command ->
-                    command.option("--project-name").isPresent()
-                        || command
-                            .positionals()
-                            .usage()
-                            .matches(".*(SERVICE|TASK|JOB|VOLUME|NETWORK|SECRET|CONFIG).*"))
+            .filter(command ->
+                command.option("--project-name").isPresent()
+                    || command
+                        .positionals()
+                        .usage()
+                        .matches(".*(SERVICE|TASK|JOB|VOLUME|NETWORK|SECRET|CONFIG).*"))
             .map(GuardedCommandsTest::name);
     // These create or delete, and take only full names, or have no use for the flag.
     assertThat(undeclared)
@@ -270,10 +269,9 @@ final class GuardedCommandsTest {
     var forgetful =
         Command.of("wipe", "").takes(Command.Positionals.one("SERVICE")).runs((_, _) -> Exit.OK);
     var context = Run.context(in("theirs"));
-    assertThatThrownBy(
-            () ->
-                CommandProject.open(
-                    context, new Arguments(forgetful, new TreeMap<>(), List.of()), List.of()))
+    assertThatThrownBy(() ->
+            CommandProject.open(
+                context, new Arguments(forgetful, new TreeMap<>(), List.of()), List.of()))
         .hasMessage("skep wipe does not declare what it does to the project");
     var live =
         new CommandContext(

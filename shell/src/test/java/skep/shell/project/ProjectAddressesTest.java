@@ -26,9 +26,8 @@ class ProjectAddressesTest {
     var addresses =
         Stream.of(ports.split(" "))
             .map(port -> port.split(":"))
-            .map(
-                p ->
-                    PortConfig.of("tcp", Integer.parseInt(p[1]), Integer.parseInt(p[0]), "ingress"))
+            .map(p ->
+                PortConfig.of("tcp", Integer.parseInt(p[1]), Integer.parseInt(p[0]), "ingress"))
             .map(port -> ProjectAddresses.of("web", port, host))
             .toList();
 

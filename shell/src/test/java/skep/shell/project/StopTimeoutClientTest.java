@@ -19,14 +19,16 @@ final class StopTimeoutClientTest {
   private static final String SERVICE =
       """
       {"ID":"s1","Version":{"Index":1},"Spec":{"Name":"shop_db","Labels":{"com.docker.stack.namespace":"shop"},
-       "Mode":{"Replicated":{"Replicas":1}},"TaskTemplate":{"ContainerSpec":{"Image":"db"}}}}""";
+       "Mode":{"Replicated":{"Replicas":1}},"TaskTemplate":{"ContainerSpec":{"Image":"db"}}}}\
+      """;
 
   @TempDir Path directory;
 
   private static String task(String fields) {
     return """
-      [{"ID":"t1","ServiceID":"s1","ServiceName":"shop_db","NodeID":"n1",%s
-        "Spec":{"ContainerSpec":{"Image":"db"}},"Status":{"State":"running"}}]"""
+    [{"ID":"t1","ServiceID":"s1","ServiceName":"shop_db","NodeID":"n1",%s
+      "Spec":{"ContainerSpec":{"Image":"db"}},"Status":{"State":"running"}}]\
+    """
         .formatted(fields);
   }
 
@@ -35,7 +37,8 @@ final class StopTimeoutClientTest {
         .on(
             "GET /nodes",
             """
-            [{"ID":"%1$s","Spec":{"Role":"%2$s"},"Description":{"Hostname":"%1$s","SkepLevel":%3$d}}]"""
+            [{"ID":"%1$s","Spec":{"Role":"%2$s"},"Description":{"Hostname":"%1$s","SkepLevel":%3$d}}]\
+            """
                 .formatted(node, role, level))
         .on("GET /services", "[" + SERVICE + "]")
         .on("GET /services/s1", SERVICE)

@@ -28,10 +28,8 @@ final class SwarmChoiceTest {
     var choice = new SwarmChoice(new ConsoleInterface(console), BackupSnapshot::id);
     var all =
         Stream.of("prod", "stage", "prod2")
-            .map(
-                id ->
-                    new BackupSnapshot(
-                        id, Instant.EPOCH, List.of(), false, true, id.replace("2", "")))
+            .map(id ->
+                new BackupSnapshot(id, Instant.EPOCH, List.of(), false, true, id.replace("2", "")))
             .toList();
 
     assertThat(choice.among(List.of(), "")).isEmpty();

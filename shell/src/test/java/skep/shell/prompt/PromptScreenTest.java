@@ -151,18 +151,17 @@ class PromptScreenTest {
       try (var screen = new PromptScreen(editor, terminal, parts("none"), true)) {
         var notice = new Thread(() -> screen.tell("node2 is down"));
         var names = new CompletableFuture<Names>();
-        editor.setCompleter(
-            (_, _, _) -> {
-              notice.start();
-              while (notice.isAlive() && notice.getState() != Thread.State.WAITING) {
-                Thread.onSpinWait();
-              }
-              var _ =
-                  names
-                      .completeAsync(() -> screen.names(Duration.ZERO))
-                      .orTimeout(Await.LIMIT_SECONDS, TimeUnit.SECONDS)
-                      .join();
-            });
+        editor.setCompleter((_, _, _) -> {
+          notice.start();
+          while (notice.isAlive() && notice.getState() != Thread.State.WAITING) {
+            Thread.onSpinWait();
+          }
+          var _ =
+              names
+                  .completeAsync(() -> screen.names(Duration.ZERO))
+                  .orTimeout(Await.LIMIT_SECONDS, TimeUnit.SECONDS)
+                  .join();
+        });
 
         editor.readLine("> ");
         notice.join();

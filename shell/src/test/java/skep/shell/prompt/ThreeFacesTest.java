@@ -58,9 +58,8 @@ class ThreeFacesTest {
     // these read or change the home, where one line sees what the others have done
     var all =
         commands()
-            .filter(
-                command ->
-                    !command.fullName().matches("skep (context.*|uninstall|compose (un)?install)"))
+            .filter(command ->
+                !command.fullName().matches("skep (context.*|uninstall|compose (un)?install)"))
             .flatMap(command -> lines(command).stream())
             .toList();
     var keys = all.stream().map(line -> line + " >out\n").collect(Collectors.joining());
@@ -112,28 +111,24 @@ class ThreeFacesTest {
   }
 
   private Run once(String line) {
-    return run(
-        console -> {
-          var words = ShellWords.split(line);
-          int exit = new SampleSwarm().run(words.subList(1, words.size()), console);
-          console.out().flush();
-          console.err().flush();
-          return exit;
-        });
+    return run(console -> {
+      var words = ShellWords.split(line);
+      int exit = new SampleSwarm().run(words.subList(1, words.size()), console);
+      console.out().flush();
+      console.err().flush();
+      return exit;
+    });
   }
 
   private Run script(String line) {
-    return run(
-        console -> {
-          var shell =
-              new LineShell(CommandsForTests.table(), new SampleSwarm(), new ProcessShell());
-          try {
-            return shell.script(
-                new ByteArrayInputStream(line.getBytes(UTF_8)), "x", false, console);
-          } catch (IOException e) {
-            throw new AssertionError(e);
-          }
-        });
+    return run(console -> {
+      var shell = new LineShell(CommandsForTests.table(), new SampleSwarm(), new ProcessShell());
+      try {
+        return shell.script(new ByteArrayInputStream(line.getBytes(UTF_8)), "x", false, console);
+      } catch (IOException e) {
+        throw new AssertionError(e);
+      }
+    });
   }
 
   private Run run(Function<Console, Integer> face) {

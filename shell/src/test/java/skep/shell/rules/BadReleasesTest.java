@@ -36,19 +36,19 @@ final class BadReleasesTest {
 
   private static String withMigration(int version, String mode) {
     return """
-      services:
-        migrate: {<<: *base, environment: {VERSION: "%1$d"}, deploy: {mode: %2$s}}
-        seed:
-          <<: *base
-          command: exit 0
-          environment: {VERSION: "%1$d"}
-          depends_on: {migrate: {condition: service_completed_successfully}}
-        web:
-          <<: *base
-          command: http 80 200 v%1$d
-          environment: {LEVEL: '${LEVEL:-info}'}
-          depends_on: {seed: {condition: service_completed_successfully}}
-      """
+    services:
+      migrate: {<<: *base, environment: {VERSION: "%1$d"}, deploy: {mode: %2$s}}
+      seed:
+        <<: *base
+        command: exit 0
+        environment: {VERSION: "%1$d"}
+        depends_on: {migrate: {condition: service_completed_successfully}}
+      web:
+        <<: *base
+        command: http 80 200 v%1$d
+        environment: {LEVEL: '${LEVEL:-info}'}
+        depends_on: {seed: {condition: service_completed_successfully}}
+    """
         .formatted(version, mode);
   }
 

@@ -122,14 +122,13 @@ final class ComposeCallsTest {
     var containers = docker(project, json + "ps --format json --all --no-trunc").exits(0);
     assertThat(containers.out().lines().map(JsonText::read))
         .singleElement()
-        .satisfies(
-            row -> {
-              assertThat(row.get("Name").text()).isEqualTo("twice-web-1");
-              assertThat(row.get("State").text()).isEqualTo(state);
-              assertThat(row.get("Labels").text()).contains("com.docker.compose.service=web");
-              assertThat(row.get("Networks").text()).isEqualTo("twice_default");
-              assertThat(row.get("Publishers")).isInstanceOf(Value.Items.class);
-            });
+        .satisfies(row -> {
+          assertThat(row.get("Name").text()).isEqualTo("twice-web-1");
+          assertThat(row.get("State").text()).isEqualTo(state);
+          assertThat(row.get("Labels").text()).contains("com.docker.compose.service=web");
+          assertThat(row.get("Networks").text()).isEqualTo("twice_default");
+          assertThat(row.get("Publishers")).isInstanceOf(Value.Items.class);
+        });
     var images = JsonText.read(docker(project, json + "images --format json").exits(0).out());
     assertThat(images.items())
         .extracting(image -> image.get("ContainerName").text())

@@ -49,9 +49,9 @@ final class DataPathsTest {
 
   private String settings(String excluded) {
     return """
-      secrets: {key: {file: ./key}}
-      x-skep-backup: {repo: %s, password-secret: key, schedule: "0 0 29 2 *", exclude: [%s]}
-      """
+    secrets: {key: {file: ./key}}
+    x-skep-backup: {repo: %s, password-secret: key, schedule: "0 0 29 2 *", exclude: [%s]}
+    """
         .formatted(directory.resolve("repository"), excluded);
   }
 
@@ -67,11 +67,10 @@ final class DataPathsTest {
   private static String status(ComposeDirectory project) {
     var lines = JsonText.read(in(project, "status --format json").out()).get("Lines").items();
     return lines.stream()
-        .map(
-            line ->
-                Stream.of("Topic", "State", "Text", "Next")
-                    .map(field -> line.get(field).text())
-                    .collect(joining(":", "", "\n")))
+        .map(line ->
+            Stream.of("Topic", "State", "Text", "Next")
+                .map(field -> line.get(field).text())
+                .collect(joining(":", "", "\n")))
         .collect(joining());
   }
 

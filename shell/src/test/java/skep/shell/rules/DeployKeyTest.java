@@ -51,13 +51,13 @@ final class DeployKeyTest {
 
   private static String composeFile(String version, int port) {
     return """
-      services:
-        web:
-          <<: *base
-          command: http 80 200 %s
-          ports: ["%d:80"]
-          deploy: {<<: *deploy, placement: {constraints: [node.hostname == node3]}}
-      """
+    services:
+      web:
+        <<: *base
+        command: http 80 200 %s
+        ports: ["%d:80"]
+        deploy: {<<: *deploy, placement: {constraints: [node.hostname == node3]}}
+    """
         .formatted(version, port);
   }
 

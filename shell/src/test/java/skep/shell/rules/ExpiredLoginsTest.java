@@ -100,13 +100,12 @@ final class ExpiredLoginsTest {
     deploy("");
     var faults =
         Map.of(500, "connection refused", 429, "toomanyrequests: denied: rate limit exceeded");
-    faults.forEach(
-        (status, text) -> {
-          registry.fail(status, text);
-          assertThat(swarm.skep("doctor").out())
-              .contains("login for registry.test could not be checked")
-              .doesNotContain(CAUSE);
-        });
+    faults.forEach((status, text) -> {
+      registry.fail(status, text);
+      assertThat(swarm.skep("doctor").out())
+          .contains("login for registry.test could not be checked")
+          .doesNotContain(CAUSE);
+    });
 
     registry.accept();
     assertThat(swarm.skep("doctor").out()).contains(CAUSE);

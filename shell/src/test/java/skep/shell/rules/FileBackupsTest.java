@@ -61,9 +61,9 @@ final class FileBackupsTest {
 
   private String settings(String schedule) {
     return """
-      secrets: {key: {file: ./key}}
-      x-skep-backup: {repo: %s, password-secret: key, schedule: "%s"}
-      """
+    secrets: {key: {file: ./key}}
+    x-skep-backup: {repo: %s, password-secret: key, schedule: "%s"}
+    """
         .formatted(directory.resolve("repository"), schedule);
   }
 

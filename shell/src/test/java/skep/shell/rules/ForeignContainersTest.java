@@ -110,11 +110,10 @@ final class ForeignContainersTest {
     swarm.pass(Duration.ofSeconds(25));
 
     assertThat(List.of(skep("status").out(), skep("why web").out(), skep("start web").err()))
-        .allSatisfy(
-            text ->
-                assertThat(text)
-                    .contains("anonymous volumes", "`skep up` in the project's directory")
-                    .doesNotContain("docker rm"));
+        .allSatisfy(text ->
+            assertThat(text)
+                .contains("anonymous volumes", "`skep up` in the project's directory")
+                .doesNotContain("docker rm"));
   }
 
   @ParameterizedTest

@@ -45,19 +45,18 @@ final class LiveTableMotionTest implements Console.Keyboard {
 
   @Test
   void the_spinner_and_the_clock_move_without_events_and_keep_notes_and_prompts() {
-    whileSending(
-        _ -> {
-          console.warn("waiting for a leader");
-          out.print("Password: ");
-          now = now.plusMillis(20_100);
-          Await.await("the next frame", () -> terminal.text().contains("20 s\n⠙"));
-          assertThat(terminal.text().lines())
-              .containsExactly(
-                  "waiting for a leader",
-                  "  SERVICE   STEP          20 s",
-                  "⠙ shop_web  sending",
-                  "Password: ");
-        });
+    whileSending(_ -> {
+      console.warn("waiting for a leader");
+      out.print("Password: ");
+      now = now.plusMillis(20_100);
+      Await.await("the next frame", () -> terminal.text().contains("20 s\n⠙"));
+      assertThat(terminal.text().lines())
+          .containsExactly(
+              "waiting for a leader",
+              "  SERVICE   STEP          20 s",
+              "⠙ shop_web  sending",
+              "Password: ");
+    });
   }
 
   @Test

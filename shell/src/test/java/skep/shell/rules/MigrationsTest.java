@@ -19,16 +19,16 @@ final class MigrationsTest {
 
   private static String composeFile(int version, int port) {
     return """
-      x-placed: &placed {<<: *deploy, placement: {constraints: [node.hostname == node3]}}
-      services:
-        migrate: {<<: *base, environment: {VERSION: "%1$d"}, deploy: *placed}
-        web:
-          <<: *base
-          command: http 80 200 v%1$d
-          ports: ["%2$d:80"]
-          depends_on: {migrate: {condition: service_completed_successfully}}
-          deploy: {<<: *placed, restart_policy: {delay: 1ms}}
-      """
+    x-placed: &placed {<<: *deploy, placement: {constraints: [node.hostname == node3]}}
+    services:
+      migrate: {<<: *base, environment: {VERSION: "%1$d"}, deploy: *placed}
+      web:
+        <<: *base
+        command: http 80 200 v%1$d
+        ports: ["%2$d:80"]
+        depends_on: {migrate: {condition: service_completed_successfully}}
+        deploy: {<<: *placed, restart_policy: {delay: 1ms}}
+    """
         .formatted(version, port);
   }
 

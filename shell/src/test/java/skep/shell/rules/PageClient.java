@@ -24,14 +24,13 @@ final class PageClient implements AutoCloseable {
   /// Starts once the port serves `first`.
   PageClient(int port, String first) {
     awaitPage(port, first);
-    Thread.startVirtualThread(
-        () -> {
-          while (!isClosed) {
-            seen.add(page(port));
-            requests.incrementAndGet();
-            LockSupport.parkNanos(PAUSE.toNanos());
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      while (!isClosed) {
+        seen.add(page(port));
+        requests.incrementAndGet();
+        LockSupport.parkNanos(PAUSE.toNanos());
+      }
+    });
     awaitRequests();
   }
 

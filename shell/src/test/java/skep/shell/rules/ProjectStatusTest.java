@@ -114,13 +114,12 @@ final class ProjectStatusTest {
     swarm.skep(in(project), "up").exits(0);
 
     Map.of("status daily", 1, "status", 2, "status --all", 2)
-        .forEach(
-            (line, limit) -> {
-              var trips = new RoundTrips(swarm.socket(1));
-              var client = ApiClient.over("", "", trips).withTimeout(ScriptedSwarm.REQUEST_TIMEOUT);
-              var run = swarm.skep(in(project), new DaemonApi(client, _ -> {}), line);
-              assertThat(run.out()).contains("daily: ");
-              assertThat(trips.count()).as("%s%n%s", line, trips).isEqualTo(limit);
-            });
+        .forEach((line, limit) -> {
+          var trips = new RoundTrips(swarm.socket(1));
+          var client = ApiClient.over("", "", trips).withTimeout(ScriptedSwarm.REQUEST_TIMEOUT);
+          var run = swarm.skep(in(project), new DaemonApi(client, _ -> {}), line);
+          assertThat(run.out()).contains("daily: ");
+          assertThat(trips.count()).as("%s%n%s", line, trips).isEqualTo(limit);
+        });
   }
 }

@@ -60,16 +60,16 @@ final class RejectedBuildsTest {
     Files.writeString(
         directory.resolve("compose.yaml"),
         """
-      name: shop
-      services:
-        gate: {image: registry.test/app, command: exit %d, deploy: {restart_policy: {condition: none}}}
-        web:
-          build: .
-          command: %s
-          environment: {LEVEL: "${LEVEL:-info}"}
-          depends_on: {gate: {condition: service_completed_successfully}}
-          deploy: {update_config: {order: start-first, failure_action: %s}}
-      """
+        name: shop
+        services:
+          gate: {image: registry.test/app, command: exit %d, deploy: {restart_policy: {condition: none}}}
+          web:
+            build: .
+            command: %s
+            environment: {LEVEL: "${LEVEL:-info}"}
+            depends_on: {gate: {condition: service_completed_successfully}}
+            deploy: {update_config: {order: start-first, failure_action: %s}}
+        """
             .formatted(gateExit, command, failureAction));
   }
 

@@ -45,15 +45,15 @@ final class RepositoryRecipesTest {
             .write("new-password.txt", "new-hush\n")
             .compose(
                 """
-            services:
-              web: {<<: *base, volumes: ["media:/media", "data:/data"]}
-            volumes: {media: {}, data: {}}
-            x-skep-backup:
-              repo: %s/backups/${COMPOSE_PROJECT_NAME}
-              password-secret: shop-backup-password
-              schedule: "0 0 29 2 *"
-              live: [media]
-            """
+                services:
+                  web: {<<: *base, volumes: ["media:/media", "data:/data"]}
+                volumes: {media: {}, data: {}}
+                x-skep-backup:
+                  repo: %s/backups/${COMPOSE_PROJECT_NAME}
+                  password-secret: shop-backup-password
+                  schedule: "0 0 29 2 *"
+                  live: [media]
+                """
                     .formatted(directory));
     WeakRepository.create(repository, "old-hush");
     swarm = new VirtualSwarm();

@@ -41,24 +41,22 @@ final class RequestSpy implements DaemonDialer {
   CompletableFuture<Void> seen(String text, int times) {
     var seen = new CompletableFuture<Void>();
     var count = new AtomicInteger();
-    watchers.add(
-        request -> {
-          if (request.contains(text) && count.incrementAndGet() == times) {
-            seen.complete(null);
-          }
-        });
+    watchers.add(request -> {
+      if (request.contains(text) && count.incrementAndGet() == times) {
+        seen.complete(null);
+      }
+    });
     return seen.orTimeout(Await.LIMIT_SECONDS, TimeUnit.SECONDS);
   }
 
   /// Holds the command before each request that `pattern` finds, until `action` has run.
   RequestSpy beforeEach(String pattern, Runnable action) {
     var wanted = Pattern.compile(pattern);
-    watchers.add(
-        request -> {
-          if (wanted.matcher(request.lines().findFirst().orElse("")).find()) {
-            action.run();
-          }
-        });
+    watchers.add(request -> {
+      if (wanted.matcher(request.lines().findFirst().orElse("")).find()) {
+        action.run();
+      }
+    });
     return this;
   }
 
@@ -78,13 +76,12 @@ final class RequestSpy implements DaemonDialer {
   List<String> requests() {
     var requests = new CopyOnWriteArrayList<String>();
     var start = Pattern.compile("(GET|POST|DELETE) /[^ ?]*");
-    watchers.add(
-        request -> {
-          var found = start.matcher(request);
-          if (found.lookingAt()) {
-            requests.add(found.group());
-          }
-        });
+    watchers.add(request -> {
+      var found = start.matcher(request);
+      if (found.lookingAt()) {
+        requests.add(found.group());
+      }
+    });
     return requests;
   }
 

@@ -106,13 +106,13 @@ final class RestorePointTest {
 
   private String composeFile() {
     return """
-      services:
-        db: {<<: *base, volumes: ["data:/data"], environment: {PASSWORD: "${PASSWORD:?}"}, secrets: [key]}
-        web: {<<: *base, volumes: ["uploads:/up"]}
-      volumes: {data: {name: pgdata}, uploads: {}}
-      secrets: {key: {external: true}, restic: {environment: RESTIC}}
-      x-skep-backup: {repo: %s, password-secret: restic, schedule: "0 0 29 2 *", keep: last=9}
-      """
+    services:
+      db: {<<: *base, volumes: ["data:/data"], environment: {PASSWORD: "${PASSWORD:?}"}, secrets: [key]}
+      web: {<<: *base, volumes: ["uploads:/up"]}
+    volumes: {data: {name: pgdata}, uploads: {}}
+    secrets: {key: {external: true}, restic: {environment: RESTIC}}
+    x-skep-backup: {repo: %s, password-secret: restic, schedule: "0 0 29 2 *", keep: last=9}
+    """
         .formatted(directory.resolve("repository"));
   }
 

@@ -55,13 +55,13 @@ final class RestoreTest {
 
   private static String backupSettings(Path repository) {
     return """
-      x-skep-backup:
-        repo: %s
-        password-secret: restic
-        schedule: "0 0 29 2 *"
-        keep: last=1
-        exclude: [cache]
-      """
+    x-skep-backup:
+      repo: %s
+      password-secret: restic
+      schedule: "0 0 29 2 *"
+      keep: last=1
+      exclude: [cache]
+    """
         .formatted(repository);
   }
 

@@ -41,15 +41,14 @@ final class RetriedUpTest {
       var isRepeated = new CountDownLatch(1);
       swarm
           .engine(1)
-          .beforeInspection(
-              image -> {
-                inspected.add(image);
-                try {
-                  isRepeated.await();
-                } catch (InterruptedException _) {
-                  Thread.currentThread().interrupt();
-                }
-              });
+          .beforeInspection(image -> {
+            inspected.add(image);
+            try {
+              isRepeated.await();
+            } catch (InterruptedException _) {
+              Thread.currentThread().interrupt();
+            }
+          });
       var spy = new RequestSpy(swarm, 1);
       var begun = spy.seen("/skep/mount-sources", 2).thenApply(_ -> List.copyOf(inspected));
       var _ = begun.whenComplete((_, _) -> isRepeated.countDown());

@@ -79,24 +79,24 @@ final class SteadyTrafficTest {
 
   private static String composeFile(int webPort, int dbPort) {
     return """
-      services:
-        web:
-          <<: *base
-          command: ${RUN:-http 80 200 v1}
-          ports: ["%d:${PORT:-80}"]
-          deploy:
-            replicas: 2
-            update_config: {monitor: 1ms}
-            rollback_config: {monitor: 1ms}
-            labels: {skep.compose.start-timeout: "${LIMIT:-1m}"}
-        db:
-          <<: *base
-          runtime: ${RUNTIME:-}
-          environment: {VERSION: "${DB:-1}"}
-          ports: [{target: 5432, published: %d, mode: host}]
-          volumes: ["data:/data"]
-      volumes: {data: {}}
-      """
+    services:
+      web:
+        <<: *base
+        command: ${RUN:-http 80 200 v1}
+        ports: ["%d:${PORT:-80}"]
+        deploy:
+          replicas: 2
+          update_config: {monitor: 1ms}
+          rollback_config: {monitor: 1ms}
+          labels: {skep.compose.start-timeout: "${LIMIT:-1m}"}
+      db:
+        <<: *base
+        runtime: ${RUNTIME:-}
+        environment: {VERSION: "${DB:-1}"}
+        ports: [{target: 5432, published: %d, mode: host}]
+        volumes: ["data:/data"]
+    volumes: {data: {}}
+    """
         .formatted(webPort, dbPort);
   }
 

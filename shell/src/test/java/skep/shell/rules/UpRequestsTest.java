@@ -110,18 +110,17 @@ final class UpRequestsTest {
         7 compose restart web1
         """;
 
-    assertSoftly(
-        softly -> {
-          for (var row : limits.lines().map(line -> line.split(" ", 2)).toList()) {
-            var trips = new RoundTrips(swarm.socket(1));
-            var client = ApiClient.over("", "", trips).withTimeout(ScriptedSwarm.REQUEST_TIMEOUT);
-            swarm.skep(environment, new DaemonApi(client, _ -> {}), row[1]).exits(0);
-            softly
-                .assertThat(trips.count())
-                .as("%s%n%s%n", row[1], trips)
-                .isBetween(1, Integer.parseInt(row[0]));
-          }
-        });
+    assertSoftly(softly -> {
+      for (var row : limits.lines().map(line -> line.split(" ", 2)).toList()) {
+        var trips = new RoundTrips(swarm.socket(1));
+        var client = ApiClient.over("", "", trips).withTimeout(ScriptedSwarm.REQUEST_TIMEOUT);
+        swarm.skep(environment, new DaemonApi(client, _ -> {}), row[1]).exits(0);
+        softly
+            .assertThat(trips.count())
+            .as("%s%n%s%n", row[1], trips)
+            .isBetween(1, Integer.parseInt(row[0]));
+      }
+    });
   }
 
   /// The events are followed from the second round on, when the first picture is complete.

@@ -51,20 +51,20 @@ final class VariablesTest {
 
   private static String composeFile(Path repository) {
     return """
-      services:
-        web:
-          build: {dockerfile_inline: FROM scratch, args: [BUILT]}
-          env_file: .env
-          deploy: *deploy
-        db:
-          <<: *base
-          secrets: [token]
-          volumes: ["data:/data", "./conf:/conf:ro"]
-          environment: {NEEDED: "${NEEDED:?}"}
-      volumes: {data: {}}
-      secrets: {token: {environment: TOKEN}, restic: {environment: RESTIC}}
-      x-skep-backup: {repo: %s, password-secret: restic, schedule: "0 0 29 2 *"}
-      """
+    services:
+      web:
+        build: {dockerfile_inline: FROM scratch, args: [BUILT]}
+        env_file: .env
+        deploy: *deploy
+      db:
+        <<: *base
+        secrets: [token]
+        volumes: ["data:/data", "./conf:/conf:ro"]
+        environment: {NEEDED: "${NEEDED:?}"}
+    volumes: {data: {}}
+    secrets: {token: {environment: TOKEN}, restic: {environment: RESTIC}}
+    x-skep-backup: {repo: %s, password-secret: restic, schedule: "0 0 29 2 *"}
+    """
         .formatted(repository);
   }
 

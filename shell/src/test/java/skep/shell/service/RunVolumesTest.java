@@ -16,17 +16,17 @@ final class RunVolumesTest {
             .on(
                 "GET /services/web",
                 """
-            {"ID":"s","Spec":{"Name":"web","Mode":{"Replicated":{"Replicas":2}},"TaskTemplate":
-             {"ContainerSpec":{"Image":"web","Mounts":[{"Type":"volume","Source":"%s","Target":"/d"}]}}}}
-            """
+                {"ID":"s","Spec":{"Name":"web","Mode":{"Replicated":{"Replicas":2}},"TaskTemplate":
+                 {"ContainerSpec":{"Image":"web","Mounts":[{"Type":"volume","Source":"%s","Target":"/d"}]}}}}
+                """
                     .formatted(source))
             .on("GET /nodes", "[{\"ID\":\"n2\",\"Spec\":{},\"Status\":{\"State\":\"ready\"}}]")
             .on(
                 "GET /tasks",
                 """
-            [{"ID":"t","Slot":2,"NodeID":"n2","Spec":{"ContainerSpec":{"Image":"web"}},
-              "Status":{"State":"running"}}]
-            """)
+                [{"ID":"t","Slot":2,"NodeID":"n2","Spec":{"ContainerSpec":{"Image":"web"}},
+                  "Status":{"State":"running"}}]
+                """)
             .on("GET /skep/volumes", volumes)
             .refuse("POST /services/create", 500, "enough");
     Run.of(api, "run web true").exits(1);
@@ -67,23 +67,23 @@ final class RunVolumesTest {
             .on(
                 "GET /services/web",
                 """
-            {"ID":"s","Spec":{"Name":"web","Mode":{"Replicated":{"Replicas":0}},"TaskTemplate":
-             {"Placement":{"Constraints":["node.id!=excluded"]},"ContainerSpec":
-              {"Image":"web","Mounts":[{"Type":"bind","Source":"/srv","Target":"/d"}]}}}}
-            """)
+                {"ID":"s","Spec":{"Name":"web","Mode":{"Replicated":{"Replicas":0}},"TaskTemplate":
+                 {"Placement":{"Constraints":["node.id!=excluded"]},"ContainerSpec":
+                  {"Image":"web","Mounts":[{"Type":"bind","Source":"/srv","Target":"/d"}]}}}}
+                """)
             .on(
                 "GET /nodes",
                 """
-            [{"ID":"n1","Spec":{},"Status":{"State":"ready"}},
-             {"ID":"%s","Spec":{},"Description":{"Hostname":"two"},"Status":{"State":"%s"}}]
-            """
+                [{"ID":"n1","Spec":{},"Status":{"State":"ready"}},
+                 {"ID":"%s","Spec":{},"Description":{"Hostname":"two"},"Status":{"State":"%s"}}]
+                """
                     .formatted(id, state))
             .on("GET /tasks", "[]")
             .on(
                 "GET /skep/services/s/last-nodes",
                 """
-            [{"Slot":1,"NodeID":"n2","NodeName":"two"}]
-            """)
+                [{"Slot":1,"NodeID":"n2","NodeName":"two"}]
+                """)
             .refuse("POST /services/create", 500, "enough");
 
     var err = Run.of(api, "run web true").exits(1).err();

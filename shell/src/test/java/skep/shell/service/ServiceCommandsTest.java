@@ -137,12 +137,11 @@ public class ServiceCommandsTest {
     var labels = new StringJoiner(" ");
     ModelJson.read(ServiceSpec.class, sent)
         .labels()
-        .forEach(
-            (name, value) -> {
-              if (name.startsWith(RouteLabels.PREFIX)) {
-                labels.add(name.substring(RouteLabels.PREFIX.length()) + "=" + value);
-              }
-            });
+        .forEach((name, value) -> {
+          if (name.startsWith(RouteLabels.PREFIX)) {
+            labels.add(name.substring(RouteLabels.PREFIX.length()) + "=" + value);
+          }
+        });
     assertThat(labels).hasToString(left);
   }
 

@@ -158,7 +158,8 @@ class ServiceToolsTest {
                 "GET /skep/networks/problems",
                 """
                 [{"NodeID":"n2","Node":"node2","Network":"app","Text":"no bridge"},
-                 {"NodeID":"n2","Node":"node2","Network":"other","Text":"no bridge"}]""");
+                 {"NodeID":"n2","Node":"node2","Network":"other","Text":"no bridge"}]\
+                """);
 
     Run.of(api, "service why web")
         .prints(
@@ -279,7 +280,8 @@ class ServiceToolsTest {
     var labels =
         JsonText.read(
             """
-            {"skep.route.a.test":"80","traefik.enable":"true","team":"shop"}""");
+            {"skep.route.a.test":"80","traefik.enable":"true","team":"shop"}\
+            """);
     var service =
         JsonText.read(SERVICE)
             .get("Spec")

@@ -58,7 +58,8 @@ class StackCommandsTest {
       var words = change.split(" ", 4);
       list.add(
           """
-          {"Action":"%s","Kind":"%s","Name":"shop_%s","ID":"id-%3$s","Details":["%s"]}"""
+          {"Action":"%s","Kind":"%s","Name":"shop_%s","ID":"id-%3$s","Details":["%s"]}\
+          """
               .formatted(words[0], words[1], words[2], words.length > 3 ? words[3] : ""));
     }
     return list.toString();
@@ -158,7 +159,8 @@ class StackCommandsTest {
             "POST /skep/images/resolve",
             """
             [{"Image":"web:latest","Digest":"sha256:ab","Platforms":[{"OS":"linux"}]},
-             {"Image":"own:latest","Error":"docker.io does not answer within 3 s"}]""")
+             {"Image":"own:latest","Error":"docker.io does not answer within 3 s"}]\
+            """)
         .on("POST /skep/images/resolve", "[{\"Image\":\"own:latest\",\"Missing\":true}]")
         .on("POST /skep/stacks/shop", changes())
         .on("GET /services", "[%s]".formatted(listed("a", "running")));
@@ -297,7 +299,8 @@ class StackCommandsTest {
         .on(
             "POST /skep/images/resolve",
             """
-            [{"Image":"web:latest","Digest":"sha256:ab","Platforms":[{"OS":"linux"}]}]""");
+            [{"Image":"web:latest","Digest":"sha256:ab","Platforms":[{"OS":"linux"}]}]\
+            """);
     var file = file("services: {a: {image: web, platform: linux/amd64}}");
 
     Run.of(api, "stack deploy -d -c " + file + " shop").exits(0);

@@ -44,8 +44,8 @@ class SwarmCommandsTest {
             .on(
                 "GET /swarm",
                 """
-        {"ID":"s","Version":{"Index":9},"Spec":{},"DefaultAddrPool":["10.8.0.0/16"]}
-        """);
+                {"ID":"s","Version":{"Index":9},"Spec":{},"DefaultAddrPool":["10.8.0.0/16"]}
+                """);
 
     Run.of(api, "swarm update --default-addr-pool 10.8.0.0/16").exits(0);
     assertThat(Run.of(api, "swarm update --default-addr-pool 10.9.0.0/16").exits(1).err())

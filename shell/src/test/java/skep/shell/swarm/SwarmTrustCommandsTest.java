@@ -140,7 +140,8 @@ class SwarmTrustCommandsTest {
                 """
                 [{"ID":"n1","Spec":{"Role":"manager"},"Status":{"State":"ready"},\
                 "Description":{"Hostname":"h1","SkepDataPath":{"PortTunnel":true}}},
-                {"ID":"n2","Spec":{"Role":"worker"},"Status":{"State":"down"}}]""");
+                {"ID":"n2","Spec":{"Role":"worker"},"Status":{"State":"down"}}]\
+                """);
 
     Run.of(api, "swarm update --encrypt-ports").exits(0).prints("Swarm updated.\n");
     assertThat(api.calls).filteredOn(each -> each.startsWith("POST")).hasSize(2);

@@ -61,8 +61,7 @@ final class DoctorCheckTest {
   void advice_cannot_fail() {
     assertThat(checks(CheckScope.ADVICE))
         .isNotEmpty()
-        .allSatisfy(
-            check ->
-                assertThatIllegalArgumentException().isThrownBy(() -> Finding.fail(check, "", "")));
+        .allSatisfy(check ->
+            assertThatIllegalArgumentException().isThrownBy(() -> Finding.fail(check, "", "")));
   }
 }

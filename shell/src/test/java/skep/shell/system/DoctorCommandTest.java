@@ -488,20 +488,20 @@ class DoctorCommandTest {
             .on(
                 "GET /skep/volumes",
                 """
-        [{"Name":"db","Type":"local","State":"unavailable","Services":["db"],
-          "Problem":"volume db is on n2, which is down"},
-         {"Name":"old","Type":"local","State":"unavailable",
-          "Problem":"volume old is on n2, which is down"},
-         {"Name":"sound","Type":"local","State":"ok"},
-         {"Name":"files","Type":"local","State":"ok","Copies":[
-          {"NodeID":"1","Node":"m1","NodeState":"ready","Role":"home"},
-          {"NodeID":"3","Node":"n3","NodeState":"ready","Role":"leftover"}]}]
-        """)
+                [{"Name":"db","Type":"local","State":"unavailable","Services":["db"],
+                  "Problem":"volume db is on n2, which is down"},
+                 {"Name":"old","Type":"local","State":"unavailable",
+                  "Problem":"volume old is on n2, which is down"},
+                 {"Name":"sound","Type":"local","State":"ok"},
+                 {"Name":"files","Type":"local","State":"ok","Copies":[
+                  {"NodeID":"1","Node":"m1","NodeState":"ready","Role":"home"},
+                  {"NodeID":"3","Node":"n3","NodeState":"ready","Role":"leftover"}]}]
+                """)
             .on(
                 "GET /skep/data-warnings",
                 """
-        [{"ServiceID":"s","Service":"app","Text":"app.1 moved from n2 to m1"}]
-        """);
+                [{"ServiceID":"s","Service":"app","Text":"app.1 moved from n2 to m1"}]
+                """);
 
     assertThat(Run.of(api, "doctor").exits(1).out())
         .containsSubsequence(

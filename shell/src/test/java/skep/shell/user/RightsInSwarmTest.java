@@ -208,10 +208,9 @@ final class RightsInSwarmTest {
     var forged =
         Map.of(
             PushedImages.IMAGE, image.strip(), PushedImages.CONFIG, "x", PushedImages.CONFIGS, "x");
-    assertThatThrownBy(
-            () ->
-                ApiClient.unix(tools.resolve("ci"))
-                    .transfer(new TransferRequest("node2", PushedImages.RECEIVE, forged)))
+    assertThatThrownBy(() ->
+            ApiClient.unix(tools.resolve("ci"))
+                .transfer(new TransferRequest("node2", PushedImages.RECEIVE, forged)))
         .hasMessageContaining("not that of its content");
 
     var node = root("node inspect -f {{.ID}} node2").exits(0).out().strip();

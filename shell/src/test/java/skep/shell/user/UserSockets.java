@@ -20,20 +20,19 @@ final class UserSockets {
     var relay = UnixDomainSocketAddress.of(UnixApiServer.forUsers(daemonSocket));
     var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     server.bind(UnixDomainSocketAddress.of(path));
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            while (true) {
-              var client = server.accept();
-              var daemon = SocketChannel.open(relay);
-              daemon.write(US_ASCII.encode(SampleKeys.fingerprint(key) + "\n"));
-              Thread.startVirtualThread(() -> copy(client, daemon));
-              Thread.startVirtualThread(() -> copy(daemon, client));
-            }
-          } catch (IOException _) {
-            // The test has ended.
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      try {
+        while (true) {
+          var client = server.accept();
+          var daemon = SocketChannel.open(relay);
+          daemon.write(US_ASCII.encode(SampleKeys.fingerprint(key) + "\n"));
+          Thread.startVirtualThread(() -> copy(client, daemon));
+          Thread.startVirtualThread(() -> copy(daemon, client));
+        }
+      } catch (IOException _) {
+        // The test has ended.
+      }
+    });
     return server;
   }
 

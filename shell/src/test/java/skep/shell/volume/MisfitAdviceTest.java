@@ -20,9 +20,10 @@ final class MisfitAdviceTest {
         ModelJson.read(
             ServiceSpec.class,
             """
-        {"Name": "shop_%s", "Labels": {"com.docker.stack.namespace": "shop"},
-         "TaskTemplate": {"ContainerSpec": {"Image": "%s",
-           "Mounts": [{"Type": "volume", "Source": "shop_data", "Target": "%s"}]}}}"""
+            {"Name": "shop_%s", "Labels": {"com.docker.stack.namespace": "shop"},
+             "TaskTemplate": {"ContainerSpec": {"Image": "%s",
+               "Mounts": [{"Type": "volume", "Source": "shop_data", "Target": "%s"}]}}}\
+            """
                 .formatted(target.startsWith("/app") ? "web" : "db", image, target));
     var failed =
         new BackupResult("", "", "", List.of("shop_data"), Optional.empty(), "", 0, false, "");

@@ -52,13 +52,12 @@ public final class FactsScript {
     lines
         .lines()
         .filter(line -> line.indexOf('=') > 0)
-        .forEach(
-            line -> {
-              int equals = line.indexOf('=');
-              values
-                  .computeIfAbsent(line.substring(0, equals), _ -> new ArrayList<>())
-                  .add(line.substring(equals + 1).strip());
-            });
+        .forEach(line -> {
+          int equals = line.indexOf('=');
+          values
+              .computeIfAbsent(line.substring(0, equals), _ -> new ArrayList<>())
+              .add(line.substring(equals + 1).strip());
+        });
     if (!values.containsKey("end")) {
       throw new HostException(
           Reason.FAILED,
@@ -125,12 +124,11 @@ public final class FactsScript {
       var found = new TreeMap<String, List<String>>();
       values
           .tailMap(prefix)
-          .forEach(
-              (key, all) -> {
-                if (key.startsWith(prefix)) {
-                  found.put(key.substring(prefix.length()), all);
-                }
-              });
+          .forEach((key, all) -> {
+            if (key.startsWith(prefix)) {
+              found.put(key.substring(prefix.length()), all);
+            }
+          });
       return found;
     }
 

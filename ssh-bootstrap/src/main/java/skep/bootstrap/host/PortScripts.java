@@ -44,14 +44,13 @@ public final class PortScripts {
         .lines()
         .map(line -> line.split(" "))
         .filter(words -> words.length == 2)
-        .forEach(
-            words -> {
-              for (var reach : Reach.values()) {
-                if (reach.name().toLowerCase(Locale.ROOT).equals(words[1])) {
-                  found.put(words[0], reach);
-                }
-              }
-            });
+        .forEach(words -> {
+          for (var reach : Reach.values()) {
+            if (reach.name().toLowerCase(Locale.ROOT).equals(words[1])) {
+              found.put(words[0], reach);
+            }
+          }
+        });
     return found;
   }
 

@@ -254,12 +254,11 @@ public final class InventoryReader {
             network.list("defaultAddrPool"),
             network.number("defaultAddrPoolMaskLength", 0, PoolSettings.MAX_MASK_LENGTH));
     pool.error()
-        .ifPresent(
-            error ->
-                network.fault(
-                    "defaultAddrPool",
-                    error,
-                    "write a pool like 10.20.0.0/16 and a mask length like 24"));
+        .ifPresent(error ->
+            network.fault(
+                "defaultAddrPool",
+                error,
+                "write a pool like 10.20.0.0/16 and a mask length like 24"));
     only(network, "advertise", "private");
     only(network, "mtu", "auto");
     network.end();

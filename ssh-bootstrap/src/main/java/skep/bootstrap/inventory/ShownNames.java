@@ -19,22 +19,17 @@ public final class ShownNames {
   public static List<String> of(List<HostEntry> hosts, List<String> own) {
     var names =
         IntStream.range(0, hosts.size())
-            .mapToObj(
-                i ->
-                    List.of(
-                        own.get(i),
-                        given(hosts.get(i)),
-                        hosts.get(i).address(),
-                        hosts.get(i).name()))
+            .mapToObj(i ->
+                List.of(
+                    own.get(i), given(hosts.get(i)), hosts.get(i).address(), hosts.get(i).name()))
             .toList();
     return names.stream()
-        .map(
-            choices ->
-                choices.stream()
-                    .filter(name -> name.matches("[\\w:][\\w.:-]*"))
-                    .filter(name -> names.stream().filter(all -> all.contains(name)).count() == 1)
-                    .findFirst()
-                    .orElse(choices.getLast()))
+        .map(choices ->
+            choices.stream()
+                .filter(name -> name.matches("[\\w:][\\w.:-]*"))
+                .filter(name -> names.stream().filter(all -> all.contains(name)).count() == 1)
+                .findFirst()
+                .orElse(choices.getLast()))
         .toList();
   }
 

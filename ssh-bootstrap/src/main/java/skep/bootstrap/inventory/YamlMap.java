@@ -112,16 +112,15 @@ final class YamlMap {
   private static boolean isText(String text) {
     return text.length() <= MAX_LENGTH
         && text.codePoints()
-            .noneMatch(
-                point ->
-                    switch (Character.getType(point)) {
-                      case Character.CONTROL,
-                          Character.SURROGATE,
-                          Character.LINE_SEPARATOR,
-                          Character.PARAGRAPH_SEPARATOR ->
-                          true;
-                      default -> false;
-                    });
+            .noneMatch(point ->
+                switch (Character.getType(point)) {
+                  case Character.CONTROL,
+                      Character.SURROGATE,
+                      Character.LINE_SEPARATOR,
+                      Character.PARAGRAPH_SEPARATOR ->
+                      true;
+                  default -> false;
+                });
   }
 
   /// A value as shown in a message.

@@ -60,10 +60,8 @@ public final class AddressChoice {
         arePeersPrivate
             && hosts.stream().noneMatch(host -> host.privates().isEmpty())
             && hosts.stream()
-                .anyMatch(
-                    host ->
-                        !host.isListedInside()
-                            && !host.privates().equals(List.of(host.fallback())));
+                .anyMatch(host ->
+                    !host.isListedInside() && !host.privates().equals(List.of(host.fallback())));
   }
 
   /// A single host has no peer that could confirm an address. A private network beside its public
@@ -130,9 +128,8 @@ public final class AddressChoice {
           kind.apply(host).stream()
               .filter(address -> reached.contains(new Candidate(host.name(), address)))
               .max(
-                  Comparator.comparingInt(
-                      address ->
-                          taken.isEmpty() ? 0 : Cidr.commonPrefix(taken.getFirst(), address)));
+                  Comparator.comparingInt(address ->
+                      taken.isEmpty() ? 0 : Cidr.commonPrefix(taken.getFirst(), address)));
       if (best.isEmpty()) {
         return Optional.empty();
       }

@@ -60,12 +60,11 @@ public record BootstrapPlan(List<Stage> stages) {
   private BootstrapPlan filtered(Predicate<BootstrapStep> isKept) {
     return new BootstrapPlan(
         stages.stream()
-            .map(
-                stage ->
-                    new Stage(
-                        stage.title(),
-                        stage.isParallel(),
-                        stage.steps().stream().filter(isKept).toList()))
+            .map(stage ->
+                new Stage(
+                    stage.title(),
+                    stage.isParallel(),
+                    stage.steps().stream().filter(isKept).toList()))
             .filter(stage -> !stage.steps().isEmpty())
             .toList());
   }

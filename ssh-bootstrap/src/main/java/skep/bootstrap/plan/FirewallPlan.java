@@ -162,10 +162,9 @@ public record FirewallPlan(
             .map(Map.Entry::getKey)
             .toList();
     return Stream.of(fact(host, "firewall-limited").split("[ ,]"))
-        .anyMatch(
-            range ->
-                (sshPorts.isEmpty() ? List.of(SSH_PORT) : sshPorts)
-                    .stream().anyMatch(port -> contains(range, port)));
+        .anyMatch(range ->
+            (sshPorts.isEmpty() ? List.of(SSH_PORT) : sshPorts)
+                .stream().anyMatch(port -> contains(range, port)));
   }
 
   /// @param range in ufw's syntax: `22`, `20:25` or `any`

@@ -86,10 +86,9 @@ public record HostReport(
   /// not away.
   public boolean isAway() {
     return trouble
-        .filter(
-            why ->
-                why.reason() == HostException.Reason.UNREACHABLE
-                    || why.reason() == HostException.Reason.TIMED_OUT)
+        .filter(why ->
+            why.reason() == HostException.Reason.UNREACHABLE
+                || why.reason() == HostException.Reason.TIMED_OUT)
         .isPresent();
   }
 }

@@ -234,9 +234,9 @@ final class HostScripts {
 
   static String activate(String directory) {
     return """
-        ln -sfn versions/%1$s /opt/skep/current.new && sync -f /opt/skep &&
-          mv -Tf /opt/skep/current.new /opt/skep/current && sync -d /opt/skep || exit 1
-        """
+    ln -sfn versions/%1$s /opt/skep/current.new && sync -f /opt/skep &&
+      mv -Tf /opt/skep/current.new /opt/skep/current && sync -d /opt/skep || exit 1
+    """
         .formatted(directory);
   }
 
@@ -255,13 +255,13 @@ final class HostScripts {
   /// between a stop and a start.
   static String restart() {
     return """
-        rm -f /run/skep/skep.sock
-        if systemctl is-active --quiet skep.service 2>/dev/null; then
-          systemctl daemon-reload
-          systemctl enable skep.service
-          systemctl restart skep.service
-        else
-        """
+    rm -f /run/skep/skep.sock
+    if systemctl is-active --quiet skep.service 2>/dev/null; then
+      systemctl daemon-reload
+      systemctl enable skep.service
+      systemctl restart skep.service
+    else
+    """
         + STOP
         + START
         + "fi\n"

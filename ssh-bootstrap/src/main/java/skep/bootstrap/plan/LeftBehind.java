@@ -20,13 +20,11 @@ public final class LeftBehind {
   /// @param kept a manager of the side that the operator keeps; all other sides are marked too
   public static List<HostReport> marked(List<HostReport> hosts, Optional<SwarmMembership> kept) {
     return hosts.stream()
-        .map(
-            host ->
-                host.member()
-                    .flatMap(member -> lapse(member, hosts, kept).map(member::leftBehind))
-                    .map(
-                        member -> host.withFacts(host.facts().map(it -> it.withMembership(member))))
-                    .orElse(host))
+        .map(host ->
+            host.member()
+                .flatMap(member -> lapse(member, hosts, kept).map(member::leftBehind))
+                .map(member -> host.withFacts(host.facts().map(it -> it.withMembership(member))))
+                .orElse(host))
         .toList();
   }
 
@@ -110,11 +108,10 @@ public final class LeftBehind {
     var former =
         hosts.stream()
             .filter(host -> chosen.contains(host.name()) && host.entry().role() == Role.WORKER)
-            .filter(
-                host ->
-                    host.member()
-                        .filter(it -> it.standing().hasLog() && manager(it, hosts).isPresent())
-                        .isPresent())
+            .filter(host ->
+                host.member()
+                    .filter(it -> it.standing().hasLog() && manager(it, hosts).isPresent())
+                    .isPresent())
             .map(HostReport::name)
             .toList();
     if (managers >= MANAGERS_TO_LOSE_ONE || managers + former.size() < MANAGERS_TO_LOSE_ONE) {

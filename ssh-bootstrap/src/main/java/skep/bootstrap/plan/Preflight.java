@@ -106,23 +106,18 @@ public final class Preflight {
       sight
           .facts()
           .map(facts -> facts.platform().hostname())
-          .ifPresent(
-              hostname -> {
-                var other = hostnames.putIfAbsent(hostname, sight.shownName());
-                if (other != null) {
-                  problem(
-                      sight.name(),
-                      "is called "
-                          + hostname
-                          + ", as "
-                          + other
-                          + " is: nodes could not be told apart",
-                      "fix on "
-                          + sight.shownName()
-                          + ": sudo hostnamectl set-hostname "
-                          + sight.name());
-                }
-              });
+          .ifPresent(hostname -> {
+            var other = hostnames.putIfAbsent(hostname, sight.shownName());
+            if (other != null) {
+              problem(
+                  sight.name(),
+                  "is called " + hostname + ", as " + other + " is: nodes could not be told apart",
+                  "fix on "
+                      + sight.shownName()
+                      + ": sudo hostnamectl set-hostname "
+                      + sight.name());
+            }
+          });
     }
     if (swarms.size() > 1) {
       problem(
@@ -147,26 +142,24 @@ public final class Preflight {
     }
     sight
         .trouble()
-        .ifPresent(
-            trouble ->
-                faults.add(
-                    new HostProblem(
-                        name,
-                        isLeftOut ? HostProblem.Grade.AWAY : HostProblem.Grade.PROBLEM,
-                        trouble.text(),
-                        trouble.fix())));
+        .ifPresent(trouble ->
+            faults.add(
+                new HostProblem(
+                    name,
+                    isLeftOut ? HostProblem.Grade.AWAY : HostProblem.Grade.PROBLEM,
+                    trouble.text(),
+                    trouble.fix())));
     sight
         .facts()
-        .ifPresent(
-            facts -> {
-              login(sight, facts);
-              unchecked(sight, facts);
-              platform(name, facts);
-              room(name, facts);
-              docker(name, facts);
-              swarmPorts(name, facts);
-              facts.skep().membership().ifPresent(m -> standing(name, m, sights));
-            });
+        .ifPresent(facts -> {
+          login(sight, facts);
+          unchecked(sight, facts);
+          platform(name, facts);
+          room(name, facts);
+          docker(name, facts);
+          swarmPorts(name, facts);
+          facts.skep().membership().ifPresent(m -> standing(name, m, sights));
+        });
   }
 
   /// A run can continue without an unreachable host. Exception: there is no swarm yet, and the
@@ -251,12 +244,11 @@ public final class Preflight {
     }
     facts
         .features()
-        .forEach(
-            (feature, state) -> {
-              if (state.equals("no") && !feature.equals("vxlan")) {
-                lacking(name, feature);
-              }
-            });
+        .forEach((feature, state) -> {
+          if (state.equals("no") && !feature.equals("vxlan")) {
+            lacking(name, feature);
+          }
+        });
   }
 
   private void unusedRuntimes(List<HostReport> reports) {
@@ -414,16 +406,15 @@ public final class Preflight {
           .map(facts -> facts.clockOffset().minus(median))
           .filter(offset -> offset.abs().compareTo(MAX_CLOCK_DIFFERENCE) > 0)
           .filter(_ -> isSplit || chosen.contains(sight.name()))
-          .ifPresent(
-              offset ->
-                  problem(
-                      sight.name(),
-                      String.format(
-                          Locale.ROOT,
-                          "clock %d s off the median (max %d s)",
-                          offset.toSeconds(),
-                          MAX_CLOCK_DIFFERENCE.toSeconds()),
-                      "fix on %s: sudo timedatectl set-ntp true".formatted(sight.shownName())));
+          .ifPresent(offset ->
+              problem(
+                  sight.name(),
+                  String.format(
+                      Locale.ROOT,
+                      "clock %d s off the median (max %d s)",
+                      offset.toSeconds(),
+                      MAX_CLOCK_DIFFERENCE.toSeconds()),
+                  "fix on %s: sudo timedatectl set-ntp true".formatted(sight.shownName())));
     }
   }
 
@@ -432,10 +423,9 @@ public final class Preflight {
     for (var sight : sights) {
       sight
           .facts()
-          .ifPresent(
-              facts ->
-                  addresses.put(
-                      sight.name(), Addressing.of(sight.entry(), facts, inventory.network())));
+          .ifPresent(facts ->
+              addresses.put(
+                  sight.name(), Addressing.of(sight.entry(), facts, inventory.network())));
     }
     var misaddressed = new LinkedHashSet<Set<String>>();
     for (var one : tries) {
@@ -447,33 +437,27 @@ public final class Preflight {
     var closed = new LinkedHashMap<String, List<PortTry>>();
     tries.stream()
         .filter(one -> !one.isOpen() && !misaddressed.contains(Set.of(one.from(), one.to())))
-        .forEach(
-            one ->
-                closed
-                    .computeIfAbsent(
-                        one.from() + " " + one.to() + " " + one.reach() + one.protocol(),
-                        _ -> new ArrayList<>())
-                    .add(one));
+        .forEach(one ->
+            closed
+                .computeIfAbsent(
+                    one.from() + " " + one.to() + " " + one.reach() + one.protocol(),
+                    _ -> new ArrayList<>())
+                .add(one));
     closed
         .values()
-        .forEach(
-            same -> {
-              var one = same.getFirst();
-              var from = addresses.getOrDefault(one.from(), one.from());
-              var found =
-                  "-> %s %s/%s %s"
-                      .formatted(
-                          shown(one.to()), one.protocol(), ports(same), because(one.reach()));
-              var fix = FirewallPlan.fix(sights, one.to(), from);
-              faults.add(
-                  one.purpose() == PortTry.Purpose.OVERLAY
-                      ? new HostProblem(
-                          one.from(),
-                          HostProblem.Grade.NOTE,
-                          found + "; overlay networks need it",
-                          fix)
-                      : HostProblem.problem(one.from(), found, fix));
-            });
+        .forEach(same -> {
+          var one = same.getFirst();
+          var from = addresses.getOrDefault(one.from(), one.from());
+          var found =
+              "-> %s %s/%s %s"
+                  .formatted(shown(one.to()), one.protocol(), ports(same), because(one.reach()));
+          var fix = FirewallPlan.fix(sights, one.to(), from);
+          faults.add(
+              one.purpose() == PortTry.Purpose.OVERLAY
+                  ? new HostProblem(
+                      one.from(), HostProblem.Grade.NOTE, found + "; overlay networks need it", fix)
+                  : HostProblem.problem(one.from(), found, fix));
+        });
   }
 
   private void readdress(PortTry closed, String advertised, String open) {
@@ -487,11 +471,10 @@ public final class Preflight {
 
   private static String ports(List<PortTry> same) {
     return same.stream()
-        .map(
-            one ->
-                one.purpose() == PortTry.Purpose.DATA
-                    ? one.port() + " (any high port)"
-                    : Integer.toString(Math.abs(one.port())))
+        .map(one ->
+            one.purpose() == PortTry.Purpose.DATA
+                ? one.port() + " (any high port)"
+                : Integer.toString(Math.abs(one.port())))
         .collect(Collectors.joining(","));
   }
 

@@ -43,21 +43,21 @@ final class UploadScripts {
 
   private static String copyJar(String javaHome) {
     return """
-        cp "$file" "$new/skep.jar"
-        chmod 0644 "$new/skep.jar"
-        ln -s %s "$new/java"
-        """
+    cp "$file" "$new/skep.jar"
+    chmod 0644 "$new/skep.jar"
+    ln -s %s "$new/java"
+    """
         .formatted(Script.quoted(javaHome));
   }
 
   /// On failure, prints the message of the loader or the JVM as one line.
   private static String startCheck(String home) {
     return """
-        output=$(%s/bin/java -Xmx32m --add-modules %s -version 2>&1) || {
-          printf '%%s\\n' "${output:-exit code $?}" | head -n 4 | tr '\\n' ' ' >&2
-          exit %d
-        }
-        """
+    output=$(%s/bin/java -Xmx32m --add-modules %s -version 2>&1) || {
+      printf '%%s\\n' "${output:-exit code $?}" | head -n 4 | tr '\\n' ' ' >&2
+      exit %d
+    }
+    """
         .formatted(home, Runtimes.MODULES, Work.Bring.JAVA_DOES_NOT_START);
   }
 
@@ -69,20 +69,20 @@ final class UploadScripts {
   /// @param marker a command that prints the content of `.complete`
   private static String install(String target, String fill, String marker) {
     return """
-        umask 022
-        new=%1$s.new
-        trap 'rm -rf "$new" "$file"' EXIT
-        rm -rf "$new"
-        mkdir -p "$new"
-        chmod 0755 /opt/skep
-        %2$srm -f "$file"
-        sync -f "$new"
-        %3$s >"$new/.complete"
-        sync -d "$new/.complete" "$new"
-        rm -rf %1$s
-        mv -T "$new" %1$s
-        sync -f %1$s
-        """
+    umask 022
+    new=%1$s.new
+    trap 'rm -rf "$new" "$file"' EXIT
+    rm -rf "$new"
+    mkdir -p "$new"
+    chmod 0755 /opt/skep
+    %2$srm -f "$file"
+    sync -f "$new"
+    %3$s >"$new/.complete"
+    sync -d "$new/.complete" "$new"
+    rm -rf %1$s
+    mv -T "$new" %1$s
+    sync -f %1$s
+    """
         .formatted(target, fill, marker);
   }
 }

@@ -71,13 +71,11 @@ public final class AddressProber {
     var choice = new AddressChoice(network, reports, resolved);
     var chosen = new AddressProber(hosts, seen.stream().limit(MAX_SOURCES).toList()).choose(choice);
     return reports.stream()
-        .map(
-            report ->
-                report.withEntry(
-                    report
-                        .entry()
-                        .withAdvertise(
-                            chosen.getOrDefault(report.name(), report.entry().advertise()))))
+        .map(report ->
+            report.withEntry(
+                report
+                    .entry()
+                    .withAdvertise(chosen.getOrDefault(report.name(), report.entry().advertise()))))
         .toList();
   }
 

@@ -50,17 +50,15 @@ public final class HostProber {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       var futures =
           all.stream()
-              .map(
-                  one ->
-                      threads.submit(
-                          () -> {
-                            free.acquire();
-                            try {
-                              return one.call();
-                            } finally {
-                              free.release();
-                            }
-                          }))
+              .map(one ->
+                  threads.submit(() -> {
+                    free.acquire();
+                    try {
+                      return one.call();
+                    } finally {
+                      free.release();
+                    }
+                  }))
               .toList();
       var results = new ArrayList<T>();
       for (var future : futures) {
@@ -210,21 +208,20 @@ public final class HostProber {
     try {
       var reached = PortScripts.reached(host.run(PortScripts.connect(targets.keySet())).out());
       var tries = new ArrayList<PortTry>();
-      targets.forEach(
-          (place, target) -> {
-            var reach = reached.get(place);
-            if (reach != null) {
-              tries.add(
-                  new PortTry(
-                      from.name(),
-                      target.to(),
-                      target.purpose(),
-                      target.port(),
-                      target.isListened(),
-                      reach,
-                      Optional.empty()));
-            }
-          });
+      targets.forEach((place, target) -> {
+        var reach = reached.get(place);
+        if (reach != null) {
+          tries.add(
+              new PortTry(
+                  from.name(),
+                  target.to(),
+                  target.purpose(),
+                  target.port(),
+                  target.isListened(),
+                  reach,
+                  Optional.empty()));
+        }
+      });
       return tries;
     } catch (HostException _) {
       // The next operation on the host reports that it is gone.

@@ -52,15 +52,14 @@ public final class Journal {
     text.lines()
         .map(LINE::matcher)
         .filter(java.util.regex.Matcher::matches)
-        .forEach(
-            match ->
-                entries.add(
-                    new Entry(
-                        match.group(1),
-                        match.group(2),
-                        match.group(3),
-                        match.group(4),
-                        match.group(5))));
+        .forEach(match ->
+            entries.add(
+                new Entry(
+                    match.group(1),
+                    match.group(2),
+                    match.group(3),
+                    match.group(4),
+                    match.group(5))));
     return entries;
   }
 }

@@ -115,9 +115,8 @@ public final class ReleaseFiles {
 
   private static boolean isNeeded(BootstrapPlan plan, JavaRuntime runtime) {
     return plan.steps().stream()
-        .anyMatch(
-            step ->
-                step.work() instanceof Work.Bring bring && bring.cargo().id().equals(runtime.id()));
+        .anyMatch(step ->
+            step.work() instanceof Work.Bring bring && bring.cargo().id().equals(runtime.id()));
   }
 
   private boolean makeOwn(JavaRuntime runtime, Consumer<String> progress) {
@@ -172,9 +171,8 @@ public final class ReleaseFiles {
         report
             .facts()
             .flatMap(facts -> release().runtime(report.name(), facts))
-            .filter(
-                runtime ->
-                    Runtimes.Source.OWN.provides(runtime) || Runtimes.Source.HOST.provides(runtime))
+            .filter(runtime ->
+                Runtimes.Source.OWN.provides(runtime) || Runtimes.Source.HOST.provides(runtime))
             .ifPresent(
                 runtime -> rejected.add(new Runtimes.Rejection(report.name(), runtime.id())));
       }

@@ -151,17 +151,15 @@ final class Temurin {
     Files.createDirectories(cache);
     AtomicFile.at(file(build))
         .concurrent()
-        .fill(
-            partial -> {
-              partial.toFile().deleteOnExit();
-              try (var out = Files.newOutputStream(partial)) {
-                download.copy(url, out, runtime.bytes());
-              }
-              if (!matches(partial, build)) {
-                throw new IOException(
-                    "its SHA-256 checksum is not the published " + build.sha256());
-              }
-            });
+        .fill(partial -> {
+          partial.toFile().deleteOnExit();
+          try (var out = Files.newOutputStream(partial)) {
+            download.copy(url, out, runtime.bytes());
+          }
+          if (!matches(partial, build)) {
+            throw new IOException("its SHA-256 checksum is not the published " + build.sha256());
+          }
+        });
     Files.writeString(indexFile(runtime.arch(), runtime.libc()), build.index());
   }
 }

@@ -11,16 +11,15 @@ final class Deadline implements AutoCloseable {
 
   Deadline(Closeable stream, Duration timeout) {
     thread =
-        Thread.startVirtualThread(
-            () -> {
-              try {
-                Thread.sleep(timeout);
-                hasPassed = true;
-                stream.close();
-              } catch (InterruptedException | IOException _) {
-                // It ended in time, or is broken already.
-              }
-            });
+        Thread.startVirtualThread(() -> {
+          try {
+            Thread.sleep(timeout);
+            hasPassed = true;
+            stream.close();
+          } catch (InterruptedException | IOException _) {
+            // It ended in time, or is broken already.
+          }
+        });
   }
 
   boolean hasPassed() {

@@ -140,14 +140,13 @@ final class Identities implements IdentityRepository {
       }
       secrets
           .passphrase(path, secret -> key.decrypt(bytes(secret)))
-          .ifPresent(
-              secret -> {
-                try {
-                  isOpen = identity.setPassphrase(bytes(secret));
-                } catch (JSchException _) {
-                  // The key stays locked, and JSch skips a key without a signature.
-                }
-              });
+          .ifPresent(secret -> {
+            try {
+              isOpen = identity.setPassphrase(bytes(secret));
+            } catch (JSchException _) {
+              // The key stays locked, and JSch skips a key without a signature.
+            }
+          });
     }
 
     @Override

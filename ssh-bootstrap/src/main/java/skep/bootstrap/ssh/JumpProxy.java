@@ -59,23 +59,22 @@ final class JumpProxy implements Proxy {
   /// Ends the session once `count` keep-alive messages in a row have had no response. JSch does
   /// that itself only with the timeout of a socket.
   void keepAlive(Session session, Duration interval, int count) {
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            while (session.isConnected()) {
-              Thread.sleep(interval);
-              int silent = isReading ? silentIntervals.getAndIncrement() : 0;
-              if (silent > count) {
-                close();
-              } else if (silent > 0) {
-                // Sending blocks behind an upload to a dead host.
-                Thread.startVirtualThread(() -> sendKeepAlive(session));
-              }
-            }
-          } catch (InterruptedException _) {
-            // Nobody interrupts this thread.
+    Thread.startVirtualThread(() -> {
+      try {
+        while (session.isConnected()) {
+          Thread.sleep(interval);
+          int silent = isReading ? silentIntervals.getAndIncrement() : 0;
+          if (silent > count) {
+            close();
+          } else if (silent > 0) {
+            // Sending blocks behind an upload to a dead host.
+            Thread.startVirtualThread(() -> sendKeepAlive(session));
           }
-        });
+        }
+      } catch (InterruptedException _) {
+        // Nobody interrupts this thread.
+      }
+    });
   }
 
   private static void sendKeepAlive(Session session) {

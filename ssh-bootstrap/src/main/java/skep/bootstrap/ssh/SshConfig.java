@@ -131,11 +131,10 @@ public final class SshConfig {
 
   /// The files that ssh reads.
   List<Path> sources() {
-    return file.map(
-            path ->
-                path.toString().equals("none")
-                    ? List.<Path>of()
-                    : List.of(ProcessDirectory.absolute(path)))
+    return file.map(path ->
+            path.toString().equals("none")
+                ? List.<Path>of()
+                : List.of(ProcessDirectory.absolute(path)))
         .orElse(List.of(home.resolve(".ssh/config"), Path.of("/etc/ssh/ssh_config")));
   }
 

@@ -123,16 +123,15 @@ class InventoryFuzzTest {
   private static void run(LongStream seeds) throws IOException, InventoryException {
     var documented = documented();
     var refused = new ArrayList<Long>();
-    seeds.forEach(
-        seed -> {
-          var random = new Random(seed);
-          var file = damaged(documented.get(random.nextInt(documented.size())), random);
-          boolean isRead =
-              assertTimeoutPreemptively(HANG, () -> isRead(file, seed), "hangs, seed " + seed);
-          if (!isRead) {
-            refused.add(seed);
-          }
-        });
+    seeds.forEach(seed -> {
+      var random = new Random(seed);
+      var file = damaged(documented.get(random.nextInt(documented.size())), random);
+      boolean isRead =
+          assertTimeoutPreemptively(HANG, () -> isRead(file, seed), "hangs, seed " + seed);
+      if (!isRead) {
+        refused.add(seed);
+      }
+    });
     assertThat(refused).as("damages that do no damage test nothing").isNotEmpty();
   }
 

@@ -27,11 +27,10 @@ class InventorySchemaTest {
   private void collect(String path, Map<?, ?> schema) {
     if (schema.get("properties") instanceof Map<?, ?> properties) {
       assertThat(schema.get("additionalProperties")).as(path).isEqualTo(false);
-      properties.forEach(
-          (key, value) -> {
-            schemas.put(path + key, (Map<?, ?>) value);
-            collect(path + key + ".", (Map<?, ?>) value);
-          });
+      properties.forEach((key, value) -> {
+        schemas.put(path + key, (Map<?, ?>) value);
+        collect(path + key + ".", (Map<?, ?>) value);
+      });
     }
     if (schema.get("items") instanceof Map<?, ?> items) {
       collect(path.replaceFirst("\\.$", "[]."), items);
@@ -74,32 +73,30 @@ class InventorySchemaTest {
 
   @Test
   void its_words_are_the_readers_words() {
-    schemas.forEach(
-        (path, schema) -> {
-          var words =
-              schema.get("enum") instanceof List<?> list
-                  ? list
-                  : schema.containsKey("const") ? List.of(schema.get("const")) : List.of();
-          for (var word : words) {
-            assertThat(faults(with(path, word))).as(path + ": " + word).isEmpty();
-          }
-          if (!words.isEmpty()) {
-            assertThat(faults(with(path, "zzz"))).as(path).hasSize(1);
-          }
-        });
+    schemas.forEach((path, schema) -> {
+      var words =
+          schema.get("enum") instanceof List<?> list
+              ? list
+              : schema.containsKey("const") ? List.of(schema.get("const")) : List.of();
+      for (var word : words) {
+        assertThat(faults(with(path, word))).as(path + ": " + word).isEmpty();
+      }
+      if (!words.isEmpty()) {
+        assertThat(faults(with(path, "zzz"))).as(path).hasSize(1);
+      }
+    });
   }
 
   @Test
   void its_numbers_end_where_the_readers_end() {
-    schemas.forEach(
-        (path, schema) -> {
-          if (schema.get("minimum") instanceof Integer least
-              && schema.get("maximum") instanceof Integer most) {
-            assertThat(faults(with(path, least))).as(path).isEmpty();
-            assertThat(faults(with(path, most))).as(path).isEmpty();
-            assertThat(faults(with(path, most + 1))).as(path).hasSize(1);
-            assertThat(faults(with(path, -1))).as(path).isNotEmpty();
-          }
-        });
+    schemas.forEach((path, schema) -> {
+      if (schema.get("minimum") instanceof Integer least
+          && schema.get("maximum") instanceof Integer most) {
+        assertThat(faults(with(path, least))).as(path).isEmpty();
+        assertThat(faults(with(path, most))).as(path).isEmpty();
+        assertThat(faults(with(path, most + 1))).as(path).hasSize(1);
+        assertThat(faults(with(path, -1))).as(path).isNotEmpty();
+      }
+    });
   }
 }

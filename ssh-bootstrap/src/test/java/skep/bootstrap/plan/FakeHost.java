@@ -227,11 +227,10 @@ final class FakeHost implements RemoteHost {
 
   @Override
   public void upload(Path file, String path, LongConsumer progress) throws HostException {
-    call(
-        () -> {
-          hasUpload = true;
-          return true;
-        });
+    call(() -> {
+      hasUpload = true;
+      return true;
+    });
   }
 
   @Override

@@ -75,12 +75,11 @@ final class FakeSwarm implements SwarmAdmin {
   @Override
   public void found(RemoteHost host, Work.Found work) throws HostException {
     fake(host)
-        .call(
-            () -> {
-              foundings++;
-              leader = running(host).name();
-              return managers.add(leader);
-            });
+        .call(() -> {
+          foundings++;
+          leader = running(host).name();
+          return managers.add(leader);
+        });
   }
 
   @Override
@@ -104,42 +103,39 @@ final class FakeSwarm implements SwarmAdmin {
   @Override
   public void label(RemoteHost manager, String node, Work.Label work) throws HostException {
     fake(manager)
-        .call(
-            () -> {
-              labels.put(node, new TreeMap<>(work.labels()));
-              return true;
-            });
+        .call(() -> {
+          labels.put(node, new TreeMap<>(work.labels()));
+          return true;
+        });
   }
 
   @Override
   public Health health(RemoteHost host) throws HostException {
     return fake(host)
-        .call(
-            () -> {
-              int all = managers.size() + workers.size();
-              return new Health(
-                  Math.max(formerVoters, managers.size()),
-                  managers.size(),
-                  managers.size(),
-                  (managers.size() - 1) / 2,
-                  !managers.isEmpty(),
-                  all,
-                  all,
-                  running(host).name().equals(leader),
-                  List.of(),
-                  List.copyOf(managers));
-            });
+        .call(() -> {
+          int all = managers.size() + workers.size();
+          return new Health(
+              Math.max(formerVoters, managers.size()),
+              managers.size(),
+              managers.size(),
+              (managers.size() - 1) / 2,
+              !managers.isEmpty(),
+              all,
+              all,
+              running(host).name().equals(leader),
+              List.of(),
+              List.copyOf(managers));
+        });
   }
 
   @Override
   public void handOver(RemoteHost manager) throws HostException {
     fake(manager)
-        .call(
-            () -> {
-              leader =
-                  managers.stream().filter(name -> !name.equals(leader)).findFirst().orElse(leader);
-              return true;
-            });
+        .call(() -> {
+          leader =
+              managers.stream().filter(name -> !name.equals(leader)).findFirst().orElse(leader);
+          return true;
+        });
   }
 
   @Override

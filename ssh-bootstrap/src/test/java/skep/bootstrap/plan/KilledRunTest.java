@@ -176,12 +176,11 @@ class KilledRunTest {
     private BootstrapPlan newPlan(Release release) {
       var sights =
           inventory.hosts().stream()
-              .map(
-                  entry ->
-                      Reports.of(
-                          entry,
-                          java.util.Optional.ofNullable(hosts.get(entry.name()))
-                              .map(host -> host.facts(release))))
+              .map(entry ->
+                  Reports.of(
+                      entry,
+                      java.util.Optional.ofNullable(hosts.get(entry.name()))
+                          .map(host -> host.facts(release))))
               .toList();
       assertThat(Facts.faults(inventory, sights, List.of(), release, false)).isEmpty();
       return BootstrapPlan.of(inventory, sights, release);

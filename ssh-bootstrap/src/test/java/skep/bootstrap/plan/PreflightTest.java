@@ -49,12 +49,11 @@ class PreflightTest {
     var inventory = inventory("h1", "h2", "h3");
     var sights =
         inventory.hosts().stream()
-            .map(
-                entry -> {
-                  var facts = Facts.of(entry.name(), Facts.DOCKER, Facts.NO_SKEP);
-                  return Reports.of(
-                      entry, Optional.of(entry.name().equals("h2") ? change.apply(facts) : facts));
-                })
+            .map(entry -> {
+              var facts = Facts.of(entry.name(), Facts.DOCKER, Facts.NO_SKEP);
+              return Reports.of(
+                  entry, Optional.of(entry.name().equals("h2") ? change.apply(facts) : facts));
+            })
             .toList();
     return texts(Facts.faults(inventory, sights, List.of(), RELEASE, false));
   }
@@ -65,10 +64,9 @@ class PreflightTest {
     var facts = List.of("hostname=web", "hostname=db sudo=none uid=1 docker.installed=no");
     var sights =
         IntStream.range(0, 2)
-            .mapToObj(
-                i ->
-                    Reports.of(inventory.hosts().get(i), Optional.of(Reports.facts(facts.get(i))))
-                        .withShownName(i == 0 ? "web" : "db"))
+            .mapToObj(i ->
+                Reports.of(inventory.hosts().get(i), Optional.of(Reports.facts(facts.get(i))))
+                    .withShownName(i == 0 ? "web" : "db"))
             .toList();
     var closed =
         new PortTry("m1", "n2", PortTry.Purpose.SWARM, 2377, true, Reach.SILENT, Optional.empty());
@@ -88,19 +86,18 @@ class PreflightTest {
 
   private static List<String> texts(List<HostProblem> faults) {
     return faults.stream()
-        .map(
-            fault ->
-                "%s%s: %s | %s"
-                    .formatted(
-                        switch (fault.grade()) {
-                          case PROBLEM -> "X ";
-                          case AWAY -> "- ";
-                          case UNCHECKED -> "? ";
-                          case NOTE -> "i ";
-                        },
-                        fault.host(),
-                        fault.text(),
-                        fault.fix()))
+        .map(fault ->
+            "%s%s: %s | %s"
+                .formatted(
+                    switch (fault.grade()) {
+                      case PROBLEM -> "X ";
+                      case AWAY -> "- ";
+                      case UNCHECKED -> "? ";
+                      case NOTE -> "i ";
+                    },
+                    fault.host(),
+                    fault.text(),
+                    fault.fix()))
         .toList();
   }
 
@@ -135,28 +132,24 @@ class PreflightTest {
   @Test
   void docker_that_is_missing_in_swarm_mode_or_old_is_a_problem() {
     assertThat(
-            faults(
-                facts ->
-                    docker(facts, new DockerFacts(false, "", "", List.of(), false, "", List.of()))))
+            faults(facts ->
+                docker(facts, new DockerFacts(false, "", "", List.of(), false, "", List.of()))))
         .singleElement()
         .asString()
         .startsWith("X h2: has no Docker Engine | set `docker: {install: if-missing}`")
         .contains("apt-get -y -q install");
     assertThat(
-            faults(
-                facts ->
-                    docker(
-                        facts,
-                        new DockerFacts(true, "27.5", "active", List.of(), false, "7", List.of()))))
+            faults(facts ->
+                docker(
+                    facts,
+                    new DockerFacts(true, "27.5", "active", List.of(), false, "7", List.of()))))
         .containsExactly(
             "X h2: its Docker Engine is in Docker's own swarm mode | leaving swarm mode stops its tasks, and on the last manager deletes all services, secrets and configs: follow docs/start/from-swarm.md");
     assertThat(
-            faults(
-                facts ->
-                    docker(
-                        facts,
-                        new DockerFacts(
-                            true, "18.9", "inactive", List.of(), false, "7", List.of()))))
+            faults(facts ->
+                docker(
+                    facts,
+                    new DockerFacts(true, "18.9", "inactive", List.of(), false, "7", List.of()))))
         .singleElement()
         .asString()
         .contains("18.9 is older than 20");
@@ -165,26 +158,24 @@ class PreflightTest {
   @Test
   void containers_of_others_are_a_note() {
     assertThat(
-            faults(
-                facts ->
-                    docker(
-                        facts,
-                        new DockerFacts(
-                            true, "27.5", "inactive", List.of("c1"), false, "7", List.of()))))
+            faults(facts ->
+                docker(
+                    facts,
+                    new DockerFacts(
+                        true, "27.5", "inactive", List.of("c1"), false, "7", List.of()))))
         .containsExactly("i h2: runs 1 container not managed by skep: they will not be touched | ");
   }
 
   @Test
   void a_clock_that_is_off_is_compared_with_the_median() {
     assertThat(
-            faults(
-                facts ->
-                    with(
-                        facts,
-                        facts.login(),
-                        facts.resources(),
-                        Duration.ofSeconds(-41),
-                        facts.docker())))
+            faults(facts ->
+                with(
+                    facts,
+                    facts.login(),
+                    facts.resources(),
+                    Duration.ofSeconds(-41),
+                    facts.docker())))
         .containsExactly(
             "X h2: clock -41 s off the median (max 5 s) | fix on h2: sudo timedatectl set-ntp"
                 + " true");
@@ -207,14 +198,8 @@ class PreflightTest {
     var disks = Reports.facts("inodes./var/lib/docker=0 inodes./tmp= inodes./opt/skep=1000");
 
     assertThat(
-            faults(
-                facts ->
-                    with(
-                        facts,
-                        facts.login(),
-                        disks.resources(),
-                        facts.clockOffset(),
-                        facts.docker())))
+            faults(facts ->
+                with(facts, facts.login(), disks.resources(), facts.clockOffset(), facts.docker())))
         .filteredOn(fault -> fault.contains("inodes"))
         .singleElement()
         .asString()
@@ -224,14 +209,13 @@ class PreflightTest {
   @Test
   void who_cannot_become_root_is_a_problem() {
     assertThat(
-            faults(
-                facts ->
-                    with(
-                        facts,
-                        new HostFacts.Login("ops", Sudo.NONE),
-                        facts.resources(),
-                        facts.clockOffset(),
-                        facts.docker())))
+            faults(facts ->
+                with(
+                    facts,
+                    new HostFacts.Login("ops", Sudo.NONE),
+                    facts.resources(),
+                    facts.clockOffset(),
+                    facts.docker())))
         .singleElement()
         .asString()
         .startsWith("X h2: ops is not root, and there is no sudo");
@@ -261,19 +245,18 @@ class PreflightTest {
   @Test
   void a_port_that_is_taken_names_the_program() {
     assertThat(
-            faults(
-                facts ->
-                    new HostFacts(
-                        true,
-                        facts.platform(),
-                        facts.resources(),
-                        facts.clockOffset(),
-                        facts.login(),
-                        facts.docker(),
-                        facts.skep(),
-                        facts.features(),
-                        facts.addresses(),
-                        new TreeMap<>(Map.of(2377, "dockerd", 22, "sshd")))))
+            faults(facts ->
+                new HostFacts(
+                    true,
+                    facts.platform(),
+                    facts.resources(),
+                    facts.clockOffset(),
+                    facts.login(),
+                    facts.docker(),
+                    facts.skep(),
+                    facts.features(),
+                    facts.addresses(),
+                    new TreeMap<>(Map.of(2377, "dockerd", 22, "sshd")))))
         .containsExactly(
             "X h2: port 2377 is taken by dockerd | fix on h2: stop it, see `ss -ltnp sport ="
                 + " :2377`");
@@ -286,24 +269,23 @@ class PreflightTest {
     var other = Facts.member("n", true, files).membership().orElseThrow();
     var sights =
         inventory.hosts().stream()
-            .map(
-                entry ->
-                    Reports.of(
-                        entry,
-                        Optional.of(
-                            Facts.of(entry.name(), Facts.DOCKER, Facts.NO_SKEP)
-                                .withMembership(
-                                    new skep.bootstrap.host.HostFacts.SwarmMembership(
-                                        "active",
-                                        entry.name(),
-                                        entry.name().equals("h3") ? "two" : other.swarm(),
-                                        true,
-                                        "1",
-                                        "",
-                                        new TreeMap<>(),
-                                        "",
-                                        PoolSettings.DEFAULT,
-                                        MemberStanding.UNKNOWN)))))
+            .map(entry ->
+                Reports.of(
+                    entry,
+                    Optional.of(
+                        Facts.of(entry.name(), Facts.DOCKER, Facts.NO_SKEP)
+                            .withMembership(
+                                new skep.bootstrap.host.HostFacts.SwarmMembership(
+                                    "active",
+                                    entry.name(),
+                                    entry.name().equals("h3") ? "two" : other.swarm(),
+                                    true,
+                                    "1",
+                                    "",
+                                    new TreeMap<>(),
+                                    "",
+                                    PoolSettings.DEFAULT,
+                                    MemberStanding.UNKNOWN)))))
             .toList();
 
     assertThat(texts(Facts.faults(inventory, sights, List.of(), RELEASE, false)))
@@ -411,9 +393,8 @@ class PreflightTest {
     var none = new HostFacts.DockerFacts(false, "", "", List.of(), false, "", List.of());
     var sights =
         inventory.hosts().stream()
-            .map(
-                entry ->
-                    Reports.of(entry, Optional.of(Facts.of(entry.name(), none, Facts.NO_SKEP))))
+            .map(entry ->
+                Reports.of(entry, Optional.of(Facts.of(entry.name(), none, Facts.NO_SKEP))))
             .toList();
 
     assertThat(

@@ -25,29 +25,29 @@ class RuntimesTest {
   @CsvSource(
       textBlock =
           """
-      # sources,       host,            current,       rejected,   chosen
-      own online,      java=/j,         '',            '',         java-own-1
-      own online,      java=/j,         '',            java-own-1, host-java
-      own online,      '',              '',            java-own-1, temurin-x64
-      online,          java=/j,         '',            '',         host-java
-      online,          java=/j,         '',            host-java,  temurin-x64
-      own online,      arch=aarch64,    '',            '',         temurin-arm
-      own online,      libc=musl,       '',            '',         temurin-musl
-      own,             arch=aarch64,    '',            '',         none
-      file own online, java=/j,         new-temurin-a, '',         file-given
-      file own online, arch=aarch64,    '',            '',         temurin-arm
-      own online,      '',              old-file-a,    '',         file-a
-      own online,      java=/j,         old-host-java, '',         host-java
-      own online,      '',              old-host-java, '',         java-own-1
-      own online,      java=/j,         new-temurin-a, '',         temurin-a
-      own online,      java=/j,         old-temurin-a, '',         temurin-x64
-      own,             '',              old-temurin-a, '',         temurin-a
-      own online,      '',              new-java-a-1,  '',         java-own-1
-      online,          java=/j,         new-java-a-1,  '',         java-a-1
-      online,          '',              old-java-a-1,  '',         temurin-x64
-      '',              '',              old-java-a-1,  '',         java-a-1
-      '',              '',              old-java-a-0,  '',         none
-      """)
+          # sources,       host,            current,       rejected,   chosen
+          own online,      java=/j,         '',            '',         java-own-1
+          own online,      java=/j,         '',            java-own-1, host-java
+          own online,      '',              '',            java-own-1, temurin-x64
+          online,          java=/j,         '',            '',         host-java
+          online,          java=/j,         '',            host-java,  temurin-x64
+          own online,      arch=aarch64,    '',            '',         temurin-arm
+          own online,      libc=musl,       '',            '',         temurin-musl
+          own,             arch=aarch64,    '',            '',         none
+          file own online, java=/j,         new-temurin-a, '',         file-given
+          file own online, arch=aarch64,    '',            '',         temurin-arm
+          own online,      '',              old-file-a,    '',         file-a
+          own online,      java=/j,         old-host-java, '',         host-java
+          own online,      '',              old-host-java, '',         java-own-1
+          own online,      java=/j,         new-temurin-a, '',         temurin-a
+          own online,      java=/j,         old-temurin-a, '',         temurin-x64
+          own,             '',              old-temurin-a, '',         temurin-a
+          own online,      '',              new-java-a-1,  '',         java-own-1
+          online,          java=/j,         new-java-a-1,  '',         java-a-1
+          online,          '',              old-java-a-1,  '',         temurin-x64
+          '',              '',              old-java-a-1,  '',         java-a-1
+          '',              '',              old-java-a-0,  '',         none
+          """)
   void choice(String sources, String host, String current, String rejected, String chosen) {
     var runtimes =
         new Runtimes(

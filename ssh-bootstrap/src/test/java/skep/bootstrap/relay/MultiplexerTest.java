@@ -156,10 +156,9 @@ final class MultiplexerTest {
   void a_write_that_no_daemon_took_is_known_not_to_be_done() throws Exception {
     var client =
         through(
-            through(
-                () -> {
-                  throw new IOException("no answer at the socket");
-                }));
+            through(() -> {
+              throw new IOException("no answer at the socket");
+            }));
 
     assertThatThrownBy(() -> ApiClient.over("m1", "", client).post("/services/create", "{}", "1"))
         .hasMessage("cannot connect to the skep daemon at m1: no answer at the socket")

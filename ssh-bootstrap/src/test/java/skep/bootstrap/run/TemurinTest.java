@@ -33,12 +33,12 @@ class TemurinTest {
 
   private static String index(String link) {
     return """
-        [{"binary": {"architecture": "x64", "os": "alpine-linux", "image_type": "jdk"}},
-         {"binary": {"architecture": "x64", "os": "linux", "image_type": "jre"}},
-         {"binary": {"architecture": "x64", "os": "alpine-linux", "image_type": "jre",
-                     "package": {"checksum": "%s", "link": "%s", "size": 3}},
-          "release_name": "jdk-25.0.2+10", "vendor": "eclipse"}]
-        """
+    [{"binary": {"architecture": "x64", "os": "alpine-linux", "image_type": "jdk"}},
+     {"binary": {"architecture": "x64", "os": "linux", "image_type": "jre"}},
+     {"binary": {"architecture": "x64", "os": "alpine-linux", "image_type": "jre",
+                 "package": {"checksum": "%s", "link": "%s", "size": 3}},
+      "release_name": "jdk-25.0.2+10", "vendor": "eclipse"}]
+    """
         .formatted(SHA256_OF_ABC, link);
   }
 

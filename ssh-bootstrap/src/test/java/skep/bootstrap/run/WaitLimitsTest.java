@@ -43,14 +43,13 @@ class WaitLimitsTest {
 
   @Test
   void single_polls_that_are_slow_and_fail_do_not_end_the_wait() throws HostException {
-    await(
-        () -> {
-          if (second == 5 || second == 90) {
-            second += 70;
-            throw new HostException(Reason.UNREACHABLE, "no response", "");
-          }
-          return second < 170 ? Optional.of("quorum 1/2") : Optional.empty();
-        });
+    await(() -> {
+      if (second == 5 || second == 90) {
+        second += 70;
+        throw new HostException(Reason.UNREACHABLE, "no response", "");
+      }
+      return second < 170 ? Optional.of("quorum 1/2") : Optional.empty();
+    });
 
     assertThat(second).isEqualTo(170);
   }
@@ -59,12 +58,10 @@ class WaitLimitsTest {
   void a_dead_daemon_is_given_up_after_a_minute() {
     var dead = new HostException(Reason.UNREACHABLE, "no daemon", "");
 
-    assertThatThrownBy(
-            () ->
-                await(
-                    () -> {
-                      throw dead;
-                    }))
+    assertThatThrownBy(() ->
+            await(() -> {
+              throw dead;
+            }))
         .isSameAs(dead);
     assertThat(second).isEqualTo(61);
   }

@@ -327,17 +327,16 @@ class OpenSshTest {
     try (var host = connect(key, NEW_IS_SHOWN);
         var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       server.bind(UnixDomainSocketAddress.of(socket));
-      Thread.startVirtualThread(
-          () -> {
-            while (server.isOpen()) {
-              try (var client = server.accept()) {
-                client.write(ByteBuffer.wrap("hello".getBytes(UTF_8)));
-                client.read(ByteBuffer.allocate(1024));
-              } catch (IOException _) {
-                // the client or the test has ended
-              }
-            }
-          });
+      Thread.startVirtualThread(() -> {
+        while (server.isOpen()) {
+          try (var client = server.accept()) {
+            client.write(ByteBuffer.wrap("hello".getBytes(UTF_8)));
+            client.read(ByteBuffer.allocate(1024));
+          } catch (IOException _) {
+            // the client or the test has ended
+          }
+        }
+      });
 
       host.upload(file, directory.resolve("copy").toString(), sent::add);
       assertThatThrownBy(() -> host.upload(file, "/dev/full", _ -> {}))

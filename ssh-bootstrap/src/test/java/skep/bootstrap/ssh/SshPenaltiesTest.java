@@ -67,19 +67,18 @@ class SshPenaltiesTest {
       String openSsh, String words, boolean resets, String pin) throws IOException {
     var connections = new AtomicInteger();
     try (var server = new ServerSocket(0, 5, InetAddress.ofLiteral("127.0.0.1"))) {
-      Thread.startVirtualThread(
-          () -> {
-            while (!server.isClosed()) {
-              try (var client = server.accept()) {
-                connections.incrementAndGet();
-                var _ = client.getInputStream().read(new byte[256]);
-                client.setSoLinger(resets, 0);
-                client.getOutputStream().write(words.replaceAll(".+", "$0\r\n").getBytes(UTF_8));
-              } catch (IOException _) {
-                // The test has ended.
-              }
-            }
-          });
+      Thread.startVirtualThread(() -> {
+        while (!server.isClosed()) {
+          try (var client = server.accept()) {
+            connections.incrementAndGet();
+            var _ = client.getInputStream().read(new byte[256]);
+            client.setSoLinger(resets, 0);
+            client.getOutputStream().write(words.replaceAll(".+", "$0\r\n").getBytes(UTF_8));
+          } catch (IOException _) {
+            // The test has ended.
+          }
+        }
+      });
 
       assertThat(failure(server.getLocalPort(), openSsh, pin).text())
           .contains("PerSourcePenalties", "wait 30 s");

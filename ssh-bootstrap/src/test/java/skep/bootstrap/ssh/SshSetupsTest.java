@@ -248,10 +248,8 @@ class SshSetupsTest implements Secrets {
 
   @Test
   void a_lax_configuration_does_not_weaken_the_check_of_a_jump_host() {
-    assertThatThrownBy(
-            () ->
-                connect(
-                    "ProxyJump hop", "Host hop", "HostKeyAlias hop", "StrictHostKeyChecking no"))
+    assertThatThrownBy(() ->
+            connect("ProxyJump hop", "Host hop", "HostKeyAlias hop", "StrictHostKeyChecking no"))
         .hasMessageContaining("not known: hop");
   }
 

@@ -31,12 +31,11 @@ public record KeyMap(SortedMap<Key, Action> actions, SortedMap<Key, String> comm
   /// The keys of an action; the shortest name first.
   public List<Key> keys(Action action) {
     var keys = new ArrayList<Key>();
-    actions.forEach(
-        (key, bound) -> {
-          if (bound == action) {
-            keys.add(key);
-          }
-        });
+    actions.forEach((key, bound) -> {
+      if (bound == action) {
+        keys.add(key);
+      }
+    });
     keys.sort(Comparator.comparingInt((Key key) -> key.name().length()).thenComparing(Key::name));
     return keys;
   }

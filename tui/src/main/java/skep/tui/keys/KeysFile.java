@@ -102,12 +102,11 @@ public final class KeysFile {
     var map = new TreeMap<Key, Action>();
     KeyMap.DEFAULT
         .actions()
-        .forEach(
-            (key, action) -> {
-              if (!wanted.containsKey(action) && !bound.containsKey(key)) {
-                map.put(key, action);
-              }
-            });
+        .forEach((key, action) -> {
+          if (!wanted.containsKey(action) && !bound.containsKey(key)) {
+            map.put(key, action);
+          }
+        });
     wanted.forEach((action, keys) -> keys.forEach(key -> map.put(key, action)));
     return map;
   }

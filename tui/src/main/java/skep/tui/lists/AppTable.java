@@ -104,11 +104,10 @@ public final class AppTable {
     var loose = stacks.getOrDefault("", List.of());
     stacks.remove("");
     var rows = new ArrayList<AppRow>();
-    stacks.forEach(
-        (name, members) -> {
-          rows.add(project(name, members));
-          rows.addAll(members);
-        });
+    stacks.forEach((name, members) -> {
+      rows.add(project(name, members));
+      rows.addAll(members);
+    });
     rows.addAll(loose);
     return rows;
   }
@@ -354,12 +353,11 @@ public final class AppTable {
     return service
         .service()
         .scheduleStatus()
-        .map(
-            status ->
-                status
-                    .nextRun()
-                    .map(time -> "next run " + dashRows.relative(time))
-                    .orElse("schedule stopped"))
+        .map(status ->
+            status
+                .nextRun()
+                .map(time -> "next run " + dashRows.relative(time))
+                .orElse("schedule stopped"))
         .orElse("");
   }
 

@@ -49,9 +49,8 @@ public final class JobTable {
   private static Cell nextRun(ServiceHealth job, DashRows rows) {
     return job.service()
         .scheduleStatus()
-        .map(
-            status ->
-                status.nextRun().map(at -> Cell.of(rows.relative(at))).orElse(Cell.dim("stopped")))
+        .map(status ->
+            status.nextRun().map(at -> Cell.of(rows.relative(at))).orElse(Cell.dim("stopped")))
         .orElse(Cell.dim("-"));
   }
 

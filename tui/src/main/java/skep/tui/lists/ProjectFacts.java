@@ -52,14 +52,13 @@ public final class ProjectFacts {
   private static ProjectStatus withPorts(ProjectStatus status, DashRows rows) {
     var lines = new ArrayList<>(status.lines());
     for (var route : rows.swarm().routes()) {
-      lines.replaceAll(
-          line ->
-              new StatusEntry(
-                  line.topic(),
-                  line.subject(),
-                  line.state(),
-                  line.text().replace("http://" + route.route(), rows.url(route)),
-                  line.next()));
+      lines.replaceAll(line ->
+          new StatusEntry(
+              line.topic(),
+              line.subject(),
+              line.state(),
+              line.text().replace("http://" + route.route(), rows.url(route)),
+              line.next()));
     }
     return new ProjectStatus(status.name(), lines);
   }
@@ -69,25 +68,22 @@ public final class ProjectFacts {
     return rows.servicesOfStack(name).stream()
         .filter(row -> !rows.lastWords(row.service().id()).isEmpty())
         .findFirst()
-        .map(
-            row ->
-                Line.of(row.name() + " logs ", Style.HEADING)
-                    .plus("\"" + rows.lastWords(row.service().id()) + "\"", Style.WARN));
+        .map(row ->
+            Line.of(row.name() + " logs ", Style.HEADING)
+                .plus("\"" + rows.lastWords(row.service().id()) + "\"", Style.WARN));
   }
 
   public static List<Line> lines(ProjectStatus status, int width) {
     return status.rows(width, true).stream()
-        .map(
-            row ->
-                Line.of(row.topic(), Style.HEADING)
-                    .plus(row.state(), Style.of(row.line().state().tone()))
-                    .plus(
-                        row.text(),
-                        row.line().topic() == StatusTopic.URL
-                                && row.line().state() == StatusState.OK
-                            ? Style.STRONG
-                            : Style.PLAIN)
-                    .plus(row.next(), Style.ACCENT))
+        .map(row ->
+            Line.of(row.topic(), Style.HEADING)
+                .plus(row.state(), Style.of(row.line().state().tone()))
+                .plus(
+                    row.text(),
+                    row.line().topic() == StatusTopic.URL && row.line().state() == StatusState.OK
+                        ? Style.STRONG
+                        : Style.PLAIN)
+                .plus(row.next(), Style.ACCENT))
         .toList();
   }
 }

@@ -61,12 +61,11 @@ public final class Repairs {
             StepKind.START_AGAIN)
         .flatMap(kind -> remedy.target(kind).stream())
         .flatMap(name -> rows.services().stream().filter(row -> row.name().equals(name)))
-        .map(
-            row ->
-                remedy.consent() == Consent.ROLL_BACK
-                        && !remedy.command().equals(Problem.rollbackOf(row.name()))
-                    ? Ref.stack(row.service().stack())
-                    : Ref.of(row))
+        .map(row ->
+            remedy.consent() == Consent.ROLL_BACK
+                    && !remedy.command().equals(Problem.rollbackOf(row.name()))
+                ? Ref.stack(row.service().stack())
+                : Ref.of(row))
         .findFirst();
   }
 }

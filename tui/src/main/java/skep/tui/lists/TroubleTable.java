@@ -87,9 +87,8 @@ public final class TroubleTable {
   private static Stream<String> servicesOfFailingRoutes(DashRows rows, Problem cause) {
     return Stream.concat(Stream.of(cause), cause.effects().stream())
         .filter(problem -> problem.kind() == ProblemKind.ROUTE_FAILING)
-        .flatMap(
-            problem ->
-                rows.services().stream().filter(row -> problem.services().contains(row.name())))
+        .flatMap(problem ->
+            rows.services().stream().filter(row -> problem.services().contains(row.name())))
         .filter(row -> rows.rights().toRead(Ref.of(row)).isEmpty())
         .map(row -> row.service().id());
   }

@@ -106,12 +106,9 @@ final class DetailPoller implements AutoCloseable {
             Fetched.of(
                 wanted,
                 JsonText.read(client.get("/skep/file-users").body()).items().stream()
-                    .map(
-                        row ->
-                            new Fetched.FileUser(
-                                row.get("ID").text(),
-                                row.get("Kind").text(),
-                                row.get("Name").text()))
+                    .map(row ->
+                        new Fetched.FileUser(
+                            row.get("ID").text(), row.get("Kind").text(), row.get("Name").text()))
                     .toList());
         case Fetched.Request.Printout wanted -> {
           var outcome = commands.ask(wanted.words());

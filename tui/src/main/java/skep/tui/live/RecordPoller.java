@@ -150,9 +150,8 @@ final class RecordPoller implements AutoCloseable {
             List.of(span, spanEnd, query.stacks()),
             INTERVAL,
             () ->
-                orNone(
-                    () ->
-                        ChangeHistory.read(client, "", Optional.of(since), CHANGES_MAX).entries()));
+                orNone(() ->
+                    ChangeHistory.read(client, "", Optional.of(since), CHANGES_MAX).entries()));
     var releases = new TreeMap<String, List<RevisionInfo>>();
     for (var stack : query.stacks().entrySet()) {
       revisions.peek(key(stack)).ifPresent(known -> releases.put(stack.getKey(), known));

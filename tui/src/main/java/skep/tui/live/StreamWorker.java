@@ -20,12 +20,11 @@ final class StreamWorker implements AutoCloseable {
 
   /// Starts the lines that do not run yet, and stops all others.
   void runOnly(List<String> lines) {
-    running.forEach(
-        (line, thread) -> {
-          if (!lines.contains(line)) {
-            thread.interrupt();
-          }
-        });
+    running.forEach((line, thread) -> {
+      if (!lines.contains(line)) {
+        thread.interrupt();
+      }
+    });
     running.keySet().retainAll(lines);
     for (var line : lines) {
       running.computeIfAbsent(

@@ -139,11 +139,10 @@ public record LogBook(
   public Optional<Range> selection() {
     return current()
         .map(LogEntry::id)
-        .map(
-            id -> {
-              var anchor = position.anchor().orElse(id);
-              return new Range(anchor.orEarlier(id), anchor.orLater(id));
-            });
+        .map(id -> {
+          var anchor = position.anchor().orElse(id);
+          return new Range(anchor.orEarlier(id), anchor.orLater(id));
+        });
   }
 
   /// Rows from `first` to `last`, both included.

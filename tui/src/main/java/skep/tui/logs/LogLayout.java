@@ -110,11 +110,10 @@ public record LogLayout(LogBook book, int room, int height) {
   public LogBook stepped(boolean isDown) {
     var current = book.current().orElseThrow();
     return book.beside(current, isDown)
-        .map(
-            next -> {
-              int rows = isDown ? rows(current).size() : -rows(next).size();
-              return book.at(next.id(), page().cursor() + rows);
-            })
+        .map(next -> {
+          int rows = isDown ? rows(current).size() : -rows(next).size();
+          return book.at(next.id(), page().cursor() + rows);
+        })
         .orElseGet(this::pinned);
   }
 

@@ -240,11 +240,10 @@ public final class LogScanner {
       sieve =
           fetch
               .filter()
-              .before(
-                  entry -> {
-                    hidden--;
-                    shown.accept(entry);
-                  });
+              .before(entry -> {
+                hidden--;
+                shown.accept(entry);
+              });
     }
 
     void read(Request request, BooleanSupplier goesOn) throws InterruptedException {

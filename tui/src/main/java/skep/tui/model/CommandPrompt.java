@@ -36,9 +36,8 @@ final class CommandPrompt {
         case Popup.Ask ask ->
             ask.asked()
                 .completion()
-                .map(
-                    it ->
-                        it.replace("{}", Menus.selection(model, ask.targets()).names().getFirst()))
+                .map(it ->
+                    it.replace("{}", Menus.selection(model, ask.targets()).names().getFirst()))
                 .map(before -> new Field(before, ask.field(), ask::with));
         default -> Optional.empty();
       };
@@ -153,15 +152,14 @@ final class CommandPrompt {
     Optional<String> common =
         candidates.stream()
             .map(Popup.Candidate::text)
-            .reduce(
-                (one, other) -> {
-                  int length = 0;
-                  while (length < Math.min(one.length(), other.length())
-                      && one.charAt(length) == other.charAt(length)) {
-                    length++;
-                  }
-                  return one.substring(0, length);
-                });
+            .reduce((one, other) -> {
+              int length = 0;
+              while (length < Math.min(one.length(), other.length())
+                  && one.charAt(length) == other.charAt(length)) {
+                length++;
+              }
+              return one.substring(0, length);
+            });
     return common.orElse("");
   }
 }

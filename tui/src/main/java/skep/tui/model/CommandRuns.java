@@ -206,10 +206,9 @@ public final class CommandRuns {
   public static Optional<String> offer(DashModel model) {
     return model.runs().pending().stream()
         .findFirst()
-        .map(
-            run ->
-                run.question().isPresent()
-                    ? "ANSWER THE QUESTION"
-                    : run.isUnread() ? "read and dismiss" : "watch or stop it");
+        .map(run ->
+            run.question().isPresent()
+                ? "ANSWER THE QUESTION"
+                : run.isUnread() ? "read and dismiss" : "watch or stop it");
   }
 }

@@ -63,10 +63,9 @@ final class Cursor {
     }
     var health = model.dashRows().health();
     return before.dashRows().health().task(ref.id()).stream()
-        .flatMap(
-            old ->
-                health.tasksOfService(old.task().serviceId()).stream()
-                    .filter(row -> row.isCurrent() && row.name().equals(old.name())))
+        .flatMap(old ->
+            health.tasksOfService(old.task().serviceId()).stream()
+                .filter(row -> row.isCurrent() && row.name().equals(old.name())))
         .map(Ref::of)
         .filter(rows::contains)
         .findFirst();

@@ -59,14 +59,13 @@ public final class DemoKeys {
         // The map opens with the cursor on the node that cannot be killed.
         .filter(node -> model.here().view() != View.MAP || !node.name().equals(source))
         .findFirst()
-        .or(
-            () ->
-                rows.nodes().stream()
-                    .filter(node -> node.isReady() && !node.name().equals(source))
-                    .max(
-                        Comparator.comparing((NodeHealth node) -> !hasData(rows, node))
-                            .thenComparing(node -> node.role().equals("worker"))
-                            .thenComparingInt(NodeHealth::running)));
+        .or(() ->
+            rows.nodes().stream()
+                .filter(node -> node.isReady() && !node.name().equals(source))
+                .max(
+                    Comparator.comparing((NodeHealth node) -> !hasData(rows, node))
+                        .thenComparing(node -> node.role().equals("worker"))
+                        .thenComparingInt(NodeHealth::running)));
   }
 
   /// The tasks tell, because the list of volumes arrives later than the first screen.

@@ -184,15 +184,14 @@ final class Keys {
   private static DashModel marked(DashModel model) {
     var here = model.here();
     return Panes.chosen(model.dashRows(), here)
-        .map(
-            ref -> {
-              var marks = new TreeSet<>(here.list().marks());
-              if (!marks.remove(ref)) {
-                marks.add(ref);
-              }
-              return Movement.moved(
-                  model.with(here.with(here.list().withMarks(marks))), Action.Move.DOWN);
-            })
+        .map(ref -> {
+          var marks = new TreeSet<>(here.list().marks());
+          if (!marks.remove(ref)) {
+            marks.add(ref);
+          }
+          return Movement.moved(
+              model.with(here.with(here.list().withMarks(marks))), Action.Move.DOWN);
+        })
         .orElse(model);
   }
 

@@ -234,11 +234,10 @@ final class LogKeys {
     }
     return match(book.rows(book.current(), true), wanted.get())
         .map(entry -> centred(model, entry, wanted.get()))
-        .orElseGet(
-            () -> {
-              boolean isAbove = match(book.rows(book.current(), false), wanted.get()).isPresent();
-              return toMatch(model, !isAbove && book.hasLater());
-            });
+        .orElseGet(() -> {
+          boolean isAbove = match(book.rows(book.current(), false), wanted.get()).isPresent();
+          return toMatch(model, !isAbove && book.hasLater());
+        });
   }
 
   /// A match that is not in memory is looked for in the rest of the log. At an end of the log, the
@@ -264,12 +263,10 @@ final class LogKeys {
     }
     var other = isDown ? book.from(LineId.FIRST) : book.before(LineId.LAST);
     return match(book.rows(other, isDown), wanted)
-        .map(
-            entry ->
-                centred(model, entry, wanted)
-                    .saying(
-                        "no %s match; went round".formatted(isDown ? "later" : "earlier"),
-                        Style.DIM))
+        .map(entry ->
+            centred(model, entry, wanted)
+                .saying(
+                    "no %s match; went round".formatted(isDown ? "later" : "earlier"), Style.DIM))
         .orElse(model.saying("no %s match".formatted(isDown ? "later" : "earlier"), Style.WARN));
   }
 
@@ -359,15 +356,14 @@ final class LogKeys {
     return model
         .logs()
         .current()
-        .map(
-            entry -> {
-              var source =
-                  entry.isWritten() ? " of %s on %s".formatted(entry.task(), entry.node()) : "";
-              var title =
-                  "line%s at %s".formatted(source, model.dashRows().timeOfDay(entry.id().time()));
-              var place = Place.of(View.LINE, new Place.Text(title, LogText.whole(entry)));
-              return model.withTrail(model.trail().down(place));
-            })
+        .map(entry -> {
+          var source =
+              entry.isWritten() ? " of %s on %s".formatted(entry.task(), entry.node()) : "";
+          var title =
+              "line%s at %s".formatted(source, model.dashRows().timeOfDay(entry.id().time()));
+          var place = Place.of(View.LINE, new Place.Text(title, LogText.whole(entry)));
+          return model.withTrail(model.trail().down(place));
+        })
         .orElse(model);
   }
 

@@ -40,14 +40,13 @@ public final class LogPreview {
       return task;
     }
     return Panes.subject(dashRows, model.here())
-        .filter(
-            about -> {
-              var services =
-                  about.kind() == Ref.Kind.STACK
-                      ? dashRows.servicesOfStack(about.id())
-                      : dashRows.health().service(about.id()).stream().toList();
-              long tasks = services.stream().mapToLong(ServiceHealth::desired).sum();
-              return !services.isEmpty() && tasks <= LogBook.TASKS_ON_PAGE;
-            });
+        .filter(about -> {
+          var services =
+              about.kind() == Ref.Kind.STACK
+                  ? dashRows.servicesOfStack(about.id())
+                  : dashRows.health().service(about.id()).stream().toList();
+          long tasks = services.stream().mapToLong(ServiceHealth::desired).sum();
+          return !services.isEmpty() && tasks <= LogBook.TASKS_ON_PAGE;
+        });
   }
 }

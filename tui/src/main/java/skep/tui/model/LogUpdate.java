@@ -74,23 +74,21 @@ public final class LogUpdate {
     if (here.view() == View.SERVICE) {
       // A service's page shows its log, unless that means following very many tasks.
       return here.about()
-          .filter(
-              ref ->
-                  rows.health()
-                      .service(ref.id())
-                      .filter(it -> it.desired() <= LogBook.TASKS_ON_PAGE)
-                      .isPresent())
+          .filter(ref ->
+              rows.health()
+                  .service(ref.id())
+                  .filter(it -> it.desired() <= LogBook.TASKS_ON_PAGE)
+                  .isPresent())
           .map(ref -> LogSubject.of(rows, ref, LogSubject.Use.PAGE));
     }
     return LogPreview.of(model)
         .map(ref -> LogSubject.of(rows, ref, LogSubject.Use.PREVIEW))
-        .or(
-            () ->
-                model.trail().crumbs().reversed().stream()
-                    .filter(place -> place.view() == View.LOGS)
-                    .findFirst()
-                    .flatMap(Place::about)
-                    .map(ref -> LogSubject.of(rows, ref, LogSubject.Use.VIEW)));
+        .or(() ->
+            model.trail().crumbs().reversed().stream()
+                .filter(place -> place.view() == View.LOGS)
+                .findFirst()
+                .flatMap(Place::about)
+                .map(ref -> LogSubject.of(rows, ref, LogSubject.Use.VIEW)));
   }
 
   /// @param minute at which to open; empty: at the time that the dashboard shows
@@ -104,11 +102,10 @@ public final class LogUpdate {
     var marked = book.withMarks(LogMarks.of(model.dashRows(), subject, book.filter()));
     return minute
         .or(subject::minute)
-        .map(
-            start ->
-                subject.use() == LogSubject.Use.VIEW
-                    ? at(model, marked, LogMarks.inMinute(marked.marks(), start))
-                    : marked.emptiedAt(LineId.at(start.plusSeconds(60))))
+        .map(start ->
+            subject.use() == LogSubject.Use.VIEW
+                ? at(model, marked, LogMarks.inMinute(marked.marks(), start))
+                : marked.emptiedAt(LineId.at(start.plusSeconds(60))))
         .orElseGet(marked::following);
   }
 

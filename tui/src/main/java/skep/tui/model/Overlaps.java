@@ -42,9 +42,8 @@ public final class Overlaps {
   public static Optional<String> update(DashModel model, String line) {
     var objects = objects(model, line);
     return model.dashRows().services().stream()
-        .filter(
-            row ->
-                row.service().rollout().isUpdating() && objects.contains("service " + row.name()))
+        .filter(row ->
+            row.service().rollout().isUpdating() && objects.contains("service " + row.name()))
         .map(row -> row.name() + " is still being updated.")
         .findFirst();
   }

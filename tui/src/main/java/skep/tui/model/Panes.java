@@ -66,12 +66,11 @@ public final class Panes {
       var project = chosen.filter(ref -> ref.kind() == Ref.Kind.STACK);
       rows.stream()
           .filter(Trouble::offersRollback)
-          .filter(
-              row ->
-                  project.isEmpty()
-                      || project.equals(
-                          Resource.subjectOf(dashRows, row.about())
-                              .flatMap(it -> ServiceResource.project(dashRows, it))))
+          .filter(row ->
+              project.isEmpty()
+                  || project.equals(
+                      Resource.subjectOf(dashRows, row.about())
+                          .flatMap(it -> ServiceResource.project(dashRows, it))))
           .findFirst()
           .ifPresent(offering::add);
     }

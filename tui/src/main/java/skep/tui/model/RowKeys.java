@@ -61,11 +61,10 @@ final class RowKeys {
   static DashModel own(DashModel model, String template) {
     var names =
         targetsOrPage(model).stream()
-            .map(
-                row ->
-                    row.kind() == Ref.Kind.TASK
-                        ? Texts.nameOf(model, row)
-                        : Resource.nameOf(model.dashRows(), row))
+            .map(row ->
+                row.kind() == Ref.Kind.TASK
+                    ? Texts.nameOf(model, row)
+                    : Resource.nameOf(model.dashRows(), row))
             .toList();
     boolean needsRow = template.contains(KeyMap.NAME);
     if (needsRow && names.isEmpty()) {
@@ -105,13 +104,12 @@ final class RowKeys {
             .filter(TroubleTable.Trouble::offersRollback)
             .flatMap(row -> row.repair().steps().getFirst().service().stream())
             .findFirst()
-            .or(
-                () ->
-                    here.pane() == Pane.TROUBLES
-                        ? service(model)
-                            .flatMap(it -> dashRows.health().service(it.id()))
-                            .map(dashRows::toRollBack)
-                        : Optional.empty());
+            .or(() ->
+                here.pane() == Pane.TROUBLES
+                    ? service(model)
+                        .flatMap(it -> dashRows.health().service(it.id()))
+                        .map(dashRows::toRollBack)
+                    : Optional.empty());
     return Panes.chosen(dashRows, here)
         .filter(ref -> ref.kind() == Ref.Kind.STACK)
         .or(here::project)

@@ -35,9 +35,8 @@ public record Runs(List<Transcript> all, int lastId) {
   List<Transcript> byUrgency() {
     return all.reversed().stream()
         .sorted(
-            Comparator.comparingInt(
-                run ->
-                    run.question().isPresent() ? 0 : run.isUnread() ? 1 : run.isRunning() ? 2 : 3))
+            Comparator.comparingInt(run ->
+                run.question().isPresent() ? 0 : run.isUnread() ? 1 : run.isRunning() ? 2 : 3))
         .toList();
   }
 

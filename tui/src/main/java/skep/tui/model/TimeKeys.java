@@ -71,9 +71,8 @@ public final class TimeKeys {
     var action = model.keys().action(key);
     if (action.isEmpty()) {
       return DemoKeys.pressed(model, key)
-          .map(
-              step ->
-                  key.equals(DemoKeys.PROMPT) || key.equals(DemoTour.LEAVE) ? step : refused(model))
+          .map(step ->
+              key.equals(DemoKeys.PROMPT) || key.equals(DemoTour.LEAVE) ? step : refused(model))
           .orElseGet(() -> DashStep.of(Keys.sortLetter(model, key).orElse(model)));
     }
     if (action.get() == Action.Go.BACK) {
@@ -172,10 +171,9 @@ public final class TimeKeys {
   /// Goes to the newest incident that began before the last ten minutes.
   static DashModel toLastProblem(DashModel model) {
     return TimelineTable.moments(model.dashRows(), "").stream()
-        .filter(
-            it ->
-                it.tone() == Tone.BAD
-                    && it.since().isBefore(model.now().minus(MINUTE.multipliedBy(10))))
+        .filter(it ->
+            it.tone() == Tone.BAD
+                && it.since().isBefore(model.now().minus(MINUTE.multipliedBy(10))))
         .map(Moment::since)
         .max(Comparator.naturalOrder())
         .map(since -> withCursor(to(model, since)))

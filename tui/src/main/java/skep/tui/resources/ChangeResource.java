@@ -108,16 +108,14 @@ public final class ChangeResource implements Resource {
     }
     return history
         .changesSince()
-        .map(
-            changes ->
-                history
-                    .failuresSince()
-                    .filter(failures -> !failures.equals(changes))
-                    .map(
-                        failures ->
-                            "changes since %s, failures since %s"
-                                .formatted(time(rows, changes), time(rows, failures)))
-                    .orElse("the history begins at " + time(rows, changes)))
+        .map(changes ->
+            history
+                .failuresSince()
+                .filter(failures -> !failures.equals(changes))
+                .map(failures ->
+                    "changes since %s, failures since %s"
+                        .formatted(time(rows, changes), time(rows, failures)))
+                .orElse("the history begins at " + time(rows, changes)))
         .orElse("");
   }
 

@@ -46,11 +46,10 @@ public final class EventResource implements Resource {
     return of(
         dashRows,
         dashRows.swarm().events().stream()
-            .filter(
-                line ->
-                    Ref.of(line).equals(ref)
-                        || services.stream().anyMatch(service -> isOf(service, line))
-                        || (!node.isEmpty() && line.node().equals(node)))
+            .filter(line ->
+                Ref.of(line).equals(ref)
+                    || services.stream().anyMatch(service -> isOf(service, line))
+                    || (!node.isEmpty() && line.node().equals(node)))
             .toList());
   }
 

@@ -176,10 +176,8 @@ public final class ImageResource implements Resource {
     text.add("From", source(image));
     image.pushed().stream()
         .flatMap(use -> use.image().variants().stream())
-        .forEach(
-            variant ->
-                text.add(
-                    "Platform", variant.platformName() + ", " + Amounts.bytes(variant.size())));
+        .forEach(variant ->
+            text.add("Platform", variant.platformName() + ", " + Amounts.bytes(variant.size())));
     text.add("Used by", String.join(", ", image.services()));
     text.add("On nodes", String.join(", ", image.nodes()));
   }

@@ -119,11 +119,10 @@ public final class ManagerResource implements Resource {
   private static Cell certificate(Manager manager, Instant now) {
     return manager
         .certificateExpires()
-        .map(
-            end ->
-                end.isBefore(now)
-                    ? new Cell("EXPIRED", Style.BAD)
-                    : Cell.dim("for " + QuorumText.age(Duration.between(now, end))))
+        .map(end ->
+            end.isBefore(now)
+                ? new Cell("EXPIRED", Style.BAD)
+                : Cell.dim("for " + QuorumText.age(Duration.between(now, end))))
         .orElse(Cell.dim("-"));
   }
 

@@ -38,11 +38,10 @@ public record MenuAction(
 
   /// Adds a reason for a refusal, which counts if the earlier ones do not.
   MenuAction refusedBy(Function<Selection, String> reason) {
-    return refusedOnlyBy(
-        it -> {
-          var earlier = refusal.apply(it);
-          return earlier.isEmpty() ? reason.apply(it) : earlier;
-        });
+    return refusedOnlyBy(it -> {
+      var earlier = refusal.apply(it);
+      return earlier.isEmpty() ? reason.apply(it) : earlier;
+    });
   }
 
   MenuAction refusedIf(Predicate<Selection> condition, String reason) {

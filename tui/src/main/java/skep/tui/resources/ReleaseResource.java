@@ -91,11 +91,10 @@ public final class ReleaseResource implements Resource {
 
   private static Cell outcome(RevisionInfo row) {
     return row.deployment()
-        .map(
-            deployment ->
-                new Cell(
-                    StatusTexts.forPerson(row.outcome()),
-                    row.turnedOutBad() ? Style.BAD : SharedCells.style(deployment.verdict())))
+        .map(deployment ->
+            new Cell(
+                StatusTexts.forPerson(row.outcome()),
+                row.turnedOutBad() ? Style.BAD : SharedCells.style(deployment.verdict())))
         .orElse(Cell.of(""));
   }
 

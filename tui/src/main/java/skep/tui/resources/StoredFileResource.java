@@ -82,15 +82,14 @@ public final class StoredFileResource implements Resource {
   private static Stream<String> otherUsers(DashRows rows, StoredFile file) {
     return fetched(rows).fileUsers().stream()
         .filter(user -> user.fileId().equals(file.id()) && !user.kind().equals("service"))
-        .map(
-            user ->
-                switch (user.kind()) {
-                  case "page" -> "an error page of " + user.name();
-                  case "backup" ->
-                      "the backups of "
-                          + (user.name().equals(VolumeBackup.OF_SWARM) ? "the swarm" : user.name());
-                  default -> user.kind() + " " + user.name();
-                });
+        .map(user ->
+            switch (user.kind()) {
+              case "page" -> "an error page of " + user.name();
+              case "backup" ->
+                  "the backups of "
+                      + (user.name().equals(VolumeBackup.OF_SWARM) ? "the swarm" : user.name());
+              default -> user.kind() + " " + user.name();
+            });
   }
 
   private static Fetched fetched(DashRows rows) {

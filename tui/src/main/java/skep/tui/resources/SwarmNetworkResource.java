@@ -141,11 +141,10 @@ public final class SwarmNetworkResource implements Resource {
   private static String used(Selection chosen) {
     return chosen.targets().stream()
         .flatMap(ref -> chosen.dashRows().network(ref.id()).stream())
-        .flatMap(
-            row ->
-                Stream.concat(
-                    row.services().stream().map(each -> each.service().name()),
-                    row.tasks().stream().map(each -> each.task().name())))
+        .flatMap(row ->
+            Stream.concat(
+                row.services().stream().map(each -> each.service().name()),
+                row.tasks().stream().map(each -> each.task().name())))
         .findFirst()
         .map(name -> "in use by " + name)
         .orElse("");

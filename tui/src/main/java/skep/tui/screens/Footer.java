@@ -64,11 +64,10 @@ final class Footer {
   private static void forwards(Frame frame, int y, int limit, DashModel model) {
     var ports =
         Streams.forwards(model).stream()
-            .map(
-                it ->
-                    model.streams().getOrDefault(it, List.of()).stream()
-                        .findFirst()
-                        .orElse(it + " ..."))
+            .map(it ->
+                model.streams().getOrDefault(it, List.of()).stream()
+                    .findFirst()
+                    .orElse(it + " ..."))
             .toList();
     if (!ports.isEmpty()) {
       var line =

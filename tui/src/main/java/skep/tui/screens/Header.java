@@ -95,12 +95,9 @@ final class Header {
     boolean isCurrent = !isSilent && swarm.connection() instanceof DaemonConnection.Live;
     swarm
         .status()
-        .ifPresent(
-            status ->
-                parts.addAll(
-                    isCurrent
-                        ? quorum(status)
-                        : List.of(new Part("quorum unknown", Style.WARN, 1))));
+        .ifPresent(status ->
+            parts.addAll(
+                isCurrent ? quorum(status) : List.of(new Part("quorum unknown", Style.WARN, 1))));
     boolean isKnown = asOf(dashRows).isAfter(Instant.EPOCH);
     if (isKnown
         && (isSilent

@@ -220,11 +220,10 @@ final class ListScreen {
     return AppTable.of(dashRows, row -> !row.isProject() && row.name().equals(name))
         .items()
         .stream()
-        .map(
-            row ->
-                Line.of("%d/%d ".formatted(row.running(), row.wanted()))
-                    .plus(row.state().text(), row.state().style())
-                    .plus("  " + row.image(), Style.DIM))
+        .map(row ->
+            Line.of("%d/%d ".formatted(row.running(), row.wanted()))
+                .plus(row.state().text(), row.state().style())
+                .plus("  " + row.image(), Style.DIM))
         .findFirst()
         .orElse(Line.of("did not exist then", Style.DIM));
   }
@@ -235,11 +234,10 @@ final class ListScreen {
       case NODE ->
           dashRows.nodes().stream()
               .filter(row -> place.about().filter(Ref.of(row)::equals).isPresent())
-              .map(
-                  row ->
-                      Line.of(row.role() + " ", Style.PLAIN)
-                          .plus(row.word(), Style.of(row.tone()))
-                          .plus("  " + row.node().status().addr(), Style.DIM))
+              .map(row ->
+                  Line.of(row.role() + " ", Style.PLAIN)
+                      .plus(row.word(), Style.of(row.tone()))
+                      .plus("  " + row.node().status().addr(), Style.DIM))
               .findFirst()
               .orElse(Line.EMPTY);
       case ROLLOUT ->
@@ -251,21 +249,18 @@ final class ListScreen {
       case SERVICE ->
           dashRows.services().stream()
               .filter(row -> place.about().filter(Ref.of(row)::equals).isPresent())
-              .map(
-                  row ->
-                      Line.of("%d/%d ".formatted(row.running(), row.desired()))
-                          .plus(row.word(), Style.of(row.tone()))
-                          .plus("  " + row.image(), Style.DIM))
+              .map(row ->
+                  Line.of("%d/%d ".formatted(row.running(), row.desired()))
+                      .plus(row.word(), Style.of(row.tone()))
+                      .plus("  " + row.image(), Style.DIM))
               .findFirst()
               .orElse(Line.EMPTY);
       case NETWORK ->
           place
               .about()
               .flatMap(ref -> dashRows.network(ref.id()))
-              .map(
-                  row ->
-                      Line.of(row.subnets() + "  ")
-                          .plus(String.join(" ", row.options()), Style.DIM))
+              .map(row ->
+                  Line.of(row.subnets() + "  ").plus(String.join(" ", row.options()), Style.DIM))
               .orElse(Line.EMPTY);
       case STACK ->
           place
@@ -278,10 +273,9 @@ final class ListScreen {
               dashRows
                   .swarm()
                   .status()
-                  .map(
-                      status ->
-                          "term %d  committed %d  revision %d"
-                              .formatted(status.term(), status.commitIndex(), status.revision()))
+                  .map(status ->
+                      "term %d  committed %d  revision %d"
+                          .formatted(status.term(), status.commitIndex(), status.revision()))
                   .orElse(""),
               Style.DIM);
       default ->

@@ -277,9 +277,8 @@ final class LogScreen {
     actions.putIfAbsent(Action.ListAct.SAVE, "save");
     actions.put(Action.ListAct.TIME, "times");
     actions.put(Action.Do.HELP, "help");
-    actions.forEach(
-        (action, text) ->
-            hints.add(new Hint(model.keys().key(action), text, action == Action.Do.HELP)));
+    actions.forEach((action, text) ->
+        hints.add(new Hint(model.keys().key(action), text, action == Action.Do.HELP)));
     hints.removeIf(hint -> hint.keys().isEmpty());
     return hints;
   }

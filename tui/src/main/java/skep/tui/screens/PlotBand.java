@@ -176,14 +176,11 @@ final class PlotBand {
     return found.series().points().stream()
         .filter(point -> point.isPartial() && point.minutes() >= step.toMinutes())
         .map(StatsPoint::time)
-        .filter(
-            at ->
-                at.plus(step).plus(GAP_NAMED).isAfter(dashRows.time().at().orElse(dashRows.now())))
-        .filter(
-            at ->
-                joins.stream()
-                    .noneMatch(
-                        join -> join.isBefore(at.plus(step)) && join.plus(JOINING).isAfter(at)))
+        .filter(at ->
+            at.plus(step).plus(GAP_NAMED).isAfter(dashRows.time().at().orElse(dashRows.now())))
+        .filter(at ->
+            joins.stream()
+                .noneMatch(join -> join.isBefore(at.plus(step)) && join.plus(JOINING).isAfter(at)))
         .max(Instant::compareTo);
   }
 
@@ -193,9 +190,8 @@ final class PlotBand {
         dashRows.time().data().histories().stream()
             .flatMap(history -> history.series().stream())
             .filter(series -> series.kind() == SeriesKind.NODE)
-            .filter(
-                series ->
-                    series.points().stream().anyMatch(it -> it.time().equals(at) && it.isPartial()))
+            .filter(series ->
+                series.points().stream().anyMatch(it -> it.time().equals(at) && it.isPartial()))
             .map(StatsSeries::name)
             .distinct()
             .toList();

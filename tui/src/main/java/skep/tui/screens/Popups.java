@@ -151,21 +151,20 @@ final class Popups {
         .forEach(text -> lines.add(Line.of(text, Style.WARN)));
     proposal
         .preview()
-        .ifPresent(
-            request -> {
-              var fetched = model.fetched().to(request);
-              if (request instanceof Fetched.Request.Rehearse) {
-                lines.addAll(RehearsalBand.wrapped(fetched, width));
-                lines.add(Line.EMPTY);
-              } else {
-                // The table that ends a dry run repeats the changes, task by task.
-                fetched.printed().stream()
-                    .takeWhile(text -> !text.startsWith("WOULD "))
-                    .flatMap(text -> TablePane.wrapped(text, width).stream())
-                    .map(Line::of)
-                    .forEach(lines::add);
-              }
-            });
+        .ifPresent(request -> {
+          var fetched = model.fetched().to(request);
+          if (request instanceof Fetched.Request.Rehearse) {
+            lines.addAll(RehearsalBand.wrapped(fetched, width));
+            lines.add(Line.EMPTY);
+          } else {
+            // The table that ends a dry run repeats the changes, task by task.
+            fetched.printed().stream()
+                .takeWhile(text -> !text.startsWith("WOULD "))
+                .flatMap(text -> TablePane.wrapped(text, width).stream())
+                .map(Line::of)
+                .forEach(lines::add);
+          }
+        });
     for (var effect : proposal.effects()) {
       for (var text : TablePane.wrapped(effect, width)) {
         lines.add(Line.of(text));

@@ -48,13 +48,12 @@ final class TranscriptWindow {
               Style.DIM)
           .draw(frame, inner.x(), inner.bottom(), inner.right());
     }
-    question.ifPresent(
-        asked ->
-            Prompts.typed(
-                frame,
-                new Area(inner.x(), inner.bottom() - 1, inner.width(), 1),
-                asked.isSecret() ? "(not shown) > " : "> ",
-                asked.isSecret() ? EditLine.EMPTY : window.line()));
+    question.ifPresent(asked ->
+        Prompts.typed(
+            frame,
+            new Area(inner.x(), inner.bottom() - 1, inner.width(), 1),
+            asked.isSecret() ? "(not shown) > " : "> ",
+            asked.isSecret() ? EditLine.EMPTY : window.line()));
   }
 
   private static Line result(int exit) {

@@ -127,10 +127,9 @@ final class TroublePane {
     int shown = effects.size() > EFFECTS ? EFFECTS - 1 : effects.size();
     effects.stream()
         .limit(shown)
-        .forEach(
-            it ->
-                lines.add(
-                    Line.of("  └ ", Style.DIM).plus(it.name() + "  ").plus(it.cause(), Style.DIM)));
+        .forEach(it ->
+            lines.add(
+                Line.of("  └ ", Style.DIM).plus(it.name() + "  ").plus(it.cause(), Style.DIM)));
     if (shown < effects.size()) {
       lines.add(Line.of("  └ and %d more effects".formatted(effects.size() - shown), Style.DIM));
     }

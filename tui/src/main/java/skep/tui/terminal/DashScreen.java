@@ -113,10 +113,9 @@ public final class DashScreen implements AutoCloseable {
       var tmux =
           Subprocess.of("tmux", "load-buffer", "-w", "-").environment(Map.of("TMUX", server));
       Thread.ofVirtual()
-          .start(
-              () -> {
-                var _ = tmux.input(text).timeout(Duration.ofSeconds(5)).run();
-              });
+          .start(() -> {
+            var _ = tmux.input(text).timeout(Duration.ofSeconds(5)).run();
+          });
     }
   }
 

@@ -359,9 +359,8 @@ final class MenusTest {
   }
 
   private void change(ClusterObject object) {
-    dash.happen(
-        model ->
-            SampleSwarm.changed(model, new ObjectChange(300, SampleSwarm.NOW, false, object, "")));
+    dash.happen(model ->
+        SampleSwarm.changed(model, new ObjectChange(300, SampleSwarm.NOW, false, object, "")));
   }
 
   @Test
@@ -439,11 +438,10 @@ final class MenusTest {
   @Test
   void the_demo_leaves_its_tour_and_kills_the_manager_under_the_cursor() {
     var demo = new DemoMode(DemoMode.Kind.FIRST_SCREEN, OptionalInt.empty());
-    dash.happen(
-        model ->
-            model
-                .withSettings(model.settings().withDemo(demo))
-                .withTour(Optional.of(DemoTour.Step.KILL)));
+    dash.happen(model ->
+        model
+            .withSettings(model.settings().withDemo(demo))
+            .withTour(Optional.of(DemoTour.Step.KILL)));
 
     assertThat(dash.screen()).contains("Q ends tour");
     assertThat(dash.send("Q").screen()).doesNotContain("ends tour");
@@ -454,9 +452,8 @@ final class MenusTest {
   /// The endless commands that the loop would be running now.
   private List<String> streamed() {
     return dash.calls.reversed().stream()
-        .flatMap(
-            call ->
-                call instanceof DashCall.Streaming(var lines) ? Stream.of(lines) : Stream.empty())
+        .flatMap(call ->
+            call instanceof DashCall.Streaming(var lines) ? Stream.of(lines) : Stream.empty())
         .findFirst()
         .orElseThrow();
   }

@@ -213,11 +213,8 @@ final class RandomInputTest {
       var inMemory =
           dash.model.logs().window().lines().values().stream()
               .filter(LogEntry::isWritten)
-              .map(
-                  entry ->
-                      entry
-                          .text()
-                          .substring(entry.text().indexOf(' ') + 1, entry.text().indexOf('#')))
+              .map(entry ->
+                  entry.text().substring(entry.text().indexOf(' ') + 1, entry.text().indexOf('#')))
               .map(Integer::valueOf)
               .toList();
       for (var numbers : List.of(shown, inMemory)) {
@@ -351,10 +348,9 @@ final class RandomInputTest {
         end(pick(List.copyOf(running.keySet())));
       }
       var screen = dash.screen();
-      unread.removeIf(
-          id ->
-              screen.contains("detail " + id + ".")
-                  || dash.model.openRun().filter(it -> it.id() == id).isPresent());
+      unread.removeIf(id ->
+          screen.contains("detail " + id + ".")
+              || dash.model.openRun().filter(it -> it.id() == id).isPresent());
       assertThat(dash.model.runs().running())
           .extracting(Transcript::id)
           .containsExactlyElementsOf(running.keySet());

@@ -21,7 +21,8 @@ final class RecordPollerTest {
         ModelJson.read(
             Deployment.class,
             """
-            {"ID":"shop.1","Version":{"Index":1},"Stack":"shop","Cause":"files","StartedAt":%s,"Verdict":"%s"}"""
+            {"ID":"shop.1","Version":{"Index":1},"Stack":"shop","Cause":"files","StartedAt":%s,"Verdict":"%s"}\
+            """
                 .formatted(time, verdict));
     var revision =
         new RevisionInfo(

@@ -50,11 +50,10 @@ final class Typist {
   /// Handles the next input that has arrived; empty if there is none.
   Optional<DashStep> step() {
     var step = Optional.ofNullable(queue.poll()).map(key -> guard.typed(model, key));
-    step.ifPresent(
-        it -> {
-          model = it.model();
-          calls.addAll(it.calls());
-        });
+    step.ifPresent(it -> {
+      model = it.model();
+      calls.addAll(it.calls());
+    });
     return step;
   }
 

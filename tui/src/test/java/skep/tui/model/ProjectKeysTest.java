@@ -97,9 +97,9 @@ final class ProjectKeysTest {
         ModelJson.readList(
             RouteInfo.class,
             """
-        [{"Route":"shop.test","ServiceID":"s-db","Service":"db","TargetPort":80,"Tls":"",
-          "State":"failing","Worse":true,"ErrorsPerSecond":1,"Notes":["38% of the requests got 500"]}]
-        """);
+            [{"Route":"shop.test","ServiceID":"s-db","Service":"db","TargetPort":80,"Tls":"",
+              "State":"failing","Worse":true,"ErrorsPerSecond":1,"Notes":["38% of the requests got 500"]}]
+            """);
     var failing = SampleSwarm.withNews(SampleSwarm.dashboard(SMALL), SampleSwarm.observed(routes));
 
     var read =

@@ -124,10 +124,9 @@ public final class RightsTest {
     assertThat(screen(pressed(stranger, "2", "Enter"))).contains("only for administrators");
     assertThat(TroubleTable.failedTasks(stranger.dashRows())).isEmpty();
     assertThat(calls(as("view", "shop"), "3", "/", "w", "e", "b", "Enter", "l"))
-        .anyMatch(
-            call ->
-                call instanceof DashCall.ReadLogs(var all)
-                    && all.getFirst().subject().about().equals(WEB));
+        .anyMatch(call ->
+            call instanceof DashCall.ReadLogs(var all)
+                && all.getFirst().subject().about().equals(WEB));
   }
 
   private static DashModel page(DashModel model) {

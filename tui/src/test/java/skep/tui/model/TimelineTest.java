@@ -81,14 +81,13 @@ final class TimelineTest {
             .withCount(1);
 
     assertThat(TimelineTable.moments(recorded(List.of(incident), List.of(down)), ""))
-        .map(
-            row ->
-                "%d:%d %s %s"
-                    .formatted(
-                        row.since().getEpochSecond() / 60,
-                        row.length().toMinutes(),
-                        row.mark(),
-                        row.text()))
+        .map(row ->
+            "%d:%d %s %s"
+                .formatted(
+                    row.since().getEpochSecond() / 60,
+                    row.length().toMinutes(),
+                    row.mark(),
+                    row.text()))
         .containsExactly(expected.split("\\|"));
   }
 

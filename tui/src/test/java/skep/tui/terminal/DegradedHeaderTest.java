@@ -35,13 +35,12 @@ final class DegradedHeaderTest {
     var absent = missing.isEmpty() ? List.of() : List.of(missing.split(" "));
     var managers =
         Stream.of("m1", "m2", "m3")
-            .map(
-                id ->
-                    """
-                    {"ID":"%1$s","Hostname":"%1$s","Addr":"","Role":"voter","Voter":true,
-                     "Reachable":%2$s,"Leader":%3$s}
-                    """
-                        .formatted(id, !absent.contains(id), id.equals(leader)))
+            .map(id ->
+                """
+                {"ID":"%1$s","Hostname":"%1$s","Addr":"","Role":"voter","Voter":true,
+                 "Reachable":%2$s,"Leader":%3$s}
+                """
+                    .formatted(id, !absent.contains(id), id.equals(leader)))
             .collect(Collectors.joining(","));
     var status =
         ModelJson.read(

@@ -107,15 +107,14 @@ final class ProjectPageTest {
     var all = data.histories().getFirst();
     var series =
         all.series().stream()
-            .map(
-                one ->
-                    new StatsSeries(
-                        one.kind(),
-                        one.name(),
-                        "",
-                        "",
-                        one.total(),
-                        one.points().subList(all.steps() - minutes, all.steps())))
+            .map(one ->
+                new StatsSeries(
+                    one.kind(),
+                    one.name(),
+                    "",
+                    "",
+                    one.total(),
+                    one.points().subList(all.steps() - minutes, all.steps())))
             .toList();
     var history =
         new StatsHistory(all.since(), all.until(), all.step(), Optional.empty(), List.of(), series);

@@ -89,16 +89,15 @@ final class ScreensTest {
 
   static Stream<Arguments> swarms() {
     return SIZES.stream()
-        .flatMap(
-            size ->
-                Stream.of(
-                    Arguments.of(name("empty", size), SwarmOfSize.of0(size)),
-                    Arguments.of(name("tasks-3", size), SwarmOfSize.of3(size)),
-                    Arguments.of(name("tasks-200", size), SwarmOfSize.of200(size)),
-                    Arguments.of(name("tasks-5000", size), SwarmOfSize.of5000(size)),
-                    Arguments.of(name("failing", size), SampleSwarm.failing(size)),
-                    Arguments.of(name("map-200", size), pressed(SwarmOfSize.of200(size), "9")),
-                    Arguments.of(name("map-5000", size), pressed(SwarmOfSize.of5000(size), "9"))));
+        .flatMap(size ->
+            Stream.of(
+                Arguments.of(name("empty", size), SwarmOfSize.of0(size)),
+                Arguments.of(name("tasks-3", size), SwarmOfSize.of3(size)),
+                Arguments.of(name("tasks-200", size), SwarmOfSize.of200(size)),
+                Arguments.of(name("tasks-5000", size), SwarmOfSize.of5000(size)),
+                Arguments.of(name("failing", size), SampleSwarm.failing(size)),
+                Arguments.of(name("map-200", size), pressed(SwarmOfSize.of200(size), "9")),
+                Arguments.of(name("map-5000", size), pressed(SwarmOfSize.of5000(size), "9"))));
   }
 
   @ParameterizedTest(name = "{0}")

@@ -25,17 +25,17 @@ final class VolumeScreenTest {
           ModelJson.readList(
               VolumeInfo.class,
               """
-          [{"Name":"archive","Type":"local","State":"unavailable",
-            "Problem":"volume archive is on n9, which was removed","Copies":[
-             {"NodeID":"n9","Node":"n9","NodeState":"removed","Role":"home","Exists":true},
-             {"NodeID":"m2","Node":"m2","NodeState":"ready","Role":"set-aside","Exists":true,
-              "SizeBytes":8192,"ChangedAt":"2026-01-01T11:00:00Z"}]},
-           {"Name":"cache","Type":"scratch","State":"ok","Services":["web"]},
-           {"Name":"pgdata","Type":"local","State":"ok","Services":["db"],"Copies":[
-             {"NodeID":"m3","Node":"m3","NodeState":"ready","Role":"home","Exists":true,
-              "SizeBytes":41943040,"Tasks":["db.1"]},
-             {"NodeID":"m2","Node":"m2","NodeState":"ready","Role":"leftover","Exists":true}]}]
-          """),
+              [{"Name":"archive","Type":"local","State":"unavailable",
+                "Problem":"volume archive is on n9, which was removed","Copies":[
+                 {"NodeID":"n9","Node":"n9","NodeState":"removed","Role":"home","Exists":true},
+                 {"NodeID":"m2","Node":"m2","NodeState":"ready","Role":"set-aside","Exists":true,
+                  "SizeBytes":8192,"ChangedAt":"2026-01-01T11:00:00Z"}]},
+               {"Name":"cache","Type":"scratch","State":"ok","Services":["web"]},
+               {"Name":"pgdata","Type":"local","State":"ok","Services":["db"],"Copies":[
+                 {"NodeID":"m3","Node":"m3","NodeState":"ready","Role":"home","Exists":true,
+                  "SizeBytes":41943040,"Tasks":["db.1"]},
+                 {"NodeID":"m2","Node":"m2","NodeState":"ready","Role":"leftover","Exists":true}]}]
+              """),
           List.of(new DataWarning("s-api", "api", "api.1 moved from m1 to m2")));
 
   @ParameterizedTest

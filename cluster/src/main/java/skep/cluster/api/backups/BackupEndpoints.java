@@ -205,12 +205,11 @@ public final class BackupEndpoints {
                   .flatMap(VolumeBackup::plan)
                   .map(BackupPlan::repository)
               : Optional.of(BackupOptions.ofFlags(given.options()).repository());
-      return repository.orElseThrow(
-          () ->
-              new ControlException(
-                  Kind.INVALID,
-                  "volume %s has no backup plan".formatted(volume),
-                  "name the repository with --repo and --password-secret"));
+      return repository.orElseThrow(() ->
+          new ControlException(
+              Kind.INVALID,
+              "volume %s has no backup plan".formatted(volume),
+              "name the repository with --repo and --password-secret"));
     } catch (IllegalArgumentException e) {
       throw new ControlException(Kind.INVALID, String.valueOf(e.getMessage()));
     }

@@ -161,9 +161,8 @@ public final class BackupScheduler {
         state
             .object(VolumeBackup.KIND, volume)
             .filter(backup -> backup.run().filter(it -> it.id().equals(run.id())).isPresent())
-            .flatMap(
-                backup ->
-                    progress.map(it -> with(state, backup, it)).filter(it -> !it.equals(backup)));
+            .flatMap(backup ->
+                progress.map(it -> with(state, backup, it)).filter(it -> !it.equals(backup)));
     if (changed.isPresent()) {
       store(List.of(changed.get().withUpdatedAt(loop.now())), () -> calling.remove(run.id()));
     } else {

@@ -122,12 +122,11 @@ public final class ForwardClient implements PeerCalls, AutoCloseable {
     var headers = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
     from.headers()
         .map()
-        .forEach(
-            (name, values) -> {
-              if (name.regionMatches(true, 0, "Skep-", 0, 5)) {
-                headers.put(name, values.getLast());
-              }
-            });
+        .forEach((name, values) -> {
+          if (name.regionMatches(true, 0, "Skep-", 0, 5)) {
+            headers.put(name, values.getLast());
+          }
+        });
     boolean endless =
         from.statusCode() == 200 && from.headers().firstValue("Content-Length").isEmpty();
     if (!endless) {

@@ -82,12 +82,11 @@ public final class ReverseCallClient implements AutoCloseable {
     var _ =
         client
             .sendAsync(request, BodyHandlers.discarding())
-            .whenComplete(
-                (_, failure) -> {
-                  open.remove(lines);
-                  lines.close();
-                  log(address, failure == null ? "" : Failures.message(failure));
-                });
+            .whenComplete((_, failure) -> {
+              open.remove(lines);
+              lines.close();
+              log(address, failure == null ? "" : Failures.message(failure));
+            });
   }
 
   private static void log(String address, String failure) {

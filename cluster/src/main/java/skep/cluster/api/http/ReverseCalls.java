@@ -51,21 +51,18 @@ public final class ReverseCalls implements NodeCalls {
     var sent = sender.send(nodeId, call);
     var _ = reply.whenComplete((_, _) -> sent.complete(false));
     var _ =
-        sent.thenAccept(
-            isSent -> {
-              if (!isSent) {
-                reply.completeExceptionally(
-                    new ControlException(
-                        Kind.PRECONDITION, "the node is not connected to the leader"));
-              }
-            });
+        sent.thenAccept(isSent -> {
+          if (!isSent) {
+            reply.completeExceptionally(
+                new ControlException(Kind.PRECONDITION, "the node is not connected to the leader"));
+          }
+        });
     return reply
         .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionallyCompose(
-            failure ->
-                failure instanceof TimeoutException
-                    ? failed("the node did not answer within " + limit.toMillis() + " ms")
-                    : CompletableFuture.failedFuture(failure))
+        .exceptionallyCompose(failure ->
+            failure instanceof TimeoutException
+                ? failed("the node did not answer within " + limit.toMillis() + " ms")
+                : CompletableFuture.failedFuture(failure))
         .whenComplete((_, _) -> waiting.remove(id));
   }
 

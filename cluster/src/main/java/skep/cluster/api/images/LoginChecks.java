@@ -40,25 +40,24 @@ public record LoginChecks(ManagerAccess manager, Duration timeout) {
   CompletableFuture<CheckResult> check(List<LoginNeed> needs, String requestId) {
     var replies = needs.stream().map(need -> isRefused(need, 0)).toList();
     return CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
-        .thenCompose(
-            _ -> {
-              var known = new TreeMap<String, Boolean>();
-              var unchecked = new ArrayList<LoginNeed>();
-              for (int i = 0; i < needs.size(); i++) {
-                var need = needs.get(i);
-                replies
-                    .get(i)
-                    .join()
-                    .ifPresentOrElse(it -> known.put(need.key(), it), () -> unchecked.add(need));
-              }
-              var changed = LoginNeed.checked(manager.state(), known, manager.asOf());
-              var result = new CheckResult(changed.isPresent(), unchecked);
-              return changed.isEmpty()
-                  ? CompletableFuture.completedFuture(result)
-                  : manager
-                      .submit(requestId, new ControlRequest.StoreResult(List.of(changed.get())))
-                      .thenApply(_ -> result);
-            });
+        .thenCompose(_ -> {
+          var known = new TreeMap<String, Boolean>();
+          var unchecked = new ArrayList<LoginNeed>();
+          for (int i = 0; i < needs.size(); i++) {
+            var need = needs.get(i);
+            replies
+                .get(i)
+                .join()
+                .ifPresentOrElse(it -> known.put(need.key(), it), () -> unchecked.add(need));
+          }
+          var changed = LoginNeed.checked(manager.state(), known, manager.asOf());
+          var result = new CheckResult(changed.isPresent(), unchecked);
+          return changed.isEmpty()
+              ? CompletableFuture.completedFuture(result)
+              : manager
+                  .submit(requestId, new ControlRequest.StoreResult(List.of(changed.get())))
+                  .thenApply(_ -> result);
+        });
   }
 
   private CompletableFuture<Optional<Boolean>> isRefused(LoginNeed need, int index) {
@@ -69,18 +68,17 @@ public record LoginChecks(ManagerAccess manager, Duration timeout) {
     var self = RegistryEndpoints.asker(manager);
     return RegistryEndpoints.ask(
             manager, self, RegistryAction.DESCRIBE, image, need.logins().get(index), timeout)
-        .thenCompose(
-            response -> {
-              if (isAccepted(response)) {
-                return CompletableFuture.completedFuture(Optional.of(false));
-              }
-              // The asking node itself gives 503 when it or its Engine does not respond.
-              if (response.status() == 503 || !RegistryLimits.triesNextLogin(response.text())) {
-                return CompletableFuture.completedFuture(Optional.empty());
-              }
-              return isRefused(need, index + 1)
-                  .thenApply(rest -> rest.filter(refused -> !refused || response.isRefusal()));
-            });
+        .thenCompose(response -> {
+          if (isAccepted(response)) {
+            return CompletableFuture.completedFuture(Optional.of(false));
+          }
+          // The asking node itself gives 503 when it or its Engine does not respond.
+          if (response.status() == 503 || !RegistryLimits.triesNextLogin(response.text())) {
+            return CompletableFuture.completedFuture(Optional.empty());
+          }
+          return isRefused(need, index + 1)
+              .thenApply(rest -> rest.filter(refused -> !refused || response.isRefusal()));
+        });
   }
 
   /// The Engine passes on Harbor's code for a missing tag with status 500.

@@ -146,11 +146,10 @@ public final class PushedImageEndpoints {
     var named = NamedImages.of(state);
     var now = Instant.now();
     return state.all(PushedImage.KIND).values().stream()
-        .allMatch(
-            image ->
-                !ImageCopies.isGarbage(image, named)
-                    && BuiltTags.expired(image, named, now).equals(image)
-                    && ImageCopies.reported(state, image, node, report.pushed()).equals(image));
+        .allMatch(image ->
+            !ImageCopies.isGarbage(image, named)
+                && BuiltTags.expired(image, named, now).equals(image)
+                && ImageCopies.reported(state, image, node, report.pushed()).equals(image));
   }
 
   private static CompletableFuture<ApiResponse> sources(ManagerAccess manager, Call call) {
@@ -166,10 +165,8 @@ public final class PushedImageEndpoints {
         state
             .object(PushedImage.KIND, call.id())
             .flatMap(image -> image.variantFor(node))
-            .orElseThrow(
-                () ->
-                    new ControlException(
-                        Kind.NOT_FOUND, "it was not pushed for this node's platform"));
+            .orElseThrow(() ->
+                new ControlException(Kind.NOT_FOUND, "it was not pushed for this node's platform"));
     var holders =
         ImageCopies.sources(state, variant).stream().filter(id -> !id.equals(node.id())).toList();
     return CompletableFuture.completedFuture(

@@ -77,12 +77,10 @@ public final class RegistryEndpoints {
   private static CompletableFuture<ApiResponse> checkAll(ManagerAccess manager, Call call) {
     return new LoginChecks(manager, CHECK_TIMEOUT)
         .check(LoginChecks.needs(manager.state()), call.identified().requestId())
-        .thenApply(
-            result -> {
-              var unchecked = result.unchecked().stream().map(LoginNeed::registry).distinct();
-              return ApiResponse.json(
-                  200, new CheckedLogins(result.isChanged(), unchecked.toList()));
-            });
+        .thenApply(result -> {
+          var unchecked = result.unchecked().stream().map(LoginNeed::registry).distinct();
+          return ApiResponse.json(200, new CheckedLogins(result.isChanged(), unchecked.toList()));
+        });
   }
 
   private static ApiResponse list(ClusterReads reads) {
@@ -98,24 +96,23 @@ public final class RegistryEndpoints {
     var manager = writes.manager();
     return ask(
             manager, asker(manager), RegistryAction.CHECK, "", login.registryAuth(), CHECK_TIMEOUT)
-        .thenCompose(
-            response -> {
-              if (response.isRefusal()) {
-                throw new ControlException(
-                    Kind.INVALID,
-                    "%s refused the login: %s".formatted(login.id(), response.text()),
-                    "check the username and the password; nothing was changed");
-              }
-              var warnings =
-                  response.status() == 200
-                      ? List.<String>of()
-                      : List.of("the login could not be checked: " + response.text());
-              return writes.submit(
-                  call,
-                  new ControlRequest.PutLogin(login),
-                  warnings,
-                  id -> ApiResponse.json(201, new ServiceCreated(id, warnings)));
-            });
+        .thenCompose(response -> {
+          if (response.isRefusal()) {
+            throw new ControlException(
+                Kind.INVALID,
+                "%s refused the login: %s".formatted(login.id(), response.text()),
+                "check the username and the password; nothing was changed");
+          }
+          var warnings =
+              response.status() == 200
+                  ? List.<String>of()
+                  : List.of("the login could not be checked: " + response.text());
+          return writes.submit(
+              call,
+              new ControlRequest.PutLogin(login),
+              warnings,
+              id -> ApiResponse.json(201, new ServiceCreated(id, warnings)));
+        });
   }
 
   private static CompletableFuture<ApiResponse> describe(ManagerAccess manager, Call call) {
@@ -138,10 +135,9 @@ public final class RegistryEndpoints {
     var image = call.request().query("image").orElse("");
     return RegistryLogins.of(manager.state(), image)
         .filter(_ -> ImageName.isValid(image))
-        .map(
-            login ->
-                ask(manager, node, action, image, login.registryAuth(), timeout)
-                    .thenApply(response -> ApiResponse.json(200, response)))
+        .map(login ->
+            ask(manager, node, action, image, login.registryAuth(), timeout)
+                .thenApply(response -> ApiResponse.json(200, response)))
         .orElseGet(() -> CompletableFuture.completedFuture(ApiResponse.empty(204)));
   }
 
@@ -171,12 +167,10 @@ public final class RegistryEndpoints {
             node.id(),
             NodeRequests.post(RegistryRequests.LOCAL_PATH, new TreeMap<>(), body),
             timeout.plus(CALL_SLACK))
-        .thenApply(
-            response ->
-                response.status() == 200
-                    ? ModelJson.read(RegistryResponse.class, response.text())
-                    : new RegistryResponse(
-                        503, JsonText.read(response.text()).get("message").text()))
+        .thenApply(response ->
+            response.status() == 200
+                ? ModelJson.read(RegistryResponse.class, response.text())
+                : new RegistryResponse(503, JsonText.read(response.text()).get("message").text()))
         .exceptionally(failure -> new RegistryResponse(503, NodeRequests.reason(failure)));
   }
 }

@@ -28,9 +28,7 @@ public record IngressEndpoints(InstantSource clock) {
   private CompletableFuture<ApiResponse> routes(ManagerAccess manager) {
     return manager
         .ingress()
-        .thenApply(
-            facts ->
-                ApiResponse.json(
-                    200, new RouteView(manager.state(), facts).routes(clock.instant())));
+        .thenApply(facts ->
+            ApiResponse.json(200, new RouteView(manager.state(), facts).routes(clock.instant())));
   }
 }

@@ -128,13 +128,11 @@ public record IngressView(ClusterState state, IngressFacts facts) {
   private static Stream<IngressPort.Stranger> blockedSources(
       NodeFacts report, Node node, PortRoute route) {
     return report.blockedSources().stream()
-        .filter(
-            each ->
-                each.port().protocol().equals(route.published().protocol())
-                    && route.backends().stream()
-                        .anyMatch(
-                            backend ->
-                                backend.isOn(node.id()) && backend.port() == each.port().port()))
+        .filter(each ->
+            each.port().protocol().equals(route.published().protocol())
+                && route.backends().stream()
+                    .anyMatch(
+                        backend -> backend.isOn(node.id()) && backend.port() == each.port().port()))
         .map(each -> new IngressPort.Stranger(each.address(), each.packets()));
   }
 

@@ -67,18 +67,16 @@ public final class RecordedRequests {
         state
             .service(route.serviceId())
             .flatMap(service -> GoodRelease.before(state, service))
-            .ifPresent(
-                release ->
-                    minutes.put(route.match(), minutes(new Question(route.match(), release), now)));
+            .ifPresent(release ->
+                minutes.put(route.match(), minutes(new Question(route.match(), release), now)));
       }
     }
     return CompletableFuture.allOf(minutes.values().toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            _ -> {
-              var recorded = new TreeMap<Match, List<RouteOutcomes.Outcome>>();
-              minutes.forEach((route, read) -> recorded.put(route, read.join()));
-              return new IngressFacts(facts.version(), facts.nodes(), facts.outcomes(), recorded);
-            });
+        .thenApply(_ -> {
+          var recorded = new TreeMap<Match, List<RouteOutcomes.Outcome>>();
+          minutes.forEach((route, read) -> recorded.put(route, read.join()));
+          return new IngressFacts(facts.version(), facts.nodes(), facts.outcomes(), recorded);
+        });
   }
 
   private CompletableFuture<List<RouteOutcomes.Outcome>> minutes(Question question, Instant now) {
@@ -107,10 +105,9 @@ public final class RecordedRequests {
               .find(SeriesKind.ROUTE, name)
               .stream()
               .flatMap(series -> series.points().stream())
-              .map(
-                  it ->
-                      new RouteOutcomes.Outcome(
-                          it.time(), it.requests().orElse(0L), it.errors().orElse(0L)))
+              .map(it ->
+                  new RouteOutcomes.Outcome(
+                      it.time(), it.requests().orElse(0L), it.errors().orElse(0L)))
               .toList();
     } catch (IOException e) {
       LOG.log(Level.WARNING, "cannot read the recorded requests of " + name, e);

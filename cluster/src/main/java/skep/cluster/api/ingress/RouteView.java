@@ -136,10 +136,9 @@ public record RouteView(ClusterState state, IngressFacts facts) {
       state = state.equals(RouteInfo.SERVING) ? RouteInfo.MAINTENANCE : state;
     } else if (state.equals(RouteInfo.SERVING) && owner != null) {
       var failure = failure(owner, ErrorThreshold.percent(service.labels()), now);
-      failure.ifPresent(
-          sum ->
-              notes.addFirst(
-                  "%d of the last %d requests failed".formatted(sum.failed(), sum.requests())));
+      failure.ifPresent(sum ->
+          notes.addFirst(
+              "%d of the last %d requests failed".formatted(sum.failed(), sum.requests())));
       isWorse = failure.filter(sum -> isWorse(service, spec, sum)).isPresent();
       var probe = DownUrls.failure(state(), service.stack(), UrlTargets.name(spec));
       boolean isDown = probe.isPresent() && !owner.backends().isEmpty();
@@ -187,11 +186,10 @@ public record RouteView(ClusterState state, IngressFacts facts) {
             .map(RouteView::settledAt);
     var rollbacks =
         state.service(route.serviceId()).stream()
-            .flatMap(
-                own ->
-                    own.stack().isEmpty()
-                        ? Stream.of(own)
-                        : Revisions.servicesOf(state, own.stack()).stream())
+            .flatMap(own ->
+                own.stack().isEmpty()
+                    ? Stream.of(own)
+                    : Revisions.servicesOf(state, own.stack()).stream())
             .filter(service -> service.rollout().isRollback())
             .flatMap(service -> service.updateStatus().stream())
             .flatMap(update -> update.completedAt().or(update::startedAt).stream());
@@ -229,13 +227,12 @@ public record RouteView(ClusterState state, IngressFacts facts) {
   private Optional<String> authProblem(HttpRoute route) {
     return Optional.of(route.spec().closed())
         .filter(reason -> !reason.isEmpty())
-        .or(
-            () ->
-                route.authServices().stream()
-                    .filter(auth -> auth.backends().isEmpty())
-                    .flatMap(auth -> state.service(auth.serviceId()).stream())
-                    .map(auth -> "auth server %s: %s".formatted(auth.name(), whyNoTask(auth)))
-                    .findFirst());
+        .or(() ->
+            route.authServices().stream()
+                .filter(auth -> auth.backends().isEmpty())
+                .flatMap(auth -> state.service(auth.serviceId()).stream())
+                .map(auth -> "auth server %s: %s".formatted(auth.name(), whyNoTask(auth)))
+                .findFirst());
   }
 
   /// Tasks that were created before the labels have no port for the route.
@@ -300,39 +297,37 @@ public record RouteView(ClusterState state, IngressFacts facts) {
 
   private List<RouteTask> tasks(HttpRoute route) {
     return route.backends().stream()
-        .map(
-            backend ->
-                new RouteTask(
-                    backend.taskId(),
-                    state.task(backend.taskId()).map(Task::name).orElse(""),
-                    state.node(backend.nodeId()).map(Node::name).orElse(backend.nodeId()),
-                    backend.address() + ":" + backend.port()))
+        .map(backend ->
+            new RouteTask(
+                backend.taskId(),
+                state.task(backend.taskId()).map(Task::name).orElse(""),
+                state.node(backend.nodeId()).map(Node::name).orElse(backend.nodeId()),
+                backend.address() + ":" + backend.port()))
         .toList();
   }
 
   private List<RequestsOfNode> nodes(RouteSpec spec) {
     var match = spec.match();
     return state.nodes().values().stream()
-        .map(
-            node -> {
-              var reported = Optional.ofNullable(facts.nodes().get(node.id()));
-              var counters =
-                  reported.stream()
-                      .flatMap(report -> report.routes().stream())
-                      .filter(route -> route.match().equals(match))
-                      .findFirst();
-              return new RequestsOfNode(
-                  node.id(),
-                  node.name(),
-                  tooOld(node, spec)
-                      .or(() -> reported.map(report -> fault(report, spec)))
-                      .orElse(RequestsOfNode.NO_SESSION),
-                  counters.map(RouteCounters::answers).orElse(List.of()),
-                  counters.map(RouteCounters::unanswered).orElse(0L),
-                  counters.map(RouteCounters::active).orElse(0L),
-                  counters.map(RouteCounters::bytesIn).orElse(0L),
-                  counters.map(RouteCounters::bytesOut).orElse(0L));
-            })
+        .map(node -> {
+          var reported = Optional.ofNullable(facts.nodes().get(node.id()));
+          var counters =
+              reported.stream()
+                  .flatMap(report -> report.routes().stream())
+                  .filter(route -> route.match().equals(match))
+                  .findFirst();
+          return new RequestsOfNode(
+              node.id(),
+              node.name(),
+              tooOld(node, spec)
+                  .or(() -> reported.map(report -> fault(report, spec)))
+                  .orElse(RequestsOfNode.NO_SESSION),
+              counters.map(RouteCounters::answers).orElse(List.of()),
+              counters.map(RouteCounters::unanswered).orElse(0L),
+              counters.map(RouteCounters::active).orElse(0L),
+              counters.map(RouteCounters::bytesIn).orElse(0L),
+              counters.map(RouteCounters::bytesOut).orElse(0L));
+        })
         .toList();
   }
 
@@ -379,11 +374,10 @@ public record RouteView(ClusterState state, IngressFacts facts) {
 
   private List<Recent> recent(Match match) {
     return facts.nodes().values().stream()
-        .flatMap(
-            node ->
-                node.recent().routes().stream()
-                    .filter(route -> route.match().equals(match))
-                    .map(route -> new Recent(node.recent().seconds(), route)))
+        .flatMap(node ->
+            node.recent().routes().stream()
+                .filter(route -> route.match().equals(match))
+                .map(route -> new Recent(node.recent().seconds(), route)))
         .toList();
   }
 

@@ -134,12 +134,11 @@ public final class DockerJson {
       return value;
     }
     var given = new LinkedHashMap<String, @Nullable Object>();
-    fields.forEach(
-        (name, field) -> {
-          if (field != null) {
-            given.put(String.valueOf(name), withoutNulls(field));
-          }
-        });
+    fields.forEach((name, field) -> {
+      if (field != null) {
+        given.put(String.valueOf(name), withoutNulls(field));
+      }
+    });
     return given;
   }
 
@@ -150,24 +149,22 @@ public final class DockerJson {
       Map<String, @Nullable Object> given,
       Map<String, @Nullable Object> before) {
     var read = new LinkedHashMap<String, Object>();
-    given.forEach(
-        (name, value) -> {
-          var field = struct.field(name);
-          if (value != null && field.isEmpty()) {
-            read.put(name, value);
-          } else if (value != null) {
-            var known = field.get().name();
-            readField(path + known, field.get(), value, before.get(known))
-                .ifPresent(taken -> read.put(known, taken));
-          }
-        });
-    before.forEach(
-        (name, value) -> {
-          boolean isKept = struct.field(name).map(field -> field.use() == Use.KEPT).orElse(true);
-          if (value != null && isKept) {
-            read.putIfAbsent(name, value);
-          }
-        });
+    given.forEach((name, value) -> {
+      var field = struct.field(name);
+      if (value != null && field.isEmpty()) {
+        read.put(name, value);
+      } else if (value != null) {
+        var known = field.get().name();
+        readField(path + known, field.get(), value, before.get(known))
+            .ifPresent(taken -> read.put(known, taken));
+      }
+    });
+    before.forEach((name, value) -> {
+      boolean isKept = struct.field(name).map(field -> field.use() == Use.KEPT).orElse(true);
+      if (value != null && isKept) {
+        read.putIfAbsent(name, value);
+      }
+    });
     for (var field : struct.fields().values()) {
       defaultOf(field).ifPresent(value -> read.putIfAbsent(field.name(), value));
     }
@@ -208,10 +205,9 @@ public final class DockerJson {
         need(path, Map.class, "an object", given);
         var map = new LinkedHashMap<String, Object>();
         fieldsOf(given)
-            .forEach(
-                (name, value) ->
-                    readValue(path + "." + name, each, value == null ? "" : value, null)
-                        .ifPresent(read -> map.put(name, read)));
+            .forEach((name, value) ->
+                readValue(path + "." + name, each, value == null ? "" : value, null)
+                    .ifPresent(read -> map.put(name, read)));
         yield Optional.of(map);
       }
       case ListOf(var each) -> {
@@ -283,13 +279,12 @@ public final class DockerJson {
   private static Map<String, Object> dockersPart(Struct struct, @Nullable Object value) {
     var part = new TreeMap<String, Object>();
     fieldsOf(value)
-        .forEach(
-            (name, each) ->
-                struct
-                    .field(name)
-                    .filter(field -> each != null && !isEmpty(each))
-                    .filter(field -> !defaultOf(field).equals(Optional.ofNullable(each)))
-                    .ifPresent(field -> part.put(field.name(), Objects.requireNonNull(each))));
+        .forEach((name, each) ->
+            struct
+                .field(name)
+                .filter(field -> each != null && !isEmpty(each))
+                .filter(field -> !defaultOf(field).equals(Optional.ofNullable(each)))
+                .ifPresent(field -> part.put(field.name(), Objects.requireNonNull(each))));
     return part;
   }
 

@@ -68,11 +68,10 @@ record HostNetworks(SwarmApi swarm, EngineClient engine) {
     return engine
         .send(get("networks", name))
         .thenApply(response -> ofNode(response, name))
-        .thenCompose(
-            found ->
-                found.status() == 200 && !request.method().equals("GET")
-                    ? engine.send(request)
-                    : CompletableFuture.completedFuture(found));
+        .thenCompose(found ->
+            found.status() == 200 && !request.method().equals("GET")
+                ? engine.send(request)
+                : CompletableFuture.completedFuture(found));
   }
 
   private CompletableFuture<ApiResponse> list(ApiRequest request) {
@@ -117,28 +116,24 @@ record HostNetworks(SwarmApi swarm, EngineClient engine) {
   private CompletableFuture<Place> found(String name) {
     return engine
         .send(get("networks", name))
-        .thenCompose(
-            response -> {
-              if (response.status() != 200) {
-                return done(new Place.OfSwarm(name, Value.nothing()));
-              }
-              var network = JsonText.read(response.text());
-              if (isBridge(network)) {
-                var id = network.get(LABELS).get(BridgeNetwork.LABEL);
-                return done(new Place.OfSwarm(id.text(), network));
-              }
-              var ofNode = new Place.OfNode(network);
-              boolean isExact = Stream.of("Name", "Id").anyMatch(f -> isCalled(network, f, name));
-              return isExact
-                  ? done(ofNode)
-                  : swarm
-                      .handle(get("networks", name))
-                      .thenApply(
-                          ours ->
-                              ours.status() == 200
-                                  ? new Place.OfSwarm(name, Value.nothing())
-                                  : ofNode);
-            });
+        .thenCompose(response -> {
+          if (response.status() != 200) {
+            return done(new Place.OfSwarm(name, Value.nothing()));
+          }
+          var network = JsonText.read(response.text());
+          if (isBridge(network)) {
+            var id = network.get(LABELS).get(BridgeNetwork.LABEL);
+            return done(new Place.OfSwarm(id.text(), network));
+          }
+          var ofNode = new Place.OfNode(network);
+          boolean isExact = Stream.of("Name", "Id").anyMatch(f -> isCalled(network, f, name));
+          return isExact
+              ? done(ofNode)
+              : swarm
+                  .handle(get("networks", name))
+                  .thenApply(ours ->
+                      ours.status() == 200 ? new Place.OfSwarm(name, Value.nothing()) : ofNode);
+        });
   }
 
   private static boolean isCalled(Value network, String field, String name) {
@@ -170,17 +165,15 @@ record HostNetworks(SwarmApi swarm, EngineClient engine) {
       case Place.OfSwarm(var id, var bridge) ->
           swarm
               .handle(request.with("GET", "/networks/" + id, ""))
-              .thenApply(
-                  ours -> {
-                    boolean isHere = !(bridge instanceof Value.Nothing);
-                    if (!isHere || ours.status() == 404) {
-                      return named(ours, name);
-                    }
-                    var network =
-                        ours.status() == 200 ? JsonText.read(ours.text()) : ofSwarm(bridge);
-                    return ApiResponse.rawJson(
-                        200, JsonText.write(network.with("Containers", bridge.get("Containers"))));
-                  });
+              .thenApply(ours -> {
+                boolean isHere = !(bridge instanceof Value.Nothing);
+                if (!isHere || ours.status() == 404) {
+                  return named(ours, name);
+                }
+                var network = ours.status() == 200 ? JsonText.read(ours.text()) : ofSwarm(bridge);
+                return ApiResponse.rawJson(
+                    200, JsonText.write(network.with("Containers", bridge.get("Containers"))));
+              });
     };
   }
 
@@ -209,14 +202,13 @@ record HostNetworks(SwarmApi swarm, EngineClient engine) {
       if (bridge instanceof Value.Nothing) {
         return swarm
             .handle(get("networks", id))
-            .thenApply(
-                ours ->
-                    ours.status() == 200
-                        ? ApiResponse.error(
-                            403,
-                            "network %s is not attachable, or not on this node yet".formatted(id),
-                            "create it with --attachable")
-                        : ours);
+            .thenApply(ours ->
+                ours.status() == 200
+                    ? ApiResponse.error(
+                        403,
+                        "network %s is not attachable, or not on this node yet".formatted(id),
+                        "create it with --attachable")
+                    : ours);
       }
       var body = parsed(request);
       if (body.isEmpty()) {
@@ -224,18 +216,17 @@ record HostNetworks(SwarmApi swarm, EngineClient engine) {
       }
       return engine
           .send(get("containers", body.get().get("Container").text(), "json"))
-          .thenCompose(
-              container ->
-                  container.status() == 200 && isTask(JsonText.read(container.text()))
-                      ? refused(
-                          403,
-                          "this container is a task of a service: its networks are changed with"
-                              + " `service update --network-add` and `--network-rm`")
-                      : engine.send(
-                          request.with(
-                              "POST",
-                              "/networks/%s/%s".formatted(bridge.get("Id").text(), verb),
-                              request.body())));
+          .thenCompose(container ->
+              container.status() == 200 && isTask(JsonText.read(container.text()))
+                  ? refused(
+                      403,
+                      "this container is a task of a service: its networks are changed with"
+                          + " `service update --network-add` and `--network-rm`")
+                  : engine.send(
+                      request.with(
+                          "POST",
+                          "/networks/%s/%s".formatted(bridge.get("Id").text(), verb),
+                          request.body())));
     }
     return engine.send(request);
   }
@@ -280,11 +271,10 @@ record HostNetworks(SwarmApi swarm, EngineClient engine) {
     }
     return other
         .apply(get("networks", name))
-        .thenCompose(
-            found ->
-                found.status() == 200 && isTaken(JsonText.read(found.text()), name)
-                    ? refused(409, "network with name %s already exists".formatted(name))
-                    : creator.apply(request));
+        .thenCompose(found ->
+            found.status() == 200 && isTaken(JsonText.read(found.text()), name)
+                ? refused(409, "network with name %s already exists".formatted(name))
+                : creator.apply(request));
   }
 
   /// skep's note about attachable networks is for its own command: Docker's clients expect warnings
@@ -309,13 +299,10 @@ record HostNetworks(SwarmApi swarm, EngineClient engine) {
     }
     return swarm
         .handle(request)
-        .thenCompose(
-            ours ->
-                ours.status() == 400
-                    ? CompletableFuture.completedFuture(ours)
-                    : engine
-                        .send(request.withQuery(query))
-                        .thenApply(theirs -> both(ours, theirs)));
+        .thenCompose(ours ->
+            ours.status() == 400
+                ? CompletableFuture.completedFuture(ours)
+                : engine.send(request.withQuery(query)).thenApply(theirs -> both(ours, theirs)));
   }
 
   private static ApiResponse both(ApiResponse ours, ApiResponse theirs) {

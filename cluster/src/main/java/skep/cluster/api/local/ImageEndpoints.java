@@ -129,11 +129,10 @@ final class ImageEndpoints {
     boolean isOldClient =
         ApiVersion.isBefore(request.header("version").orElse(""), DIGESTS_BY_CLIENTS);
     return pinnedImage(request, path, image, next)
-        .thenCompose(
-            pinned ->
-                isOldClient || pinned.isPresent()
-                    ? resolving(request, spec, pinned, next)
-                    : next.apply(request));
+        .thenCompose(pinned ->
+            isOldClient || pinned.isPresent()
+                ? resolving(request, spec, pinned, next)
+                : next.apply(request));
   }
 
   /// The image of the service that `request` updates, if it is `tagged` with a digest.
@@ -147,12 +146,11 @@ final class ImageEndpoints {
     }
     var read = request.with("GET", "/services/" + path.get(1), "").withQuery(new TreeMap<>());
     return next.apply(read)
-        .thenApply(
-            service ->
-                Optional.of(service)
-                    .filter(found -> found.status() == 200)
-                    .map(found -> JsonText.read(found.text()).at("Spec." + IMAGE).text())
-                    .filter(image -> ImageName.isPinned(image, tagged)));
+        .thenApply(service ->
+            Optional.of(service)
+                .filter(found -> found.status() == 200)
+                .map(found -> JsonText.read(found.text()).at("Spec." + IMAGE).text())
+                .filter(image -> ImageName.isPinned(image, tagged)));
   }
 
   /// Without a digest from the registry, the request is unchanged and the response warns.
@@ -166,15 +164,14 @@ final class ImageEndpoints {
     var auth = request.header(ApiClient.REGISTRY_AUTH).orElse("");
     return CompletableFuture.supplyAsync(
             () -> resolved(request, stack, new TaggedImage(image, auth)), executor)
-        .thenCompose(
-            found ->
-                found.digest().isEmpty()
-                    ? next.apply(request).thenApply(response -> warned(response, found, pinned))
-                    : next.apply(
-                        request.with(
-                            request.method(),
-                            request.path(),
-                            JsonText.write(spec.with(IMAGE, image + "@" + found.digest())))));
+        .thenCompose(found ->
+            found.digest().isEmpty()
+                ? next.apply(request).thenApply(response -> warned(response, found, pinned))
+                : next.apply(
+                    request.with(
+                        request.method(),
+                        request.path(),
+                        JsonText.write(spec.with(IMAGE, image + "@" + found.digest())))));
   }
 
   private static ApiResponse warned(

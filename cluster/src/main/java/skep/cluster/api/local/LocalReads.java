@@ -54,18 +54,17 @@ final class LocalReads implements ReadAccess {
   @Override
   public Optional<LocalCopy> copy() {
     return api.manager()
-        .map(
-            manager -> {
-              var state = manager.knownState();
-              var objects = TreePMap.<String, TreePMap<String, ClusterObject>>empty();
-              for (var kind : ObjectKind.all()) {
-                if (kind.isReadable() || kind.equals(Volume.KIND) || kind.equals(User.KIND)) {
-                  objects = objects.plus(kind.constant(), TreePMap.fromSortedMap(state.all(kind)));
-                }
-              }
-              var leader =
-                  LeaderStatus.of(manager.group()) instanceof LeaderStatus.Led(var id) ? id : "";
-              return new LocalCopy(new SwarmObjects(state.revision(), objects), leader);
-            });
+        .map(manager -> {
+          var state = manager.knownState();
+          var objects = TreePMap.<String, TreePMap<String, ClusterObject>>empty();
+          for (var kind : ObjectKind.all()) {
+            if (kind.isReadable() || kind.equals(Volume.KIND) || kind.equals(User.KIND)) {
+              objects = objects.plus(kind.constant(), TreePMap.fromSortedMap(state.all(kind)));
+            }
+          }
+          var leader =
+              LeaderStatus.of(manager.group()) instanceof LeaderStatus.Led(var id) ? id : "";
+          return new LocalCopy(new SwarmObjects(state.revision(), objects), leader);
+        });
   }
 }

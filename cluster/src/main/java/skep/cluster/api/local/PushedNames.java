@@ -45,19 +45,18 @@ record PushedNames(SwarmApi swarm) {
   /// The response to Docker's `GET /distribution/NAME/json`.
   Optional<ApiResponse> distribution(ApiRequest request, String name) {
     return find(request, "", name)
-        .map(
-            image ->
-                Value.noFields()
-                    .with("Descriptor.mediaType", "application/vnd.oci.image.index.v1+json")
-                    .with("Descriptor.digest", image.digest())
-                    .with(
-                        "Platforms",
-                        Value.list(
-                            image.platforms(),
-                            platform ->
-                                Value.noFields()
-                                    .with("architecture", platform.architecture())
-                                    .with("os", platform.os()))))
+        .map(image ->
+            Value.noFields()
+                .with("Descriptor.mediaType", "application/vnd.oci.image.index.v1+json")
+                .with("Descriptor.digest", image.digest())
+                .with(
+                    "Platforms",
+                    Value.list(
+                        image.platforms(),
+                        platform ->
+                            Value.noFields()
+                                .with("architecture", platform.architecture())
+                                .with("os", platform.os()))))
         .map(document -> ApiResponse.rawJson(200, JsonText.write(document)));
   }
 }

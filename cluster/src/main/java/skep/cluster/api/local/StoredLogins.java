@@ -22,10 +22,9 @@ record StoredLogins(SwarmApi swarm) {
             swarm.handle(NodeRequests.get(RegistryRequests.DISTRIBUTION_PATH, query)).join())
         .filter(response -> response.status() == 200)
         .map(response -> ModelJson.read(RegistryResponse.class, response.text()))
-        .map(
-            response ->
-                response.status() == 200
-                    ? ApiResponse.rawJson(200, response.text())
-                    : ApiResponse.error(response.status(), response.text()));
+        .map(response ->
+            response.status() == 200
+                ? ApiResponse.rawJson(200, response.text())
+                : ApiResponse.error(response.status(), response.text()));
   }
 }

@@ -347,10 +347,8 @@ final class LogStream implements LineSource {
   private static boolean isReplaced(ClusterState state, Node node) {
     return isDown(state, node.id())
         && state.nodes().values().stream()
-            .anyMatch(
-                other ->
-                    other.name().equals(node.name())
-                        && other.createdAt().isAfter(node.createdAt()));
+            .anyMatch(other ->
+                other.name().equals(node.name()) && other.createdAt().isAfter(node.createdAt()));
   }
 
   private static boolean isDown(ClusterState state, String nodeId) {

@@ -35,15 +35,13 @@ final class LogTargets {
     var ids = new TreeSet<>(names);
     named(state).forEach(service -> ids.add(service.id()));
     return state.tasks().values().stream()
-        .filter(
-            task ->
-                ids.contains(SavedLogs.ALL)
-                    || ids.contains(task.id())
-                    || ids.contains(task.serviceId()))
-        .filter(
-            task ->
-                caller.isAdmin()
-                    || state.service(task.serviceId()).filter(it -> mayRead(state, it)).isPresent())
+        .filter(task ->
+            ids.contains(SavedLogs.ALL)
+                || ids.contains(task.id())
+                || ids.contains(task.serviceId()))
+        .filter(task ->
+            caller.isAdmin()
+                || state.service(task.serviceId()).filter(it -> mayRead(state, it)).isPresent())
         .toList();
   }
 
@@ -71,20 +69,18 @@ final class LogTargets {
 
   private List<Service> named(ClusterState state) {
     return state.services().values().stream()
-        .filter(
-            service ->
-                names.contains(SavedLogs.ALL)
-                    || names.contains(SavedLogs.service(service.name()))
-                    || (!service.stack().isEmpty() && names.contains(STACK + service.stack())))
+        .filter(service ->
+            names.contains(SavedLogs.ALL)
+                || names.contains(SavedLogs.service(service.name()))
+                || (!service.stack().isEmpty() && names.contains(STACK + service.stack())))
         .filter(service -> mayRead(state, service))
         .toList();
   }
 
   private boolean mayRead(ClusterState state, Service service) {
     return caller.limited().stream()
-        .allMatch(
-            user ->
-                user.grants().hasStack(Owners.stackOf(service.spec()))
-                    && RunOutput.refusal(user, state, service).isEmpty());
+        .allMatch(user ->
+            user.grants().hasStack(Owners.stackOf(service.spec()))
+                && RunOutput.refusal(user, state, service).isEmpty());
   }
 }

@@ -66,18 +66,16 @@ final class NodeLog {
     var _ =
         calls
             .call(nodeId, request, LIMIT)
-            .whenComplete(
-                (response, failure) ->
-                    Thread.ofVirtual()
-                        .name("skep-node-log")
-                        .start(
-                            () -> {
-                              if (failure == null) {
-                                copy(response, isBack);
-                              } else {
-                                broken(NodeRequests.reason(failure));
-                              }
-                            }));
+            .whenComplete((response, failure) ->
+                Thread.ofVirtual()
+                    .name("skep-node-log")
+                    .start(() -> {
+                      if (failure == null) {
+                        copy(response, isBack);
+                      } else {
+                        broken(NodeRequests.reason(failure));
+                      }
+                    }));
   }
 
   private void copy(ApiResponse response, boolean isBack) {

@@ -49,20 +49,18 @@ public final class SavedLogEndpoints {
   private static CompletableFuture<ApiResponse> askAll(ManagerAccess manager, Call call) {
     var selector =
         LogSelector.of(call)
-            .orElseThrow(
-                () ->
-                    new ControlException(
-                        ControlException.Kind.INVALID,
-                        "the parameter `saved` must name services or stacks, or be *"));
+            .orElseThrow(() ->
+                new ControlException(
+                    ControlException.Kind.INVALID,
+                    "the parameter `saved` must name services or stacks, or be *"));
     boolean purges = call.request().method().equals("DELETE") && !call.flag("dryRun");
     var all =
         manager.state().nodes().values().stream()
             .map(node -> ask(manager, node, selector, purges))
             .toList();
     return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-        .thenApply(
-            _ ->
-                ApiResponse.json(200, all.stream().flatMap(rows -> rows.join().stream()).toList()));
+        .thenApply(_ ->
+            ApiResponse.json(200, all.stream().flatMap(rows -> rows.join().stream()).toList()));
   }
 
   private static CompletableFuture<List<SavedLogs>> ask(
@@ -78,16 +76,13 @@ public final class SavedLogEndpoints {
     return manager
         .nodeCalls()
         .call(node.id(), request, RequestLimits.ON_LEADER)
-        .thenApply(
-            response ->
-                response.status() != 200
-                    ? missing(node, ErrorBody.parse(response.status(), response.text()).message())
-                    : ModelJson.readList(SavedLogs.class, response.text()).stream()
-                        .map(
-                            row ->
-                                new SavedLogs(
-                                    node.name(), row.service(), row.logs(), row.bytes(), ""))
-                        .toList())
+        .thenApply(response ->
+            response.status() != 200
+                ? missing(node, ErrorBody.parse(response.status(), response.text()).message())
+                : ModelJson.readList(SavedLogs.class, response.text()).stream()
+                    .map(row ->
+                        new SavedLogs(node.name(), row.service(), row.logs(), row.bytes(), ""))
+                    .toList())
         .exceptionally(failure -> missing(node, NodeRequests.reason(failure)));
   }
 

@@ -85,13 +85,11 @@ public final class NetworkEndpoints {
         200,
         all(state)
             .filter(network -> filters.match(Network.KIND, network, network.labels()))
-            .filter(
-                network ->
-                    filters
-                        .of(USED)
-                        .map(
-                            wanted -> wanted.contains(String.valueOf(!used.contains(network.id()))))
-                        .orElse(true))
+            .filter(network ->
+                filters
+                    .of(USED)
+                    .map(wanted -> wanted.contains(String.valueOf(!used.contains(network.id()))))
+                    .orElse(true))
             .map(network -> shown(state, network, false))
             .toList());
   }
@@ -174,19 +172,17 @@ public final class NetworkEndpoints {
     for (var network : unused) {
       var request = new ControlRequest.Remove(Network.KIND, network.id());
       result =
-          result.thenCompose(
-              names ->
-                  writes
-                      .manager()
-                      .submit(
-                          call.requestId() + network.id(),
-                          request,
-                          Optional.of(call.author(writes.manager())))
-                      .thenApply(
-                          _ -> {
-                            names.add(network.name());
-                            return names;
-                          }));
+          result.thenCompose(names ->
+              writes
+                  .manager()
+                  .submit(
+                      call.requestId() + network.id(),
+                      request,
+                      Optional.of(call.author(writes.manager())))
+                  .thenApply(_ -> {
+                    names.add(network.name());
+                    return names;
+                  }));
     }
     return result.thenApply(names -> ApiResponse.json(200, new NetworksPruned(names)));
   }
@@ -219,21 +215,20 @@ public final class NetworkEndpoints {
 
   private static CompletableFuture<ApiResponse> done(
       NodeControl node, Call call, CompletableFuture<Void> change) {
-    return change.handle(
-        (_, failure) -> {
-          if (failure == null) {
-            return ApiResponse.empty(200);
-          }
-          if (!(Failures.unwrap(failure) instanceof EngineException refusal)) {
-            throw new CompletionException(failure);
-          }
-          var text = String.valueOf(refusal.getMessage());
-          return switch (refusal.kind()) {
-            case NOT_FOUND -> notHere(node, call.id(), text);
-            case REFUSED -> ApiResponse.error(403, text);
-            case UNREACHABLE -> ApiResponse.error(503, text);
-          };
-        });
+    return change.handle((_, failure) -> {
+      if (failure == null) {
+        return ApiResponse.empty(200);
+      }
+      if (!(Failures.unwrap(failure) instanceof EngineException refusal)) {
+        throw new CompletionException(failure);
+      }
+      var text = String.valueOf(refusal.getMessage());
+      return switch (refusal.kind()) {
+        case NOT_FOUND -> notHere(node, call.id(), text);
+        case REFUSED -> ApiResponse.error(403, text);
+        case UNREACHABLE -> ApiResponse.error(503, text);
+      };
+    });
   }
 
   /// A node has the networks that its tasks are in, and all attachable ones.
@@ -295,10 +290,9 @@ public final class NetworkEndpoints {
     var peers =
         network.members().keySet().stream()
             .flatMap(id -> table.node(id).stream())
-            .map(
-                node ->
-                    new NetworkRequests.Peer(
-                        state.node(node.id()).orElseThrow().name(), node.address()))
+            .map(node ->
+                new NetworkRequests.Peer(
+                    state.node(node.id()).orElseThrow().name(), node.address()))
             .toList();
     return new NetworkResource(
         network.name(),
@@ -333,12 +327,11 @@ public final class NetworkEndpoints {
       if (network.spec().isAttachable()) {
         network
             .members()
-            .forEach(
-                (id, member) ->
-                    state
-                        .node(id)
-                        .filter(_ -> number < member.legs().size())
-                        .ifPresent(node -> resolvers.put(node.name(), member.legs().get(number))));
+            .forEach((id, member) ->
+                state
+                    .node(id)
+                    .filter(_ -> number < member.legs().size())
+                    .ifPresent(node -> resolvers.put(node.name(), member.legs().get(number))));
       }
       subnets.add(new IpamSubnet(config.subnet(), config.range(), config.gateway(), resolvers));
     }
@@ -352,20 +345,19 @@ public final class NetworkEndpoints {
         table.network(network.id()).map(OverlayNetwork::services).orElse(List.of())) {
       var tasks =
           service.tasks().stream()
-              .map(
-                  task -> {
-                    var info = new TreeMap<String, String>();
-                    state
-                        .task(task.id())
-                        .flatMap(Task::nodeId)
-                        .flatMap(table::node)
-                        .ifPresent(node -> info.put("Host IP", node.address()));
-                    return new TaskInfo(
-                        "%s.%s.%s".formatted(service.name(), task.slot(), task.id()),
-                        task.id(),
-                        String.join(" ", task.ips()),
-                        info);
-                  })
+              .map(task -> {
+                var info = new TreeMap<String, String>();
+                state
+                    .task(task.id())
+                    .flatMap(Task::nodeId)
+                    .flatMap(table::node)
+                    .ifPresent(node -> info.put("Host IP", node.address()));
+                return new TaskInfo(
+                    "%s.%s.%s".formatted(service.name(), task.slot(), task.id()),
+                    task.id(),
+                    String.join(" ", task.ips()),
+                    info);
+              })
               .toList();
       services.put(
           service.name(),

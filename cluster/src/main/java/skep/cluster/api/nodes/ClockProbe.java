@@ -40,13 +40,12 @@ public final class ClockProbe {
     return manager
         .nodeCalls()
         .call(node.id(), NodeRequests.get(PATH, new TreeMap<>()), TIMEOUT)
-        .thenApply(
-            response -> {
-              // A time between the request and the response is no skew, so delays blame no clock.
-              long time = Long.parseLong(response.text().strip());
-              long skew = time - Math.clamp(time, sent, Math.max(sent, clock.millis()));
-              return PROBE.result(Result.OK, Long.toString(skew));
-            })
+        .thenApply(response -> {
+          // A time between the request and the response is no skew, so delays blame no clock.
+          long time = Long.parseLong(response.text().strip());
+          long skew = time - Math.clamp(time, sent, Math.max(sent, clock.millis()));
+          return PROBE.result(Result.OK, Long.toString(skew));
+        })
         .exceptionally(e -> PROBE.result(Result.NOT_RUN, NodeRequests.reason(e)));
   }
 }

@@ -63,11 +63,10 @@ public final class DiskEndpoints {
     return manager
         .nodeCalls()
         .call(node.id(), NodeRequests.get(NodeDisks.LOCAL_PATH, new TreeMap<>()), TIMEOUT)
-        .thenApply(
-            response ->
-                response.status() == 200
-                    ? ModelJson.read(NodeDisks.class, response.text())
-                    : NodeDisks.missing(JsonText.read(response.text()).get("message").text()))
+        .thenApply(response ->
+            response.status() == 200
+                ? ModelJson.read(NodeDisks.class, response.text())
+                : NodeDisks.missing(JsonText.read(response.text()).get("message").text()))
         .exceptionally(failure -> NodeDisks.missing(NodeRequests.reason(failure)));
   }
 }

@@ -18,11 +18,9 @@ public final class HostEndpoints {
             "GET",
             HostList.PATH,
             WorkerAccess.FULL,
-            new Answerer.Read(
-                (reads, _) ->
-                    ApiResponse.json(
-                        200,
-                        reads.state().object(HostList.KIND, HostList.ID).orElse(HostList.EMPTY)))),
+            new Answerer.Read((reads, _) ->
+                ApiResponse.json(
+                    200, reads.state().object(HostList.KIND, HostList.ID).orElse(HostList.EMPTY)))),
         Route.write(
             "POST",
             HostList.PATH,

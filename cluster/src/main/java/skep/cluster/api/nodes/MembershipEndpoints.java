@@ -79,17 +79,16 @@ public record MembershipEndpoints(NodeControl node, String version) {
             ? ApiResponse.empty(200)
             : ApiResponse.plain(200, "OK");
     return node.info()
-        .thenApply(
-            info ->
-                withManagerHeaders(response)
-                    .withHeader("Api-Version", ApiVersion.NEWEST)
-                    .withHeader("Ostype", "linux")
-                    .withHeader("Docker-Experimental", "false")
-                    .withHeader("Builder-Version", "2")
-                    .withHeader("Swarm", swarmHeader(info))
-                    .withHeader("Server", "skep/" + version)
-                    .withHeader("Cache-Control", "no-cache, no-store, must-revalidate")
-                    .withHeader("Pragma", "no-cache"));
+        .thenApply(info ->
+            withManagerHeaders(response)
+                .withHeader("Api-Version", ApiVersion.NEWEST)
+                .withHeader("Ostype", "linux")
+                .withHeader("Docker-Experimental", "false")
+                .withHeader("Builder-Version", "2")
+                .withHeader("Swarm", swarmHeader(info))
+                .withHeader("Server", "skep/" + version)
+                .withHeader("Cache-Control", "no-cache, no-store, must-revalidate")
+                .withHeader("Pragma", "no-cache"));
   }
 
   /// With these headers, a client chooses among the managers of its context. An election counts as
@@ -117,16 +116,15 @@ public record MembershipEndpoints(NodeControl node, String version) {
 
   private CompletableFuture<ApiResponse> daemonVersion() {
     return node.info()
-        .thenApply(
-            info ->
-                ApiResponse.json(
-                    200,
-                    new DaemonVersion(
-                        version,
-                        ApiVersion.NEWEST,
-                        ApiVersion.OLDEST,
-                        info.description().platform().os(),
-                        info.description().platform().architecture())));
+        .thenApply(info ->
+            ApiResponse.json(
+                200,
+                new DaemonVersion(
+                    version,
+                    ApiVersion.NEWEST,
+                    ApiVersion.OLDEST,
+                    info.description().platform().os(),
+                    info.description().platform().architecture())));
   }
 
   private CompletableFuture<ApiResponse> info(Call call) {
@@ -177,11 +175,10 @@ public record MembershipEndpoints(NodeControl node, String version) {
       return dryRun(new NodeControl.Step.Leave(call.flag("force")));
     }
     return node.leave(call.flag("force"))
-        .thenApply(
-            aside ->
-                aside.isEmpty()
-                    ? ApiResponse.empty(200)
-                    : ApiResponse.rawJson(200, ModelJson.write(aside)));
+        .thenApply(aside ->
+            aside.isEmpty()
+                ? ApiResponse.empty(200)
+                : ApiResponse.rawJson(200, ModelJson.write(aside)));
   }
 
   private CompletableFuture<ApiResponse> survey() {
@@ -301,11 +298,10 @@ public record MembershipEndpoints(NodeControl node, String version) {
     var state = node.manager().filter(_ -> info.controlAvailable()).map(ManagerAccess::state);
     int managers =
         state
-            .map(
-                s ->
-                    s.nodes().values().stream()
-                        .filter(n -> n.spec().role() == NodeRole.MANAGER)
-                        .count())
+            .map(s ->
+                s.nodes().values().stream()
+                    .filter(n -> n.spec().role() == NodeRole.MANAGER)
+                    .count())
             .orElse(0L)
             .intValue();
     Optional<Cluster> cluster =

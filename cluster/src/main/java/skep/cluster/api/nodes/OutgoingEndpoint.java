@@ -54,9 +54,8 @@ public record OutgoingEndpoint(PeerCalls peers, Executor executor) {
 
   private CompletableFuture<List<OutgoingCheck>> test(String node, OutgoingTarget target) {
     return CompletableFuture.supplyAsync(target::test, executor)
-        .thenApply(
-            problem ->
-                List.of(new OutgoingCheck(node, target.name(), target.url(), true, problem)));
+        .thenApply(problem ->
+            List.of(new OutgoingCheck(node, target.name(), target.url(), true, problem)));
   }
 
   private CompletableFuture<List<OutgoingCheck>> ask(Node node, List<OutgoingTarget> targets) {
@@ -64,14 +63,12 @@ public record OutgoingEndpoint(PeerCalls peers, Executor executor) {
     var request = new ApiRequest("GET", PATH, query, new TreeMap<>(), "", new Origin.Local());
     return peers
         .call(node.managerStatus().orElseThrow().addr(), ForwardLimit.last(request), PEER_TIMEOUT)
-        .thenApply(
-            response ->
-                switch (response.status()) {
-                  case 200 -> ModelJson.readList(OutgoingCheck.class, response.text());
-                  case 404 -> untested(node, targets, "it runs an older version of skep");
-                  default ->
-                      untested(node, targets, "it responds with status " + response.status());
-                })
+        .thenApply(response ->
+            switch (response.status()) {
+              case 200 -> ModelJson.readList(OutgoingCheck.class, response.text());
+              case 404 -> untested(node, targets, "it runs an older version of skep");
+              default -> untested(node, targets, "it responds with status " + response.status());
+            })
         .exceptionally(_ -> untested(node, targets, "it does not respond"));
   }
 

@@ -85,15 +85,9 @@ final class ProbePlan {
     int swarmPort = Integer.parseInt(address.substring(colon + 1));
     return Stream.of(swarmPort, swarmPort + RAFT_PORT_OFFSET)
         .limit(node.managerStatus().isPresent() ? 2 : 1)
-        .map(
-            port ->
-                new Probe(
-                    Probe.MANAGER,
-                    peer.name(),
-                    port + "/tcp",
-                    address.substring(0, colon),
-                    port,
-                    0));
+        .map(port ->
+            new Probe(
+                Probe.MANAGER, peer.name(), port + "/tcp", address.substring(0, colon), port, 0));
   }
 
   /// Networks between two nodes share their path, unless only one of them is encrypted.
@@ -129,10 +123,8 @@ final class ProbePlan {
   private static Stream<Probe> name(Node node, OverlayNetwork network) {
     return network.services().stream()
         .filter(service -> !service.tasks().isEmpty())
-        .map(
-            service ->
-                new Probe(
-                    Probe.NAME, node.name(), service.name(), leg(network, node), DNS_PORT, 0));
+        .map(service ->
+            new Probe(Probe.NAME, node.name(), service.name(), leg(network, node), DNS_PORT, 0));
   }
 
   /// Returns the probes of published ports. Skips ports with a reported fault, ports of another
@@ -158,21 +150,19 @@ final class ProbePlan {
     return Stream.concat(
             ingress.routes().stream()
                 .filter(route -> route.published().protocol().equals("tcp"))
-                .flatMap(
-                    route ->
-                        task(
-                            node,
-                            next,
-                            route.serviceName() + ":" + route.targetPort(),
-                            route.backends())),
+                .flatMap(route ->
+                    task(
+                        node,
+                        next,
+                        route.serviceName() + ":" + route.targetPort(),
+                        route.backends())),
             ingress.httpRoutes().stream()
-                .flatMap(
-                    route ->
-                        task(
-                            node,
-                            next,
-                            route.serviceName() + ":" + route.spec().targetPort(),
-                            route.backends())))
+                .flatMap(route ->
+                    task(
+                        node,
+                        next,
+                        route.serviceName() + ":" + route.spec().targetPort(),
+                        route.backends())))
         .distinct();
   }
 
@@ -180,15 +170,14 @@ final class ProbePlan {
     return backends.stream()
         .filter(backend -> backend.isOn(next.id()))
         .limit(1)
-        .map(
-            backend ->
-                new Probe(
-                    Probe.TASK,
-                    next.name(),
-                    subject,
-                    backend.addressFrom(node.id()),
-                    backend.portFrom(node.id()),
-                    0));
+        .map(backend ->
+            new Probe(
+                Probe.TASK,
+                next.name(),
+                subject,
+                backend.addressFrom(node.id()),
+                backend.portFrom(node.id()),
+                0));
   }
 
   /// Tasks without a network are in Docker's default one.
@@ -198,9 +187,8 @@ final class ProbePlan {
         own.stream()
             .map(OverlayNetwork::settings)
             .filter(network -> !network.isInternal())
-            .map(
-                network ->
-                    new Probe(Probe.EGRESS, node.name(), network.name(), network.bridge(), 0, 0)));
+            .map(network ->
+                new Probe(Probe.EGRESS, node.name(), network.name(), network.bridge(), 0, 0)));
   }
 
   /// The node's own IPv4 address in a network; empty if it is not a member.

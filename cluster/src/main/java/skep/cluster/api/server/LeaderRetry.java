@@ -35,13 +35,12 @@ record LeaderRetry(Duration timeout) {
       Supplier<CompletableFuture<ApiResponse>> attempt, long deadline) {
     return attempt
         .get()
-        .thenCompose(
-            response ->
-                refusal(response).equals(Optional.of(Kind.NO_LEADER))
-                        && System.nanoTime() - deadline < 0
-                    ? CompletableFuture.runAsync(() -> {}, PAUSE)
-                        .thenCompose(_ -> awaitLeader(attempt, deadline))
-                    : CompletableFuture.completedFuture(response));
+        .thenCompose(response ->
+            refusal(response).equals(Optional.of(Kind.NO_LEADER))
+                    && System.nanoTime() - deadline < 0
+                ? CompletableFuture.runAsync(() -> {}, PAUSE)
+                    .thenCompose(_ -> awaitLeader(attempt, deadline))
+                : CompletableFuture.completedFuture(response));
   }
 
   /// The kind of a refusal; empty for any other response.
@@ -64,18 +63,17 @@ record LeaderRetry(Duration timeout) {
       Supplier<CompletableFuture<ApiResponse>> attempt, long deadline, Optional<ApiResponse> lost) {
     return attempt
         .get()
-        .thenCompose(
-            response -> {
-              var kind = refusal(response);
-              boolean isLost = kind.filter(Kind.OUTCOME_UNKNOWN::equals).isPresent();
-              boolean isElecting = kind.filter(Kind.NO_LEADER::equals).isPresent();
-              var unknown = isLost ? Optional.of(response) : lost;
-              if ((isLost || isElecting) && System.nanoTime() - deadline < 0) {
-                return CompletableFuture.runAsync(() -> {}, PAUSE)
-                    .thenCompose(_ -> keepTrying(attempt, deadline, unknown));
-              }
-              return CompletableFuture.completedFuture(last(response, unknown));
-            });
+        .thenCompose(response -> {
+          var kind = refusal(response);
+          boolean isLost = kind.filter(Kind.OUTCOME_UNKNOWN::equals).isPresent();
+          boolean isElecting = kind.filter(Kind.NO_LEADER::equals).isPresent();
+          var unknown = isLost ? Optional.of(response) : lost;
+          if ((isLost || isElecting) && System.nanoTime() - deadline < 0) {
+            return CompletableFuture.runAsync(() -> {}, PAUSE)
+                .thenCompose(_ -> keepTrying(attempt, deadline, unknown));
+          }
+          return CompletableFuture.completedFuture(last(response, unknown));
+        });
   }
 
   /// A refusal after an attempt whose response was lost does not tell the result of that attempt.
@@ -94,9 +92,8 @@ record LeaderRetry(Duration timeout) {
           FORBIDDEN,
           NOT_IN_SWARM ->
           lost.map(LeaderRetry::unknown)
-              .orElseGet(
-                  () ->
-                      kind.get() == Kind.NO_LEADER ? ApiResponse.refused(noElection()) : response);
+              .orElseGet(() ->
+                  kind.get() == Kind.NO_LEADER ? ApiResponse.refused(noElection()) : response);
       case INVALID,
           NOT_FOUND,
           EXISTS,

@@ -158,10 +158,8 @@ record ReadFilter(Caller caller, Audience audience) {
   private Value progress(Value update) {
     var deployments =
         update.get("Deployments").items().stream()
-            .filter(
-                each ->
-                    audience == Audience.USER
-                        && caller.has(UserRole.VIEW, each.get("Stack").text()))
+            .filter(each ->
+                audience == Audience.USER && caller.has(UserRole.VIEW, each.get("Stack").text()))
             .toList();
     return update
         .with("Deployments", new Value.Items(deployments))

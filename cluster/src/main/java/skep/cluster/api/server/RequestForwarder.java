@@ -44,11 +44,10 @@ record RequestForwarder(PeerCalls peers, ManagerReports reports) {
   CompletableFuture<ApiResponse> toAnyManager(List<String> addresses, ApiRequest request) {
     var next = ForwardLimit.next(request);
     return found(addresses)
-        .thenCompose(
-            found ->
-                peers
-                    .call(found, next, RESPONSE_TIMEOUT)
-                    .exceptionallyCompose(RequestForwarder::retried));
+        .thenCompose(found ->
+            peers
+                .call(found, next, RESPONSE_TIMEOUT)
+                .exceptionallyCompose(RequestForwarder::retried));
   }
 
   /// Gives up on the leader when this manager does, because an unreachable leader never answers.
@@ -69,20 +68,19 @@ record RequestForwarder(PeerCalls peers, ManagerReports reports) {
 
   private static void watch(
       ManagerAccess here, String leaderId, CompletableFuture<ApiResponse> response) {
-    LEADER_CHECK.execute(
-        () -> {
-          if (response.isDone()) {
-            return;
-          }
-          if (here.group().leader().filter(leaderId::equals).isPresent()) {
-            watch(here, leaderId, response);
-          } else if (here.group().member(leaderId).filter(GroupView.Member::isLinked).isPresent()) {
-            // It no longer leads but is reachable, so it can report the result itself.
-            LAST_WORD.execute(() -> lost(response));
-          } else {
-            lost(response);
-          }
-        });
+    LEADER_CHECK.execute(() -> {
+      if (response.isDone()) {
+        return;
+      }
+      if (here.group().leader().filter(leaderId::equals).isPresent()) {
+        watch(here, leaderId, response);
+      } else if (here.group().member(leaderId).filter(GroupView.Member::isLinked).isPresent()) {
+        // It no longer leads but is reachable, so it can report the result itself.
+        LAST_WORD.execute(() -> lost(response));
+      } else {
+        lost(response);
+      }
+    });
   }
 
   private static void lost(CompletableFuture<ApiResponse> response) {

@@ -153,11 +153,10 @@ public final class SwarmApi {
   public CompletableFuture<Optional<ManagerReport>> reportOf(String address) {
     return reports
         .ask(address, RequestLimits.PROMPT)
-        .thenApply(
-            reply ->
-                reply instanceof ManagerReports.Reply.Reported it
-                    ? Optional.of(it.report())
-                    : Optional.empty());
+        .thenApply(reply ->
+            reply instanceof ManagerReports.Reply.Reported it
+                ? Optional.of(it.report())
+                : Optional.empty());
   }
 
   /// Empty on a worker.
@@ -268,11 +267,10 @@ public final class SwarmApi {
       // Any other manager has better data.
       return fromManagers(answerer, call, info)
           .exceptionally(SwarmApi::failed)
-          .thenCompose(
-              response ->
-                  LeaderRetry.refusal(response).filter(Kind.NO_MANAGER::equals).isPresent()
-                      ? guarded(() -> fromHere(answerer, call, info, here))
-                      : done(response));
+          .thenCompose(response ->
+              LeaderRetry.refusal(response).filter(Kind.NO_MANAGER::equals).isPresent()
+                  ? guarded(() -> fromHere(answerer, call, info, here))
+                  : done(response));
     }
     var refusal =
         WorkerRules.refusal(route, call, here.state())
@@ -357,12 +355,11 @@ public final class SwarmApi {
             ? forwarder.toAnyManager(addresses, request)
             : retried(call, () -> forwarder.toAnyManager(addresses, request));
     return answerer instanceof Answerer.Status
-        ? result.thenApply(
-            response ->
-                LeaderRetry.refusal(response).filter(Kind.NO_MANAGER::equals).isPresent()
-                    ? status.unreachable(
-                        info, ErrorBody.parse(response.status(), response.text()).message())
-                    : status.remembered(response))
+        ? result.thenApply(response ->
+            LeaderRetry.refusal(response).filter(Kind.NO_MANAGER::equals).isPresent()
+                ? status.unreachable(
+                    info, ErrorBody.parse(response.status(), response.text()).message())
+                : status.remembered(response))
         : result;
   }
 
@@ -483,10 +480,9 @@ public final class SwarmApi {
     long steady =
         group.members().stream()
             .filter(GroupView.Member::voter)
-            .filter(
-                it ->
-                    it.id().equals(group.self())
-                        || linked.getOrDefault(it.id(), 0L) >= ELECTION_LIMIT.toMillis())
+            .filter(it ->
+                it.id().equals(group.self())
+                    || linked.getOrDefault(it.id(), 0L) >= ELECTION_LIMIT.toMillis())
             .count();
     return group.leaderless().compareTo(ELECTION_LIMIT) >= 0
         && steady >= Math.max(2, group.quorum().needed());

@@ -53,21 +53,19 @@ public final class RevisionEndpoints {
             "GET",
             path + "/rollback",
             WorkerAccess.FULL,
-            new Answerer.Leader(
-                (manager, call) ->
-                    ClusterWrites.limited(manager.preview(call, request(call, isStack, 0)))
-                        .thenApply(preview -> ApiResponse.rawJson(200, preview.result())))),
+            new Answerer.Leader((manager, call) ->
+                ClusterWrites.limited(manager.preview(call, request(call, isStack, 0)))
+                    .thenApply(preview -> ApiResponse.rawJson(200, preview.result())))),
         Route.write(
             "POST",
             path + "/rollback",
             (writes, call) ->
                 RollbackBlame.read(writes.manager(), call.id(), isStack)
-                    .thenCompose(
-                        blamedAt ->
-                            writes.submit(
-                                call,
-                                request(call, isStack, blamedAt),
-                                json -> ApiResponse.rawJson(200, json)))));
+                    .thenCompose(blamedAt ->
+                        writes.submit(
+                            call,
+                            request(call, isStack, blamedAt),
+                            json -> ApiResponse.rawJson(200, json)))));
   }
 
   private static ApiResponse list(ClusterReads reads, Call call, boolean isStack) {
@@ -80,22 +78,21 @@ public final class RevisionEndpoints {
     return ApiResponse.json(
         200,
         numbers.stream()
-            .map(
-                number ->
-                    new RevisionInfo(
-                        number,
-                        history.time(number),
-                        showsTexts
-                            ? history.changes(number)
-                            : history.changes(
-                                number,
-                                (old, now) -> ChangeRecorder.difference(reads.state(), old, now)),
-                        history.source(number),
-                        history.rollbackTarget(number),
-                        deployments.reversed().stream()
-                            .filter(deployment -> deployment.revision() == number)
-                            .findFirst(),
-                        states.stream().skip(numbers.indexOf(number)).findFirst()))
+            .map(number ->
+                new RevisionInfo(
+                    number,
+                    history.time(number),
+                    showsTexts
+                        ? history.changes(number)
+                        : history.changes(
+                            number,
+                            (old, now) -> ChangeRecorder.difference(reads.state(), old, now)),
+                    history.source(number),
+                    history.rollbackTarget(number),
+                    deployments.reversed().stream()
+                        .filter(deployment -> deployment.revision() == number)
+                        .findFirst(),
+                    states.stream().skip(numbers.indexOf(number)).findFirst()))
             .toList());
   }
 

@@ -27,23 +27,17 @@ final class RollbackBlame {
     var project =
         state.services().values().stream()
             .filter(it -> stack.isEmpty() ? it.name().equals(single) : it.stack().equals(stack))
-            .map(
-                service -> {
-                  var tasks = state.tasksOfService(service.id()).values();
-                  return ServiceHealth.of(
-                      service, TaskHealth.of(tasks, state::node), state::node, now);
-                })
+            .map(service -> {
+              var tasks = state.tasksOfService(service.id()).values();
+              return ServiceHealth.of(service, TaskHealth.of(tasks, state::node), state::node, now);
+            })
             .toList();
     return LeaderReports.read(manager, now)
-        .thenApply(
-            reports ->
-                ProblemList.of(project, state.nodes().values(), List.of(), reports, now).stream()
-                    .filter(Problem::isFixedByRollback)
-                    .anyMatch(
-                        it ->
-                            isStack
-                                || it.name().equals(single)
-                                || it.subject() != Problem.Subject.SERVICE))
+        .thenApply(reports ->
+            ProblemList.of(project, state.nodes().values(), List.of(), reports, now).stream()
+                .filter(Problem::isFixedByRollback)
+                .anyMatch(it ->
+                    isStack || it.name().equals(single) || it.subject() != Problem.Subject.SERVICE))
         .exceptionally(_ -> false)
         .thenApply(isBlamed -> isBlamed ? state.revision() : 0);
   }

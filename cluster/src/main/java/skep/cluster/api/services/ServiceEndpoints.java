@@ -65,10 +65,9 @@ public final class ServiceEndpoints {
     writes.manager().state().socketAccess().warning(spec).ifPresent(warnings::add);
     var service = Service.created("new", writes.manager().asOf(), spec, ClusterObject.Version.NONE);
     return withDataWarnings(writes, call, service, warnings)
-        .thenCompose(
-            all ->
-                writes.submit(
-                    call, request, all, id -> ApiResponse.json(201, new ServiceCreated(id, all))));
+        .thenCompose(all ->
+            writes.submit(
+                call, request, all, id -> ApiResponse.json(201, new ServiceCreated(id, all))));
   }
 
   /// Docker's clients get all warnings here; skep's commands ask for some when the tasks run.
@@ -116,25 +115,24 @@ public final class ServiceEndpoints {
       List<String> warnings) {
     var before = writes.manager().state();
     return withDataWarnings(writes, call, service.withSpec(request.spec()), warnings)
-        .thenCompose(
-            all ->
-                writes.submit(
-                    call,
-                    request,
-                    all,
-                    id -> {
-                      var after = writes.manager().state();
-                      var written = after.service(id).map(Service::specVersion);
-                      var told = new ArrayList<>(all);
-                      if (request.blamedAt() > 0) {
-                        BadReleases.newMark(before, after, service).ifPresent(told::add);
-                      }
-                      return ApiResponse.json(
-                          200,
-                          call.isForDocker()
-                              ? new ServiceUpdated(told, Optional.empty())
-                              : new ServiceUpdated(told, written));
-                    }));
+        .thenCompose(all ->
+            writes.submit(
+                call,
+                request,
+                all,
+                id -> {
+                  var after = writes.manager().state();
+                  var written = after.service(id).map(Service::specVersion);
+                  var told = new ArrayList<>(all);
+                  if (request.blamedAt() > 0) {
+                    BadReleases.newMark(before, after, service).ifPresent(told::add);
+                  }
+                  return ApiResponse.json(
+                      200,
+                      call.isForDocker()
+                          ? new ServiceUpdated(told, Optional.empty())
+                          : new ServiceUpdated(told, written));
+                }));
   }
 
   private static boolean isRollback(Call call) {
@@ -160,10 +158,9 @@ public final class ServiceEndpoints {
   private static ServiceSpec previousSpec(Service service, String name) {
     return service
         .previousSpec()
-        .orElseThrow(
-            () ->
-                ControlException.rpc(
-                    Kind.PRECONDITION, "service %s does not have a previous spec".formatted(name)));
+        .orElseThrow(() ->
+            ControlException.rpc(
+                Kind.PRECONDITION, "service %s does not have a previous spec".formatted(name)));
   }
 
   private static ApiResponse list(ClusterReads reads, Call call) {

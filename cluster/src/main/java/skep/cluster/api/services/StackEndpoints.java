@@ -161,9 +161,8 @@ public final class StackEndpoints {
             : call.request()
                 .query("as")
                 .map(name -> DeployerInputs.rightsOf(state, name, call.id()))
-                .flatMap(
-                    user ->
-                        AccessRules.foreseeShaped(user, state, specs, built, call.flag("whole")));
+                .flatMap(user ->
+                    AccessRules.foreseeShaped(user, state, specs, built, call.flag("whole")));
     if (refusal.isPresent()) {
       throw new ControlException(ControlException.Kind.FORBIDDEN, refusal.get());
     }

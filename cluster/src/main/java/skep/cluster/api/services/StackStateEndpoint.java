@@ -56,27 +56,23 @@ public final class StackStateEndpoint {
     var plain = request.withQuery(new TreeMap<>());
     return router
         .apply(plain)
-        .thenCompose(
-            state -> {
-              if (state.status() != 200) {
-                return CompletableFuture.completedFuture(state);
-              }
-              var bodies = new ConcurrentSkipListMap<String, String>();
-              var pending =
-                  reads.stream()
-                      .map(
-                          read ->
-                              router
-                                  .apply(request(plain, read, stack.get()))
-                                  .thenAccept(
-                                      response ->
-                                          text(response)
-                                              .ifPresent(body -> bodies.put(read.name(), body))))
-                      .toArray(CompletableFuture<?>[]::new);
-              return CompletableFuture.allOf(pending)
-                  .completeOnTimeout(null, READ_SECONDS, TimeUnit.SECONDS)
-                  .thenApply(_ -> joined(state, new TreeMap<>(bodies)));
-            });
+        .thenCompose(state -> {
+          if (state.status() != 200) {
+            return CompletableFuture.completedFuture(state);
+          }
+          var bodies = new ConcurrentSkipListMap<String, String>();
+          var pending =
+              reads.stream()
+                  .map(read ->
+                      router
+                          .apply(request(plain, read, stack.get()))
+                          .thenAccept(response ->
+                              text(response).ifPresent(body -> bodies.put(read.name(), body))))
+                  .toArray(CompletableFuture<?>[]::new);
+          return CompletableFuture.allOf(pending)
+              .completeOnTimeout(null, READ_SECONDS, TimeUnit.SECONDS)
+              .thenApply(_ -> joined(state, new TreeMap<>(bodies)));
+        });
   }
 
   private static ApiRequest request(ApiRequest plain, StackRead read, String stack) {

@@ -43,13 +43,12 @@ public record EventEndpoints(InstantSource clock) {
     var response =
         log.since(since, call.flag("bookmarks"))
             .map(ApiResponse::lines)
-            .orElseGet(
-                () ->
-                    ApiResponse.error(
-                        410,
-                        "changes since revision %d are no longer kept".formatted(since),
-                        "read the objects again, then ask for changes since the `Skep-Revision` of"
-                            + " that answer"));
+            .orElseGet(() ->
+                ApiResponse.error(
+                    410,
+                    "changes since revision %d are no longer kept".formatted(since),
+                    "read the objects again, then ask for changes since the `Skep-Revision` of"
+                        + " that answer"));
     return CompletableFuture.completedFuture(
         response.withHeader("Skep-Source", Managers.hostname(manager)));
   }

@@ -85,15 +85,14 @@ public final class HistoryEndpoints {
         .findFirst()
         .or(() -> state.service(given))
         .map(ClusterObject::name)
-        .orElseThrow(
-            () ->
-                new ControlException(
-                    Kind.NOT_FOUND,
-                    "no stack, service or node is called %s, now or in the history"
-                        .formatted(Limits.shortened(given)),
-                    ClosestWord.of(given, known)
-                        .map(close -> "did you mean " + close + "?")
-                        .orElse("`skep changes` shows everything")));
+        .orElseThrow(() ->
+            new ControlException(
+                Kind.NOT_FOUND,
+                "no stack, service or node is called %s, now or in the history"
+                    .formatted(Limits.shortened(given)),
+                ClosestWord.of(given, known)
+                    .map(close -> "did you mean " + close + "?")
+                    .orElse("`skep changes` shows everything")));
   }
 
   private static int limit(Call call) {

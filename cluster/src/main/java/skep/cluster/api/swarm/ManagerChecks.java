@@ -45,25 +45,23 @@ public record ManagerChecks(PeerCalls peers) {
       }
     }
     return CompletableFuture.allOf(checks.values().toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            _ -> {
-              var problems = new TreeMap<String, String>();
-              checks.forEach((id, check) -> check.join().ifPresent(why -> problems.put(id, why)));
-              // The requests to the others were this manager's, so they may have failed with it.
-              return problems.containsKey(status.self())
-                  ? problems.subMap(status.self(), true, status.self(), true)
-                  : problems;
-            });
+        .thenApply(_ -> {
+          var problems = new TreeMap<String, String>();
+          checks.forEach((id, check) -> check.join().ifPresent(why -> problems.put(id, why)));
+          // The requests to the others were this manager's, so they may have failed with it.
+          return problems.containsKey(status.self())
+              ? problems.subMap(status.self(), true, status.self(), true)
+              : problems;
+        });
   }
 
   /// Tries twice, because one failure may be a change of leader or of a connection.
   private CompletableFuture<Optional<String>> check(String address) {
     return ask(address)
-        .thenCompose(
-            problem ->
-                problem.isEmpty()
-                    ? CompletableFuture.completedFuture(problem)
-                    : CompletableFuture.supplyAsync(() -> address, RETRY).thenCompose(this::ask))
+        .thenCompose(problem ->
+            problem.isEmpty()
+                ? CompletableFuture.completedFuture(problem)
+                : CompletableFuture.supplyAsync(() -> address, RETRY).thenCompose(this::ask))
         .completeOnTimeout(
             Optional.of("no response from %s within %d ms".formatted(address, TIMEOUT.toMillis())),
             TIMEOUT.toMillis(),

@@ -71,15 +71,13 @@ public final class StatusEndpoints {
 
   CompletableFuture<ApiResponse> status(ManagerAccess here, boolean isChecked) {
     return table(here, confirmed(here))
-        .thenCompose(
-            table ->
-                isChecked
-                    ? checks.problems(table.status()).thenApply(table::withProblems)
-                    : CompletableFuture.completedFuture(table))
-        .thenApply(
-            table ->
-                ApiResponse.json(200, table.status())
-                    .withHeader(Managers.EPOCH, here.epoch().toString()));
+        .thenCompose(table ->
+            isChecked
+                ? checks.problems(table.status()).thenApply(table::withProblems)
+                : CompletableFuture.completedFuture(table))
+        .thenApply(table ->
+            ApiResponse.json(200, table.status())
+                .withHeader(Managers.EPOCH, here.epoch().toString()));
   }
 
   /// The problems in the status.
@@ -96,18 +94,16 @@ public final class StatusEndpoints {
     addresses.forEach((id, address) -> replies.put(id, reports.ask(address, RequestLimits.PROMPT)));
     return CompletableFuture.allOf(replies.values().toArray(CompletableFuture<?>[]::new))
         .thenCombine(confirmed, (_, isConfirmed) -> isConfirmed)
-        .thenApply(
-            isConfirmed -> {
-              var reported = new TreeMap<String, Reply.Reported>();
-              replies.forEach(
-                  (id, reply) -> {
-                    if (reply.join() instanceof Reply.Reported known) {
-                      reported.put(id, known);
-                    }
-                  });
-              reported.put(own.id(), new Reply.Reported(own, Duration.ZERO));
-              return tableOf(here, reported, isConfirmed);
-            });
+        .thenApply(isConfirmed -> {
+          var reported = new TreeMap<String, Reply.Reported>();
+          replies.forEach((id, reply) -> {
+            if (reply.join() instanceof Reply.Reported known) {
+              reported.put(id, known);
+            }
+          });
+          reported.put(own.id(), new Reply.Reported(own, Duration.ZERO));
+          return tableOf(here, reported, isConfirmed);
+        });
   }
 
   /// Stores a worker's response, to be shown when no manager is reachable.

@@ -146,11 +146,8 @@ final class StatusProblems {
     var seen =
         manager
             .lastContact()
-            .map(
-                at ->
-                    "last seen "
-                        + QuorumText.age(Duration.between(at, table.moment().now()))
-                        + " ago")
+            .map(at ->
+                "last seen " + QuorumText.age(Duration.between(at, table.moment().now())) + " ago")
             .orElse("not seen since " + self() + " started");
     return Optional.of("unreachable (" + seen + ")");
   }
@@ -159,20 +156,15 @@ final class StatusProblems {
     var failures = new ArrayList<String>();
     table
         .reports()
-        .forEach(
-            (id, reply) -> {
-              // A full disk is the likely cause, and a problem already.
-              if (table
-                  .state()
-                  .manager(id)
-                  .flatMap(node -> node.description().fullDisk())
-                  .isEmpty()) {
-                reply
-                    .report()
-                    .failingJobs()
-                    .forEach(job -> failures.add(table.nameOf(id) + ": " + job));
-              }
-            });
+        .forEach((id, reply) -> {
+          // A full disk is the likely cause, and a problem already.
+          if (table.state().manager(id).flatMap(node -> node.description().fullDisk()).isEmpty()) {
+            reply
+                .report()
+                .failingJobs()
+                .forEach(job -> failures.add(table.nameOf(id) + ": " + job));
+          }
+        });
     if (!failures.isEmpty()) {
       var fix = "the daemon's log there says more; skep keeps trying";
       swarm(ProblemKind.BACKGROUND_JOB, "background-jobs", true, String.join("; ", failures), fix);
@@ -184,21 +176,19 @@ final class StatusProblems {
     var base = table.sight().leader().isPresent() ? "the leader's" : self() + "'s";
     var text =
         managers.stream()
-            .flatMap(
-                manager ->
-                    manager
-                        .clockSkewMs()
-                        .map(Duration::ofMillis)
-                        .filter(skew -> skew.abs().compareTo(SKEW_LIMIT) > 0)
-                        .map(
-                            skew ->
-                                "the clock of %s is %s %s %s"
-                                    .formatted(
-                                        manager.name(),
-                                        QuorumText.age(skew.abs()),
-                                        skew.isNegative() ? "behind" : "ahead of",
-                                        base))
-                        .stream())
+            .flatMap(manager ->
+                manager
+                    .clockSkewMs()
+                    .map(Duration::ofMillis)
+                    .filter(skew -> skew.abs().compareTo(SKEW_LIMIT) > 0)
+                    .map(skew ->
+                        "the clock of %s is %s %s %s"
+                            .formatted(
+                                manager.name(),
+                                QuorumText.age(skew.abs()),
+                                skew.isNegative() ? "behind" : "ahead of",
+                                base))
+                    .stream())
             .collect(joining("; "));
     if (!text.isEmpty()) {
       swarm(

@@ -111,14 +111,13 @@ record StatusTable(
         managers,
         capacity
             .smallest()
-            .map(
-                node ->
-                    new SwarmStatus.TaskCapacity(
-                        capacity.tasks(),
-                        capacity.possibleTasks(),
-                        capacity.percent(),
-                        node.name(),
-                        capacity.heapBytes())),
+            .map(node ->
+                new SwarmStatus.TaskCapacity(
+                    capacity.tasks(),
+                    capacity.possibleTasks(),
+                    capacity.percent(),
+                    node.name(),
+                    capacity.heapBytes())),
         Optional.of(
             new SwarmStatus.ReportedHealth(
                 found,
@@ -168,9 +167,8 @@ record StatusTable(
 
   Optional<ManagerReport.Member> asLeaderSees(String id) {
     return leadersReport()
-        .flatMap(
-            report ->
-                report.members().stream().filter(member -> member.id().equals(id)).findFirst());
+        .flatMap(report ->
+            report.members().stream().filter(member -> member.id().equals(id)).findFirst());
   }
 
   private SwarmStatus.Manager row(GroupView.Member member) {
@@ -231,12 +229,11 @@ record StatusTable(
   private long newestIndex() {
     return leadersReport()
         .map(ManagerReport::lastIndex)
-        .orElseGet(
-            () ->
-                reports.values().stream()
-                    .map(known -> known.report().lastIndex())
-                    .max(Comparator.naturalOrder())
-                    .orElse(sight.lastIndex()));
+        .orElseGet(() ->
+            reports.values().stream()
+                .map(known -> known.report().lastIndex())
+                .max(Comparator.naturalOrder())
+                .orElse(sight.lastIndex()));
   }
 
   private Optional<Instant> lastContact(GroupView.Member member) {

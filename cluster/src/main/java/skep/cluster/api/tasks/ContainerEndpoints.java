@@ -45,10 +45,8 @@ public final class ContainerEndpoints {
         Stream.of(ContainerAction.values())
             .filter(each -> each.wire().equals(call.request().query("action").orElse("")))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new ControlException(
-                        Kind.INVALID, "invalid action: use stop, start or restart"));
+            .orElseThrow(() ->
+                new ControlException(Kind.INVALID, "invalid action: use stop, start or restart"));
     var request = new ControlRequest.OrderContainers(call.id(), action, call.stopTimeout());
     var state = writes.manager().state();
     List<String> warnings =

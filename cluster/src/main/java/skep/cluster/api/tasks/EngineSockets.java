@@ -35,17 +35,15 @@ final class EngineSockets {
       }
     }
     var asked = new ArrayList<CompletableFuture<List<EngineSocketTask>>>();
-    byNode.forEach(
-        (id, tasks) ->
-            state
-                .node(id)
-                .filter(node -> NodeAbility.of(node).takesWork())
-                .ifPresent(node -> asked.add(ask(manager, node, tasks))));
+    byNode.forEach((id, tasks) ->
+        state
+            .node(id)
+            .filter(node -> NodeAbility.of(node).takesWork())
+            .ifPresent(node -> asked.add(ask(manager, node, tasks))));
     return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-        .thenApply(
-            _ ->
-                ApiResponse.json(
-                    200, asked.stream().flatMap(response -> response.join().stream()).toList()));
+        .thenApply(_ ->
+            ApiResponse.json(
+                200, asked.stream().flatMap(response -> response.join().stream()).toList()));
   }
 
   private static boolean isToHaveOther(ClusterState state, Task task) {
@@ -65,17 +63,15 @@ final class EngineSockets {
     return manager
         .nodeCalls()
         .call(node.id(), NodeRequests.get(PATH, new TreeMap<>()), LIMIT)
-        .thenApply(
-            response ->
-                response.status() == 200
-                    ? ModelJson.readList(String.class, response.text())
-                    : List.<String>of())
+        .thenApply(response ->
+            response.status() == 200
+                ? ModelJson.readList(String.class, response.text())
+                : List.<String>of())
         .exceptionally(_ -> List.of())
-        .thenApply(
-            found ->
-                tasks.stream()
-                    .filter(task -> found.contains(task.id()))
-                    .map(task -> new EngineSocketTask(task.id(), task.serviceName(), node.name()))
-                    .toList());
+        .thenApply(found ->
+            tasks.stream()
+                .filter(task -> found.contains(task.id()))
+                .map(task -> new EngineSocketTask(task.id(), task.serviceName(), node.name()))
+                .toList());
   }
 }

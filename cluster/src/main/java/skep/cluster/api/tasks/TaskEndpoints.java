@@ -71,10 +71,9 @@ public final class TaskEndpoints {
                 : state.tasks().values().stream();
     var found =
         tasks
-            .filter(
-                task ->
-                    nodes.map(ids -> ids.contains(task.nodeId().orElse(""))).orElse(true)
-                        && upToDate(filters, task))
+            .filter(task ->
+                nodes.map(ids -> ids.contains(task.nodeId().orElse(""))).orElse(true)
+                    && upToDate(filters, task))
             .filter(task -> filters.match(Task.KIND, task, labels(task)))
             .toList();
     var shown = found.stream().map(task -> shown(task, call));

@@ -111,15 +111,13 @@ public final class TransferEndpoints {
         .call(node.id(), request, TIMEOUT)
         .thenApply(TransferEndpoints::refusal)
         .exceptionally(failure -> Optional.of(NodeRequests.reason(failure)))
-        .thenAccept(
-            refusal -> {
-              if (refusal.isPresent()) {
-                throw new ControlException(
-                    Kind.PRECONDITION,
-                    "cannot open a transfer with node %s: %s"
-                        .formatted(nameOf(node), refusal.get()));
-              }
-            });
+        .thenAccept(refusal -> {
+          if (refusal.isPresent()) {
+            throw new ControlException(
+                Kind.PRECONDITION,
+                "cannot open a transfer with node %s: %s".formatted(nameOf(node), refusal.get()));
+          }
+        });
   }
 
   private static Optional<String> refusal(ApiResponse response) {

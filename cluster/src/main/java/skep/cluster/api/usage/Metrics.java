@@ -69,11 +69,8 @@ public record Metrics(
         text,
         new Metric("skep_node_up", "gauge", "Whether the node is ready."),
         state.nodes().values().stream()
-            .map(
-                node ->
-                    value(
-                        label("node", node.name()),
-                        node.status().state() == NodeState.READY ? 1 : 0))
+            .map(node ->
+                value(label("node", node.name()), node.status().state() == NodeState.READY ? 1 : 0))
             .toList());
     var services = state.services().values().stream().map(this::health).toList();
     add(
@@ -120,13 +117,12 @@ public record Metrics(
         text,
         new Metric("skep_problem", "gauge", "1 for each object that has a problem."),
         problems.stream()
-            .map(
-                problem ->
-                    String.join(
-                        ",",
-                        label("kind", problem.subject().word()),
-                        label("name", problem.name()),
-                        severity(problem.isError())))
+            .map(problem ->
+                String.join(
+                    ",",
+                    label("kind", problem.subject().word()),
+                    label("name", problem.name()),
+                    severity(problem.isError())))
             .distinct()
             .map(labels -> value(labels, 1))
             .toList());
@@ -184,18 +180,15 @@ public record Metrics(
         text,
         new Metric("skep_task_cpu_cores", "gauge", "Processors that the task keeps busy."),
         nodes.stream()
-            .flatMap(
-                node ->
-                    node.tasks().stream()
-                        .map(task -> value(of(node, task), task.cpuPercent() / 100)))
+            .flatMap(node ->
+                node.tasks().stream().map(task -> value(of(node, task), task.cpuPercent() / 100)))
             .toList());
     add(
         text,
         new Metric("skep_task_memory_bytes", "gauge", "Memory of the task, without caches."),
         nodes.stream()
-            .flatMap(
-                node ->
-                    node.tasks().stream().map(task -> value(of(node, task), task.memoryBytes())))
+            .flatMap(node ->
+                node.tasks().stream().map(task -> value(of(node, task), task.memoryBytes())))
             .toList());
   }
 

@@ -34,20 +34,19 @@ public record UsageEndpoints(InstantSource clock) {
   private CompletableFuture<ApiResponse> metrics(ManagerAccess manager) {
     var usage = sample(manager);
     return LeaderReports.read(manager, clock.instant())
-        .thenCompose(
-            reports ->
-                manager
-                    .ingress()
-                    .thenCombine(
-                        usage,
-                        (facts, used) ->
-                            new Metrics(
-                                manager.state(),
-                                manager.group(),
-                                manager.asOf(),
-                                facts,
-                                used,
-                                reports)))
+        .thenCompose(reports ->
+            manager
+                .ingress()
+                .thenCombine(
+                    usage,
+                    (facts, used) ->
+                        new Metrics(
+                            manager.state(),
+                            manager.group(),
+                            manager.asOf(),
+                            facts,
+                            used,
+                            reports)))
         .thenApply(metrics -> ApiResponse.plain(200, metrics.text()));
   }
 
@@ -72,13 +71,12 @@ public record UsageEndpoints(InstantSource clock) {
     var unavailable = unavailable(node, clock);
     return unavailable
         .map(CompletableFuture::completedFuture)
-        .orElseGet(
-            () ->
-                manager
-                    .nodeCalls()
-                    .call(node.id(), NodeRequests.get(PATH, new TreeMap<>()), LIMIT)
-                    .thenApply(response -> parsed(state, node, response))
-                    .exceptionally(e -> missing(node, NodeRequests.reason(e))));
+        .orElseGet(() ->
+            manager
+                .nodeCalls()
+                .call(node.id(), NodeRequests.get(PATH, new TreeMap<>()), LIMIT)
+                .thenApply(response -> parsed(state, node, response))
+                .exceptionally(e -> missing(node, NodeRequests.reason(e))));
   }
 
   private NodeUsage parsed(ClusterState state, Node node, ApiResponse response) {
@@ -110,12 +108,11 @@ public record UsageEndpoints(InstantSource clock) {
   static NodeUsage named(NodeUsage usage, ClusterState state, Node node) {
     var tasks =
         usage.tasks().stream()
-            .map(
-                task ->
-                    state
-                        .task(task.taskId())
-                        .map(known -> task.of(known.name(), known.serviceId()))
-                        .orElse(task))
+            .map(task ->
+                state
+                    .task(task.taskId())
+                    .map(known -> task.of(known.name(), known.serviceId()))
+                    .orElse(task))
             .toList();
     return usage.of(node.id(), node.hostname(), tasks);
   }

@@ -90,11 +90,10 @@ final class UsageFeed implements LineSource {
         manager
             .nodeCalls()
             .call(node.id(), NodeRequests.get(UsageEndpoints.PATH, query), UsageEndpoints.LIMIT)
-            .whenComplete(
-                (response, failure) ->
-                    Thread.ofVirtual()
-                        .name("skep-node-usage")
-                        .start(() -> answered(node, Optional.ofNullable(response), failure)));
+            .whenComplete((response, failure) ->
+                Thread.ofVirtual()
+                    .name("skep-node-usage")
+                    .start(() -> answered(node, Optional.ofNullable(response), failure)));
   }
 
   private void answered(

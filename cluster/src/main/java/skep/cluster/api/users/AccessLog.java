@@ -118,13 +118,12 @@ public final class AccessLog {
       return CompletableFuture.completedFuture("");
     }
     return write(manager, call, object, action, details)
-        .thenApply(
-            id -> {
-              if (recent.size() < REMEMBERED_MAX) {
-                recent.put(same, now);
-              }
-              return id;
-            });
+        .thenApply(id -> {
+          if (recent.size() < REMEMBERED_MAX) {
+            recent.put(same, now);
+          }
+          return id;
+        });
   }
 
   private CompletableFuture<String> write(

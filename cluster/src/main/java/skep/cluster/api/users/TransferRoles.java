@@ -179,9 +179,8 @@ public final class TransferRoles {
         asked
             .state()
             .task(id)
-            .orElseThrow(
-                () ->
-                    new ControlException(Kind.NOT_FOUND, "no such task: " + Limits.shortened(id)));
+            .orElseThrow(() ->
+                new ControlException(Kind.NOT_FOUND, "no such task: " + Limits.shortened(id)));
     asked.require(task);
     return task;
   }
@@ -198,12 +197,8 @@ public final class TransferRoles {
         PushedImage.idIn(request.param(PushedImages.IMAGE))
             .flatMap(id -> asked.state().object(PushedImage.KIND, id));
     if (stored
-        .filter(
-            it ->
-                !it.variants().stream()
-                    .map(PushedImage.ImageVariant::config)
-                    .toList()
-                    .equals(configs))
+        .filter(it ->
+            !it.variants().stream().map(PushedImage.ImageVariant::config).toList().equals(configs))
         .isPresent()) {
       throw Scopes.refused("another image has this id");
     }

@@ -44,15 +44,14 @@ public final class AffectedVolumes {
     for (var action : preview.batch().actions()) {
       after
           .subject(action, before)
-          .ifPresent(
-              object -> {
-                switch (object) {
-                  case Service service -> serviceIds.add(service.id());
-                  case Task task -> serviceIds.add(task.serviceId());
-                  case Volume volume -> names.add(volume.name());
-                  default -> {}
-                }
-              });
+          .ifPresent(object -> {
+            switch (object) {
+              case Service service -> serviceIds.add(service.id());
+              case Task task -> serviceIds.add(task.serviceId());
+              case Volume volume -> names.add(volume.name());
+              default -> {}
+            }
+          });
     }
     for (var id : serviceIds) {
       before
@@ -73,14 +72,13 @@ public final class AffectedVolumes {
     var oldFacts = new VolumeFacts(before);
     var facts = new VolumeFacts(after);
     return names.stream()
-        .map(
-            name ->
-                row(
-                    old.info(name),
-                    next.info(name),
-                    before.object(Volume.KIND, name).isPresent(),
-                    ofDirectories.contains(name),
-                    isGuess(oldFacts, facts, name)))
+        .map(name ->
+            row(
+                old.info(name),
+                next.info(name),
+                before.object(Volume.KIND, name).isPresent(),
+                ofDirectories.contains(name),
+                isGuess(oldFacts, facts, name)))
         .toList();
   }
 
@@ -138,12 +136,11 @@ public final class AffectedVolumes {
   private static List<String> labelChanges(
       SortedMap<String, String> before, SortedMap<String, String> after) {
     var changes = new ArrayList<String>();
-    after.forEach(
-        (key, value) -> {
-          if (!value.equals(before.get(key))) {
-            changes.add("label %s=%s".formatted(key, value));
-          }
-        });
+    after.forEach((key, value) -> {
+      if (!value.equals(before.get(key))) {
+        changes.add("label %s=%s".formatted(key, value));
+      }
+    });
     before.keySet().stream()
         .filter(key -> !after.containsKey(key))
         .forEach(key -> changes.add("no label " + key));
@@ -158,10 +155,9 @@ public final class AffectedVolumes {
         : plus(
             result,
             of(preview).stream()
-                .map(
-                    row ->
-                        new StackChange(
-                            row.action(), KIND, row.id(), row.name(), List.of(row.detail()))));
+                .map(row ->
+                    new StackChange(
+                        row.action(), KIND, row.id(), row.name(), List.of(row.detail()))));
   }
 
   /// The result of a deployment, with the volumes that its services no longer mount.
@@ -175,17 +171,15 @@ public final class AffectedVolumes {
             .flatMap(change -> before.service(change.id()).stream())
             .flatMap(service -> old.ofService(service).stream())
             .distinct()
-            .filter(
-                volume ->
-                    !volume.copies().isEmpty() && next.info(volume.name()).services().isEmpty())
-            .map(
-                volume ->
-                    new StackChange(
-                        StackChange.KEEP,
-                        KIND,
-                        volume.name(),
-                        volume.name(),
-                        List.of(VolumeText.location(volume) + "; no service mounts it any more"))));
+            .filter(volume ->
+                !volume.copies().isEmpty() && next.info(volume.name()).services().isEmpty())
+            .map(volume ->
+                new StackChange(
+                    StackChange.KEEP,
+                    KIND,
+                    volume.name(),
+                    volume.name(),
+                    List.of(VolumeText.location(volume) + "; no service mounts it any more"))));
   }
 
   private static StackChanges plus(StackChanges result, Stream<StackChange> more) {

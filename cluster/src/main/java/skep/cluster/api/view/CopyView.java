@@ -25,13 +25,12 @@ record CopyView(CopyFacts facts, UnaryOperator<String> nodeState) {
   Optional<StandbyInfo> standby(Volume volume) {
     return volume.homes().stream()
         .sorted(Comparator.comparing(home -> !facts.isLost(home.nodeId())))
-        .flatMap(
-            home ->
-                facts
-                    .standby(volume.name(), home)
-                    .map(standby -> info(volume.name(), home, standby))
-                    .or(() -> unmet(volume, home))
-                    .stream())
+        .flatMap(home ->
+            facts
+                .standby(volume.name(), home)
+                .map(standby -> info(volume.name(), home, standby))
+                .or(() -> unmet(volume, home))
+                .stream())
         .findFirst();
   }
 
@@ -61,19 +60,18 @@ record CopyView(CopyFacts facts, UnaryOperator<String> nodeState) {
             || facts.state().node(home.nodeId()).filter(CopyFacts::canCopy).isEmpty();
     return new StandbyLabels(facts)
         .policy(new TreeMap<>(Collections.singletonMap(volume.name(), home)))
-        .map(
-            policy ->
-                new StandbyInfo(
-                    policy.interval(),
-                    policy.maxPause(),
-                    List.of(volume.name()),
-                    "",
-                    "",
-                    "",
-                    Optional.empty(),
-                    volume.updatedAt(),
-                    isOld
-                        ? "a manager or its home runs an older skep; upgrade with `skep bootstrap apply`"
-                        : ""));
+        .map(policy ->
+            new StandbyInfo(
+                policy.interval(),
+                policy.maxPause(),
+                List.of(volume.name()),
+                "",
+                "",
+                "",
+                Optional.empty(),
+                volume.updatedAt(),
+                isOld
+                    ? "a manager or its home runs an older skep; upgrade with `skep bootstrap apply`"
+                    : ""));
   }
 }

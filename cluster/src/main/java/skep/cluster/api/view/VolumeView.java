@@ -62,19 +62,18 @@ public final class VolumeView {
 
   private Stream<VolumeInfo> files() {
     return InPlaceFiles.all(state).entrySet().stream()
-        .map(
-            file ->
-                VolumeInfoBuilder.builder()
-                    .name(file.getKey())
-                    .type(VolumeType.LOCAL)
-                    .state(VolumeState.OK)
-                    .services(
-                        file.getValue().stream()
-                            .map(writer -> writer.service().name())
-                            .sorted()
-                            .toList())
-                    .backup(backups.of(file.getKey()))
-                    .build());
+        .map(file ->
+            VolumeInfoBuilder.builder()
+                .name(file.getKey())
+                .type(VolumeType.LOCAL)
+                .state(VolumeState.OK)
+                .services(
+                    file.getValue().stream()
+                        .map(writer -> writer.service().name())
+                        .sorted()
+                        .toList())
+                .backup(backups.of(file.getKey()))
+                .build());
   }
 
   /// Like [#find], but also a single file.
@@ -113,12 +112,11 @@ public final class VolumeView {
     var services = facts.usersIncludingStopped(name);
     var tasks =
         services.stream()
-            .flatMap(
-                service ->
-                    tasksByService
-                        .computeIfAbsent(service.id(), this::tasksByVolume)
-                        .getOrDefault(name, List.of())
-                        .stream())
+            .flatMap(service ->
+                tasksByService
+                    .computeIfAbsent(service.id(), this::tasksByVolume)
+                    .getOrDefault(name, List.of())
+                    .stream())
             .toList();
     var problem =
         volume.homes().stream()
@@ -209,22 +207,20 @@ public final class VolumeView {
     var ifReady = isUndecided ? VolumeState.WAITING : VolumeState.MISSING;
     return VolumeGroup.obstacle(facts, name, home)
         .filter(reason -> reason.cause().kind() == CauseKind.VOLUME_BLOCKED)
-        .map(
-            reason ->
-                new Problem(
-                    nodeState.equals(CopyInfo.READY) ? ifReady : VolumeState.UNAVAILABLE,
-                    reason.text()));
+        .map(reason ->
+            new Problem(
+                nodeState.equals(CopyInfo.READY) ? ifReady : VolumeState.UNAVAILABLE,
+                reason.text()));
   }
 
   private static Optional<Problem> waitingTask(String name, List<Task> tasks) {
     return tasks.stream()
         .map(Task::status)
-        .filter(
-            status ->
-                switch (status.cause().kind()) {
-                  case VOLUME_BLOCKED, CONTACT_LOST -> status.cause().subjects().contains(name);
-                  default -> false;
-                })
+        .filter(status ->
+            switch (status.cause().kind()) {
+              case VOLUME_BLOCKED, CONTACT_LOST -> status.cause().subjects().contains(name);
+              default -> false;
+            })
         .findFirst()
         .map(status -> new Problem(VolumeState.WAITING, status.err()));
   }
@@ -241,35 +237,34 @@ public final class VolumeView {
     }
     var prunable = facts.prunable(name).stream().map(SetAside::nodeId).toList();
     var copies = new ArrayList<CopyInfo>();
-    roles.forEach(
-        (id, role) ->
-            copies.add(
-                new CopyInfo(
-                    id,
-                    volume.homeOn(id).map(Home::nodeName).orElseGet(() -> facts.nodeName(id)),
-                    nodeState(id),
-                    role,
-                    facts.copy(id, name).isPresent()
-                        || state.node(id).filter(facts::hasReported).isEmpty(),
-                    isAvailable
-                        && prunable.contains(id)
-                        && volume.divergedOn(id).isEmpty()
-                        && state.node(id).filter(VolumeFacts::isReady).isPresent(),
-                    facts.marker(id, name).map(Marker::generation),
-                    tasks.stream()
-                        .filter(task -> isUsing(task, volume, id, role))
-                        .map(VolumeView::taskName)
-                        .distinct()
-                        .sorted(NaturalOrder.ORDER)
-                        .toList(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    volume.divergedOn(id),
-                    volume.setAside().stream()
-                        .filter(it -> it.nodeId().equals(id))
-                        .map(SetAside::since)
-                        .findFirst(),
-                    volume.isSetAsideOn(id) && facts.newer().isInHome(name, id))));
+    roles.forEach((id, role) ->
+        copies.add(
+            new CopyInfo(
+                id,
+                volume.homeOn(id).map(Home::nodeName).orElseGet(() -> facts.nodeName(id)),
+                nodeState(id),
+                role,
+                facts.copy(id, name).isPresent()
+                    || state.node(id).filter(facts::hasReported).isEmpty(),
+                isAvailable
+                    && prunable.contains(id)
+                    && volume.divergedOn(id).isEmpty()
+                    && state.node(id).filter(VolumeFacts::isReady).isPresent(),
+                facts.marker(id, name).map(Marker::generation),
+                tasks.stream()
+                    .filter(task -> isUsing(task, volume, id, role))
+                    .map(VolumeView::taskName)
+                    .distinct()
+                    .sorted(NaturalOrder.ORDER)
+                    .toList(),
+                Optional.empty(),
+                Optional.empty(),
+                volume.divergedOn(id),
+                volume.setAside().stream()
+                    .filter(it -> it.nodeId().equals(id))
+                    .map(SetAside::since)
+                    .findFirst(),
+                volume.isSetAsideOn(id) && facts.newer().isInHome(name, id))));
     copies.sort(
         Comparator.comparing(CopyInfo::role).thenComparing(CopyInfo::node, NaturalOrder.ORDER));
     return copies;

@@ -56,17 +56,14 @@ public final class DataWarnings {
 
   private static List<DataWarning> recentMoves(ClusterState state, Instant now) {
     return state.all(SlotNodes.KIND).values().stream()
-        .filter(
-            stored ->
-                stored.slots().stream()
-                    .anyMatch(
-                        slot ->
-                            !slot.movedFrom().isEmpty() && slot.since().plus(RECENT).isAfter(now)))
-        .flatMap(
-            stored ->
-                Optional.ofNullable(state.serviceIds().get(stored.id()))
-                    .flatMap(state::service)
-                    .stream())
+        .filter(stored ->
+            stored.slots().stream()
+                .anyMatch(
+                    slot -> !slot.movedFrom().isEmpty() && slot.since().plus(RECENT).isAfter(now)))
+        .flatMap(stored ->
+            Optional.ofNullable(state.serviceIds().get(stored.id()))
+                .flatMap(state::service)
+                .stream())
         .flatMap(service -> named(service, VolumeWarnings.moves(state, service)).stream())
         .toList();
   }
@@ -82,10 +79,8 @@ public final class DataWarnings {
             .map(service -> texts(manager, service).thenApply(texts -> named(service, texts)))
             .toList();
     return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            _ ->
-                ApiResponse.json(
-                    200, asked.stream().flatMap(each -> each.join().stream()).toList()));
+        .thenApply(_ ->
+            ApiResponse.json(200, asked.stream().flatMap(each -> each.join().stream()).toList()));
   }
 
   /// @param service may have a spec that is not stored yet
@@ -94,25 +89,23 @@ public final class DataWarnings {
     var texts = new ArrayList<>(VolumeWarnings.moves(state, service));
     if (state.service(service.id()).isPresent()) {
       TieWarnings.splits(state).stream()
-          .filter(
-              split ->
-                  split.tie().member().id().equals(service.id())
-                      || split.tie().hub().id().equals(service.id()))
+          .filter(split ->
+              split.tie().member().id().equals(service.id())
+                  || split.tie().hub().id().equals(service.id()))
           .forEach(split -> texts.add(split.text()));
     }
     new VolumeView(state)
         .ofService(service)
         .forEach(volume -> VolumeText.warning(volume).ifPresent(texts::add));
     return unmountedPaths(manager, service)
-        .thenApply(
-            paths -> {
-              for (var path : paths) {
-                texts.add(
-                    "the image of service %s declares VOLUME %s, and nothing is mounted there: this data ends with each task; mount a named volume to keep it"
-                        .formatted(service.name(), path));
-              }
-              return texts;
-            });
+        .thenApply(paths -> {
+          for (var path : paths) {
+            texts.add(
+                "the image of service %s declares VOLUME %s, and nothing is mounted there: this data ends with each task; mount a named volume to keep it"
+                    .formatted(service.name(), path));
+          }
+          return texts;
+        });
   }
 
   /// Only a node that has the image knows its volumes, so one that runs it is asked.
@@ -135,12 +128,11 @@ public final class DataWarnings {
         var request = NodeRequests.get("/local/image-volumes", new TreeMap<>());
         return NodeRequests.list(
                 manager, node.get().id(), request, ImageVolumes.class, NODE_TIMEOUT)
-            .thenApply(
-                all ->
-                    all.stream()
-                        .filter(each -> each.taskId().equals(task.id()))
-                        .flatMap(each -> each.paths().stream())
-                        .toList());
+            .thenApply(all ->
+                all.stream()
+                    .filter(each -> each.taskId().equals(task.id()))
+                    .flatMap(each -> each.paths().stream())
+                    .toList());
       }
     }
     return CompletableFuture.completedFuture(List.of());

@@ -72,17 +72,16 @@ final class MountSourceEndpoint {
     return manager
         .nodeCalls()
         .call(node.id(), request, TIMEOUT)
-        .thenApply(
-            response ->
-                switch (response.status()) {
-                  case 200 -> {
-                    var found = ModelJson.read(NodeSources.class, response.text());
-                    yield new NodeSources(node.id(), "", found.paths(), found.images());
-                  }
-                  case 404 -> failed(node, NodeSources.TOO_OLD);
-                  default ->
-                      failed(node, ErrorBody.parse(response.status(), response.text()).message());
-                })
+        .thenApply(response ->
+            switch (response.status()) {
+              case 200 -> {
+                var found = ModelJson.read(NodeSources.class, response.text());
+                yield new NodeSources(node.id(), "", found.paths(), found.images());
+              }
+              case 404 -> failed(node, NodeSources.TOO_OLD);
+              default ->
+                  failed(node, ErrorBody.parse(response.status(), response.text()).message());
+            })
         .exceptionally(failure -> failed(node, NodeRequests.reason(failure)));
   }
 

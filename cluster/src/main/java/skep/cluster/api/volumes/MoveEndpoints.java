@@ -78,16 +78,15 @@ public final class MoveEndpoints {
         "GET",
         path,
         WorkerAccess.FULL,
-        new Answerer.Leader(
-            (manager, call) -> {
-              var order =
-                  new MoveOrder(
-                      call.request().query("node").orElse(""),
-                      call.request().query("from").orElse(""),
-                      Stream.of(call.request().query("avoid").orElse("").split(",")).toList());
-              return ClusterWrites.limited(manager.preview(call, request.apply(call.id(), order)))
-                  .thenApply(preview -> ApiResponse.json(200, planned(preview)));
-            }));
+        new Answerer.Leader((manager, call) -> {
+          var order =
+              new MoveOrder(
+                  call.request().query("node").orElse(""),
+                  call.request().query("from").orElse(""),
+                  Stream.of(call.request().query("avoid").orElse("").split(",")).toList());
+          return ClusterWrites.limited(manager.preview(call, request.apply(call.id(), order)))
+              .thenApply(preview -> ApiResponse.json(200, planned(preview)));
+        }));
   }
 
   private static CompletableFuture<ApiResponse> install(ClusterWrites writes, Call call) {
@@ -173,17 +172,13 @@ public final class MoveEndpoints {
       changes.add(new DryRun.Change(isCancelled ? "cancel" : verb, "volume", name, name, detail));
     }
     facts.services(homes).stream()
-        .filter(
-            service ->
-                !isCancelled
-                    && service.spec().mode().isReplicated()
-                    && !service.spec().mode().isJob())
+        .filter(service ->
+            !isCancelled && service.spec().mode().isReplicated() && !service.spec().mode().isJob())
         .filter(service -> !RunState.of(service).isScaledToZero())
-        .forEach(
-            service ->
-                changes.add(
-                    new DryRun.Change(
-                        "restart", "service", service.id(), service.name(), "on " + target)));
+        .forEach(service ->
+            changes.add(
+                new DryRun.Change(
+                    "restart", "service", service.id(), service.name(), "on " + target)));
     return DryRun.of(changes);
   }
 

@@ -97,10 +97,8 @@ public final class VolumeEndpoints {
     return ApiResponse.json(
         200,
         all.stream()
-            .filter(
-                volume ->
-                    filters.prefixed("name", volume.name())
-                        && filters.prefixed("id", volume.name()))
+            .filter(volume ->
+                filters.prefixed("name", volume.name()) && filters.prefixed("id", volume.name()))
             .filter(volume -> filters.equal("driver", volume.driver()))
             .filter(volume -> filters.labels("label", volume.labels()))
             .filter(volume -> matches(dangling, wanted -> wanted == volume.services().isEmpty()))
@@ -144,36 +142,26 @@ public final class VolumeEndpoints {
     name.ifPresent(only -> query.put("name", only));
     var calls =
         state.all(NodeVolumes.KIND).values().stream()
-            .filter(
-                list ->
-                    name.map(only -> list.copies().containsKey(only))
-                        .orElse(!list.copies().isEmpty()))
+            .filter(list ->
+                name.map(only -> list.copies().containsKey(only)).orElse(!list.copies().isEmpty()))
             .filter(list -> state.node(list.id()).filter(VolumeFacts::isReady).isPresent())
             .map(list -> sizesOn(manager, list.id(), query))
             .toList();
     return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
-        .thenApply(
-            _ ->
-                ApiResponse.json(
-                    200, calls.stream().flatMap(each -> each.join().stream()).toList()));
+        .thenApply(_ ->
+            ApiResponse.json(200, calls.stream().flatMap(each -> each.join().stream()).toList()));
   }
 
   private static CompletableFuture<List<CopySize>> sizesOn(
       ManagerAccess manager, String nodeId, SortedMap<String, String> query) {
     return NodeRequests.list(
             manager, nodeId, NodeRequests.get(NODE_PATH, query), VolumeUsage.class, SIZE_TIMEOUT)
-        .thenApply(
-            usages ->
-                usages.stream()
-                    .map(
-                        usage ->
-                            new CopySize(
-                                usage.name(),
-                                nodeId,
-                                usage.driver(),
-                                usage.sizeBytes(),
-                                usage.changedAt()))
-                    .toList());
+        .thenApply(usages ->
+            usages.stream()
+                .map(usage ->
+                    new CopySize(
+                        usage.name(), nodeId, usage.driver(), usage.sizeBytes(), usage.changedAt()))
+                .toList());
   }
 
   private static CompletableFuture<ApiResponse> create(ClusterWrites writes, Call call) {

@@ -73,11 +73,10 @@ record VolumeRemoval(ManagerAccess manager, Call call) {
     var copy =
         volume
             .copyOn(node.id())
-            .orElseThrow(
-                () ->
-                    new ControlException(
-                        Kind.NOT_FOUND,
-                        "node %s has no copy of volume %s".formatted(node.name(), name)));
+            .orElseThrow(() ->
+                new ControlException(
+                    Kind.NOT_FOUND,
+                    "node %s has no copy of volume %s".formatted(node.name(), name)));
     if (copy.role() == CopyRole.HOME) {
       throw new ControlException(
           Kind.PRECONDITION,
@@ -124,12 +123,11 @@ record VolumeRemoval(ManagerAccess manager, Call call) {
     var others = copies.stream().filter(copy -> !homes.contains(copy)).toList();
     return deleteAll(others)
         .thenCompose(isDone -> isDone ? deleteAll(homes) : CompletableFuture.completedFuture(false))
-        .thenCompose(
-            isDone ->
-                isDone && copies.stream().noneMatch(this::isReported)
-                    ? finish.get().thenApply(_ -> ApiResponse.empty(200))
-                    : CompletableFuture.completedFuture(
-                        ApiResponse.json(202, new VolumeDeleting(true))));
+        .thenCompose(isDone ->
+            isDone && copies.stream().noneMatch(this::isReported)
+                ? finish.get().thenApply(_ -> ApiResponse.empty(200))
+                : CompletableFuture.completedFuture(
+                    ApiResponse.json(202, new VolumeDeleting(true))));
   }
 
   /// While the log still lists a deleted copy, a new service would take it for its data.
@@ -170,19 +168,18 @@ record VolumeRemoval(ManagerAccess manager, Call call) {
     return manager
         .nodeCalls()
         .call(copy.nodeId(), NodeRequests.delete(VolumeEndpoints.NODE_PATH, query), TIMEOUT)
-        .thenApply(
-            response ->
-                switch (response.status()) {
-                  case 200, 404 -> true;
-                  case 202 -> false;
-                  default ->
-                      throw new ControlException(
-                          Kind.PRECONDITION,
-                          "volume %s was not deleted on %s: %s"
-                              .formatted(
-                                  call.id(),
-                                  copy.node(),
-                                  ErrorBody.parse(response.status(), response.text()).message()));
-                });
+        .thenApply(response ->
+            switch (response.status()) {
+              case 200, 404 -> true;
+              case 202 -> false;
+              default ->
+                  throw new ControlException(
+                      Kind.PRECONDITION,
+                      "volume %s was not deleted on %s: %s"
+                          .formatted(
+                              call.id(),
+                              copy.node(),
+                              ErrorBody.parse(response.status(), response.text()).message()));
+            });
   }
 }

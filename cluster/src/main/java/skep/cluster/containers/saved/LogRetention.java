@@ -64,9 +64,8 @@ final class LogRetention {
       var largest =
           logs.entrySet().stream()
               .max(
-                  Comparator.comparing(
-                          (Map.Entry<String, List<SavedLog>> its) ->
-                              costs.getOrDefault(its.getKey(), 0L))
+                  Comparator.comparing((Map.Entry<String, List<SavedLog>> its) ->
+                          costs.getOrDefault(its.getKey(), 0L))
                       .thenComparing(
                           its -> its.getValue().getFirst().last(), Comparator.reverseOrder()))
               .orElseThrow();

@@ -80,16 +80,14 @@ public final class NodeBackups implements AutoCloseable {
     var served = new BackupTransfers(copier, copies, streams, containers, clock);
     transfers.accept(
         VolumeBackups.RESTIC,
-        watched(
-            (grant, stream) ->
-                sessions.serve(grant.param(VolumeBackups.RUN), stream, this::cancel)));
+        watched((grant, stream) ->
+            sessions.serve(grant.param(VolumeBackups.RUN), stream, this::cancel)));
     transfers.accept(VolumeBackups.EXPORT, watched((_, stream) -> served.export(stream)));
     transfers.accept(VolumeBackups.IMPORT, watched((_, stream) -> served.importArchive(stream)));
     transfers.accept(
         VolumeBackups.LIST,
-        watched(
-            (grant, stream) ->
-                served.list(redeem(grant), grant.param(VolumeBackups.SIZE_OF), stream)));
+        watched((grant, stream) ->
+            served.list(redeem(grant), grant.param(VolumeBackups.SIZE_OF), stream)));
     transfers.accept(
         VolumeBackups.RESTORE, watched((grant, stream) -> served.restore(redeem(grant), stream)));
     transfers.accept(

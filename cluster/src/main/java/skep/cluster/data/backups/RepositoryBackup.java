@@ -106,10 +106,8 @@ record RepositoryBackup(
         result = result.withError(Failures.message(e));
       }
     }
-    removed.forEach(
-        each ->
-            LOG.log(
-                Level.INFO, "retention of volume " + order.volume() + " removed snapshot " + each));
+    removed.forEach(each ->
+        LOG.log(Level.INFO, "retention of volume " + order.volume() + " removed snapshot " + each));
     var named = new ArrayList<>(removed.subList(0, Math.min(removed.size(), REMOVED_NAMED_MAX)));
     if (removed.size() > named.size()) {
       named.add("%d more, named in the node's log".formatted(removed.size() - named.size()));

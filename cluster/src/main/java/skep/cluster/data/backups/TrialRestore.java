@@ -80,11 +80,10 @@ record TrialRestore(VolumeCopier copier, IsolatedContainers containers) {
             each -> each.swarm().equals(order.swarm()) && each.volumes().contains(order.volume()))
         .filter(each -> !order.run().isPlanned() || each.isDump() == isDump)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "repository %s has no backup of volume %s by this swarm"
-                        .formatted(order.access().repository().location(), order.volume())));
+        .orElseThrow(() ->
+            new IOException(
+                "repository %s has no backup of volume %s by this swarm"
+                    .formatted(order.access().repository().location(), order.volume())));
   }
 
   /// Returns the mounts for the verification command. A dump without a load command is mounted at

@@ -77,11 +77,9 @@ final class ChildProcess implements AutoCloseable {
   /// The path of a program.
   static String find(String program) throws IOException {
     return lookUp(program)
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "%1$s is not installed on the node; install its package %1$s"
-                        .formatted(program)))
+        .orElseThrow(() ->
+            new IOException(
+                "%1$s is not installed on the node; install its package %1$s".formatted(program)))
         .toString();
   }
 

@@ -50,14 +50,13 @@ final class Chunks {
   static CopierProgram.ProgramExit exchange(
       ChildProcess child, TransferStream peer, LongConsumer sent) throws IOException {
     var receiver =
-        ChildProcess.thread(
-            () -> {
-              try (var stdin = new ProcessInput(child.stdin())) {
-                receive(peer, stdin);
-              } catch (IOException e) {
-                child.abort(e);
-              }
-            });
+        ChildProcess.thread(() -> {
+          try (var stdin = new ProcessInput(child.stdin())) {
+            receive(peer, stdin);
+          } catch (IOException e) {
+            child.abort(e);
+          }
+        });
     try {
       send(child.stdout(), peer, sent);
       child.requireNotAborted();

@@ -73,10 +73,9 @@ public final class MemoryCopier implements VolumeCopier {
         nodeId,
         name.startsWith(WholeCopy.SET_ASIDE_PREFIX),
         names.stream()
-            .map(
-                each ->
-                    new CopiedVolume(
-                        each, markers.getOrDefault(each, Optional.empty()), new TreeMap<>(), 0))
+            .map(each ->
+                new CopiedVolume(
+                    each, markers.getOrDefault(each, Optional.empty()), new TreeMap<>(), 0))
             .toList());
   }
 

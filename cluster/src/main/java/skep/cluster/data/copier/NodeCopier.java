@@ -95,11 +95,10 @@ public final class NodeCopier implements VolumeCopier {
 
   private static void tellEngine(Runnable call) throws IOException {
     var _ =
-        engine(
-            () -> {
-              call.run();
-              return call;
-            });
+        engine(() -> {
+          call.run();
+          return call;
+        });
   }
 
   private TransferStream call(CopierOperation operation, Object argument) throws IOException {
@@ -252,17 +251,16 @@ public final class NodeCopier implements VolumeCopier {
   private static List<LocalVolume> described(
       List<VolumePlace> places, Map<String, VolumeCopy> sources, boolean isFinal) {
     return places.stream()
-        .map(
-            place -> {
-              var source = Optional.ofNullable(sources.get(place.name()));
-              var marker = source.flatMap(VolumeCopy::marker);
-              var rounds = source.map(VolumeCopy::rounds).orElse(List.of());
-              return new LocalVolume(
-                  new CopiedVolume(place.name(), marker, place.labels(), 0, rounds, isFinal),
-                  place.data().toString(),
-                  place.own().toString(),
-                  place.isBound());
-            })
+        .map(place -> {
+          var source = Optional.ofNullable(sources.get(place.name()));
+          var marker = source.flatMap(VolumeCopy::marker);
+          var rounds = source.map(VolumeCopy::rounds).orElse(List.of());
+          return new LocalVolume(
+              new CopiedVolume(place.name(), marker, place.labels(), 0, rounds, isFinal),
+              place.data().toString(),
+              place.own().toString(),
+              place.isBound());
+        })
         .toList();
   }
 
@@ -449,15 +447,14 @@ public final class NodeCopier implements VolumeCopier {
     var inputError = new AtomicReference<Optional<IOException>>(Optional.empty());
     try (var copier = call(CopierOperation.RUN, call)) {
       var _ =
-          ChildProcess.thread(
-              () -> {
-                try {
-                  pump(stdin, copier);
-                } catch (IOException e) {
-                  inputError.set(Optional.of(e));
-                  copier.fail("");
-                }
-              });
+          ChildProcess.thread(() -> {
+            try {
+              pump(stdin, copier);
+            } catch (IOException e) {
+              inputError.set(Optional.of(e));
+              copier.fail("");
+            }
+          });
       Chunks.receive(copier, stdout);
       return RoundMessages.read(copier, CopierProgram.ProgramExit.class);
     } catch (IOException e) {

@@ -207,15 +207,14 @@ final class RoundSender {
     var stamps = new HashMap<LocalVolume, FileStamps>();
     try (clones) {
       var last =
-          frozen(
-              guard -> {
-                if (clones.take(guard)) {
-                  for (var volume : call.volumes()) {
-                    stamps.put(
-                        volume, FileStamps.of(volume.directory(), Optional.empty(), maps, guard));
-                  }
-                }
-              });
+          frozen(guard -> {
+            if (clones.take(guard)) {
+              for (var volume : call.volumes()) {
+                stamps.put(
+                    volume, FileStamps.of(volume.directory(), Optional.empty(), maps, guard));
+              }
+            }
+          });
       if (stamps.isEmpty()) {
         return Optional.empty();
       }

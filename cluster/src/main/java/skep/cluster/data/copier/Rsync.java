@@ -48,9 +48,8 @@ final class Rsync {
     if (isSparse) {
       command.add("--sparse");
     }
-    names.ifPresent(
-        file ->
-            command.addAll(List.of("--from0", "--files-from=" + file, "--ignore-missing-args")));
+    names.ifPresent(file ->
+        command.addAll(List.of("--from0", "--files-from=" + file, "--ignore-missing-args")));
     command.addAll(List.of("--no-inc-recursive", "--blocking-io", "-e", REMOTE_SHELL, "./", "a:."));
     return new ChildProcess(command, directory, Map.of(), guard);
   }

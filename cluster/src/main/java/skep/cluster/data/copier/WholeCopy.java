@@ -62,10 +62,9 @@ public record WholeCopy(
   public List<VolumeRound> reportedRounds() {
     boolean isLasting = isSetAside || name.startsWith("standby-") || name.startsWith("move-");
     return volumes.stream()
-        .map(
-            volume ->
-                RoundRules.last(volume.rounds(), name)
-                    .orElse(new VolumeRound(name, volume.name(), NO_MARKER, 0, instant)))
+        .map(volume ->
+            RoundRules.last(volume.rounds(), name)
+                .orElse(new VolumeRound(name, volume.name(), NO_MARKER, 0, instant)))
         .filter(round -> isLasting || round.number() > 0)
         .toList();
   }

@@ -115,17 +115,16 @@ public final class NodeFiles implements MountPreparer, AutoCloseable {
   }
 
   void start(Duration period) {
-    threads.execute(
-        () -> {
-          try {
-            while (true) {
-              Thread.sleep(period);
-              jobs.forEach(BackgroundJob::run);
-            }
-          } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
-          }
-        });
+    threads.execute(() -> {
+      try {
+        while (true) {
+          Thread.sleep(period);
+          jobs.forEach(BackgroundJob::run);
+        }
+      } catch (InterruptedException closed) {
+        Thread.currentThread().interrupt();
+      }
+    });
   }
 
   /// Seals all trees with the current data key. Blocks.

@@ -402,25 +402,23 @@ final class TreeStore implements TreeExchange.TreeSink, TreeExchange.BlobSource 
   private Path seal(Sealed to, String name, long size, InputStream in) throws IOException {
     // The caller syncs all files in one go.
     var file = AtomicFile.at(to.directory().resolve(name)).concurrent().unsynced();
-    return file.fill(
-        draft -> {
-          var digest = FileTree.sha256();
-          try (var out = space.guarded(Files.newOutputStream(draft))) {
-            for (long index = 0; index <= size / CHUNK_BYTES; index++) {
-              int length = (int) Math.min(CHUNK_BYTES, size - index * CHUNK_BYTES);
-              var chunk = in.readNBytes(length);
-              if (chunk.length < length) {
-                throw new EOFException("the transfer ended early");
-              }
-              digest.update(chunk);
-              out.write(to.key().seal(chunk, context(name, index)));
-            }
+    return file.fill(draft -> {
+      var digest = FileTree.sha256();
+      try (var out = space.guarded(Files.newOutputStream(draft))) {
+        for (long index = 0; index <= size / CHUNK_BYTES; index++) {
+          int length = (int) Math.min(CHUNK_BYTES, size - index * CHUNK_BYTES);
+          var chunk = in.readNBytes(length);
+          if (chunk.length < length) {
+            throw new EOFException("the transfer ended early");
           }
-          if (!ProjectMount.isTreeId(name)
-              && !HexFormat.of().formatHex(digest.digest()).equals(name)) {
-            throw new IOException("a file changed while it was sent");
-          }
-        });
+          digest.update(chunk);
+          out.write(to.key().seal(chunk, context(name, index)));
+        }
+      }
+      if (!ProjectMount.isTreeId(name) && !HexFormat.of().formatHex(digest.digest()).equals(name)) {
+        throw new IOException("a file changed while it was sent");
+      }
+    });
   }
 
   @Override

@@ -86,14 +86,13 @@ final class VolumeSync {
 
   private void save(long version, SortedMap<String, TreeEntry> base) throws IOException {
     AtomicFile.at(record)
-        .fill(
-            draft -> {
-              try (var out =
-                  new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(draft)))) {
-                out.writeLong(version);
-                FileTree.write(base, out);
-              }
-            });
+        .fill(draft -> {
+          try (var out =
+              new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(draft)))) {
+            out.writeLong(version);
+            FileTree.write(base, out);
+          }
+        });
   }
 
   /// Changes nothing.
@@ -103,12 +102,11 @@ final class VolumeSync {
     }
     var plan = SyncPlan.of(base(), wanted, data);
     var seeded = new HashSet<Long>();
-    plan.nextBase.forEach(
-        (path, entry) -> {
-          if (!entry.isTracked() && entry.kind() != EntryKind.DIRECTORY) {
-            seeded.addAll(SyncReport.fingerprints(path, entry));
-          }
-        });
+    plan.nextBase.forEach((path, entry) -> {
+      if (!entry.isTracked() && entry.kind() != EntryKind.DIRECTORY) {
+        seeded.addAll(SyncReport.fingerprints(path, entry));
+      }
+    });
     return new SyncReport(
         true,
         version(),

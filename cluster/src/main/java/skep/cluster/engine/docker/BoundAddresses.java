@@ -76,11 +76,10 @@ final class BoundAddresses {
           "    meta l4proto . th dport { %s } ip daddr vmap { %s }\n"
               .formatted(String.join(", ", ports), chains(text, "to", addresses, addresses)));
     }
-    own.ifPresent(
-        address ->
-            dispatch.append(
-                "    meta l4proto { tcp, udp } ip daddr vmap { %s }\n"
-                    .formatted(chains(text, "named", addresses, List.of(address)))));
+    own.ifPresent(address ->
+        dispatch.append(
+            "    meta l4proto { tcp, udp } ip daddr vmap { %s }\n"
+                .formatted(chains(text, "named", addresses, List.of(address)))));
     return text.append("  chain published {\n")
         .append("    type nat hook prerouting priority dstnat; policy accept;\n")
         .append(dispatch)

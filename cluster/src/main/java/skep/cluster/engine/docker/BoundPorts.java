@@ -42,13 +42,12 @@ record BoundPorts(List<String> ingress, List<String> host) {
         .sorted(
             Comparator.comparing((Binding binding) -> address(binding).contains(":"))
                 .thenComparingInt(BoundPorts::number))
-        .map(
-            binding ->
-                PortConfig.of(
-                    target.getProtocol().toString(),
-                    target.getPort(),
-                    number(binding),
-                    isIngress(target, binding, bindings) ? "ingress" : "host"));
+        .map(binding ->
+            PortConfig.of(
+                target.getProtocol().toString(),
+                target.getPort(),
+                number(binding),
+                isIngress(target, binding, bindings) ? "ingress" : "host"));
   }
 
   /// Automatically chosen ports of a target are interchangeable: the ingress takes the lowest.

@@ -222,10 +222,8 @@ record ContainerRequest(Task task, String clusterId, NodeDescription node, boole
     devices(spec, options);
     task.spec()
         .logDriver()
-        .ifPresent(
-            driver ->
-                options.put(
-                    "LogConfig", Map.of("Type", driver.name(), "Config", driver.options())));
+        .ifPresent(driver ->
+            options.put("LogConfig", Map.of("Type", driver.name(), "Config", driver.options())));
     return options;
   }
 

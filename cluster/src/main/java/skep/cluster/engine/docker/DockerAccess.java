@@ -168,10 +168,9 @@ record DockerAccess(DockerStreams streams, HeldOutputs outputs, DockerUses uses)
               .filter(each -> each.getKey().equalsIgnoreCase("X-Docker-Container-Path-Stat"))
               .map(each -> each.getValue().getFirst())
               .findFirst()
-              .orElseThrow(
-                  () ->
-                      new IOException(
-                          "a parent of " + path + " is not a directory, or cannot be read"));
+              .orElseThrow(() ->
+                  new IOException(
+                      "a parent of " + path + " is not a directory, or cannot be read"));
       var stat = ModelJson.read(EngineStat.class, Base64.getDecoder().decode(header));
       return new PathStat(true, (stat.mode() & DIRECTORY_BIT) != 0, stat.link());
     }

@@ -49,14 +49,13 @@ record DockerData(DockerClient client, DockerVolumes volumes, FrozenHealth healt
   public void create(String volume, SortedMap<String, String> options) {
     var labels = Map.of(Labels.CREATED_BY, UUID.randomUUID().toString());
     var _ =
-        typed(
-            () ->
-                client
-                    .createVolumeCmd()
-                    .withName(volume)
-                    .withLabels(labels)
-                    .withDriverOpts(options)
-                    .exec());
+        typed(() ->
+            client
+                .createVolumeCmd()
+                .withName(volume)
+                .withLabels(labels)
+                .withDriverOpts(options)
+                .exec());
   }
 
   private static VolumePlace place(DockerVolume volume) {
@@ -81,22 +80,21 @@ record DockerData(DockerClient client, DockerVolumes volumes, FrozenHealth healt
 
   @Override
   public List<RunningUser> users(List<VolumePlace> places) {
-    return typed(
-        () -> {
-          var users = new ArrayList<RunningUser>();
-          for (var container : client.listContainersCmd().exec()) {
-            var mounts =
-                Fields.list(container.getMounts()).stream()
-                    .filter(mount -> places.stream().anyMatch(place -> isOf(place, mount)))
-                    .toList();
-            if (!mounts.isEmpty()) {
-              boolean isWriter = mounts.stream().anyMatch(mount -> Fields.or(mount.getRw(), true));
-              user(container.getId(), isWriter).ifPresent(users::add);
-            }
-          }
-          users.sort(Comparator.comparing(RunningUser::id));
-          return users;
-        });
+    return typed(() -> {
+      var users = new ArrayList<RunningUser>();
+      for (var container : client.listContainersCmd().exec()) {
+        var mounts =
+            Fields.list(container.getMounts()).stream()
+                .filter(mount -> places.stream().anyMatch(place -> isOf(place, mount)))
+                .toList();
+        if (!mounts.isEmpty()) {
+          boolean isWriter = mounts.stream().anyMatch(mount -> Fields.or(mount.getRw(), true));
+          user(container.getId(), isWriter).ifPresent(users::add);
+        }
+      }
+      users.sort(Comparator.comparing(RunningUser::id));
+      return users;
+    });
   }
 
   private static boolean isOf(VolumePlace place, ContainerMount mount) {
@@ -123,10 +121,8 @@ record DockerData(DockerClient client, DockerVolumes volumes, FrozenHealth healt
               container.id(),
               Files.readAllLines(Path.of("/proc/" + container.pid() + "/cgroup")),
               Files.readAllLines(Path.of("/proc/self/mountinfo")))
-          .orElseThrow(
-              () ->
-                  EngineException.refused(
-                      cannot + ": it has no cgroup with a freezer on this host"));
+          .orElseThrow(() ->
+              EngineException.refused(cannot + ": it has no cgroup with a freezer on this host"));
     } catch (IOException e) {
       throw EngineException.refused(cannot + ": it has ended, or its Engine runs on another host");
     }
@@ -144,10 +140,9 @@ record DockerData(DockerClient client, DockerVolumes volumes, FrozenHealth healt
 
   @Override
   public void unmark(String volume) {
-    typed(
-        () -> {
-          volumes.unmark(volume);
-          return volume;
-        });
+    typed(() -> {
+      volumes.unmark(volume);
+      return volume;
+    });
   }
 }

@@ -198,18 +198,14 @@ final class DockerDisks implements EngineDisks {
   /// The files of the drivers `json-file` and `local`, and the cache of the others.
   private static Optional<Long> logBytes(Path root) {
     return Optional.ofNullable(root.resolve("containers").toFile().listFiles())
-        .map(
-            containers ->
-                sum(
-                    Stream.of(containers)
-                        .flatMap(
-                            container -> Stream.of(container, new File(container, "local-logs")))
-                        .flatMap(
-                            directory ->
-                                Stream.ofNullable(
-                                    directory.listFiles((_, name) -> name.contains(".log"))))
-                        .flatMap(Stream::of)
-                        .map(File::length)));
+        .map(containers ->
+            sum(
+                Stream.of(containers)
+                    .flatMap(container -> Stream.of(container, new File(container, "local-logs")))
+                    .flatMap(directory ->
+                        Stream.ofNullable(directory.listFiles((_, name) -> name.contains(".log"))))
+                    .flatMap(Stream::of)
+                    .map(File::length)));
   }
 
   /// API 1.52 adds the totals, and 1.53 drops the first four fields.

@@ -197,70 +197,64 @@ public final class DockerEngine implements Engine, AutoCloseable {
   }
 
   private CompletableFuture<Void> asyncRun(Runnable call) {
-    return async(
-        () -> {
-          call.run();
-          return null;
-        });
+    return async(() -> {
+      call.run();
+      return null;
+    });
   }
 
   @Override
   public CompletableFuture<NodeDescription> describe() {
-    return async(
-        () -> {
-          var info = client.infoCmd().exec();
-          node =
-              disks
-                  .check(info, DockerResponses.description(info))
-                  .withDevices(isShared ? List.of() : HostDevices.list(Path.of("/dev")));
-          logRotation = LogRotation.of(Path.of("/"), Fields.text(info.getLoggingDriver()));
-          firstUserId = DockerResponses.firstUserId(info);
-          hasSelinux = Fields.list(info.getSecurityOptions()).contains("name=selinux");
-          return node;
-        });
+    return async(() -> {
+      var info = client.infoCmd().exec();
+      node =
+          disks
+              .check(info, DockerResponses.description(info))
+              .withDevices(isShared ? List.of() : HostDevices.list(Path.of("/dev")));
+      logRotation = LogRotation.of(Path.of("/"), Fields.text(info.getLoggingDriver()));
+      firstUserId = DockerResponses.firstUserId(info);
+      hasSelinux = Fields.list(info.getSecurityOptions()).contains("name=selinux");
+      return node;
+    });
   }
 
   @Override
   public CompletableFuture<List<TaskContainer>> containers() {
-    return async(
-        () -> {
-          var found = new ArrayList<TaskContainer>();
-          var earlier = new HashSet<>(taskContainers);
-          var ids = ids(Map.of(Labels.SWARM_ID, clusterId));
-          ids.forEach(earlier::remove);
-          taskContainers.removeAll(earlier);
-          taskContainers.addAll(ids);
-          for (var id : ids) {
-            inspectIfPresent(id).ifPresent(found::add);
-          }
-          files.sweep(false, this::taskIds);
-          return List.copyOf(found);
-        });
+    return async(() -> {
+      var found = new ArrayList<TaskContainer>();
+      var earlier = new HashSet<>(taskContainers);
+      var ids = ids(Map.of(Labels.SWARM_ID, clusterId));
+      ids.forEach(earlier::remove);
+      taskContainers.removeAll(earlier);
+      taskContainers.addAll(ids);
+      for (var id : ids) {
+        inspectIfPresent(id).ifPresent(found::add);
+      }
+      files.sweep(false, this::taskIds);
+      return List.copyOf(found);
+    });
   }
 
   @Override
   public CompletableFuture<Optional<TaskContainer>> containerOf(String taskId) {
-    return async(
-        () ->
-            ids(Map.of(Labels.SWARM_ID, clusterId, Labels.TASK_ID, taskId)).stream()
-                .findFirst()
-                .flatMap(this::inspectIfPresent));
+    return async(() ->
+        ids(Map.of(Labels.SWARM_ID, clusterId, Labels.TASK_ID, taskId)).stream()
+            .findFirst()
+            .flatMap(this::inspectIfPresent));
   }
 
   @Override
   public CompletableFuture<List<ForeignContainer>> foreignContainers(
       String project, String service) {
     var labels = Map.of(ContainerLabels.PROJECT, project, ContainerLabels.SERVICE, service);
-    return async(
-        () ->
-            client.listContainersCmd().withShowAll(true).withLabelFilter(labels).exec().stream()
-                .filter(found -> Labels.areForeign(found.getLabels(), clusterId))
-                .map(
-                    found ->
-                        new ForeignContainer(
-                            found.getNames()[0].replaceFirst(".*/", ""),
-                            !List.of("created", "exited", "dead").contains(found.getState())))
-                .toList());
+    return async(() ->
+        client.listContainersCmd().withShowAll(true).withLabelFilter(labels).exec().stream()
+            .filter(found -> Labels.areForeign(found.getLabels(), clusterId))
+            .map(found ->
+                new ForeignContainer(
+                    found.getNames()[0].replaceFirst(".*/", ""),
+                    !List.of("created", "exited", "dead").contains(found.getState())))
+            .toList());
   }
 
   private Optional<TaskContainer> inspectIfPresent(String containerId) {
@@ -311,20 +305,19 @@ public final class DockerEngine implements Engine, AutoCloseable {
   @Override
   public CompletableFuture<TaskContainer> create(
       Task task, TaskNetworks ofSwarm, SortedMap<String, FileSpec> fileData) {
-    return async(
-        () -> {
-          var given = networks.withLocal(task, ofSwarm);
-          boolean isPublished = !task.endpoint().ports().isEmpty();
-          var made =
-              files.create(
-                  mounts.translated(task),
-                  new TaskTemplate(task, node).files(fileData),
-                  firstUserId,
-                  mounted -> create(mounted, given, isPublished));
-          taskContainers.add(made.containerId());
-          networks.connect(made.containerId(), given, !task.endpoint().ports().isEmpty());
-          return made;
-        });
+    return async(() -> {
+      var given = networks.withLocal(task, ofSwarm);
+      boolean isPublished = !task.endpoint().ports().isEmpty();
+      var made =
+          files.create(
+              mounts.translated(task),
+              new TaskTemplate(task, node).files(fileData),
+              firstUserId,
+              mounted -> create(mounted, given, isPublished));
+      taskContainers.add(made.containerId());
+      networks.connect(made.containerId(), given, !task.endpoint().ports().isEmpty());
+      return made;
+    });
   }
 
   private TaskContainer create(Task task, TaskNetworks given, boolean isPublished) {
@@ -442,32 +435,30 @@ public final class DockerEngine implements Engine, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> rename(String containerId, Optional<String> name) {
-    return asyncRun(
-        () -> {
-          var detail = client.inspectContainerCmd(containerId).exec();
-          var labels = Optional.ofNullable(detail.getConfig().getLabels()).orElse(Map.of());
-          var wanted = name.orElse(labels.getOrDefault(Labels.TASK_NAME, ""));
-          if (!wanted.equals(DockerResponses.name(detail))) {
-            client.renameContainerCmd(containerId).withName(wanted).exec();
-          }
-        });
+    return asyncRun(() -> {
+      var detail = client.inspectContainerCmd(containerId).exec();
+      var labels = Optional.ofNullable(detail.getConfig().getLabels()).orElse(Map.of());
+      var wanted = name.orElse(labels.getOrDefault(Labels.TASK_NAME, ""));
+      if (!wanted.equals(DockerResponses.name(detail))) {
+        client.renameContainerCmd(containerId).withName(wanted).exec();
+      }
+    });
   }
 
   @Override
   public CompletableFuture<Void> remove(String containerId) {
-    return asyncRun(
-        () -> {
-          try {
-            client.removeContainerCmd(containerId).withForce(true).withRemoveVolumes(true).exec();
-          } catch (NotFoundException | ConflictException goneOrGoing) {
-            return;
-          } finally {
-            exits.forget(containerId);
-            health.forget(containerId);
-            keepAlive.forget(containerId);
-          }
-          files.sweep(true, this::taskIds);
-        });
+    return asyncRun(() -> {
+      try {
+        client.removeContainerCmd(containerId).withForce(true).withRemoveVolumes(true).exec();
+      } catch (NotFoundException | ConflictException goneOrGoing) {
+        return;
+      } finally {
+        exits.forget(containerId);
+        health.forget(containerId);
+        keepAlive.forget(containerId);
+      }
+      files.sweep(true, this::taskIds);
+    });
   }
 
   @Override

@@ -64,13 +64,12 @@ final class DockerImageStore implements EngineImages {
   /// task runs on this node.
   String anyName(String reference) {
     return PushedImage.idIn(reference).stream()
-        .flatMap(
-            id -> {
-              var patterns = List.of(tags.of("skep.local/*", id), tags.of("skep.local/*/*", id));
-              return client.listImagesCmd().withFilter("reference", patterns).exec().stream()
-                  .flatMap(image -> names(image.getRepoTags()).stream())
-                  .filter(tag -> tags.idIn(tag).equals(Optional.of(id)));
-            })
+        .flatMap(id -> {
+          var patterns = List.of(tags.of("skep.local/*", id), tags.of("skep.local/*/*", id));
+          return client.listImagesCmd().withFilter("reference", patterns).exec().stream()
+              .flatMap(image -> names(image.getRepoTags()).stream())
+              .filter(tag -> tags.idIn(tag).equals(Optional.of(id)));
+        })
         .findFirst()
         .orElseGet(() -> tags.of(reference));
   }
@@ -109,10 +108,9 @@ final class DockerImageStore implements EngineImages {
   @Override
   public List<EngineImage> list() throws IOException {
     return call(() -> client.listImagesCmd().exec()).stream()
-        .map(
-            image ->
-                new EngineImage(
-                    image.getId(), names(image.getRepoTags()), names(image.getRepoDigests())))
+        .map(image ->
+            new EngineImage(
+                image.getId(), names(image.getRepoTags()), names(image.getRepoDigests())))
         .toList();
   }
 
@@ -153,12 +151,11 @@ final class DockerImageStore implements EngineImages {
   @Override
   public Optional<EngineImage> find(String name) throws IOException {
     return inspect(name)
-        .map(
-            image ->
-                new EngineImage(
-                    Fields.text(image.getId()),
-                    Fields.list(image.getRepoTags()),
-                    Fields.list(image.getRepoDigests())));
+        .map(image ->
+            new EngineImage(
+                Fields.text(image.getId()),
+                Fields.list(image.getRepoTags()),
+                Fields.list(image.getRepoDigests())));
   }
 
   @Override
@@ -283,16 +280,15 @@ final class DockerImageStore implements EngineImages {
 
   /// False if the object is in use.
   private boolean removed(Runnable removal) throws IOException {
-    return call(
-        () -> {
-          try {
-            removal.run();
-            return true;
-          } catch (NotFoundException gone) {
-            return true;
-          } catch (ConflictException inUse) {
-            return false;
-          }
-        });
+    return call(() -> {
+      try {
+        removal.run();
+        return true;
+      } catch (NotFoundException gone) {
+        return true;
+      } catch (ConflictException inUse) {
+        return false;
+      }
+    });
   }
 }

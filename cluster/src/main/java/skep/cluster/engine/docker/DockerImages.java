@@ -246,15 +246,14 @@ final class DockerImages {
       var _ =
           CompletableFuture.runAsync(
                   () -> downloadWithAny(container.image(), logins, fresh), threads)
-              .whenComplete(
-                  (_, error) -> {
-                    pulls.remove(key);
-                    if (error == null) {
-                      fresh.done().complete(null);
-                    } else {
-                      fresh.done().completeExceptionally(error);
-                    }
-                  });
+              .whenComplete((_, error) -> {
+                pulls.remove(key);
+                if (error == null) {
+                  fresh.done().complete(null);
+                } else {
+                  fresh.done().completeExceptionally(error);
+                }
+              });
     }
     return pull;
   }

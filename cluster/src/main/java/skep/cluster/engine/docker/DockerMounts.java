@@ -62,12 +62,11 @@ record DockerMounts(
 
   @Override
   public Optional<Path> directory(String volume) {
-    return typed(
-        () ->
-            http.get("/volumes", DockerVolume.Listing.class).volumes().stream()
-                .filter(each -> each.name().equals(volume))
-                .findAny()
-                .map(each -> Path.of(each.mountpoint())));
+    return typed(() ->
+        http.get("/volumes", DockerVolume.Listing.class).volumes().stream()
+            .filter(each -> each.name().equals(volume))
+            .findAny()
+            .map(each -> Path.of(each.mountpoint())));
   }
 
   @Override
@@ -133,17 +132,16 @@ record DockerMounts(
 
   @Override
   public Set<String> bindSources() {
-    return typed(
-        () ->
-            client
-                .listContainersCmd()
-                .withShowAll(true)
-                .withLabelFilter(Map.of(Labels.SWARM_ID, clusterId))
-                .exec()
-                .stream()
-                .flatMap(container -> Fields.list(container.getMounts()).stream())
-                .map(mount -> Fields.text(mount.getSource()))
-                .collect(Collectors.toUnmodifiableSet()));
+    return typed(() ->
+        client
+            .listContainersCmd()
+            .withShowAll(true)
+            .withLabelFilter(Map.of(Labels.SWARM_ID, clusterId))
+            .exec()
+            .stream()
+            .flatMap(container -> Fields.list(container.getMounts()).stream())
+            .map(mount -> Fields.text(mount.getSource()))
+            .collect(Collectors.toUnmodifiableSet()));
   }
 
   @Override
@@ -180,43 +178,39 @@ record DockerMounts(
 
   @Override
   public String accounts(String image) {
-    return typed(
-        () -> {
-          var id =
-              client
-                  .createContainerCmd(localName.apply(image))
-                  .withEntrypoint("never-started")
-                  .withNetworkDisabled(true)
-                  .exec()
-                  .getId();
-          try (var tar =
-              new TarArchiveInputStream(
-                  client.copyArchiveFromContainerCmd(id, "/etc/passwd").exec())) {
-            return tar.getNextEntry() == null
-                ? ""
-                : new String(tar.readNBytes(ACCOUNTS_BYTES_MAX), StandardCharsets.UTF_8);
-          } catch (NotFoundException absent) {
-            return "";
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          } finally {
-            client.removeContainerCmd(id).withForce(true).withRemoveVolumes(true).exec();
-          }
-        });
+    return typed(() -> {
+      var id =
+          client
+              .createContainerCmd(localName.apply(image))
+              .withEntrypoint("never-started")
+              .withNetworkDisabled(true)
+              .exec()
+              .getId();
+      try (var tar =
+          new TarArchiveInputStream(client.copyArchiveFromContainerCmd(id, "/etc/passwd").exec())) {
+        return tar.getNextEntry() == null
+            ? ""
+            : new String(tar.readNBytes(ACCOUNTS_BYTES_MAX), StandardCharsets.UTF_8);
+      } catch (NotFoundException absent) {
+        return "";
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      } finally {
+        client.removeContainerCmd(id).withForce(true).withRemoveVolumes(true).exec();
+      }
+    });
   }
 
   private Optional<ImageConfig> config(String image) {
-    return typed(
-        () -> {
-          try {
-            var path =
-                ApiPath.of(("images/" + localName.apply(image) + "/json").split("/", -1))
-                    .toString();
-            return Optional.of(http.get(path, InspectedImage.class).config());
-          } catch (NotFoundException absent) {
-            return Optional.empty();
-          }
-        });
+    return typed(() -> {
+      try {
+        var path =
+            ApiPath.of(("images/" + localName.apply(image) + "/json").split("/", -1)).toString();
+        return Optional.of(http.get(path, InspectedImage.class).config());
+      } catch (NotFoundException absent) {
+        return Optional.empty();
+      }
+    });
   }
 
   /// {@link EngineConfig} has docker-java skip an image's configuration.

@@ -119,12 +119,11 @@ final class DockerNetworks {
               new Ipam()
                   .withConfig(
                       wanted.subnets().stream()
-                          .map(
-                              at ->
-                                  new Ipam.Config()
-                                      .withSubnet(at.subnet())
-                                      .withGateway(at.gateway())
-                                      .withIpRange(at.range()))
+                          .map(at ->
+                              new Ipam.Config()
+                                  .withSubnet(at.subnet())
+                                  .withGateway(at.gateway())
+                                  .withIpRange(at.range()))
                           .toList()))
           .withOptions(options)
           .withLabels(labels)
@@ -363,21 +362,20 @@ final class DockerNetworks {
     var shortId = container.getId().substring(0, SHORT_ID);
     var places = new ArrayList<AttachedContainer>();
     new TreeMap<>(container.getNetworkSettings().getNetworks())
-        .forEach(
-            (name, place) -> {
-              var ips = ips(place);
-              var id = ids.get(name);
-              if (id != null && !ips.isEmpty()) {
-                var names = new LinkedHashSet<String>();
-                names.add(container.getName().replaceFirst("^/", ""));
-                if (place.getAliases() != null) {
-                  names.addAll(place.getAliases());
-                }
-                names.add(Objects.requireNonNullElse(container.getConfig().getHostName(), shortId));
-                names.remove(shortId);
-                places.add(new AttachedContainer(shortId, id, List.copyOf(names), ips));
-              }
-            });
+        .forEach((name, place) -> {
+          var ips = ips(place);
+          var id = ids.get(name);
+          if (id != null && !ips.isEmpty()) {
+            var names = new LinkedHashSet<String>();
+            names.add(container.getName().replaceFirst("^/", ""));
+            if (place.getAliases() != null) {
+              names.addAll(place.getAliases());
+            }
+            names.add(Objects.requireNonNullElse(container.getConfig().getHostName(), shortId));
+            names.remove(shortId);
+            places.add(new AttachedContainer(shortId, id, List.copyOf(names), ips));
+          }
+        });
     return places.isEmpty()
         ? Optional.empty()
         : Optional.of(

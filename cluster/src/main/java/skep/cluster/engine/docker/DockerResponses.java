@@ -140,9 +140,8 @@ final class DockerResponses {
     return settings.getNetworks().entrySet().stream()
         .filter(network -> !text(network.getValue().getIpAddress()).isEmpty())
         .min(
-            Comparator.comparing(
-                    (Map.Entry<String, ContainerNetwork> network) ->
-                        !network.getKey().equals(first))
+            Comparator.comparing((Map.Entry<String, ContainerNetwork> network) ->
+                    !network.getKey().equals(first))
                 .thenComparing(Map.Entry::getKey))
         .map(network -> text(network.getValue().getIpAddress()))
         .orElse("");
@@ -262,20 +261,19 @@ final class DockerResponses {
     if (!(Jsonb.builder().build().type(Object.class).fromJson(json) instanceof Map<?, ?> fields)) {
       throw new IllegalArgumentException("registry auth is not a JSON object");
     }
-    fields.forEach(
-        (field, value) -> {
-          var text = String.valueOf(value);
-          switch (String.valueOf(field)) {
-            case "username" -> auth.withUsername(text);
-            case "password" -> auth.withPassword(text);
-            case "email" -> auth.withEmail(text);
-            case "serveraddress" -> auth.withRegistryAddress(text);
-            case "auth" -> auth.withAuth(text);
-            case "identitytoken" -> auth.withIdentityToken(text);
-            case "registrytoken" -> auth.withRegistrytoken(text);
-            default -> {} // what later clients may add
-          }
-        });
+    fields.forEach((field, value) -> {
+      var text = String.valueOf(value);
+      switch (String.valueOf(field)) {
+        case "username" -> auth.withUsername(text);
+        case "password" -> auth.withPassword(text);
+        case "email" -> auth.withEmail(text);
+        case "serveraddress" -> auth.withRegistryAddress(text);
+        case "auth" -> auth.withAuth(text);
+        case "identitytoken" -> auth.withIdentityToken(text);
+        case "registrytoken" -> auth.withRegistrytoken(text);
+        default -> {} // what later clients may add
+      }
+    });
     return auth;
   }
 

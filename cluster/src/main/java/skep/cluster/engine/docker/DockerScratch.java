@@ -71,18 +71,17 @@ record DockerScratch(DockerStreams streams, BiConsumer<ScratchSpec, Starter> pre
     var container = new Started(this, "skep-scratch-" + UUID.randomUUID());
     OPEN.add(container.name());
     try {
-      return typed(
-          () -> {
-            prepare.accept(
-                spec,
-                (task, image, templates) -> {
-                  var command = client().createContainerCmd(image).withName(container.name());
-                  var id = filled(command, spec, task, templates).exec().getId();
-                  client().startContainerCmd(id).exec();
-                  return id;
-                });
-            return container;
-          });
+      return typed(() -> {
+        prepare.accept(
+            spec,
+            (task, image, templates) -> {
+              var command = client().createContainerCmd(image).withName(container.name());
+              var id = filled(command, spec, task, templates).exec().getId();
+              client().startContainerCmd(id).exec();
+              return id;
+            });
+        return container;
+      });
     } catch (RuntimeException e) {
       container.close();
       throw e;
@@ -195,17 +194,11 @@ record DockerScratch(DockerStreams streams, BiConsumer<ScratchSpec, Starter> pre
 
   private void remove(String name) {
     var _ =
-        typed(
-            () ->
-                DockerErrors.ifFound(
-                    () -> {
-                      client()
-                          .removeContainerCmd(name)
-                          .withForce(true)
-                          .withRemoveVolumes(true)
-                          .exec();
-                      return name;
-                    }));
+        typed(() ->
+            DockerErrors.ifFound(() -> {
+              client().removeContainerCmd(name).withForce(true).withRemoveVolumes(true).exec();
+              return name;
+            }));
   }
 
   @Override

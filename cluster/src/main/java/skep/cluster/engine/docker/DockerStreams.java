@@ -46,20 +46,19 @@ record DockerStreams(
   private EngineFeed<LogPiece> follow(String containerId, LogRequest request) {
     var log = new DockerLogFeed(new EngineHttp(config, Optional.empty()), containerId, request);
     var feed = log.feed();
-    threads.execute(
-        () -> {
-          try {
-            log.copy();
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            feed.fail(EngineException.unreachable("interrupted"));
-          } catch (IOException | RuntimeException lost) { // docker-java's have no other type
-            feed.fail(
-                lost instanceof RuntimeException failure
-                    ? DockerErrors.of(client, failure)
-                    : EngineException.unreachable(Failures.message(lost)));
-          }
-        });
+    threads.execute(() -> {
+      try {
+        log.copy();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        feed.fail(EngineException.unreachable("interrupted"));
+      } catch (IOException | RuntimeException lost) { // docker-java's have no other type
+        feed.fail(
+            lost instanceof RuntimeException failure
+                ? DockerErrors.of(client, failure)
+                : EngineException.unreachable(Failures.message(lost)));
+      }
+    });
     return feed;
   }
 
@@ -97,33 +96,31 @@ record DockerStreams(
 
   @Override
   public CompletableFuture<Void> setPaused(String taskId, boolean isPaused) {
-    return async(
-        () ->
-            isPaused
-                ? client.pauseContainerCmd(containerOf(taskId)).exec()
-                : client.unpauseContainerCmd(containerOf(taskId)).exec());
+    return async(() ->
+        isPaused
+            ? client.pauseContainerCmd(containerOf(taskId)).exec()
+            : client.unpauseContainerCmd(containerOf(taskId)).exec());
   }
 
   @Override
   public CompletableFuture<Map<String, String>> running() {
-    return async(
-        () -> {
-          var states = new TreeMap<String, String>();
-          for (var container : containersOfSwarm()) {
-            var taskId = container.getLabels().getOrDefault(Labels.TASK_ID, "");
-            states.put(taskId, "paused".equals(container.getState()) ? "paused" : "running");
-          }
-          var notHealthy =
-              client
-                  .listContainersCmd()
-                  .withLabelFilter(Map.of(Labels.SWARM_ID, clusterId))
-                  .withFilter("health", List.of("starting", "unhealthy"));
-          for (var container : notHealthy.exec()) {
-            var taskId = container.getLabels().getOrDefault(Labels.TASK_ID, "");
-            states.replace(taskId, "running", EarlyChecks.NOT_HEALTHY);
-          }
-          return states;
-        });
+    return async(() -> {
+      var states = new TreeMap<String, String>();
+      for (var container : containersOfSwarm()) {
+        var taskId = container.getLabels().getOrDefault(Labels.TASK_ID, "");
+        states.put(taskId, "paused".equals(container.getState()) ? "paused" : "running");
+      }
+      var notHealthy =
+          client
+              .listContainersCmd()
+              .withLabelFilter(Map.of(Labels.SWARM_ID, clusterId))
+              .withFilter("health", List.of("starting", "unhealthy"));
+      for (var container : notHealthy.exec()) {
+        var taskId = container.getLabels().getOrDefault(Labels.TASK_ID, "");
+        states.replace(taskId, "running", EarlyChecks.NOT_HEALTHY);
+      }
+      return states;
+    });
   }
 
   private List<Container> containersOfSwarm() {
@@ -138,15 +135,13 @@ record DockerStreams(
 
   @Override
   public CompletableFuture<List<String>> tasksWithEngineSocket() {
-    return async(
-        () ->
-            containersOfSwarm().stream()
-                .filter(
-                    container ->
-                        container.getMounts().stream()
-                            .anyMatch(mount -> SocketAccess.isEngines(mount.getSource())))
-                .map(container -> container.getLabels().getOrDefault(Labels.TASK_ID, ""))
-                .toList());
+    return async(() ->
+        containersOfSwarm().stream()
+            .filter(container ->
+                container.getMounts().stream()
+                    .anyMatch(mount -> SocketAccess.isEngines(mount.getSource())))
+            .map(container -> container.getLabels().getOrDefault(Labels.TASK_ID, ""))
+            .toList());
   }
 
   private CompletableFuture<Optional<ContainerUsage>> usageOf(Container container) {
@@ -158,12 +153,11 @@ record DockerStreams(
   private static CompletableFuture<List<ContainerUsage>> all(
       List<CompletableFuture<Optional<ContainerUsage>>> asked) {
     return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-        .thenApply(
-            _ -> {
-              var known = new ArrayList<ContainerUsage>();
-              asked.forEach(each -> each.join().ifPresent(known::add));
-              return List.copyOf(known);
-            });
+        .thenApply(_ -> {
+          var known = new ArrayList<ContainerUsage>();
+          asked.forEach(each -> each.join().ifPresent(known::add));
+          return List.copyOf(known);
+        });
   }
 
   String containerOf(String taskId) {

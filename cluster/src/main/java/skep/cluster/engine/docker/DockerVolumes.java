@@ -82,10 +82,9 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
 
   private static List<DockerVolume> named(List<DockerVolume> all) {
     return all.stream()
-        .filter(
-            volume ->
-                !DockerVolume.isAnonymous(volume.name())
-                    || volume.labels().containsKey(Labels.CREATED_BY))
+        .filter(volume ->
+            !DockerVolume.isAnonymous(volume.name())
+                || volume.labels().containsKey(Labels.CREATED_BY))
         .filter(volume -> !MarkerVolumes.isCompanion(volume))
         .sorted(Comparator.comparing(DockerVolume::name))
         .toList();
@@ -100,79 +99,73 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
 
   @Override
   public CompletableFuture<SortedMap<String, VolumeCopy>> list() {
-    return async(
-        () -> {
-          var all = all();
-          var markers = all.stream().filter(MarkerVolumes::isCompanion).toList();
-          var copies = new TreeMap<String, VolumeCopy>();
-          for (var volume : named(all)) {
-            var found = marker(volume, markers);
-            copies.put(
-                volume.name(),
-                new VolumeCopy(
-                    isShared ? Storage.SHARED : volume.storage(),
-                    found.map(StoredMarker::marker),
-                    volume.reachesHost(),
-                    found.map(StoredMarker::rounds).orElse(List.of()),
-                    false));
-          }
-          return copies;
-        });
+    return async(() -> {
+      var all = all();
+      var markers = all.stream().filter(MarkerVolumes::isCompanion).toList();
+      var copies = new TreeMap<String, VolumeCopy>();
+      for (var volume : named(all)) {
+        var found = marker(volume, markers);
+        copies.put(
+            volume.name(),
+            new VolumeCopy(
+                isShared ? Storage.SHARED : volume.storage(),
+                found.map(StoredMarker::marker),
+                volume.reachesHost(),
+                found.map(StoredMarker::rounds).orElse(List.of()),
+                false));
+      }
+      return copies;
+    });
   }
 
   @Override
   public CompletableFuture<Optional<String>> engineId() {
-    return async(
-        () -> {
-          if (isShared || MarkerVolumes.lacksMarked(all())) {
-            return Optional.empty();
-          }
-          var info = client.infoCmd().exec();
-          var dataRoot = Fields.text(info.getDockerRootDir());
-          return files
-              .idOfDataRoot(dataRoot)
-              .map(id -> Hashes.sha256Hex(Fields.text(info.getId()) + " " + dataRoot + " " + id));
-        });
+    return async(() -> {
+      if (isShared || MarkerVolumes.lacksMarked(all())) {
+        return Optional.empty();
+      }
+      var info = client.infoCmd().exec();
+      var dataRoot = Fields.text(info.getDockerRootDir());
+      return files
+          .idOfDataRoot(dataRoot)
+          .map(id -> Hashes.sha256Hex(Fields.text(info.getId()) + " " + dataRoot + " " + id));
+    });
   }
 
   @Override
   public CompletableFuture<List<String>> unclaimed(SortedMap<String, String> claimants) {
-    return async(
-        () ->
-            all().stream()
-                .filter(volume -> claimants.containsKey(volume.name()))
-                .filter(
-                    volume ->
-                        !volume
-                            .labels()
-                            .getOrDefault(Volume.CLAIM_LABEL, "")
-                            .equals(claimants.get(volume.name())))
-                .map(DockerVolume::name)
-                .toList());
+    return async(() ->
+        all().stream()
+            .filter(volume -> claimants.containsKey(volume.name()))
+            .filter(volume ->
+                !volume
+                    .labels()
+                    .getOrDefault(Volume.CLAIM_LABEL, "")
+                    .equals(claimants.get(volume.name())))
+            .map(DockerVolume::name)
+            .toList());
   }
 
   @Override
   public CompletableFuture<Void> create(String name, SortedMap<String, String> labels) {
-    return async(
-        () -> {
-          if (all().stream().noneMatch(volume -> volume.name().equals(name))) {
-            var own = new TreeMap<>(labels);
-            // The labels come from another node, which must not mark this node's volumes.
-            own.keySet().removeIf(key -> key.startsWith(MarkerVolumes.MARKER));
-            own.put(Labels.CREATED_BY, UUID.randomUUID().toString());
-            client.createVolumeCmd().withName(name).withLabels(own).exec();
-          }
-          return null;
-        });
+    return async(() -> {
+      if (all().stream().noneMatch(volume -> volume.name().equals(name))) {
+        var own = new TreeMap<>(labels);
+        // The labels come from another node, which must not mark this node's volumes.
+        own.keySet().removeIf(key -> key.startsWith(MarkerVolumes.MARKER));
+        own.put(Labels.CREATED_BY, UUID.randomUUID().toString());
+        client.createVolumeCmd().withName(name).withLabels(own).exec();
+      }
+      return null;
+    });
   }
 
   @Override
   public CompletableFuture<Void> mark(String name, Marker marker, List<VolumeRound> rounds) {
-    return async(
-        () -> {
-          write(existing(name), marker, rounds);
-          return null;
-        });
+    return async(() -> {
+      write(existing(name), marker, rounds);
+      return null;
+    });
   }
 
   /// A round that ends while the volume gets a higher generation must not write the old one back.
@@ -251,20 +244,17 @@ final class DockerVolumes implements EngineVolumes, AutoCloseable {
 
   @Override
   public CompletableFuture<List<ImageVolumes>> imageVolumes() {
-    return async(
-        () ->
-            client
-                .listContainersCmd()
-                .withLabelFilter(Map.of(Labels.SWARM_ID, clusterId))
-                .exec()
-                .stream()
-                .map(
-                    container ->
-                        new ImageVolumes(
-                            container.getLabels().getOrDefault(Labels.TASK_ID, ""),
-                            unmounted(container)))
-                .filter(found -> !found.paths().isEmpty())
-                .toList());
+    return async(() ->
+        client
+            .listContainersCmd()
+            .withLabelFilter(Map.of(Labels.SWARM_ID, clusterId))
+            .exec()
+            .stream()
+            .map(container ->
+                new ImageVolumes(
+                    container.getLabels().getOrDefault(Labels.TASK_ID, ""), unmounted(container)))
+            .filter(found -> !found.paths().isEmpty())
+            .toList());
   }
 
   /// Paths of the anonymous volumes that the task did not ask for.

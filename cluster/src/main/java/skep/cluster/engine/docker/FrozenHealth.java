@@ -66,14 +66,13 @@ final class FrozenHealth {
     }
     int retries = Fields.or(check.getRetries(), 0);
     return noted(container.containerId())
-        .filter(
-            freeze ->
-                freeze.excuses(
-                    Fields.or(state.getFailingStreak(), 0),
-                    retries > 0 ? retries : DEFAULT_RETRIES,
-                    time(check.getInterval()),
-                    time(check.getTimeout()),
-                    Instant.now()))
+        .filter(freeze ->
+            freeze.excuses(
+                Fields.or(state.getFailingStreak(), 0),
+                retries > 0 ? retries : DEFAULT_RETRIES,
+                time(check.getInterval()),
+                time(check.getTimeout()),
+                Instant.now()))
         .map(_ -> container.withHealth(Health.STARTING))
         .orElse(container);
   }

@@ -138,19 +138,18 @@ final class MarkerFiles {
   private Optional<Directory> bound(DockerVolume volume) {
     return volume
         .boundDirectory()
-        .flatMap(
-            path -> {
-              stats.values().removeIf(CompletableFuture::isDone);
-              return stats
-                  .computeIfAbsent(
-                      path,
-                      _ ->
-                          CompletableFuture.supplyAsync(
-                              () -> stat(path), Thread.ofPlatform().daemon()::start))
-                  .copy()
-                  .completeOnTimeout(Optional.empty(), STAT_SECONDS, TimeUnit.SECONDS)
-                  .join();
-            });
+        .flatMap(path -> {
+          stats.values().removeIf(CompletableFuture::isDone);
+          return stats
+              .computeIfAbsent(
+                  path,
+                  _ ->
+                      CompletableFuture.supplyAsync(
+                          () -> stat(path), Thread.ofPlatform().daemon()::start))
+              .copy()
+              .completeOnTimeout(Optional.empty(), STAT_SECONDS, TimeUnit.SECONDS)
+              .join();
+        });
   }
 
   private Optional<Directory> stat(String path) {

@@ -55,9 +55,8 @@ final class MarkerVolumes {
         .map(DockerVolume::labels)
         .filter(labels -> volume.name().equals(labels.get(VOLUME)))
         .filter(labels -> createdBy(volume).equals(labels.get(CREATED_BY)))
-        .filter(
-            labels ->
-                !labels.containsKey(CREATED_AT) || createdAt(volume).equals(labels.get(CREATED_AT)))
+        .filter(labels ->
+            !labels.containsKey(CREATED_AT) || createdAt(volume).equals(labels.get(CREATED_AT)))
         .map(MarkerVolumes::content);
   }
 

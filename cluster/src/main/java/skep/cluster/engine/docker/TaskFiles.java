@@ -92,13 +92,12 @@ final class TaskFiles {
       throws IOException {
     AtomicFile.at(path)
         .unsynced()
-        .fill(
-            draft -> {
-              Files.write(draft, bytes);
-              Files.setAttribute(draft, "unix:uid", firstUserId + id(file.file().uid()));
-              Files.setAttribute(draft, "unix:gid", firstUserId + id(file.file().gid()));
-              Files.setAttribute(draft, "unix:mode", file.file().mode());
-            });
+        .fill(draft -> {
+          Files.write(draft, bytes);
+          Files.setAttribute(draft, "unix:uid", firstUserId + id(file.file().uid()));
+          Files.setAttribute(draft, "unix:gid", firstUserId + id(file.file().gid()));
+          Files.setAttribute(draft, "unix:mode", file.file().mode());
+        });
   }
 
   private static int id(String text) {

@@ -55,10 +55,9 @@ record TaskResolver(Path file, String address) {
   static Optional<TaskResolver> of(InspectContainerResponse container, Supplier<Path> containers) {
     return Optional.ofNullable(container.getConfig().getLabels())
         .map(labels -> labels.get(Labels.RESOLVER))
-        .map(
-            address ->
-                new TaskResolver(
-                    containers.get().resolve(container.getId()).resolve("resolv.conf"), address));
+        .map(address ->
+            new TaskResolver(
+                containers.get().resolve(container.getId()).resolve("resolv.conf"), address));
   }
 
   /// Rewrites the file while `start` runs, because a program may look up names at once.

@@ -76,17 +76,16 @@ final class VolumeSizes implements AutoCloseable {
     }
     return diskUsage
         .latest()
-        .thenApply(
-            all -> {
-              var size =
-                  all.stream()
-                      .filter(each -> each.name().equals(volume.name()))
-                      .findAny()
-                      .flatMap(DockerVolume::usage)
-                      .map(DockerVolume.DiskUsage::size)
-                      .filter(bytes -> bytes >= 0);
-              return new VolumeUsage(volume.name(), volume.driver(), size, Optional.empty());
-            });
+        .thenApply(all -> {
+          var size =
+              all.stream()
+                  .filter(each -> each.name().equals(volume.name()))
+                  .findAny()
+                  .flatMap(DockerVolume::usage)
+                  .map(DockerVolume.DiskUsage::size)
+                  .filter(bytes -> bytes >= 0);
+          return new VolumeUsage(volume.name(), volume.driver(), size, Optional.empty());
+        });
   }
 
   private Path directory(DockerVolume volume) {

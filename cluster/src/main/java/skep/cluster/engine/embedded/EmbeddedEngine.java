@@ -271,30 +271,29 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
 
   @Override
   public CompletableFuture<TaskContainer> create(Task task, TaskNetworks given) {
-    return locked(
-        () -> {
-          var made = find(task.id());
-          if (made.isPresent()) {
-            return seen(made.get());
-          }
-          var bytes = new byte[ID_BYTES];
-          random.nextBytes(bytes);
-          var id = HexFormat.of().formatHex(bytes);
-          containers.put(
+    return locked(() -> {
+      var made = find(task.id());
+      if (made.isPresent()) {
+        return seen(made.get());
+      }
+      var bytes = new byte[ID_BYTES];
+      random.nextBytes(bytes);
+      var id = HexFormat.of().formatHex(bytes);
+      containers.put(
+          id,
+          new EmbeddedContainer(
               id,
-              new EmbeddedContainer(
-                  id,
-                  task,
-                  Phase.CREATED,
-                  0,
-                  now(),
-                  Optional.empty(),
-                  new EmbeddedLog(timing.clock())));
-          idsByTask.put(task.id(), id);
-          attached.put(id, given);
-          mounts(task).volumes().forEach(volumes::create);
-          return TaskContainer.created(id, task.id());
-        });
+              task,
+              Phase.CREATED,
+              0,
+              now(),
+              Optional.empty(),
+              new EmbeddedLog(timing.clock())));
+      idsByTask.put(task.id(), id);
+      attached.put(id, given);
+      mounts(task).volumes().forEach(volumes::create);
+      return TaskContainer.created(id, task.id());
+    });
   }
 
   @Override
@@ -311,10 +310,9 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
     @Override
     public boolean isInUse(String name) {
       return containers.values().stream()
-          .anyMatch(
-              container ->
-                  container.phase() == Phase.RUNNING
-                      && mounts(container.task()).volumes().containsKey(name));
+          .anyMatch(container ->
+              container.phase() == Phase.RUNNING
+                  && mounts(container.task()).volumes().containsKey(name));
     }
   }
 
@@ -325,35 +323,28 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> createNetwork(BridgeNetwork network) {
-    return locked(
-        () -> {
-          networks.putIfAbsent(network.networkId(), network);
-          return null;
-        });
+    return locked(() -> {
+      networks.putIfAbsent(network.networkId(), network);
+      return null;
+    });
   }
 
   @Override
   public CompletableFuture<Void> removeNetwork(BridgeNetwork network) {
-    return locked(
-        () -> {
-          attached.keySet().retainAll(containers.keySet());
-          boolean isUsed =
-              containers.values().stream()
-                  .filter(container -> container.phase() == Phase.RUNNING)
-                  .flatMap(
-                      container ->
-                          attached
-                              .getOrDefault(container.id(), TaskNetworks.NONE)
-                              .attachments()
-                              .stream())
-                  .anyMatch(place -> place.network().equals(network.name()));
-          if (isUsed) {
-            throw EngineException.refused(
-                "network %s has active endpoints".formatted(network.name()));
-          }
-          networks.remove(network.networkId());
-          return null;
-        });
+    return locked(() -> {
+      attached.keySet().retainAll(containers.keySet());
+      boolean isUsed =
+          containers.values().stream()
+              .filter(container -> container.phase() == Phase.RUNNING)
+              .flatMap(container ->
+                  attached.getOrDefault(container.id(), TaskNetworks.NONE).attachments().stream())
+              .anyMatch(place -> place.network().equals(network.name()));
+      if (isUsed) {
+        throw EngineException.refused("network %s has active endpoints".formatted(network.name()));
+      }
+      networks.remove(network.networkId());
+      return null;
+    });
   }
 
   @Override
@@ -464,30 +455,28 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
 
   @Override
   public CompletableFuture<Void> rename(String containerId, Optional<String> name) {
-    return locked(
-        () -> {
-          var id = need(containerId).id();
-          if (name.filter(names::containsValue).isPresent() && !name.get().equals(names.get(id))) {
-            throw EngineException.refused("the container name " + name.get() + " is in use");
-          }
-          name.ifPresentOrElse(given -> names.put(id, given), () -> names.remove(id));
-          return null;
-        });
+    return locked(() -> {
+      var id = need(containerId).id();
+      if (name.filter(names::containsValue).isPresent() && !name.get().equals(names.get(id))) {
+        throw EngineException.refused("the container name " + name.get() + " is in use");
+      }
+      name.ifPresentOrElse(given -> names.put(id, given), () -> names.remove(id));
+      return null;
+    });
   }
 
   @Override
   public CompletableFuture<Void> remove(String containerId) {
-    return locked(
-        () -> {
-          names.remove(containerId);
-          var gone = Optional.ofNullable(containers.remove(containerId));
-          gone.flatMap(EmbeddedContainer::server).ifPresent(server -> server.stop(0));
-          gone.ifPresent(container -> container.log().end());
-          gone.ifPresent(container -> ports.remove(container.task().id()));
-          gone.ifPresent(container -> idsByTask.remove(container.task().id()));
-          gone.ifPresent(container -> changed(container.task().id()));
-          return null;
-        });
+    return locked(() -> {
+      names.remove(containerId);
+      var gone = Optional.ofNullable(containers.remove(containerId));
+      gone.flatMap(EmbeddedContainer::server).ifPresent(server -> server.stop(0));
+      gone.ifPresent(container -> container.log().end());
+      gone.ifPresent(container -> ports.remove(container.task().id()));
+      gone.ifPresent(container -> idsByTask.remove(container.task().id()));
+      gone.ifPresent(container -> changed(container.task().id()));
+      return null;
+    });
   }
 
   @Override
@@ -516,49 +505,45 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
 
     @Override
     public CompletableFuture<ExecProcess> exec(String taskId, ExecRequest request) {
-      return locked(
-          () -> {
-            var container = containerOf(taskId);
-            if (container.phase() != Phase.RUNNING) {
-              throw EngineException.refused("container " + container.id() + " is not running");
-            }
-            return new EmbeddedExec(request, container.hostname(), inNetworks(container.task()));
-          });
+      return locked(() -> {
+        var container = containerOf(taskId);
+        if (container.phase() != Phase.RUNNING) {
+          throw EngineException.refused("container " + container.id() + " is not running");
+        }
+        return new EmbeddedExec(request, container.hostname(), inNetworks(container.task()));
+      });
     }
 
     @Override
     public CompletableFuture<List<ContainerUsage>> usage() {
-      return locked(
-          () ->
-              containers.values().stream()
-                  .filter(container -> container.phase() == Phase.RUNNING)
-                  .map(container -> container.log().usage(container.task().id()))
-                  .toList());
+      return locked(() ->
+          containers.values().stream()
+              .filter(container -> container.phase() == Phase.RUNNING)
+              .map(container -> container.log().usage(container.task().id()))
+              .toList());
     }
 
     /// Simulated programs end on SIGKILL and SIGTERM, and ignore other signals.
     @Override
     public CompletableFuture<Void> kill(String taskId, String signal) {
       return locked(() -> containerOf(taskId).id())
-          .thenCompose(
-              id -> {
-                if (!signal.matches("(SIG)?(KILL|TERM)")) {
-                  return CompletableFuture.completedFuture(null);
-                }
-                killed.add(id);
-                return end(id, signal.endsWith("KILL") ? 137 : 143);
-              });
+          .thenCompose(id -> {
+            if (!signal.matches("(SIG)?(KILL|TERM)")) {
+              return CompletableFuture.completedFuture(null);
+            }
+            killed.add(id);
+            return end(id, signal.endsWith("KILL") ? 137 : 143);
+          });
     }
 
     @Override
     public CompletableFuture<Void> setPaused(String taskId, boolean isPaused) {
-      return locked(
-          () -> {
-            var id = containerOf(taskId).id();
-            var _ = isPaused ? paused.add(id) : paused.remove(id);
-            changed(taskId);
-            return null;
-          });
+      return locked(() -> {
+        var id = containerOf(taskId).id();
+        var _ = isPaused ? paused.add(id) : paused.remove(id);
+        changed(taskId);
+        return null;
+      });
     }
 
     @Override
@@ -603,16 +588,15 @@ public class EmbeddedEngine implements Engine, AutoCloseable {
 
   private CompletableFuture<Void> change(
       String containerId, UnaryOperator<EmbeddedContainer> change) {
-    return locked(
-        () -> {
-          var before = need(containerId);
-          var after = change.apply(before);
-          containers.put(containerId, after);
-          if (!after.equals(before)) {
-            changed(after.task().id());
-          }
-          return null;
-        });
+    return locked(() -> {
+      var before = need(containerId);
+      var after = change.apply(before);
+      containers.put(containerId, after);
+      if (!after.equals(before)) {
+        changed(after.task().id());
+      }
+      return null;
+    });
   }
 
   private EmbeddedContainer need(String containerId) {

@@ -153,16 +153,15 @@ public final class HostFirewall implements AutoCloseable {
     }
     var forAnyone = new ArrayList<>(ports);
     var forNodes = new ArrayList<PortRange>();
-    member.ifPresent(
-        self -> {
-          if (self.isManager().getAsBoolean()) {
-            forAnyone.addFirst(PublishedPort.tcp(self.swarmPort()));
-          }
-          // On workers too, so that a promotion does not wait for the firewall.
-          forNodes.add(new PortRange("tcp", self.swarmPort(), self.swarmPort()));
-          forNodes.add(new PortRange("tcp", self.raftPort(), self.raftPort()));
-          forNodes.addAll(host.dataPorts());
-        });
+    member.ifPresent(self -> {
+      if (self.isManager().getAsBoolean()) {
+        forAnyone.addFirst(PublishedPort.tcp(self.swarmPort()));
+      }
+      // On workers too, so that a promotion does not wait for the firewall.
+      forNodes.add(new PortRange("tcp", self.swarmPort(), self.swarmPort()));
+      forNodes.add(new PortRange("tcp", self.raftPort(), self.raftPort()));
+      forNodes.addAll(host.dataPorts());
+    });
     return new Needs(forAnyone, forNodes, host.others(nodes));
   }
 

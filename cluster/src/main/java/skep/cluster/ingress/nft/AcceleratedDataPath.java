@@ -153,13 +153,12 @@ public final class AcceleratedDataPath implements DataPath {
     problems.addAll(wanted.problems());
     tell(kernel.load(wanted.ports()));
     for (var port : wanted.ports()) {
-      trouble.ifPresent(
-          why ->
-              problems.add(
-                  new PortProblem(
-                      port.published(),
-                      PortProblem.Kind.DEGRADED,
-                      "served by the proxy, not by nftables: " + why)));
+      trouble.ifPresent(why ->
+          problems.add(
+              new PortProblem(
+                  port.published(),
+                  PortProblem.Kind.DEGRADED,
+                  "served by the proxy, not by nftables: " + why)));
     }
     if (!wanted.ports().isEmpty()) {
       scheduleRepair();

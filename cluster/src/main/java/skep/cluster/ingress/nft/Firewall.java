@@ -108,10 +108,10 @@ final class Firewall {
   ///   other foreign rules whenever it configures a link.
   static String sourceRules(boolean isProtected) {
     return """
-        route replace local 0.0.0.0/0 dev lo table %2$s
-        rule add fwmark %1$s lookup %2$s%3$s
-        rule add fwmark %1$s iif lo lookup main%3$s
-        """
+    route replace local 0.0.0.0/0 dev lo table %2$s
+    rule add fwmark %1$s lookup %2$s%3$s
+    rule add fwmark %1$s iif lo lookup main%3$s
+    """
         .formatted(SOURCE_MARK, SOURCE_ROUTES, isProtected ? " protocol kernel" : "");
   }
 

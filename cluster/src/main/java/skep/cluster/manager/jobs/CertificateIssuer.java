@@ -159,17 +159,15 @@ public final class CertificateIssuer implements Store.Listener {
     var _ =
         worker
             .carryOut(step, store.state())
-            .whenComplete(
-                (objects, failure) ->
-                    loop.execute(
-                        () -> {
-                          if (objects != null) {
-                            keep(step, "certificate-" + ids.get(), objects);
-                          } else {
-                            LOG.log(Level.ERROR, "bug in: " + step, failure);
-                            loop.schedule(BUG_PAUSE, () -> ended(step));
-                          }
-                        }));
+            .whenComplete((objects, failure) ->
+                loop.execute(() -> {
+                  if (objects != null) {
+                    keep(step, "certificate-" + ids.get(), objects);
+                  } else {
+                    LOG.log(Level.ERROR, "bug in: " + step, failure);
+                    loop.schedule(BUG_PAUSE, () -> ended(step));
+                  }
+                }));
   }
 
   /// Stores results and retries failed writes, so that no certificate is ordered twice.
@@ -177,26 +175,23 @@ public final class CertificateIssuer implements Store.Listener {
     var _ =
         leader
             .submit(requestId, new ControlRequest.StoreResult(objects))
-            .whenComplete(
-                (_, failure) ->
-                    loop.execute(
-                        () -> {
-                          boolean isRefused =
-                              failure != null
-                                  && Failures.unwrap(failure) instanceof ControlException;
-                          if (failure != null) {
-                            LOG.log(
-                                Level.WARNING,
-                                () ->
-                                    "certificate of %s is not stored: %s"
-                                        .formatted(step.host(), Failures.message(failure)));
-                          }
-                          if (failure == null || isRefused || !leader.isReady()) {
-                            ended(step);
-                          } else {
-                            loop.schedule(STORE_PAUSE, () -> keep(step, requestId, objects));
-                          }
-                        }));
+            .whenComplete((_, failure) ->
+                loop.execute(() -> {
+                  boolean isRefused =
+                      failure != null && Failures.unwrap(failure) instanceof ControlException;
+                  if (failure != null) {
+                    LOG.log(
+                        Level.WARNING,
+                        () ->
+                            "certificate of %s is not stored: %s"
+                                .formatted(step.host(), Failures.message(failure)));
+                  }
+                  if (failure == null || isRefused || !leader.isReady()) {
+                    ended(step);
+                  } else {
+                    loop.schedule(STORE_PAUSE, () -> keep(step, requestId, objects));
+                  }
+                }));
   }
 
   private void ended(CertificateStep step) {

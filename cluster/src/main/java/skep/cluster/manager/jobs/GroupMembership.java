@@ -115,24 +115,22 @@ public final class GroupMembership implements Store.Listener {
     tried = step.raftId();
     var _ =
         started(step)
-            .whenComplete(
-                (_, failure) ->
-                    loop.execute(
-                        () -> {
-                          isChanging = false;
-                          if (failure != null) {
-                            LOG.log(
-                                Level.INFO,
-                                () -> "not yet: " + done(step) + ": " + Failures.message(failure));
-                            return;
-                          }
-                          LOG.log(Level.INFO, () -> done(step));
-                          // After a transfer of leadership, this manager is about to learn that it
-                          // no longer leads.
-                          if (!(step instanceof Step.HandOver)) {
-                            check();
-                          }
-                        }));
+            .whenComplete((_, failure) ->
+                loop.execute(() -> {
+                  isChanging = false;
+                  if (failure != null) {
+                    LOG.log(
+                        Level.INFO,
+                        () -> "not yet: " + done(step) + ": " + Failures.message(failure));
+                    return;
+                  }
+                  LOG.log(Level.INFO, () -> done(step));
+                  // After a transfer of leadership, this manager is about to learn that it
+                  // no longer leads.
+                  if (!(step instanceof Step.HandOver)) {
+                    check();
+                  }
+                }));
   }
 
   private CompletableFuture<?> started(Step step) {
@@ -266,12 +264,11 @@ public final class GroupMembership implements Store.Listener {
     /// Raft ids of managers that answered recently.
     SortedSet<String> answering() {
       var ids = new TreeSet<String>();
-      newcomers.forEach(
-          (id, newcomer) -> {
-            if (newcomer.isAnswering) {
-              ids.add(id);
-            }
-          });
+      newcomers.forEach((id, newcomer) -> {
+        if (newcomer.isAnswering) {
+          ids.add(id);
+        }
+      });
       return Collections.unmodifiableSortedSet(ids);
     }
 

@@ -172,13 +172,11 @@ public final class Notifier implements Store.Listener {
     var _ =
         leader
             .submit("notices-" + ids.get(), new ControlRequest.StoreResult(List.of(webhook)))
-            .whenComplete(
-                (_, _) ->
-                    loop.execute(
-                        () -> {
-                          isWriting = false;
-                          isDirty = true;
-                        }));
+            .whenComplete((_, _) ->
+                loop.execute(() -> {
+                  isWriting = false;
+                  isDirty = true;
+                }));
   }
 
   private void send(Notice notice) {
@@ -188,15 +186,13 @@ public final class Notifier implements Store.Listener {
     var _ =
         sender
             .send(to, notice)
-            .thenAccept(
-                delivery ->
-                    loop.execute(
-                        () -> {
-                          isSending = false;
-                          if (to.equals(url) && first.equals(firstNotice)) {
-                            record(notice, delivery);
-                          }
-                        }));
+            .thenAccept(delivery ->
+                loop.execute(() -> {
+                  isSending = false;
+                  if (to.equals(url) && first.equals(firstNotice)) {
+                    record(notice, delivery);
+                  }
+                }));
   }
 
   private void record(Notice notice, Delivery delivery) {

@@ -97,17 +97,15 @@ public final class QuorumNotifier {
     var _ =
         sender
             .send(webhook.get().url(), notice)
-            .thenAccept(
-                delivery ->
-                    loop.execute(
-                        () -> {
-                          isSending = false;
-                          boolean isDropped = retries.record(notice, delivery, loop.now());
-                          if (isDropped || delivery.problem().isEmpty()) {
-                            isNotified = !isNotified;
-                            nextTry = Instant.EPOCH;
-                          }
-                        }));
+            .thenAccept(delivery ->
+                loop.execute(() -> {
+                  isSending = false;
+                  boolean isDropped = retries.record(notice, delivery, loop.now());
+                  if (isDropped || delivery.problem().isEmpty()) {
+                    isNotified = !isNotified;
+                    nextTry = Instant.EPOCH;
+                  }
+                }));
   }
 
   private Notice notice(ClusterState state, String event, String text) {

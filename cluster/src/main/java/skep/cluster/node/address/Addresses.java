@@ -118,11 +118,10 @@ public final class Addresses {
     return new HostPort(
         literal(wanted.host())
             .or(() -> ofInterface(wanted.host()))
-            .orElseThrow(
-                () ->
-                    invalid(
-                        "listen address must be an IP address or network interface (with optional"
-                            + " port number)")),
+            .orElseThrow(() ->
+                invalid(
+                    "listen address must be an IP address or network interface (with optional"
+                        + " port number)")),
         wanted.port());
   }
 

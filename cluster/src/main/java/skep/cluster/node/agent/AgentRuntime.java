@@ -197,13 +197,11 @@ public final class AgentRuntime implements AutoCloseable {
   }
 
   private void leave(Runnable onLeft) {
-    agent.leave(
-        () ->
-            Thread.startVirtualThread(
-                () -> {
-                  services.clear();
-                  onLeft.run();
-                }));
+    agent.leave(() ->
+        Thread.startVirtualThread(() -> {
+          services.clear();
+          onLeft.run();
+        }));
   }
 
   private void answer(String address, AgentMessage.Call call) {

@@ -100,16 +100,15 @@ final class NodeServices implements AutoCloseable {
         means
             .engine()
             .images()
-            .map(
-                engine ->
-                    new NodeImages(
-                        engine,
-                        means.dialer(),
-                        stateDirectory.resolve("images"),
-                        new LeaderCalls(api),
-                        new EndedContainers(this::endedContainers, this::saveAndRemove),
-                        transfers,
-                        clock));
+            .map(engine ->
+                new NodeImages(
+                    engine,
+                    means.dialer(),
+                    stateDirectory.resolve("images"),
+                    new LeaderCalls(api),
+                    new EndedContainers(this::endedContainers, this::saveAndRemove),
+                    transfers,
+                    clock));
     var scratch =
         new ScratchStarter(means.engine().scratch(), new MountCalls(means.engine())::pull, files);
     this.backups =

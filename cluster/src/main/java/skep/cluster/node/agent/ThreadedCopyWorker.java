@@ -35,20 +35,18 @@ record ThreadedCopyWorker(VolumeCopier copier, MountCalls images) implements Cop
     var thread =
         Thread.ofVirtual()
             .name("skep-copy")
-            .start(
-                () -> {
-                  try {
-                    outcome.complete(run(job));
-                  } catch (IOException | RuntimeException e) {
-                    var message = Failures.message(e);
-                    LOG.log(
-                        Level.WARNING,
-                        "%s of copy %s: %s"
-                            .formatted(job.action().wire(), job.copy().id(), message),
-                        e instanceof IOException ? null : e);
-                    outcome.complete(CopyOutcome.failed(job, message));
-                  }
-                });
+            .start(() -> {
+              try {
+                outcome.complete(run(job));
+              } catch (IOException | RuntimeException e) {
+                var message = Failures.message(e);
+                LOG.log(
+                    Level.WARNING,
+                    "%s of copy %s: %s".formatted(job.action().wire(), job.copy().id(), message),
+                    e instanceof IOException ? null : e);
+                outcome.complete(CopyOutcome.failed(job, message));
+              }
+            });
     return new CopyAttempt(outcome, thread::interrupt);
   }
 

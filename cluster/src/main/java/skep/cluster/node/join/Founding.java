@@ -82,10 +82,9 @@ public record Founding(
     }
     spec.raft()
         .problem()
-        .ifPresent(
-            problem -> {
-              throw ControlException.invalid(problem);
-            });
+        .ifPresent(problem -> {
+          throw ControlException.invalid(problem);
+        });
     var pool = AddressPool.initial(request.defaultAddrPool(), request.subnetSize());
     if (pool.problem().isPresent()) {
       throw ControlException.invalid(pool.problem().get());

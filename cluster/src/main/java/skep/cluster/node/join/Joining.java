@@ -132,10 +132,9 @@ public record Joining(NodeIdentity identity, SavedNode saved, Epoch epoch) {
     var now = InstantSource.system().instant();
     ClockDifference.of(now, manager.time())
         .refusal(address)
-        .ifPresent(
-            text -> {
-              throw new ControlException(Kind.INVALID, text);
-            });
+        .ifPresent(text -> {
+          throw new ControlException(Kind.INVALID, text);
+        });
   }
 
   private static <T> T await(CompletableFuture<T> response) throws IOException {

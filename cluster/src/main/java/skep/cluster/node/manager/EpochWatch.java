@@ -164,11 +164,10 @@ public final class EpochWatch {
     for (var host : held) {
       var next = new Greeting(last.epoch(), last.address(), Optional.empty(), Optional.of(host));
       sent =
-          sent.thenCompose(
-              met ->
-                  met.epoch().isNewerThan(last.epoch())
-                      ? peers.greet(address, next)
-                      : CompletableFuture.failedFuture(ControlException.noLeader()));
+          sent.thenCompose(met ->
+              met.epoch().isNewerThan(last.epoch())
+                  ? peers.greet(address, next)
+                  : CompletableFuture.failedFuture(ControlException.noLeader()));
     }
     return sent;
   }

@@ -126,11 +126,10 @@ final class GroupConnections implements Store.Listener {
   /// @param peers `host:port` of raft transports, by raft id
   static SortedMap<String, InetSocketAddress> addresses(Map<String, String> peers) {
     var addresses = new TreeMap<String, InetSocketAddress>();
-    peers.forEach(
-        (id, text) -> {
-          var address = HostPort.parse(text, Addresses.raftPort(Addresses.SWARM_PORT));
-          addresses.put(id, new InetSocketAddress(address.host(), address.port()));
-        });
+    peers.forEach((id, text) -> {
+      var address = HostPort.parse(text, Addresses.raftPort(Addresses.SWARM_PORT));
+      addresses.put(id, new InetSocketAddress(address.host(), address.port()));
+    });
     return addresses;
   }
 

@@ -61,11 +61,10 @@ public final class GroupReports implements GroupReporter, AutoCloseable {
   private CompletableFuture<Sighting> greet(String address, Greeting greeting) {
     return greeter
         .greet(address, SignedText.of(ModelJson.write(greeting), tls.identity()))
-        .exceptionallyCompose(
-            failure ->
-                Failures.unwrap(failure) instanceof ControlException && greeting.held().isEmpty()
-                    ? client.ask(address, Epoch.FIRST).thenApply(it -> sighting(it, address))
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Failures.unwrap(failure) instanceof ControlException && greeting.held().isEmpty()
+                ? client.ask(address, Epoch.FIRST).thenApply(it -> sighting(it, address))
+                : CompletableFuture.failedFuture(failure));
   }
 
   private Sighting sighting(PeerReport report, String address) {
@@ -106,14 +105,13 @@ public final class GroupReports implements GroupReporter, AutoCloseable {
   public CompletableFuture<PeerReport> ask(String address) {
     return client
         .ask(address, manager.epoch())
-        .whenComplete(
-            (report, failure) -> {
-              if (failure == null) {
-                epochs.told(report.epoch());
-              } else {
-                LOG.log(Level.DEBUG, () -> "asking " + address + ": " + Failures.message(failure));
-              }
-            });
+        .whenComplete((report, failure) -> {
+          if (failure == null) {
+            epochs.told(report.epoch());
+          } else {
+            LOG.log(Level.DEBUG, () -> "asking " + address + ": " + Failures.message(failure));
+          }
+        });
   }
 
   /// `host:port` of the other managers' swarm ports.

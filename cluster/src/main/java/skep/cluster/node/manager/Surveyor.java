@@ -47,12 +47,11 @@ public record Surveyor(
   /// works on the only voter, which replaces nobody's majority.
   public CompletableFuture<Void> permitForcedCluster() {
     return survey()
-        .thenAccept(
-            survey -> {
-              if (!isOnlyVoter(survey)) {
-                refuseRecovery(survey, true);
-              }
-            });
+        .thenAccept(survey -> {
+          if (!isOnlyVoter(survey)) {
+            refuseRecovery(survey, true);
+          }
+        });
   }
 
   /// A manager that has been away may not know that a learner has a vote by now.
@@ -89,15 +88,14 @@ public record Surveyor(
     return pending
         .thenApply(Optional::of)
         .exceptionally(_ -> Optional.empty())
-        .thenApply(
-            report ->
-                new Survey.Row(
-                    id,
-                    node.map(Node::id).orElse(""),
-                    node.map(Node::hostname).orElse(""),
-                    address,
-                    isVoter,
-                    report));
+        .thenApply(report ->
+            new Survey.Row(
+                id,
+                node.map(Node::id).orElse(""),
+                node.map(Node::hostname).orElse(""),
+                address,
+                isVoter,
+                report));
   }
 
   private Survey summary(List<Survey.Row> rows) {

@@ -78,9 +78,8 @@ public final class SwarmAdmission implements Admission {
         greeting
             .author(tls.identity(), InstantSource.system().instant())
             .filter(peer -> peer.role() == NodeRole.MANAGER)
-            .orElseThrow(
-                () ->
-                    new ControlException(Kind.UNAUTHENTICATED, "a manager's signature is needed"));
+            .orElseThrow(() ->
+                new ControlException(Kind.UNAUTHENTICATED, "a manager's signature is needed"));
     return manager
         .reports()
         .epochs()
@@ -195,10 +194,9 @@ public final class SwarmAdmission implements Admission {
   private static RootKey rootKey(ClusterState state) {
     return state
         .rootKey()
-        .orElseThrow(
-            () ->
-                new ControlException(
-                    Kind.NOT_IN_SWARM, "this manager is still catching up, try again soon"));
+        .orElseThrow(() ->
+            new ControlException(
+                Kind.NOT_IN_SWARM, "this manager is still catching up, try again soon"));
   }
 
   /// The root that join tokens pin. During a rotation it is still the old one.
@@ -277,13 +275,12 @@ public final class SwarmAdmission implements Admission {
     return manager
         .group()
         .leader()
-        .flatMap(
-            id ->
-                manager.state().nodes().values().stream()
-                    .flatMap(node -> node.managerStatus().stream())
-                    .filter(status -> status.raftId().equals(id))
-                    .map(ManagerStatus::addr)
-                    .findFirst())
+        .flatMap(id ->
+            manager.state().nodes().values().stream()
+                .flatMap(node -> node.managerStatus().stream())
+                .filter(status -> status.raftId().equals(id))
+                .map(ManagerStatus::addr)
+                .findFirst())
         .orElseThrow(ControlException::noLeader);
   }
 

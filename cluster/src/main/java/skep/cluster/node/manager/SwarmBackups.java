@@ -31,11 +31,10 @@ public final class SwarmBackups {
         .readBarrier()
         .copy()
         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .handle(
-            (state, failure) ->
-                failure == null
-                    ? backup(manager, state, now, now, true)
-                    : backup(manager, manager.knownState(), now, manager.asOf(), false));
+        .handle((state, failure) ->
+            failure == null
+                ? backup(manager, state, now, now, true)
+                : backup(manager, manager.knownState(), now, manager.asOf(), false));
   }
 
   /// Fails on a node that is no longer a manager.
@@ -55,10 +54,9 @@ public final class SwarmBackups {
     var cluster =
         state
             .cluster()
-            .orElseThrow(
-                () ->
-                    new ControlException(
-                        Kind.NOT_IN_SWARM, "this manager is still catching up, try again soon"));
+            .orElseThrow(() ->
+                new ControlException(
+                    Kind.NOT_IN_SWARM, "this manager is still catching up, try again soon"));
     var self = manager.group().self();
     return new Backup(
         cluster.id(),

@@ -113,10 +113,9 @@ public final class AccessAccount implements LoginAccount, AutoCloseable {
     return users.stream()
         .flatMap(user -> user.keys().stream())
         .filter(key -> !key.isExpired(now))
-        .map(
-            key ->
-                "restrict,command=\"exec /bin/sh %s %s %s\" %s %s\n"
-                    .formatted(RELAY, socket, key.fingerprint(), key.type(), key.data()))
+        .map(key ->
+            "restrict,command=\"exec /bin/sh %s %s %s\" %s %s\n"
+                .formatted(RELAY, socket, key.fingerprint(), key.type(), key.data()))
         .collect(Collectors.joining());
   }
 

@@ -50,31 +50,29 @@ record CertificateFile(Path file, DataKeys keys) {
 
   void write(String swarmId, List<Certificate> certificates) {
     try {
-      keys.write(
-          key -> {
-            if (certificates.isEmpty()) {
-              Files.deleteIfExists(file);
-            } else {
-              store(key.seal(ModelJson.bytes(new Kept(swarmId, certificates)), CONTEXT));
-            }
-          });
+      keys.write(key -> {
+        if (certificates.isEmpty()) {
+          Files.deleteIfExists(file);
+        } else {
+          store(key.seal(ModelJson.bytes(new Kept(swarmId, certificates)), CONTEXT));
+        }
+      });
     } catch (IOException e) {
       LOG.log(Level.WARNING, () -> "web certificates could not be saved: " + e);
     }
   }
 
   void reseal() throws IOException {
-    keys.write(
-        _ -> {
-          try {
-            var next = keys.resealed(sealed(), CONTEXT);
-            if (next.isPresent()) {
-              store(next.get());
-            }
-          } catch (NoSuchFileException | CharacterCodingException | IllegalArgumentException _) {
-            // There is nothing that any key opens.
-          }
-        });
+    keys.write(_ -> {
+      try {
+        var next = keys.resealed(sealed(), CONTEXT);
+        if (next.isPresent()) {
+          store(next.get());
+        }
+      } catch (NoSuchFileException | CharacterCodingException | IllegalArgumentException _) {
+        // There is nothing that any key opens.
+      }
+    });
   }
 
   private byte[] sealed() throws IOException {

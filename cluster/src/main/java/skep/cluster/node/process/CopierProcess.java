@@ -99,14 +99,13 @@ public final class CopierProcess implements DaemonDialer {
     if (CopierServer.hasFreeze(directory)) {
       Thread.ofPlatform()
           .daemon()
-          .start(
-              () -> {
-                try {
-                  dial().close();
-                } catch (IOException e) {
-                  LOG.log(Level.ERROR, "containers may be frozen: " + Failures.message(e));
-                }
-              });
+          .start(() -> {
+            try {
+              dial().close();
+            } catch (IOException e) {
+              LOG.log(Level.ERROR, "containers may be frozen: " + Failures.message(e));
+            }
+          });
     }
   }
 
@@ -265,17 +264,16 @@ public final class CopierProcess implements DaemonDialer {
     var threads = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().factory());
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try {
-                while (true) {
-                  var connection = new UnixConnection(listener.accept());
-                  threads.execute(() -> server.serve(connection));
-                }
-              } catch (IOException | RejectedExecutionException ending) {
-                // The main thread ends the process.
-              }
-            });
+        .start(() -> {
+          try {
+            while (true) {
+              var connection = new UnixConnection(listener.accept());
+              threads.execute(() -> server.serve(connection));
+            }
+          } catch (IOException | RejectedExecutionException ending) {
+            // The main thread ends the process.
+          }
+        });
     try {
       var _ = lifeline.in().read();
     } finally {

@@ -135,28 +135,26 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   @Override
   public CompletableFuture<List<PortFault>> serve(IngressTable table) {
     var result = new CompletableFuture<List<PortFault>>();
-    loop.execute(
-        () -> {
-          try {
-            hasProxyChanged = false;
-            result.complete(apply(table));
-            keep(table);
-          } catch (RuntimeException | Error bug) {
-            result.completeExceptionally(bug);
-            throw bug;
-          }
-        });
+    loop.execute(() -> {
+      try {
+        hasProxyChanged = false;
+        result.complete(apply(table));
+        keep(table);
+      } catch (RuntimeException | Error bug) {
+        result.completeExceptionally(bug);
+        throw bug;
+      }
+    });
     return result;
   }
 
   @Override
   public void sealWith(DataKeys keys) {
     dataKeys = Optional.of(keys);
-    loop.execute(
-        () -> {
-          certificateFile().ifPresent(file -> file.read(this::useCertificates));
-          serveKept();
-        });
+    loop.execute(() -> {
+      certificateFile().ifPresent(file -> file.read(this::useCertificates));
+      serveKept();
+    });
   }
 
   @Override
@@ -170,12 +168,11 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   @Override
   public CompletableFuture<Void> certify(String swarmId, List<Certificate> given) {
     var done = new CompletableFuture<Void>();
-    loop.execute(
-        () -> {
-          useCertificates(swarmId, given);
-          done.complete(null);
-          certificateFile().ifPresent(file -> file.write(swarmId, given));
-        });
+    loop.execute(() -> {
+      useCertificates(swarmId, given);
+      done.complete(null);
+      certificateFile().ifPresent(file -> file.write(swarmId, given));
+    });
     return done;
   }
 
@@ -188,12 +185,11 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   @Override
   public CompletableFuture<Void> refresh() {
     var done = new CompletableFuture<Void>();
-    loop.execute(
-        () -> {
-          restartProxy();
-          proxy.ifPresent(RemoteDataPath::refresh);
-          done.complete(null);
-        });
+    loop.execute(() -> {
+      restartProxy();
+      proxy.ifPresent(RemoteDataPath::refresh);
+      done.complete(null);
+    });
     return done;
   }
 
@@ -210,10 +206,9 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   }
 
   private Optional<CertificateFile> certificateFile() {
-    return kept.flatMap(
-        table ->
-            dataKeys.map(
-                keys -> new CertificateFile(table.resolveSibling(CertificateFile.NAME), keys)));
+    return kept.flatMap(table ->
+        dataKeys.map(
+            keys -> new CertificateFile(table.resolveSibling(CertificateFile.NAME), keys)));
   }
 
   @Override
@@ -269,10 +264,8 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
   private void applyGuard() {
     var problem = guard.apply(guarded.taskPorts(), guarded.nodes());
     if (!problem.equals(guardProblem)) {
-      problem.ifPresent(
-          why ->
-              LOG.log(
-                  Level.WARNING, "host ports of tasks are open to everybody: nftables: " + why));
+      problem.ifPresent(why ->
+          LOG.log(Level.WARNING, "host ports of tasks are open to everybody: nftables: " + why));
       guardProblem = problem;
     }
   }
@@ -386,12 +379,11 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
 
   private void serveKept() {
     var file =
-        kept.flatMap(
-            plain ->
-                KEPT_FEATURES.stream()
-                    .map(feature -> keptFile(plain, feature))
-                    .filter(Files::exists)
-                    .findFirst());
+        kept.flatMap(plain ->
+            KEPT_FEATURES.stream()
+                .map(feature -> keptFile(plain, feature))
+                .filter(Files::exists)
+                .findFirst());
     if (file.isEmpty()) {
       return;
     }
@@ -467,14 +459,13 @@ public final class IngressRuntime implements Ingress, AutoCloseable {
         port.bytesIn(),
         port.bytesOut(),
         port.backends().stream()
-            .map(
-                each ->
-                    new BackendCounters(
-                        each.taskId(),
-                        each.accepted(),
-                        each.active(),
-                        each.failedConnects(),
-                        each.isEjected()))
+            .map(each ->
+                new BackendCounters(
+                    each.taskId(),
+                    each.accepted(),
+                    each.active(),
+                    each.failedConnects(),
+                    each.isEjected()))
             .toList());
   }
 }

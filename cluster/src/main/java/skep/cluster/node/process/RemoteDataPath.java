@@ -134,15 +134,13 @@ final class RemoteDataPath implements DataPath {
     certificates.ifPresent(process::save);
     var opened = process.connect(nodeId);
     connection = Optional.of(opened);
-    opened.onEnd(
-        () ->
-            loop.execute(
-                () -> {
-                  if (connection.equals(Optional.of(opened))) {
-                    close();
-                    lost("it has exited");
-                  }
-                }));
+    opened.onEnd(() ->
+        loop.execute(() -> {
+          if (connection.equals(Optional.of(opened))) {
+            close();
+            lost("it has exited");
+          }
+        }));
     if (certificates.isPresent()) {
       call(certificates.get());
     }

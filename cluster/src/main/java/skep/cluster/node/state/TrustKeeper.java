@@ -71,17 +71,16 @@ public final class TrustKeeper implements AutoCloseable {
 
   /// Only managers' disks are locked.
   public void becameWorker() {
-    loop.execute(
-        () -> {
-          retry.ifPresent(EventLoop.Timer::cancel);
-          lockProblem = Optional.empty();
-          try {
-            keys.forgetLock();
-            change.wake();
-          } catch (IOException e) {
-            LOG.log(Level.ERROR, "this node's disk could not be unlocked", e);
-          }
-        });
+    loop.execute(() -> {
+      retry.ifPresent(EventLoop.Timer::cancel);
+      lockProblem = Optional.empty();
+      try {
+        keys.forgetLock();
+        change.wake();
+      } catch (IOException e) {
+        LOG.log(Level.ERROR, "this node's disk could not be unlocked", e);
+      }
+    });
   }
 
   private SortedSet<String> shutOut(Collection<String> ids) {

@@ -194,15 +194,14 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
       waitingForIt.addAll(pendingResults);
       pendingResults.clear();
     }
-    given.ifPresent(
-        latest ->
-            serve(
-                latest,
-                () -> {
-                  saveTable();
-                  reportedProblems = allProblems();
-                  waitingForIt.forEach(result -> result.complete(reportedProblems));
-                }));
+    given.ifPresent(latest ->
+        serve(
+            latest,
+            () -> {
+              saveTable();
+              reportedProblems = allProblems();
+              waitingForIt.forEach(result -> result.complete(reportedProblems));
+            }));
   }
 
   private SortedMap<String, String> allProblems() {
@@ -262,11 +261,10 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     if (builder.isBuilt() && !builder.isRemoving() && needsSameDevices(before, table)) {
       served.run();
     } else {
-      build(
-          () -> {
-            served.run();
-            ensureStandbyResolver();
-          });
+      build(() -> {
+        served.run();
+        ensureStandbyResolver();
+      });
     }
   }
 
@@ -274,13 +272,12 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
     return one.nodes().equals(other.nodes())
         && one.networks().size() == other.networks().size()
         && one.networks().stream()
-            .allMatch(
-                network ->
-                    other
-                        .network(network.id())
-                        .filter(now -> now.settings().equals(network.settings()))
-                        .filter(now -> now.members().equals(network.members()))
-                        .isPresent());
+            .allMatch(network ->
+                other
+                    .network(network.id())
+                    .filter(now -> now.settings().equals(network.settings()))
+                    .filter(now -> now.members().equals(network.members()))
+                    .isPresent());
   }
 
   @Override
@@ -289,31 +286,29 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
       return CompletableFuture.completedFuture(TaskNetworks.NONE);
     }
     var result = new CompletableFuture<TaskNetworks>();
-    loop.execute(
-        () -> {
-          if (isKnown(task) && isBuilt(task)) {
-            completeJoin(task, result);
-            return;
-          }
-          if (isKnown(task)) {
-            build(
-                () -> {
-                  serviceProblems = services.serve(table);
-                  completeJoin(task, result);
-                });
-            return;
-          }
-          var late = new Waiting(task, result);
-          waiting.add(late);
-          var _ =
-              loop.schedule(
-                  TABLE_TIMEOUT,
-                  () -> {
-                    if (waiting.remove(late)) {
-                      completeJoin(task, result);
-                    }
-                  });
+    loop.execute(() -> {
+      if (isKnown(task) && isBuilt(task)) {
+        completeJoin(task, result);
+        return;
+      }
+      if (isKnown(task)) {
+        build(() -> {
+          serviceProblems = services.serve(table);
+          completeJoin(task, result);
         });
+        return;
+      }
+      var late = new Waiting(task, result);
+      waiting.add(late);
+      var _ =
+          loop.schedule(
+              TABLE_TIMEOUT,
+              () -> {
+                if (waiting.remove(late)) {
+                  completeJoin(task, result);
+                }
+              });
+    });
     return result;
   }
 
@@ -426,11 +421,10 @@ public final class LinuxOverlay implements Overlay, AutoCloseable {
 
   /// Builds the networks of the current table, restarts the repair timer, and then runs `whenDone`.
   private void build(Runnable whenDone) {
-    builder.build(
-        () -> {
-          scheduleRepair();
-          whenDone.run();
-        });
+    builder.build(() -> {
+      scheduleRepair();
+      whenDone.run();
+    });
   }
 
   private void scheduleRepair() {

@@ -86,10 +86,9 @@ record NameClients(@Json.Property("Clients") SortedMap<String, NameClient> clien
 
   /// Visits each address with its last owner. A client's own list of addresses may be outdated.
   void forEach(Visitor visitor) {
-    clients.forEach(
-        (key, client) -> {
-          var place = key.split(" ", 2);
-          visitor.visit(place[0], place[1], client);
-        });
+    clients.forEach((key, client) -> {
+      var place = key.split(" ", 2);
+      visitor.visit(place[0], place[1], client);
+    });
   }
 }

@@ -48,15 +48,14 @@ public final class NetworkNamespace implements OverlayResolver.Opener {
     DatagramChannel.open().close();
     Thread.ofPlatform()
         .name("skep-netns")
-        .start(
-            () -> {
-              try {
-                Libc.enter(file);
-                result.complete(opening.call());
-              } catch (Throwable failure) {
-                result.completeExceptionally(failure);
-              }
-            });
+        .start(() -> {
+          try {
+            Libc.enter(file);
+            result.complete(opening.call());
+          } catch (Throwable failure) {
+            result.completeExceptionally(failure);
+          }
+        });
     try {
       return result.get();
     } catch (InterruptedException e) {

@@ -249,9 +249,8 @@ final class OverlayBuilder {
       // Load the firewall rules before creating devices, so that no packet from an unknown host
       // gets in.
       plan.rules()
-          .ifPresent(
-              rules ->
-                  requireSuccess(Subprocess.system("nft", "-f", "-").input(rules.text()).run()));
+          .ifPresent(rules ->
+              requireSuccess(Subprocess.system("nft", "-f", "-").input(rules.text()).run()));
       wireGuard.serve(tunnel, actual.legs().containsKey(WireGuard.DEVICE));
       servePorts(tunnel);
       for (var steps : plan.networks()) {
@@ -271,12 +270,11 @@ final class OverlayBuilder {
       }
       isRemoving = true;
     }
-    found.forEach(
-        (id, why) -> {
-          if (!why.equals(problems.get(id))) {
-            LOG.log(Level.WARNING, "network %s: %s".formatted(name(id), why));
-          }
-        });
+    found.forEach((id, why) -> {
+      if (!why.equals(problems.get(id))) {
+        LOG.log(Level.WARNING, "network %s: %s".formatted(name(id), why));
+      }
+    });
     problems = new TreeMap<>(found);
     if (table.networks().isEmpty()) {
       BridgedPackets.acceptNoMore();

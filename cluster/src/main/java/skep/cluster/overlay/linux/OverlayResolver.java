@@ -125,14 +125,13 @@ final class OverlayResolver implements AutoCloseable {
     boolean isSame = now.equals(namespace);
     namespace = now;
     legs.entrySet()
-        .removeIf(
-            leg -> {
-              boolean isGone = !isSame || !wanted.contains(leg.getKey());
-              if (isGone) {
-                leg.getValue().forEach(Closeables::closeUnchecked);
-              }
-              return isGone;
-            });
+        .removeIf(leg -> {
+          boolean isGone = !isSame || !wanted.contains(leg.getKey());
+          if (isGone) {
+            leg.getValue().forEach(Closeables::closeUnchecked);
+          }
+          return isGone;
+        });
     // A socket is closed when the selector has let go of it.
     selector.ifPresent(Selector::wakeup);
   }
@@ -184,14 +183,13 @@ final class OverlayResolver implements AutoCloseable {
     var datagrams = new Datagrams();
     try (served) {
       while (!isClosed) {
-        served.select(
-            key -> {
-              if (key.channel() instanceof DatagramChannel channel) {
-                datagrams.answer(channel, (String) key.attachment());
-              } else if (key.channel() instanceof ServerSocketChannel channel) {
-                accept(channel, (String) key.attachment());
-              }
-            });
+        served.select(key -> {
+          if (key.channel() instanceof DatagramChannel channel) {
+            datagrams.answer(channel, (String) key.attachment());
+          } else if (key.channel() instanceof ServerSocketChannel channel) {
+            accept(channel, (String) key.attachment());
+          }
+        });
       }
     } catch (IOException | RuntimeException | Error bug) {
       onBug.accept(bug);

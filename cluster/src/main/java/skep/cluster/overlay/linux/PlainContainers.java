@@ -64,14 +64,11 @@ final class PlainContainers implements AutoCloseable {
   void resume(OverlayTable last) {
     attached =
         last.networks().stream()
-            .flatMap(
-                network ->
-                    network.containers().stream()
-                        .filter(container -> container.nodeId().equals(nodeId))
-                        .map(
-                            each ->
-                                new AttachedContainer(
-                                    each.id(), network.id(), each.names(), each.ips())))
+            .flatMap(network ->
+                network.containers().stream()
+                    .filter(container -> container.nodeId().equals(nodeId))
+                    .map(each ->
+                        new AttachedContainer(each.id(), network.id(), each.names(), each.ips())))
             .sorted(ORDER)
             .toList();
   }
@@ -95,14 +92,13 @@ final class PlainContainers implements AutoCloseable {
   private List<OverlayNetwork> attachable(OverlayTable of) {
     return of.networks().stream()
         .filter(network -> network.settings().isAttachable())
-        .map(
-            network ->
-                new OverlayNetwork(
-                    network.id(),
-                    network.settings(),
-                    network.member(nodeId).stream().toList(),
-                    List.of(),
-                    List.of()))
+        .map(network ->
+            new OverlayNetwork(
+                network.id(),
+                network.settings(),
+                network.member(nodeId).stream().toList(),
+                List.of(),
+                List.of()))
         .toList();
   }
 
@@ -139,13 +135,12 @@ final class PlainContainers implements AutoCloseable {
     var _ =
         engine
             .plainContainers()
-            .whenComplete(
-                (containers, failure) -> {
-                  // An engine that does not answer may still have all of them.
-                  if (failure == null) {
-                    loop.execute(() -> found(containers));
-                  }
-                });
+            .whenComplete((containers, failure) -> {
+              // An engine that does not answer may still have all of them.
+              if (failure == null) {
+                loop.execute(() -> found(containers));
+              }
+            });
   }
 
   private void found(List<PlainContainer> containers) {
@@ -153,11 +148,10 @@ final class PlainContainers implements AutoCloseable {
     clients.clear();
     for (var container : containers) {
       resolver(container)
-          .ifPresent(
-              ip -> {
-                lead(container.resolvConf(), Optional.of(ip));
-                clients.put(container.id(), container.resolvConf());
-              });
+          .ifPresent(ip -> {
+            lead(container.resolvConf(), Optional.of(ip));
+            clients.put(container.id(), container.resolvConf());
+          });
     }
     before.keySet().removeAll(clients.keySet());
     before.values().forEach(left -> lead(left, Optional.empty()));

@@ -139,20 +139,19 @@ final class WireGuard {
         .lines()
         .filter(line -> line.contains(DESCRIPTION))
         .map(line -> line.strip().split(" ")[0])
-        .forEach(
-            unit ->
-                Subprocess.system(
-                        "systemd-run",
-                        "--quiet",
-                        "--collect",
-                        "--unit=skep-wireguard-order",
-                        "--description=stops skep's tunnel after Docker",
-                        "--remain-after-exit",
-                        "--property=BindsTo=" + unit,
-                        "--property=After=" + unit,
-                        BEFORE_DOCKER,
-                        "true")
-                    .run());
+        .forEach(unit ->
+            Subprocess.system(
+                    "systemd-run",
+                    "--quiet",
+                    "--collect",
+                    "--unit=skep-wireguard-order",
+                    "--description=stops skep's tunnel after Docker",
+                    "--remain-after-exit",
+                    "--property=BindsTo=" + unit,
+                    "--property=After=" + unit,
+                    BEFORE_DOCKER,
+                    "true")
+                .run());
   }
 
   /// Under systemd as a unit of its own: what runs in the daemon's unit ends with it, and encrypted

@@ -56,11 +56,10 @@ final class MinuteMeter {
   }
 
   void host(HostLoad.Counters now) {
-    host.ifPresent(
-        before -> {
-          busy += now.busy() - before.busy();
-          available += now.total() - before.total();
-        });
+    host.ifPresent(before -> {
+      busy += now.busy() - before.busy();
+      available += now.total() - before.total();
+    });
     host = Optional.of(now);
     peak(own, new Measures().set(MEMORY, now.usedBytes()).set(MEMORY_LIMIT, now.totalBytes()));
   }
@@ -68,12 +67,11 @@ final class MinuteMeter {
   void disks(List<DiskSpace> disks) {
     disks.stream()
         .min(Comparator.comparingLong(DiskSpace::free))
-        .ifPresent(
-            disk ->
-                own.addPart(
-                    new Measures()
-                        .set(Quantity.DISK_FREE, disk.free())
-                        .set(Quantity.DISK_SIZE, disk.size())));
+        .ifPresent(disk ->
+            own.addPart(
+                new Measures()
+                    .set(Quantity.DISK_FREE, disk.free())
+                    .set(Quantity.DISK_SIZE, disk.size())));
   }
 
   void events(TallyReading tally) {
@@ -150,9 +148,8 @@ final class MinuteMeter {
       own.set(CPU, capacity * busy / available).set(Quantity.CPU_CAPACITY, capacity);
     }
     if (containerNanos > 0) {
-      serviceNanos.forEach(
-          (name, nanos) ->
-              service(name).set(CPU, Math.round((double) nanos / containerNanos * Quantity.CORE)));
+      serviceNanos.forEach((name, nanos) ->
+          service(name).set(CPU, Math.round((double) nanos / containerNanos * Quantity.CORE)));
     }
     var rows = new ArrayList<>(routes.values());
     services.forEach((name, measures) -> rows.add(StatsRow.ofService(name, "", measures)));

@@ -104,13 +104,10 @@ class ImageEndpointsTest {
   void an_update_that_names_the_tag_of_a_digest_gets_the_current_one_or_a_warning() {
     var service = api.manager.state().services().values().iterator().next();
     var template = service.spec().taskTemplate();
-    api.manager.write(
-        draft ->
-            draft.put(
-                service.withSpec(
-                    service
-                        .spec()
-                        .withTaskTemplate(template.withImage("reg.local/a:1@sha256:01")))));
+    api.manager.write(draft ->
+        draft.put(
+            service.withSpec(
+                service.spec().withTaskTemplate(template.withImage("reg.local/a:1@sha256:01")))));
     var body =
         ModelJson.write(service.spec().withTaskTemplate(template.withImage("reg.local/a:1")));
     var update =
@@ -164,10 +161,9 @@ class ImageEndpointsTest {
     engine.on("GET /distribution/slow.local/a%3A1/json", 200, RESPONSE);
     assertThat(resolve("slow.local/a:1").getFirst().digest()).isEqualTo("sha256:ab");
     assertThatExceptionOfType(ApiException.class)
-        .isThrownBy(
-            () ->
-                ApiClient.unix(api.socket)
-                    .withTimeout(Await.LIMIT)
-                    .post("/skep/images/resolve", "[]", "r"));
+        .isThrownBy(() ->
+            ApiClient.unix(api.socket)
+                .withTimeout(Await.LIMIT)
+                .post("/skep/images/resolve", "[]", "r"));
   }
 }

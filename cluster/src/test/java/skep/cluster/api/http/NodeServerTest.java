@@ -179,12 +179,11 @@ class NodeServerTest {
   }
 
   private void closeToWorkers() {
-    pair.manager.write(
-        draft -> {
-          var cluster = draft.state().cluster().orElseThrow();
-          var spec = cluster.spec().withWorkerAccess(Optional.of(WorkerAccess.NONE));
-          draft.put(cluster.withSpec(spec));
-        });
+    pair.manager.write(draft -> {
+      var cluster = draft.state().cluster().orElseThrow();
+      var spec = cluster.spec().withWorkerAccess(Optional.of(WorkerAccess.NONE));
+      draft.put(cluster.withSpec(spec));
+    });
   }
 
   /// Status of a request that claims to come from the node `id`.
@@ -262,11 +261,8 @@ class NodeServerTest {
     var tls = SwarmTls.trusting(pair.ca.certificate(), NodePair.CLOCK);
     try (var loop = new ThreadLoop("client", Throwable::printStackTrace);
         var connector = new WebSocketConnector(tls, loop)) {
-      assertThatThrownBy(
-              () ->
-                  connector
-                      .connect(pair.address(), new IgnoredSessions())
-                      .get(LIMIT_SECONDS, SECONDS))
+      assertThatThrownBy(() ->
+              connector.connect(pair.address(), new IgnoredSessions()).get(LIMIT_SECONDS, SECONDS))
           .isInstanceOf(ExecutionException.class);
     }
   }

@@ -174,10 +174,9 @@ class UnixApiServerTest {
 
   @Test
   void a_live_socket_is_not_taken_over() {
-    assertThatThrownBy(
-            () ->
-                new UnixApiServer(
-                    api.socket, Optional.empty(), ApiOnSocket.nodeApi(api.node, EngineDialer.NONE)))
+    assertThatThrownBy(() ->
+            new UnixApiServer(
+                api.socket, Optional.empty(), ApiOnSocket.nodeApi(api.node, EngineDialer.NONE)))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("already listens on");
     assertThat(client.get("/_ping").body()).isEqualTo("OK");

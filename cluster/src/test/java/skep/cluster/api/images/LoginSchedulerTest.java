@@ -37,12 +37,11 @@ final class LoginSchedulerTest {
     var spec =
         StoredObjects.spec("web", 1)
             .withTaskTemplate(TaskSpec.of(ContainerSpec.ofImage("r.test/a")));
-    manager.write(
-        draft -> {
-          draft.put(Service.created("s1", world.now(), spec, Version.NONE));
-          draft.put(StoredObjects.task("t1", "n1"));
-          draft.put(new RegistryLogin("r.test", Version.NONE, world.now(), "me", "hush"));
-        });
+    manager.write(draft -> {
+      draft.put(Service.created("s1", world.now(), spec, Version.NONE));
+      draft.put(StoredObjects.task("t1", "n1"));
+      draft.put(new RegistryLogin("r.test", Version.NONE, world.now(), "me", "hush"));
+    });
     setLevel(Feature.LEVEL);
     manager.nodes =
         (_, _, _) -> {
@@ -55,11 +54,10 @@ final class LoginSchedulerTest {
   private void setLevel(int level) {
     var node = StoredObjects.node("n1", NodeRole.MANAGER);
     var status = "{\"RaftID\": \"%s\", \"Voter\": true}".formatted(manager.group().self());
-    manager.write(
-        draft ->
-            draft.put(
-                node.withDescription(node.description().withLevel(level))
-                    .withManagerStatus(Optional.of(ModelJson.read(ManagerStatus.class, status)))));
+    manager.write(draft ->
+        draft.put(
+            node.withDescription(node.description().withLevel(level))
+                .withManagerStatus(Optional.of(ModelJson.read(ManagerStatus.class, status)))));
   }
 
   private int requestsIn(int hours) {
@@ -73,10 +71,8 @@ final class LoginSchedulerTest {
     assertThat(requestsIn(60)).isEqualTo(3);
 
     var rejected = TaskStatus.of(world.now(), TaskState.REJECTED, "");
-    manager.write(
-        draft ->
-            draft.put(
-                StoredObjects.task("t2", "n1").withStatus(rejected).withUpdatedAt(world.now())));
+    manager.write(draft ->
+        draft.put(StoredObjects.task("t2", "n1").withStatus(rejected).withUpdatedAt(world.now())));
 
     assertThat(requestsIn(3)).isOne();
     assertThat(manager.submitted).isEmpty();

@@ -241,11 +241,10 @@ final class CertificateAgreementTest {
       var step = pick(random, steps());
       assertThat(all())
           .as("a valid added certificate is never replaced")
-          .noneMatch(
-              it ->
-                  it.name().equals(step.host())
-                      && it.source() == CertificateSource.GIVEN
-                      && it.covers(it.name(), now));
+          .noneMatch(it ->
+              it.name().equals(step.host())
+                  && it.source() == CertificateSource.GIVEN
+                  && it.covers(it.name(), now));
       store(step.host(), step instanceof CertificateStep.Issue ? "LOCAL" : "ACME", 90, false);
       assertThat(covered).allMatch(this::isCovered);
     }

@@ -197,10 +197,8 @@ final class RouteBlameTest {
     var nodes = List.copyOf(state.nodes().values());
     var services =
         state.services().values().stream()
-            .map(
-                it ->
-                    ServiceHealth.of(
-                        it, state.tasksOfService(it.id()).values(), nodes, world.now()))
+            .map(it ->
+                ServiceHealth.of(it, state.tasksOfService(it.id()).values(), nodes, world.now()))
             .toList();
     var problems = problems(services);
 

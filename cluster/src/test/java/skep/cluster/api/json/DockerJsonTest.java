@@ -412,14 +412,13 @@ class DockerJsonTest {
       text.lines()
           .filter(line -> !line.startsWith("#"))
           .map(line -> line.split(": ", 2))
-          .forEach(
-              struct ->
-                  published.put(
-                      struct[0],
-                      Stream.of(struct[1].split(" ", -1))
-                          .sorted(String.CASE_INSENSITIVE_ORDER)
-                          .reduce((one, other) -> one + " " + other)
-                          .orElse("")));
+          .forEach(struct ->
+              published.put(
+                  struct[0],
+                  Stream.of(struct[1].split(" ", -1))
+                      .sorted(String.CASE_INSENSITIVE_ORDER)
+                      .reduce((one, other) -> one + " " + other)
+                      .orElse("")));
     }
     return published;
   }

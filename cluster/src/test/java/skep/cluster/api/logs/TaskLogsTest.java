@@ -221,14 +221,13 @@ class TaskLogsTest {
   }
 
   private void markDown(String nodeId) {
-    manager.write(
-        draft ->
-            draft.put(
-                draft
-                    .state()
-                    .node(nodeId)
-                    .orElseThrow()
-                    .withStatus(new NodeStatus(NodeState.DOWN, "heartbeat failure", ""))));
+    manager.write(draft ->
+        draft.put(
+            draft
+                .state()
+                .node(nodeId)
+                .orElseThrow()
+                .withStatus(new NodeStatus(NodeState.DOWN, "heartbeat failure", ""))));
   }
 
   @Test
@@ -271,11 +270,10 @@ class TaskLogsTest {
     var found = new ArrayList<String>();
     try (var lines = open("/skep/logs?stdout=1&follow=1&tail=0&of=gone&names=service:api")) {
       assertThat(lines.next(Duration.ZERO)).contains(List.of());
-      manager.write(
-          draft -> {
-            draft.put(SampleSwarm.service("s2", "api", 1));
-            draft.put(SampleSwarm.task("t3", "s2", 1, "w1"));
-          });
+      manager.write(draft -> {
+        draft.put(SampleSwarm.service("s2", "api", 1));
+        draft.put(SampleSwarm.task("t3", "s2", 1, "w1"));
+      });
       while (found.isEmpty()) {
         found.addAll(lines.next(Duration.ofSeconds(1)).orElseThrow());
       }
@@ -295,10 +293,9 @@ class TaskLogsTest {
   })
   void a_followed_name_ends_only_with_services_that_have_ended_by_themselves(
       String name, TaskState state, boolean awaits) {
-    manager.write(
-        draft ->
-            List.copyOf(draft.state().tasks().values())
-                .forEach(task -> draft.put(task.withStatus(TaskStatus.of(T, state, "")))));
+    manager.write(draft ->
+        List.copyOf(draft.state().tasks().values())
+            .forEach(task -> draft.put(task.withStatus(TaskStatus.of(T, state, "")))));
 
     assertThat(new LogTargets(List.of(name), Caller.OPERATOR).awaitsTasks(manager.state()))
         .isEqualTo(awaits);
@@ -309,11 +306,10 @@ class TaskLogsTest {
   void a_user_gets_only_the_tasks_of_granted_stacks(String names) {
     var own = SampleSwarm.service("s2", "api", 1);
     var labels = new TreeMap<>(Map.of(ClusterObject.STACK_LABEL, "shop"));
-    manager.write(
-        draft -> {
-          draft.put(own.withSpec(own.spec().withLabels(labels)));
-          draft.put(SampleSwarm.task("t3", "s2", 1, "w1"));
-        });
+    manager.write(draft -> {
+      draft.put(own.withSpec(own.spec().withLabels(labels)));
+      draft.put(SampleSwarm.task("t3", "s2", 1, "w1"));
+    });
     var grants = new UserGrants(List.of("shop"), List.of(), List.of(), List.of(), List.of());
     var user = new User("ann", Version.NONE, T, UserRole.VIEW, List.of(), grants);
 
@@ -348,11 +344,10 @@ class TaskLogsTest {
   }
 
   private void upgrade(String nodeId) {
-    manager.write(
-        draft -> {
-          var old = draft.state().node(nodeId).orElseThrow();
-          draft.put(old.withDescription(old.description().withLevel(Feature.LEVEL)));
-        });
+    manager.write(draft -> {
+      var old = draft.state().node(nodeId).orElseThrow();
+      draft.put(old.withDescription(old.description().withLevel(Feature.LEVEL)));
+    });
   }
 
   @Test

@@ -76,17 +76,16 @@ class TimeMergeTest {
     merge.seal();
     var writer =
         Thread.ofVirtual()
-            .start(
-                () -> {
-                  try {
-                    for (int i = 0; i < 5_000; i++) {
-                      a.put("a" + i);
-                    }
-                    a.end();
-                  } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                  }
-                });
+            .start(() -> {
+              try {
+                for (int i = 0; i < 5_000; i++) {
+                  a.put("a" + i);
+                }
+                a.end();
+              } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+              }
+            });
 
     assertThat(all(merge)).hasSize(5_000).endsWith("a4999");
     assertThat(writer.join(LONG)).isTrue();

@@ -36,33 +36,30 @@ final class CheckOutputTest {
   void it_is_for_those_who_may_read_the_log(String granted, boolean isShown) {
     var manager = new FakeManager(SampleSwarm.ledBy("n1"));
     manager.write(SampleSwarm::fill);
-    manager.write(
-        draft -> {
-          var labels = new TreeMap<>(Map.of(ClusterObject.STACK_LABEL, "shop"));
-          var task = draft.state().task("t1").orElseThrow();
-          var status =
-              """
-              {"State":"starting","ContainerStatus":{"SkepUnhealthy":"%1$s: hush"},
-               "Message":"starting: %1$s: hush",
-               "Err":"not healthy yet: %1$s: hush (unhealthy)"}
-              """
-                  .formatted(CHECK);
-          var container = task.spec().containerSpec().withLabels(labels);
-          draft.put(
-              task.withSpec(task.spec().withContainerSpec(container))
-                  .withStatus(ModelJson.read(TaskStatus.class, status)));
-          var web = draft.state().service("s1").orElseThrow();
-          var inShop = web.withSpec(web.spec().withLabels(labels));
-          var details = List.of(CHECK + ": hush");
-          var _ =
-              AccessRecorder.record(
-                  draft,
-                  HistoryEntry.of(
-                      SampleSwarm.T, EntryType.FAILURE, inShop, "task failed", details));
-          var grants = new UserGrants(List.of(granted), List.of(), List.of(), List.of(), List.of());
-          draft.put(
-              new User("ann", Version.NONE, SampleSwarm.T, UserRole.VIEW, List.of(KEY), grants));
-        });
+    manager.write(draft -> {
+      var labels = new TreeMap<>(Map.of(ClusterObject.STACK_LABEL, "shop"));
+      var task = draft.state().task("t1").orElseThrow();
+      var status =
+          """
+          {"State":"starting","ContainerStatus":{"SkepUnhealthy":"%1$s: hush"},
+           "Message":"starting: %1$s: hush",
+           "Err":"not healthy yet: %1$s: hush (unhealthy)"}
+          """
+              .formatted(CHECK);
+      var container = task.spec().containerSpec().withLabels(labels);
+      draft.put(
+          task.withSpec(task.spec().withContainerSpec(container))
+              .withStatus(ModelJson.read(TaskStatus.class, status)));
+      var web = draft.state().service("s1").orElseThrow();
+      var inShop = web.withSpec(web.spec().withLabels(labels));
+      var details = List.of(CHECK + ": hush");
+      var _ =
+          AccessRecorder.record(
+              draft,
+              HistoryEntry.of(SampleSwarm.T, EntryType.FAILURE, inShop, "task failed", details));
+      var grants = new UserGrants(List.of(granted), List.of(), List.of(), List.of(), List.of());
+      draft.put(new User("ann", Version.NONE, SampleSwarm.T, UserRole.VIEW, List.of(KEY), grants));
+    });
     var node = new FakeNode();
     node.manager = Optional.of(manager);
     var api =

@@ -87,20 +87,19 @@ class RouteRolesTest {
   private static List<Route> admitted(UserRole role, String id, Origin origin, Instant now) {
     var state = with(role);
     return ROUTES.stream()
-        .filter(
-            route -> {
-              var request =
-                  new ApiRequest(route.method(), "/", new TreeMap<>(), new TreeMap<>(), "", origin)
-                      .withHeader(ApiRequest.KEY, KEY.fingerprint());
-              try {
-                return UserGate.admit(route, new Call(request, id), state, now)
-                    .caller()
-                    .user()
-                    .isPresent();
-              } catch (ControlException _) {
-                return false;
-              }
-            })
+        .filter(route -> {
+          var request =
+              new ApiRequest(route.method(), "/", new TreeMap<>(), new TreeMap<>(), "", origin)
+                  .withHeader(ApiRequest.KEY, KEY.fingerprint());
+          try {
+            return UserGate.admit(route, new Call(request, id), state, now)
+                .caller()
+                .user()
+                .isPresent();
+          } catch (ControlException _) {
+            return false;
+          }
+        })
         .toList();
   }
 
@@ -122,10 +121,8 @@ class RouteRolesTest {
         .contains("POST /skep/stacks/{id}");
     assertThat(admitted(UserRole.DEPLOY, "bank"))
         .map(RouteRoles::name)
-        .noneMatch(
-            name ->
-                name.contains("/stacks/")
-                    || name.matches("(POST|DELETE) \\S*/(swarm|nodes|users).*"));
+        .noneMatch(name ->
+            name.contains("/stacks/") || name.matches("(POST|DELETE) \\S*/(swarm|nodes|users).*"));
   }
 
   @Test

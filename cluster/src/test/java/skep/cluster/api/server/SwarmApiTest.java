@@ -201,11 +201,10 @@ class SwarmApiTest {
     var service = SampleSwarm.service("big", "big", 0);
     var template = service.spec().taskTemplate();
     var container = template.containerSpec().withEnv(List.of("KEY=" + "hunter2".repeat(200_000)));
-    manager.write(
-        draft ->
-            draft.put(
-                service.withSpec(
-                    service.spec().withTaskTemplate(template.withContainerSpec(container)))));
+    manager.write(draft ->
+        draft.put(
+            service.withSpec(
+                service.spec().withTaskTemplate(template.withContainerSpec(container)))));
     var socket = new NodeApi(api, EngineDialer.NONE, Runnable::run, CommandHandler.NONE);
 
     var body = (ApiResponse.Body.Bytes) socket.read(request("GET", "/services", "")).join().body();
@@ -283,11 +282,10 @@ class SwarmApiTest {
   void info_names_raft_settings_that_have_no_effect() {
     assertThat(get("/info").text()).doesNotContain("Raft settings have no effect");
     var raft = new RaftConfig(5000, Optional.of(1L), 500, 1, 10);
-    manager.write(
-        draft -> {
-          var cluster = draft.state().cluster().orElseThrow();
-          draft.put(cluster.withSpec(cluster.spec().withRaft(raft)));
-        });
+    manager.write(draft -> {
+      var cluster = draft.state().cluster().orElseThrow();
+      draft.put(cluster.withSpec(cluster.spec().withRaft(raft)));
+    });
 
     assertThat(get("/info").text())
         .contains(
@@ -576,13 +574,12 @@ class SwarmApiTest {
     var leaderless = get("/nodes");
 
     assertThat(List.of(deposed, leaderless))
-        .allSatisfy(
-            response -> {
-              assertThat(response.status()).isEqualTo(200);
-              assertThat(response.headers())
-                  .containsEntry("Skep-Linearizable", "false")
-                  .containsEntry("Skep-As-Of", FakeManager.AS_OF.toString());
-            });
+        .allSatisfy(response -> {
+          assertThat(response.status()).isEqualTo(200);
+          assertThat(response.headers())
+              .containsEntry("Skep-Linearizable", "false")
+              .containsEntry("Skep-As-Of", FakeManager.AS_OF.toString());
+        });
   }
 
   @Test

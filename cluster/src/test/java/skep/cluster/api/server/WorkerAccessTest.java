@@ -53,11 +53,10 @@ class WorkerAccessTest {
   }
 
   private void allow(WorkerAccess access) {
-    manager.write(
-        draft -> {
-          Cluster cluster = draft.state().cluster().orElseThrow();
-          draft.put(cluster.withSpec(cluster.spec().withWorkerAccess(Optional.of(access))));
-        });
+    manager.write(draft -> {
+      Cluster cluster = draft.state().cluster().orElseThrow();
+      draft.put(cluster.withSpec(cluster.spec().withWorkerAccess(Optional.of(access))));
+    });
   }
 
   private ApiResponse asked(String line, String nodeId, NodeRole role) {
@@ -93,10 +92,9 @@ class WorkerAccessTest {
             .withEnv(List.of("PASSWORD=hush", "VIRTUAL_HOST=a.test"))
             .withArgs(List.of("hush-hush"))
             .withLabels(new TreeMap<>(Map.of("traefik.port", "80", "skep.backup.command", "hush")));
-    manager.write(
-        draft ->
-            draft.put(
-                web.withSpec(web.spec().withTaskTemplate(template.withContainerSpec(container)))));
+    manager.write(draft ->
+        draft.put(
+            web.withSpec(web.spec().withTaskTemplate(template.withContainerSpec(container)))));
     allow(WorkerAccess.READ);
 
     assertThat(asked("GET /services", "w1", NodeRole.WORKER).text())
@@ -116,12 +114,11 @@ class WorkerAccessTest {
   void metrics_that_everybody_may_read_are_for_workers_too() {
     allow(WorkerAccess.NONE);
     assertThat(refused(List.of("GET /metrics"))).hasSize(1);
-    manager.write(
-        draft -> {
-          var cluster = draft.state().cluster().orElseThrow();
-          var spec = cluster.spec().withMetricsAddress(Optional.of("0.0.0.0:9323"));
-          draft.put(cluster.withSpec(spec));
-        });
+    manager.write(draft -> {
+      var cluster = draft.state().cluster().orElseThrow();
+      var spec = cluster.spec().withMetricsAddress(Optional.of("0.0.0.0:9323"));
+      draft.put(cluster.withSpec(spec));
+    });
 
     assertThat(refused(List.of("GET /metrics", "GET /swarm"))).containsExactly("GET /swarm");
   }

@@ -59,12 +59,11 @@ class StatsEndpointsTest {
     store = SampleFrames.store(directory, CLOCK);
     manager.stats = Optional.of(store);
     manager.write(SampleSwarm::fill);
-    manager.write(
-        draft -> {
-          var web = draft.state().service("s1").orElseThrow();
-          var labels = new TreeMap<>(Map.of(ClusterObject.STACK_LABEL, "shop"));
-          draft.put(web.withSpec(web.spec().withLabels(labels)));
-        });
+    manager.write(draft -> {
+      var web = draft.state().service("s1").orElseThrow();
+      var labels = new TreeMap<>(Map.of(ClusterObject.STACK_LABEL, "shop"));
+      draft.put(web.withSpec(web.spec().withLabels(labels)));
+    });
     var node = new FakeNode();
     node.manager = Optional.of(manager);
     api =
@@ -107,12 +106,11 @@ class StatsEndpointsTest {
   }
 
   private void setState(String nodeId, String state) {
-    manager.write(
-        draft -> {
-          var node = draft.state().node(nodeId).orElseThrow();
-          var json = "{\"State\":\"%s\"}".formatted(state);
-          draft.put(node.withStatus(ModelJson.read(Node.NodeStatus.class, json)));
-        });
+    manager.write(draft -> {
+      var node = draft.state().node(nodeId).orElseThrow();
+      var json = "{\"State\":\"%s\"}".formatted(state);
+      draft.put(node.withStatus(ModelJson.read(Node.NodeStatus.class, json)));
+    });
   }
 
   @Test
@@ -156,20 +154,15 @@ class StatsEndpointsTest {
 
     for (var stack : List.of("shop", "blog")) {
       var grants = new UserGrants(List.of(stack), List.of(), List.of(), List.of(), List.of());
-      manager.write(
-          draft ->
-              draft.put(
-                  new User(
-                      "ann",
-                      draft
-                          .state()
-                          .object(User.KIND, "ann")
-                          .map(User::version)
-                          .orElse(Version.NONE),
-                      SampleSwarm.T,
-                      UserRole.VIEW,
-                      List.of(key),
-                      grants)));
+      manager.write(draft ->
+          draft.put(
+              new User(
+                  "ann",
+                  draft.state().object(User.KIND, "ann").map(User::version).orElse(Version.NONE),
+                  SampleSwarm.T,
+                  UserRole.VIEW,
+                  List.of(key),
+                  grants)));
       for (var path : List.of(PastMinute.PATH + "?at=" + at, Incident.PATH)) {
         var request =
             SampleSwarm.request("GET", path, "").withHeader(ApiRequest.KEY, key.fingerprint());
@@ -226,15 +219,14 @@ class StatsEndpointsTest {
 
   @Test
   void a_recorded_cause_has_no_value_of_a_variable() throws IOException {
-    manager.write(
-        draft -> {
-          var task = draft.state().task("t1").orElseThrow();
-          var container = task.spec().containerSpec().withEnv(List.of("DSN=hush-hush"));
-          var status = "{\"State\":\"rejected\",\"Err\":\"invalid variable hush-hush\"}";
-          draft.put(
-              task.withSpec(task.spec().withContainerSpec(container))
-                  .withStatus(ModelJson.read(Task.TaskStatus.class, status)));
-        });
+    manager.write(draft -> {
+      var task = draft.state().task("t1").orElseThrow();
+      var container = task.spec().containerSpec().withEnv(List.of("DSN=hush-hush"));
+      var status = "{\"State\":\"rejected\",\"Err\":\"invalid variable hush-hush\"}";
+      draft.put(
+          task.withSpec(task.spec().withContainerSpec(container))
+              .withStatus(ModelJson.read(Task.TaskStatus.class, status)));
+    });
     tick(M, 0);
     tick(M + 1, 0);
 

@@ -42,12 +42,11 @@ class TransferLeaderTest {
 
   @BeforeEach
   void fill() {
-    manager.write(
-        draft -> {
-          SampleSwarm.fill(draft);
-          draft.put(SampleSwarm.node("n3", "delta", "manager", true));
-          draft.put(SampleSwarm.node("n4", "epsilon", "manager", true));
-        });
+    manager.write(draft -> {
+      SampleSwarm.fill(draft);
+      draft.put(SampleSwarm.node("n3", "delta", "manager", true));
+      draft.put(SampleSwarm.node("n4", "epsilon", "manager", true));
+    });
   }
 
   private ApiResponse transfer(String query) {

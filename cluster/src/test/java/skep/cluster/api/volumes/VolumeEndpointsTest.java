@@ -73,23 +73,21 @@ final class VolumeEndpointsTest {
             "test",
             LoginAccount.NONE);
     manager.write(SampleSwarm::fill);
-    manager.write(
-        draft -> {
-          for (var each : draft.state().nodes().values()) {
-            draft.put(each.withDescription(each.description().withLevel(Feature.LEVEL)));
-            var copy =
-                new VolumeCopy(
-                    Storage.LOCAL, Optional.of(MARKER).filter(_ -> each.id().equals("n1")));
-            draft.put(
-                new NodeVolumes(
-                    each.id(), Version.NONE, T, new TreeMap<>(Map.of("data", copy)), false));
-          }
-          draft.put(
-              Volume.named("data", T)
-                  .plusHome(
-                      Home.on(draft.state().node("n1").orElseThrow(), MARKER, HomeState.MARKED, T))
-                  .plusSetAside(new SetAside("w1", "gamma", T)));
-        });
+    manager.write(draft -> {
+      for (var each : draft.state().nodes().values()) {
+        draft.put(each.withDescription(each.description().withLevel(Feature.LEVEL)));
+        var copy =
+            new VolumeCopy(Storage.LOCAL, Optional.of(MARKER).filter(_ -> each.id().equals("n1")));
+        draft.put(
+            new NodeVolumes(
+                each.id(), Version.NONE, T, new TreeMap<>(Map.of("data", copy)), false));
+      }
+      draft.put(
+          Volume.named("data", T)
+              .plusHome(
+                  Home.on(draft.state().node("n1").orElseThrow(), MARKER, HomeState.MARKED, T))
+              .plusSetAside(new SetAside("w1", "gamma", T)));
+    });
     manager.nodes =
         (id, request, _) -> {
           if (request.method().equals("DELETE") && !responses.containsKey(id)) {
@@ -252,8 +250,8 @@ final class VolumeEndpointsTest {
         ModelJson.read(
             TaskSpec.class,
             """
-        {"ContainerSpec":{"Image":"kv","Mounts":[{"Type":"%s","Source":"%s","Target":"/d"}]}}
-        """
+            {"ContainerSpec":{"Image":"kv","Mounts":[{"Type":"%s","Source":"%s","Target":"/d"}]}}
+            """
                 .formatted(type, source));
     manager.write(draft -> draft.put(service.withSpec(service.spec().withTaskTemplate(template))));
   }
@@ -261,9 +259,8 @@ final class VolumeEndpointsTest {
   @Test
   void a_stopped_service_uses_the_volumes_of_its_slots() {
     addStoppedService("volume", "{{.Service.Name}}-{{.Task.Slot}}");
-    manager.write(
-        draft ->
-            List.of("kv-12", "kv-0", "other-1").forEach(name -> draft.put(Volume.named(name, T))));
+    manager.write(draft ->
+        List.of("kv-12", "kv-0", "other-1").forEach(name -> draft.put(Volume.named(name, T))));
 
     assertThat(new VolumeView(manager.state()).all())
         .filteredOn(volume -> volume.state() != VolumeState.UNUSED)
@@ -285,11 +282,10 @@ final class VolumeEndpointsTest {
     var options = Map.of("repo", "/backups", "password-secret", "pw", "schedule", "0 3 * * *");
     var plan = BackupLabels.checked(BackupOptions.ofFlags(new TreeMap<>(options)));
     var spec = new FileSpec("pw", new TreeMap<>(), "cHc=", Optional.empty(), Optional.empty());
-    manager.write(
-        draft -> {
-          draft.put(new Secret("f1", T, spec));
-          draft.put(VolumeBackup.of("data").withPlan(Optional.of(plan)));
-        });
+    manager.write(draft -> {
+      draft.put(new Secret("f1", T, spec));
+      draft.put(VolumeBackup.of("data").withPlan(Optional.of(plan)));
+    });
 
     assertThat(send("GET", "/skep/file-users").text().strip())
         .isEqualTo("[{\"ID\":\"f1\",\"Kind\":\"backup\",\"Name\":\"data\"}]");

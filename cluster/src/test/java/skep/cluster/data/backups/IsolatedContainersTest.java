@@ -35,16 +35,15 @@ final class IsolatedContainersTest {
 
   @Test
   void a_command_that_exits_before_the_last_part_fails_the_load() {
-    assertThatThrownBy(
-            () ->
-                IsolatedContainers.feed(
-                    command,
-                    input -> {
-                      while (true) {
-                        input.write(PART);
-                      }
-                    },
-                    () -> {}))
+    assertThatThrownBy(() ->
+            IsolatedContainers.feed(
+                command,
+                input -> {
+                  while (true) {
+                    input.write(PART);
+                  }
+                },
+                () -> {}))
         .hasMessageContaining("has not read the whole dump");
   }
 

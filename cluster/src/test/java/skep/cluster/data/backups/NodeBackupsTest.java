@@ -484,12 +484,11 @@ class NodeBackupsTest {
         data,
         "mkdir up; cd up; for n in 1 2 3 4 5 6; do head -c 20M /dev/urandom >a$n; done; seq 500 | sed s/^/z/ | xargs touch");
     var deletion =
-        CompletableFuture.runAsync(
-            () ->
-                sh(
-                    directory,
-                    "until test -n \"$(find repo/data -type f)\"; do sleep 0.01; done; rm %s/up/z*"
-                        .formatted(data)));
+        CompletableFuture.runAsync(() ->
+            sh(
+                directory,
+                "until test -n \"$(find repo/data -type f)\"; do sleep 0.01; done; rm %s/up/z*"
+                    .formatted(data)));
 
     var result = alone("one", Map.of("live", "true"));
 

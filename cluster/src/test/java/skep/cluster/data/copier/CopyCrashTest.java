@@ -118,10 +118,8 @@ class CopyCrashTest extends CopierFixture {
 
       target
           .marker(db)
-          .ifPresent(
-              marker ->
-                  assertThat(names(data))
-                      .containsExactly(marker.generation() == 1 ? "old" : "new"));
+          .ifPresent(marker ->
+              assertThat(names(data)).containsExactly(marker.generation() == 1 ? "old" : "new"));
       var aside = target.copier().install("c", copy.id(), markers).orElseThrow();
       for (var volume : List.of(db, wal)) {
         assertThat(names(target.volume(volume))).containsExactly("new");

@@ -48,11 +48,10 @@ class FileCopyTest {
     var cgroup = cgroup();
     var copy = copyOf(directory.resolve("app.db"));
     var running =
-        new FutureTask<>(
-            () -> {
-              copy.run(List.of(cgroup));
-              return copy.target();
-            });
+        new FutureTask<>(() -> {
+          copy.run(List.of(cgroup));
+          return copy.target();
+        });
 
     var sqlite = sqlite(copy.source(), "CREATE TABLE t(a); BEGIN; INSERT INTO t VALUES ('row');");
     try (var input = sqlite.outputWriter()) {

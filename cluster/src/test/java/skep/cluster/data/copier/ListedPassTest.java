@@ -71,16 +71,15 @@ class ListedPassTest extends CopierFixture {
             echo old >first; ln first far/second; echo q >quiet/q; echo x >gone/deep/x
             touch -d 2001-01-01 blue/v green/v kept linked emptied
             """);
-    beforeFirstFreeze(
-        () ->
-            unchecked(
-                data,
-                """
-                mv blue x; mv green blue; mv x green; echo new >kept; rm split; echo two >split
-                echo new >linked; touch -d 2001-01-01 kept split linked; echo new >first; rm first
-                rm -r gone emptied/x; ln -s quiet gone; chmod 750 . quiet; mkdir -p new/deep
-                odd=$(printf 'odd+\\377\\nname'); mkdir "$odd"; echo x >"$odd/$odd"; echo y >'#a *'
-                """));
+    beforeFirstFreeze(() ->
+        unchecked(
+            data,
+            """
+            mv blue x; mv green blue; mv x green; echo new >kept; rm split; echo two >split
+            echo new >linked; touch -d 2001-01-01 kept split linked; echo new >first; rm first
+            rm -r gone emptied/x; ln -s quiet gone; chmod 750 . quiet; mkdir -p new/deep
+            odd=$(printf 'odd+\\377\\nname'); mkdir "$odd"; echo x >"$odd/$odd"; echo y >'#a *'
+            """));
 
     assertCopied(data);
 
@@ -111,16 +110,15 @@ class ListedPassTest extends CopierFixture {
   void a_file_that_is_mapped_just_before_the_freeze_is_copied() throws IOException {
     var data = watched("mkdir a; printf 1 >a/lmdb");
     try (var arena = Arena.ofShared()) {
-      beforeFirstFreeze(
-          () -> {
-            try (var channel = FileChannel.open(data.resolve("a/lmdb"), READ, WRITE)) {
-              channel
-                  .map(FileChannel.MapMode.READ_WRITE, 0, 1, arena)
-                  .set(ValueLayout.JAVA_BYTE, 0, (byte) '2');
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
-          });
+      beforeFirstFreeze(() -> {
+        try (var channel = FileChannel.open(data.resolve("a/lmdb"), READ, WRITE)) {
+          channel
+              .map(FileChannel.MapMode.READ_WRITE, 0, 1, arena)
+              .set(ValueLayout.JAVA_BYTE, 0, (byte) '2');
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      });
       copy("db");
     }
 
@@ -190,15 +188,14 @@ class ListedPassTest extends CopierFixture {
         script.append(CopyRoundTest.randomChanges(random));
       }
       var writer = ChildProcess.thread(() -> unchecked(data, script + "done; rm ../stop"));
-      beforeFirstFreeze(
-          () -> {
-            unchecked(data, "touch ../stop");
-            try {
-              writer.join();
-            } catch (InterruptedException e) {
-              throw new AssertionError(e);
-            }
-          });
+      beforeFirstFreeze(() -> {
+        unchecked(data, "touch ../stop");
+        try {
+          writer.join();
+        } catch (InterruptedException e) {
+          throw new AssertionError(e);
+        }
+      });
 
       assertCopied(data);
     }

@@ -243,16 +243,15 @@ public final class TestCopier implements AutoCloseable {
       var copies = new TreeMap<String, VolumeCopy>();
       places
           .keySet()
-          .forEach(
-              name ->
-                  copies.put(
-                      name,
-                      new VolumeCopy(
-                          Storage.LOCAL,
-                          marker(name),
-                          false,
-                          rounds.getOrDefault(name, List.of()),
-                          false)));
+          .forEach(name ->
+              copies.put(
+                  name,
+                  new VolumeCopy(
+                      Storage.LOCAL,
+                      marker(name),
+                      false,
+                      rounds.getOrDefault(name, List.of()),
+                      false)));
       return CompletableFuture.completedFuture(copies);
     }
 
@@ -269,11 +268,10 @@ public final class TestCopier implements AutoCloseable {
     @Override
     public CompletableFuture<Void> mark(String name, Marker marker, List<VolumeRound> record) {
       try {
-        marking.accept(
-            () -> {
-              markers.put(name, marker);
-              rounds.put(name, record);
-            });
+        marking.accept(() -> {
+          markers.put(name, marker);
+          rounds.put(name, record);
+        });
       } catch (UncheckedIOException e) {
         return CompletableFuture.failedFuture(e);
       }

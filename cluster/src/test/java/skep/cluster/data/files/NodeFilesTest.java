@@ -49,11 +49,10 @@ final class NodeFilesTest {
   void the_background_jobs_continue_after_an_exception() {
     var calls = new AtomicInteger();
     try (var files =
-        started(
-            () -> {
-              calls.incrementAndGet();
-              throw new IllegalStateException("a bug");
-            })) {
+        started(() -> {
+          calls.incrementAndGet();
+          throw new IllegalStateException("a bug");
+        })) {
       await("they run again", () -> calls.get() > 5);
 
       assertThat(problems(files))

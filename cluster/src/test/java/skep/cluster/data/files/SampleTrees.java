@@ -34,13 +34,12 @@ final class SampleTrees implements BlobSource {
 
   FileTree of(Map<String, String> files) {
     var entries = new TreeMap<>(Map.of("", TreeEntry.NEW_DIRECTORY));
-    files.forEach(
-        (path, content) -> {
-          entries.put(path, entry(content));
-          for (var up = FileTree.parent(path); !up.isEmpty(); up = FileTree.parent(up)) {
-            entries.put(up, TreeEntry.NEW_DIRECTORY);
-          }
-        });
+    files.forEach((path, content) -> {
+      entries.put(path, entry(content));
+      for (var up = FileTree.parent(path); !up.isEmpty(); up = FileTree.parent(up)) {
+        entries.put(up, TreeEntry.NEW_DIRECTORY);
+      }
+    });
     return new FileTree(entries);
   }
 

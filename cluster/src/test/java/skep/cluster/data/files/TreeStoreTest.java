@@ -345,11 +345,10 @@ final class TreeStoreTest {
   void declared_sizes_neither_overflow_nor_keep_their_claim() throws IOException {
     openOnSmallDisk(0);
     var entries = new TreeMap<>(trees.of("a=1 b=2").entries());
-    entries.replaceAll(
-        (_, entry) ->
-            entry.kind() == EntryKind.FILE
-                ? new TreeEntry(entry.kind(), 0, 0, 0, Long.MAX_VALUE, entry.content(), 0, true)
-                : entry);
+    entries.replaceAll((_, entry) ->
+        entry.kind() == EntryKind.FILE
+            ? new TreeEntry(entry.kind(), 0, 0, 0, Long.MAX_VALUE, entry.content(), 0, true)
+            : entry);
     var huge = new FileTree(entries);
     var large = numbered(1, 1_500_000);
 
@@ -379,10 +378,9 @@ final class TreeStoreTest {
     var first = failed.blobs().firstEntry();
     var sent = new ByteArrayOutputStream();
     trees.copy(first.getKey(), first.getValue(), sent);
-    assertThatThrownBy(
-            () ->
-                store.store(
-                    failed, store.missing(failed), new ByteArrayInputStream(sent.toByteArray())))
+    assertThatThrownBy(() ->
+            store.store(
+                failed, store.missing(failed), new ByteArrayInputStream(sent.toByteArray())))
         .hasMessageContaining("ended early");
     assertThat(store.missing(failed)).hasSize(1);
 

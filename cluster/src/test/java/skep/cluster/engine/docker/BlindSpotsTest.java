@@ -16,7 +16,8 @@ class BlindSpotsTest {
                   {"Type": "volume", "Destination": "/app"},
                   {"Type": "volume", "Destination": "/var/run/data"},
                   {"Type": "bind", "Destination": "/sys"},
-                  {"Type": "bind", "Destination": "/run/secrets/key"}]}""";
+                  {"Type": "bind", "Destination": "/run/secrets/key"}]}\
+      """;
   private static final Map<String, String> LINKS =
       Map.of("/var/run", "/run", "/scratch", "/tmp", "/top", "/");
 

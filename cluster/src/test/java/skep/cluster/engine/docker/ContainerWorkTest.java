@@ -82,10 +82,9 @@ class ContainerWorkTest {
         """;
     var json =
         Stream.of(diff.strip().split(", |\n", -1))
-            .map(
-                line ->
-                    "{\"Path\": \"%s\", \"Kind\": %d}"
-                        .formatted(line.substring(2), "CAD".indexOf(line.charAt(0))))
+            .map(line ->
+                "{\"Path\": \"%s\", \"Kind\": %d}"
+                    .formatted(line.substring(2), "CAD".indexOf(line.charAt(0))))
             .toList();
     var mounts = List.of("/data", "/srv/www/html", "/etc/app.conf");
 

@@ -117,12 +117,11 @@ class DeployerMountsTest {
     engine = DockerEngines.at(URI.create("tcp://127.0.0.1:" + server.getAddress().getPort()), "c1");
     var described = engine.describe().join().withLevel(Feature.LEVEL);
     manager.write(SampleSwarm::fill);
-    manager.write(
-        draft -> {
-          draft.state().nodes().values().forEach(it -> draft.put(it.withDescription(described)));
-          draft.put(SampleDeployer.USER);
-          draft.put(stored("blog", json("{'Source':'blog_data','Target':'/d'}")));
-        });
+    manager.write(draft -> {
+      draft.state().nodes().values().forEach(it -> draft.put(it.withDescription(described)));
+      draft.put(SampleDeployer.USER);
+      draft.put(stored("blog", json("{'Source':'blog_data','Target':'/d'}")));
+    });
     var node = new FakeNode();
     node.manager = Optional.of(manager);
     api =
@@ -164,7 +163,8 @@ class DeployerMountsTest {
     }
     var body =
         """
-        {"Id":"c","ServerVersion":"%s","Volumes":[{"Name":"shop_data","Mountpoint":"%s"}]}"""
+        {"Id":"c","ServerVersion":"%s","Volumes":[{"Name":"shop_data","Mountpoint":"%s"}]}\
+        """
             .formatted(engineVersion, OWN_DATA)
             .getBytes(UTF_8);
     // On a kept connection, each response would wait for a delayed ACK.

@@ -19,10 +19,12 @@ class DiskUsageTest {
       strings = {
         """
         {"LayersSize":1,"Volumes":[{"Name":"db","UsageData":{"Size":2}}],
-         "Containers":[{"SizeRw":3}],"BuildCache":[{"Size":4},{"Size":9,"Shared":true}]}""",
+         "Containers":[{"SizeRw":3}],"BuildCache":[{"Size":4},{"Size":9,"Shared":true}]}\
+        """,
         """
         {"ImageUsage":{"TotalSize":1},"VolumeUsage":{"TotalSize":2},
-         "ContainerUsage":{"TotalSize":3},"BuildCacheUsage":{"TotalSize":4}}"""
+         "ContainerUsage":{"TotalSize":3},"BuildCacheUsage":{"TotalSize":4}}\
+        """
       })
   void both_forms_give_the_same_usage(String json) throws IOException {
     try (var engine = MockEngine.of(Map.of("/system/df", json))) {

@@ -33,17 +33,16 @@ class EngineHttpTest {
   /// Asks an engine that answers with `text` and then keeps the connection open, or ends it.
   private InputStream body(String text, boolean isOpen, Duration timeout) {
     Thread.ofVirtual()
-        .start(
-            () -> {
-              try (var connection = engine.accept()) {
-                connection.getOutputStream().write(text.getBytes(US_ASCII));
-                if (isOpen) {
-                  connection.getInputStream().readAllBytes();
-                }
-              } catch (IOException closed) {
-                throw new UncheckedIOException(closed);
-              }
-            });
+        .start(() -> {
+          try (var connection = engine.accept()) {
+            connection.getOutputStream().write(text.getBytes(US_ASCII));
+            if (isOpen) {
+              connection.getInputStream().readAllBytes();
+            }
+          } catch (IOException closed) {
+            throw new UncheckedIOException(closed);
+          }
+        });
     var config =
         DefaultDockerClientConfig.createDefaultConfigBuilder()
             .withDockerHost("tcp://127.0.0.1:" + engine.getLocalPort())

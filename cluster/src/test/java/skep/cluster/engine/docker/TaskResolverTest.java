@@ -24,13 +24,12 @@ class TaskResolverTest {
     var file = directory.resolve(name);
 
     new TaskResolver(file, "10.0.1.200")
-        .during(
-            () -> {
-              for (var search : new String[] {"search a\n", "search b\n"}) {
-                assertThat(rewritten(file, "nameserver 127.0.0.11\n" + search))
-                    .isEqualTo("nameserver 10.0.1.200\n" + search);
-              }
-            });
+        .during(() -> {
+          for (var search : new String[] {"search a\n", "search b\n"}) {
+            assertThat(rewritten(file, "nameserver 127.0.0.11\n" + search))
+                .isEqualTo("nameserver 10.0.1.200\n" + search);
+          }
+        });
   }
 
   private static String rewritten(Path file, String text) {

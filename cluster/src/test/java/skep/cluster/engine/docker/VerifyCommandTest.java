@@ -77,10 +77,11 @@ class VerifyCommandTest {
         ModelJson.read(
             Task.class,
             """
-        {"ID": "task", "Spec": {"ContainerSpec": {"Image": "%s", "User": "999", "Groups": ["77"],
-          "Env": ["MODE=prod"],
+            {"ID": "task", "Spec": {"ContainerSpec": {"Image": "%s", "User": "999", "Groups": ["77"],
+              "Env": ["MODE=prod"],
 
-          "Mounts": [{"Type": "bind", "Source": "%s", "Target": "/other", "ReadOnly": true}]}}}"""
+              "Mounts": [{"Type": "bind", "Source": "%s", "Target": "/other", "ReadOnly": true}]}}}\
+            """
                 .formatted(DockerHost.IMAGE, directory));
     return new ScratchModel(task, new TreeMap<>(), List.of(), "data", "");
   }

@@ -30,7 +30,8 @@ class EmbeddedEngineTest implements TaskStreamsContract {
       {"Version":1,"Networks":[{"ID":"net1","Settings":{"Name":"app","VXLAN":4097,
         "Subnets":[{"Subnet":"10.0.1.0/24","Gateway":"10.0.1.1"}]},
        "Services":[{"ID":"s2","Name":"api","VirtualIPs":["10.0.1.3"],
-         "Tasks":[{"ID":"api","Slot":"1","IPs":["10.0.1.8"]}]}]}]}""";
+         "Tasks":[{"ID":"api","Slot":"1","IPs":["10.0.1.8"]}]}]}]}\
+      """;
 
   @AutoClose
   private final EmbeddedEngine engine =
@@ -139,7 +140,8 @@ class EmbeddedEngineTest implements TaskStreamsContract {
         {"Version":1,"Networks":[{"ID":"net1","Settings":{"Name":"app","VXLAN":4097,
           "Subnets":[{"Subnet":"10.0.1.0/24","Gateway":"10.0.1.1"}]},"Services":[
            {"ID":"s1","Name":"a_db","Stack":"a","Aliases":["db"],"VirtualIPs":["10.0.1.2"]},
-           {"ID":"s2","Name":"b_db","Stack":"b","Aliases":["db"],"VirtualIPs":["10.0.1.3"]}]}]}""";
+           {"ID":"s2","Name":"b_db","Stack":"b","Aliases":["db"],"VirtualIPs":["10.0.1.3"]}]}]}\
+        """;
     var run = inNetwork("run", "10.0.1.7");
     var container =
         run.spec().containerSpec().withLabels(new TreeMap<>(Map.of(Task.STACK_LABEL, "b")));

@@ -214,17 +214,16 @@ final class GroupMembershipTest {
     group.dead.clear();
     undialled.clear();
 
-    awaited(
-        () -> {
-          appointThoseWhoAsk();
-          var wanted =
-              all.stream()
-                  .filter(id -> node(id).spec().role() == NodeRole.MANAGER)
-                  .map(this::raftId)
-                  .sorted()
-                  .toList();
-          return group.ids().equals(wanted) && wanted.stream().allMatch(group::isVoter);
-        });
+    awaited(() -> {
+      appointThoseWhoAsk();
+      var wanted =
+          all.stream()
+              .filter(id -> node(id).spec().role() == NodeRole.MANAGER)
+              .map(this::raftId)
+              .sorted()
+              .toList();
+      return group.ids().equals(wanted) && wanted.stream().allMatch(group::isVoter);
+    });
   }
 
   private void toggle(String id) {
@@ -284,12 +283,11 @@ final class GroupMembershipTest {
   }
 
   private void start(String... managers) {
-    store.write(
-        draft -> {
-          for (var id : managers) {
-            draft.put(SampleSwarm.node(id, id, "manager", true));
-          }
-        });
+    store.write(draft -> {
+      for (var id : managers) {
+        draft.put(SampleSwarm.node(id, id, "manager", true));
+      }
+    });
     store.seen = group::group;
     new GroupMembership(loop, store, leader, group, this::dial).start();
     store.lead();

@@ -85,11 +85,10 @@ final class NotifierTest {
   }
 
   private void lose(String node) {
-    store.write(
-        draft -> {
-          var lost = draft.state().object(Node.KIND, node).orElseThrow();
-          draft.put(lost.withStatus(new NodeStatus(NodeState.DOWN, "no heartbeat", "")));
-        });
+    store.write(draft -> {
+      var lost = draft.state().object(Node.KIND, node).orElseThrow();
+      draft.put(lost.withStatus(new NodeStatus(NodeState.DOWN, "no heartbeat", "")));
+    });
   }
 
   private Webhook webhook() {
@@ -136,9 +135,8 @@ final class NotifierTest {
     problem = "";
     var first = new Notice("first", "again", SampleSwarm.T, "", Webhook.SET_EVENT, "swarm", "", "");
 
-    store.write(
-        draft ->
-            draft.put(Webhook.of("http://hook/secret", SampleSwarm.T, 1).withMore(List.of(first))));
+    store.write(draft ->
+        draft.put(Webhook.of("http://hook/secret", SampleSwarm.T, 1).withMore(List.of(first))));
     world.runFor(Duration.ofSeconds(3));
 
     assertThat(texts()).contains("first");
@@ -224,9 +222,8 @@ final class NotifierTest {
 
   @Test
   void a_burst_is_sent_in_order_with_one_notice_a_second() {
-    store.write(
-        draft ->
-            draft.put(webhook().withMore(Stream.of("a", "b", "c").map(this::notice).toList())));
+    store.write(draft ->
+        draft.put(webhook().withMore(Stream.of("a", "b", "c").map(this::notice).toList())));
     world.runFor(MOMENT);
 
     assertThat(texts()).containsExactly("a", "b", "c");

@@ -27,11 +27,10 @@ final class QuorumNotifierTest {
   @BeforeEach
   void start() {
     store.seen = () -> group;
-    store.write(
-        draft -> {
-          SampleSwarm.fill(draft);
-          draft.put(Webhook.of("http://hook/", SampleSwarm.T, 1));
-        });
+    store.write(draft -> {
+      SampleSwarm.fill(draft);
+      draft.put(Webhook.of("http://hook/", SampleSwarm.T, 1));
+    });
     new QuorumNotifier(world.process("n1"), store, this::send).start();
   }
 

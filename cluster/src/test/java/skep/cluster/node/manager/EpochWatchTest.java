@@ -66,15 +66,14 @@ class EpochWatchTest {
   private EpochWatch watch(String self) {
     var members =
         IDS.stream()
-            .map(
-                id ->
-                    new GroupView.Member(
-                        id,
-                        true,
-                        !id.equals("m1"),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty()))
+            .map(id ->
+                new GroupView.Member(
+                    id,
+                    true,
+                    !id.equals("m1"),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty()))
             .toList();
     var role = self.equals("m2") ? RaftRole.LEADER : RaftRole.FOLLOWER;
     var manager =

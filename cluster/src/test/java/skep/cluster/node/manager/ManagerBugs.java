@@ -6,9 +6,8 @@ public final class ManagerBugs {
 
   /// A task of the manager's loop throws `bug`.
   public static void cause(ManagerRuntime manager, RuntimeException bug) {
-    manager.managerLoop.execute(
-        () -> {
-          throw bug;
-        });
+    manager.managerLoop.execute(() -> {
+      throw bug;
+    });
   }
 }

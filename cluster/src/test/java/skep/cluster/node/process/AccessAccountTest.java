@@ -66,12 +66,11 @@ class AccessAccountTest {
         var in = Channels.newInputStream(daemon);
         assertThat(new String(in.readNBytes(4), UTF_8)).isEqualTo("KEY\n");
         inBackground(() -> in.transferTo(Channels.newOutputStream(daemon)));
-        inBackground(
-            () -> {
-              try (var out = relay.getOutputStream()) {
-                out.write(bytes);
-              }
-            });
+        inBackground(() -> {
+          try (var out = relay.getOutputStream()) {
+            out.write(bytes);
+          }
+        });
         assertThat(relay.getInputStream().readNBytes(bytes.length)).isEqualTo(bytes);
 
         relay.getInputStream().close();
@@ -87,13 +86,12 @@ class AccessAccountTest {
   }
 
   private static void inBackground(Copy copy) {
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            copy.run();
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      try {
+        copy.run();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    });
   }
 }

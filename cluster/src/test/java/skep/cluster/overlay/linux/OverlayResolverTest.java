@@ -228,21 +228,20 @@ class OverlayResolverTest {
     try (var socket = new DatagramSocket(new InetSocketAddress(upstream, port))) {
       Files.writeString(directory.resolve("resolv.conf"), "nameserver 127.77.9.9\n");
       Thread.ofVirtual()
-          .start(
-              () -> {
-                try {
-                  var packet = new DatagramPacket(new byte[512], 512);
-                  socket.receive(packet);
-                  var asked = ByteBuffer.wrap(packet.getData(), 0, packet.getLength()).slice();
-                  var out = ByteBuffer.allocate(512);
-                  var query = DnsQuery.parse(asked).orElseThrow();
-                  query.writeAddresses(out, List.of(new byte[] {1, 2, 3, 4}), 0, true);
-                  packet.setData(out.array(), 0, out.limit());
-                  socket.send(packet);
-                } catch (IOException e) {
-                  throw new AssertionError(e);
-                }
-              });
+          .start(() -> {
+            try {
+              var packet = new DatagramPacket(new byte[512], 512);
+              socket.receive(packet);
+              var asked = ByteBuffer.wrap(packet.getData(), 0, packet.getLength()).slice();
+              var out = ByteBuffer.allocate(512);
+              var query = DnsQuery.parse(asked).orElseThrow();
+              query.writeAddresses(out, List.of(new byte[] {1, 2, 3, 4}), 0, true);
+              packet.setData(out.array(), 0, out.limit());
+              socket.send(packet);
+            } catch (IOException e) {
+              throw new AssertionError(e);
+            }
+          });
 
       assertThat(ask("example.com", DnsQuery.A)).isEqualTo("1.2.3.4");
     }

@@ -401,32 +401,30 @@ class VirtualIpsTest {
         var datagrams = inside.call(() -> new DatagramSocket(address));
         sockets.addAll(List.of(stream, datagrams));
         Thread.ofVirtual()
-            .start(
-                () -> {
-                  try {
-                    while (true) {
-                      try (var client = stream.accept()) {
-                        client.getOutputStream().write(task.getBytes(UTF_8));
-                      }
-                    }
-                  } catch (IOException _) {
-                    // closed
+            .start(() -> {
+              try {
+                while (true) {
+                  try (var client = stream.accept()) {
+                    client.getOutputStream().write(task.getBytes(UTF_8));
                   }
-                });
+                }
+              } catch (IOException _) {
+                // closed
+              }
+            });
         Thread.ofVirtual()
-            .start(
-                () -> {
-                  try {
-                    while (true) {
-                      var packet = new DatagramPacket(new byte[16], 16);
-                      datagrams.receive(packet);
-                      packet.setData(task.getBytes(UTF_8));
-                      datagrams.send(packet);
-                    }
-                  } catch (IOException _) {
-                    // closed
-                  }
-                });
+            .start(() -> {
+              try {
+                while (true) {
+                  var packet = new DatagramPacket(new byte[16], 16);
+                  datagrams.receive(packet);
+                  packet.setData(task.getBytes(UTF_8));
+                  datagrams.send(packet);
+                }
+              } catch (IOException _) {
+                // closed
+              }
+            });
       }
     }
 
@@ -447,12 +445,11 @@ class VirtualIpsTest {
     }
 
     Socket tcpClient() throws IOException {
-      return inside.call(
-          () -> {
-            var made = new Socket();
-            made.bind(new InetSocketAddress(InetAddress.ofLiteral(PREFIX + "31"), 0));
-            return made;
-          });
+      return inside.call(() -> {
+        var made = new Socket();
+        made.bind(new InetSocketAddress(InetAddress.ofLiteral(PREFIX + "31"), 0));
+        return made;
+      });
     }
 
     String byTcp() throws IOException {
@@ -464,10 +461,8 @@ class VirtualIpsTest {
 
     DatagramSocket client() throws IOException {
       var client =
-          inside.call(
-              () ->
-                  new DatagramSocket(
-                      new InetSocketAddress(InetAddress.ofLiteral(PREFIX + "31"), 0)));
+          inside.call(() ->
+              new DatagramSocket(new InetSocketAddress(InetAddress.ofLiteral(PREFIX + "31"), 0)));
       client.connect(new InetSocketAddress(InetAddress.ofLiteral(PREFIX + "2"), PORT));
       client.setSoTimeout(10_000);
       return client;

@@ -78,18 +78,14 @@ public final class OverlayRouter {
             ? NetworkMtu.underlay(state.nodes().values()) - NetworkMtu.WIREGUARD
             : 0;
     return state.nodes().values().stream()
-        .map(
-            node ->
-                new OverlayNode(
-                    node.id(),
-                    node.dataPathAddress(),
-                    node.number(),
-                    node.description()
-                        .dataPath()
-                        .map(NodeDescription.DataPath::tunnelKey)
-                        .orElse(""),
-                    mtu,
-                    sources(node)))
+        .map(node ->
+            new OverlayNode(
+                node.id(),
+                node.dataPathAddress(),
+                node.number(),
+                node.description().dataPath().map(NodeDescription.DataPath::tunnelKey).orElse(""),
+                mtu,
+                sources(node)))
         .filter(node -> !node.address().isEmpty())
         .toList();
   }
@@ -133,14 +129,12 @@ public final class OverlayRouter {
   private static Optional<Service> removed(ClusterState state, String serviceId) {
     return state
         .object(RemovedService.KIND, serviceId)
-        .flatMap(
-            removed ->
-                state.tasksOfService(serviceId).values().stream()
-                    .filter(
-                        task ->
-                            task.state() == TaskState.STARTING || task.state() == TaskState.RUNNING)
-                    .max(Comparator.comparing(Task::isLive).thenComparing(Task::createdAt))
-                    .map(removed::asService));
+        .flatMap(removed ->
+            state.tasksOfService(serviceId).values().stream()
+                .filter(
+                    task -> task.state() == TaskState.STARTING || task.state() == TaskState.RUNNING)
+                .max(Comparator.comparing(Task::isLive).thenComparing(Task::createdAt))
+                .map(removed::asService));
   }
 
   /// The tasks of a service that have a container. A live task on a Down node is `waiting`, and the
@@ -243,14 +237,12 @@ public final class OverlayRouter {
 
   private static List<OverlayContainer> containers(ClusterState state, String networkId) {
     return state.nodes().values().stream()
-        .flatMap(
-            node ->
-                node.attachedContainers().stream()
-                    .filter(container -> container.networkId().equals(networkId))
-                    .map(
-                        container ->
-                            new OverlayContainer(
-                                container.id(), node.id(), container.names(), container.ips())))
+        .flatMap(node ->
+            node.attachedContainers().stream()
+                .filter(container -> container.networkId().equals(networkId))
+                .map(container ->
+                    new OverlayContainer(
+                        container.id(), node.id(), container.names(), container.ips())))
         .toList();
   }
 
@@ -317,14 +309,13 @@ public final class OverlayRouter {
     var container = task.status().containerStatus().map(ContainerStatus::containerId).orElse("");
     return task.networks().stream()
         .filter(attachment -> attachment.network().id().equals(network))
-        .map(
-            attachment ->
-                new OverlayTask(
-                    task.id(),
-                    slot(task),
-                    container.substring(0, Math.min(SHORT_ID, container.length())),
-                    attachment.addresses().stream().map(IpRange::withoutLength).toList(),
-                    hostname))
+        .map(attachment ->
+            new OverlayTask(
+                task.id(),
+                slot(task),
+                container.substring(0, Math.min(SHORT_ID, container.length())),
+                attachment.addresses().stream().map(IpRange::withoutLength).toList(),
+                hostname))
         .toList();
   }
 }

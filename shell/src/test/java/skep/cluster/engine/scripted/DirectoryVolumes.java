@@ -109,10 +109,9 @@ final class DirectoryVolumes implements EngineData, EngineMounts, MemoryVolumes.
   @Override
   public Optional<VolumePlace> locate(String volume) {
     return directory(volume)
-        .map(
-            data ->
-                new VolumePlace(
-                    volume, data, own(volume), InPlaceVolumes.isOne(volume), new TreeMap<>()));
+        .map(data ->
+            new VolumePlace(
+                volume, data, own(volume), InPlaceVolumes.isOne(volume), new TreeMap<>()));
   }
 
   @Override

@@ -238,13 +238,12 @@ public final class ScriptedContainer {
   TaskContainer describe(TaskContainer embedded) {
     var published =
         embedded.ports().stream()
-            .map(
-                each ->
-                    PortConfig.of(
-                        each.protocol(),
-                        each.targetPort(),
-                        port(each.targetPort()).number(),
-                        each.publishMode()))
+            .map(each ->
+                PortConfig.of(
+                    each.protocol(),
+                    each.targetPort(),
+                    port(each.targetPort()).number(),
+                    each.publishMode()))
             .toList();
     var described = embedded.withPorts(published);
     boolean isChecked =
