@@ -11,12 +11,12 @@ import skep.model.Fields;
 
 /// One line of the logs of a service, task or route, in JSON.
 ///
-/// Stream `stdout` or `stderr`: a line of a container. `request`: a request for a route. `gap`:
-/// lines of a node are missing from here on, `Text` says why. `back`: the node sends lines again.
-/// `end`: all lines were sent; a stream that ends without it was cut off.
+/// Stream "stdout" or "stderr": a line of a container. "request": a request for a route. "gap":
+/// lines of a node are missing from here on, `Text` says why. "back": the node sends lines again.
+/// "end": all lines were sent; a stream that ends without it was cut off.
 ///
-/// Only a request for saved logs gets two more. `begin`: lines before its time are missing, of all
-/// services if `Text` is empty. `note`: `Text` says which saved logs of a node are missing.
+/// Only a request for saved logs gets two more. "begin": lines before its time are missing, of all
+/// services if `Text` is empty. "note": `Text` says which saved logs of a node are missing.
 ///
 /// @param time by the node's clock; for a gap, by the leader's
 /// @param nodeId and `node`: its name

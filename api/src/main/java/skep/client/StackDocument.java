@@ -54,7 +54,7 @@ public record StackDocument(
   /// @param deployment id of the [skep.model.Deployment] whose verdict is the outcome
   /// @param isSettled whether the leader has found nothing to wait for. A leader that keeps no
   ///   deployments gives neither this nor `deployment`
-  /// @param ignoresClusters whether the leader has applied the query parameter `ignoreClusters`,
+  /// @param ignoresClusters whether the leader has applied the query parameter "ignoreClusters",
   ///   which an older leader does not know
   @Json
   public record StackChanges(

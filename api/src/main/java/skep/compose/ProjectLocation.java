@@ -145,7 +145,7 @@ record ProjectLocation(
       if (main.isPresent()) {
         var found = new ArrayList<>(List.of(main.get()));
         first(directory, OVERRIDE_FILES, files, faults).ifPresent(found::add);
-        return found;
+        return List.copyOf(found);
       }
       if (directory.equals("/")) {
         faults.fault(

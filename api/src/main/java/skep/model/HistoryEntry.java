@@ -15,7 +15,7 @@ import skep.model.ClusterObject.Version;
 /// @param time by the leader's clock; of repeated failures, the first
 /// @param lastTime of repeated failures, the last
 /// @param count how many failures the entry stands for; 1 for anything else
-/// @param objectKind `service`, `node`, `secret` and so on, as in events
+/// @param objectKind "service", "node", "secret" and so on, as in events
 /// @param stack of the object; empty: none
 /// @param nodes names of the nodes on which tasks failed
 /// @param action `create`, `scale`, `task failed`, `down`; the list is open

@@ -194,7 +194,7 @@ public record IpRange(List<Integer> octets, int prefixLength) {
       octets.add(0);
     }
     octets.addAll(tail);
-    return octets;
+    return List.copyOf(octets);
   }
 
   /// Two octets for each group; -1 where a group is not a number.

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /// @param isUpdateOrderOpen whether its `update_config` names no order; the spec cannot tell that
 ///   from stop-first
 /// @param isRollbackOrderOpen the same for `rollback_config`
-/// @param exposed ports under `expose`, as `8000/tcp`
+/// @param exposed ports under `expose:`, as `8000/tcp`
 /// @param awaitsPorts whether a new task without a health check is ready only when it listens
 public record RolloutLabels(
     boolean isUpdateOrderOpen,

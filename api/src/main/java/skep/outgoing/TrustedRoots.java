@@ -106,7 +106,7 @@ public final class TrustedRoots {
           roots.add(store.getCertificate(alias));
         }
       }
-      return roots;
+      return List.copyOf(roots);
     } catch (IOException | GeneralSecurityException _) {
       return List.of();
     }

@@ -99,7 +99,7 @@ record FieldChange(String path, ChangeVerb verb, String before, String after) {
     if (fields.isEmpty() || !value().endsWith("}")) {
       fields.addFirst(withoutValues());
     }
-    return fields;
+    return List.copyOf(fields);
   }
 
   private void collect(String at, Value value, List<FieldChange> fields) {

@@ -7,7 +7,7 @@ import skep.view.ProblemStep.StepKind;
 ///
 /// @param action what to do, as an imperative in lower case; empty if the command needs no
 ///   explanation
-/// @param command a command line that begins with `skep`. With [Consent#BY_HAND] it may also be
+/// @param command a command line that begins with "skep". With [Consent#BY_HAND] it may also be
 ///   empty or an instruction in prose, and with [Consent#PLACEHOLDER] it ends with a word in
 ///   capitals
 /// @param loss what the remedy loses, in sentences; empty if it loses nothing

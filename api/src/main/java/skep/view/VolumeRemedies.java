@@ -103,7 +103,7 @@ record VolumeRemedies(
             .withNote("The file is written to the current directory. The present data stays.")
             .withRank(Rank.NEXT));
     copies.forEach(copy -> copy.use().ifPresent(all::add));
-    return all;
+    return List.copyOf(all);
   }
 
   private List<Remedy> forUndecidedCopies() {
@@ -143,7 +143,7 @@ record VolumeRemedies(
           startEmpty("start %s empty on a node, and let its member copy the data", true)
               .withNote(
                   "A majority of cluster %s must be healthy.".formatted(volume.cluster().get())));
-      return all;
+      return List.copyOf(all);
     }
     all.addAll(rescues());
     if (volume.state() != VolumeState.UNAVAILABLE) {
@@ -157,7 +157,7 @@ record VolumeRemedies(
     all.add(
         startEmpty("start %s EMPTY on a node", isLastResort)
             .withLoss("The volume lacks ALL its data." + manualRestore()));
-    return all;
+    return List.copyOf(all);
   }
 
   /// Returns the two ways to continue with a volume whose home went back in time.

@@ -71,11 +71,12 @@ class FloodTest extends DataPathFixture {
       in.transferTo(Writer.nullWriter());
       return;
     }
-    boolean isEndless = line.contains("/endless");
     out.write("HTTP/1.1 200 OK\r\nConnection: close\r\n\r\nhello".getBytes(ISO_8859_1));
-    var piece = new byte[64 * 1024];
-    while (isEndless) {
-      out.write(piece);
+    if (line.contains("/endless")) {
+      var piece = new byte[64 * 1024];
+      while (true) {
+        out.write(piece);
+      }
     }
   }
 

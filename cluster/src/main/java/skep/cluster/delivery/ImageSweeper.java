@@ -116,7 +116,7 @@ final class ImageSweeper {
         spare.add(new SpareImage(image.removable(), usage.bytes(), isImmediate || isExpired));
       }
     }
-    return spare;
+    return List.copyOf(spare);
   }
 
   PrunedImages remove(List<String> names) {

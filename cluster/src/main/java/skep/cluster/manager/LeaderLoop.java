@@ -501,7 +501,7 @@ public final class LeaderLoop implements Store.Listener {
     while (inputs.size() < inputsMax && !queue.isEmpty() && !isDeployment(queue.element())) {
       inputs.add(queue.remove());
     }
-    return inputs;
+    return List.copyOf(inputs);
   }
 
   private static boolean isDeployment(LeaderInput input) {

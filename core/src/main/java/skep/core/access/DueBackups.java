@@ -77,7 +77,7 @@ public final class DueBackups {
             .ifPresent(service -> lines.add(refusal(service, name)));
       }
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   private static String refusal(Service service, String volume) {
@@ -107,7 +107,7 @@ public final class DueBackups {
         records.add(volume.withSpec(new VolumeSpec(spec.driver(), spec.options(), labels)));
       }
     }
-    return records;
+    return List.copyOf(records);
   }
 
   /// Whether the actions change a service that mounts volumes. Callers skip the costly search for

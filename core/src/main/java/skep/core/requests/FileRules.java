@@ -91,7 +91,7 @@ record FileRules(ClusterState state, ObjectKind<? extends StoredFile> kind) {
     actions.add(new StoreAction.Put(before.withSpec(spec, versionId, now)));
     // An entry of the log may end after any action, so data has its new place first.
     known.ifPresent(version -> actions.add(new StoreAction.Remove(FileVersion.KIND, version.id())));
-    return actions;
+    return List.copyOf(actions);
   }
 
   private Stream<FileVersion> versions(StoredFile file) {

@@ -58,7 +58,7 @@ public final class VolumeWarnings {
           "service %s updates stop-first, not start-first: its host-mode port or its limit of replicas per node allows only one task on the node with its data"
               .formatted(spec.name()));
     }
-    return warnings;
+    return List.copyOf(warnings);
   }
 
   private static String perNode(VolumeFacts facts, VolumeUser user) {

@@ -80,7 +80,7 @@ final class KeptLines {
     };
   }
 
-  /// The items under `ports` for a port of Docker's API: one for each of its addresses.
+  /// The items under `ports:` for a port of Docker's API: one for each of its addresses.
   static List<Value> ports(Value port) {
     var item =
         Value.noFields()

@@ -67,6 +67,6 @@ final class OutdatedServices {
                 .formatted(ComposePatch.serviceKey(wanted.stack(), spec)));
       }
     }
-    return outdated;
+    return List.copyOf(outdated);
   }
 }

@@ -48,7 +48,7 @@ public record NounGrammar(
       line.addAll(moved);
       line.addAll(withNumbers(words.get(at), words.subList(at + 1, words.size())));
     }
-    return line;
+    return List.copyOf(line);
   }
 
   private List<String> withNumbers(String verb, List<String> words) {

@@ -248,7 +248,7 @@ public final class IngressCommands {
         for (var answer : asked) {
           answers.add(answer.get());
         }
-        return answers;
+        return List.copyOf(answers);
       } catch (ExecutionException e) {
         throw new IllegalStateException(e);
       } catch (InterruptedException e) {

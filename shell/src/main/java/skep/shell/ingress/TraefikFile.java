@@ -33,7 +33,7 @@ record TraefikFile(
   private static final String USERS_FILE = "basicauth.usersfile";
 
   /// @param name of the file; `.toml` at its end chooses the format
-  /// @param usersFiles gives the content of a `usersFile`, if it can be found
+  /// @param usersFiles gives the content of the file that `usersFile:` names, if it can be found
   /// @throws IllegalArgumentException with the file's name and the reason
   static TraefikFile read(
       String name,

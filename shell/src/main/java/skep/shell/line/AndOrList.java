@@ -22,7 +22,7 @@ record AndOrList(List<InputLine> commands) {
         start = i + 1;
       }
     }
-    return lists;
+    return List.copyOf(lists);
   }
 
   Optional<InputLine.Problem> problem() {

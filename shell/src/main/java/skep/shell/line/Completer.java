@@ -368,7 +368,7 @@ public final class Completer {
       var found = new ArrayList<Candidate>();
       if (!positionals.choices().isEmpty()) {
         positionals.choices().forEach(c -> found.add(Candidate.of(c, "", "choices")));
-        return found;
+        return List.copyOf(found);
       }
       var places = positionals.usage().split(" ");
       var place = places[Math.min(index, places.length - 1)];
@@ -397,7 +397,7 @@ public final class Completer {
         }
       }
       found.removeIf(candidate -> words.contains(candidate.value()));
-      return found;
+      return List.copyOf(found);
     }
 
     List<Candidate> names(Names.Kind kind, Names names) {

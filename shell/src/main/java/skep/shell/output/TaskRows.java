@@ -157,7 +157,7 @@ public final class TaskRows {
     } catch (ApiException _) {
       return Map.of();
     }
-    return names;
+    return Map.copyOf(names);
   }
 
   /// Sorted by name, newest first; older tasks of the same slot are indented.

@@ -176,7 +176,7 @@ final class ProjectUrls {
         }
       }
     }
-    return addresses;
+    return List.copyOf(addresses);
   }
 
   /// A port in host mode exists only where a task runs.

@@ -108,7 +108,7 @@ final class ProjectNews {
         news.add(sentence(each));
       }
     }
-    return news;
+    return List.copyOf(news);
   }
 
   private static String sentence(Deployment ended) {

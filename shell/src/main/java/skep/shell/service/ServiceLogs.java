@@ -242,7 +242,7 @@ public final class ServiceLogs implements MergedLog.Lines {
         var followed = isByStack ? "stack:" + name : isByName ? saved : service.id();
         sources.add(source(service, saved, followed));
       }
-      return sources;
+      return List.copyOf(sources);
     } catch (ApiException e) {
       if (Failure.of(e).exit() != Exit.NOT_FOUND) {
         throw e;

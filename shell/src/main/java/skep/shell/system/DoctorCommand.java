@@ -605,7 +605,7 @@ final class DoctorCommand {
         for (var one : tries) {
           dialled.add(one.get());
         }
-        return dialled;
+        return List.copyOf(dialled);
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
         return List.of();

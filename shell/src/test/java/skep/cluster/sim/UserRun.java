@@ -410,34 +410,39 @@ final class UserRun {
             .map(cluster.hosts()::get)
             .orElseGet(() -> oneOf(hosts));
     var length = upTo(40);
-    if (fault == FREEZE) {
-      script.add("# the managers are frozen for %d s".formatted(length.toSeconds()));
-      hosts.stream().filter(it -> it.isManager).forEach(it -> it.managerLoop().pause(length));
-      if (!cluster.committed().all(Canary.KIND).isEmpty()) {
-        script.saw(Situation.CANARY_WITHOUT_LEADER);
-      }
-    } else if (fault == 0) {
-      script.add("# the leader steps down");
-      cluster.group().depose();
-    } else if (fault == 1) {
-      script.add("# %s is cut off for %d s".formatted(host.name, length.toSeconds()));
-      for (var other : hosts) {
-        if (!other.equals(host)) {
-          cluster.network().cut(host.name, other.name);
-          cluster.network().cut(other.name, host.name);
+    switch (fault) {
+      case FREEZE -> {
+        script.add("# the managers are frozen for %d s".formatted(length.toSeconds()));
+        hosts.stream().filter(it -> it.isManager).forEach(it -> it.managerLoop().pause(length));
+        if (!cluster.committed().all(Canary.KIND).isEmpty()) {
+          script.saw(Situation.CANARY_WITHOUT_LEADER);
         }
       }
-      world.schedule(length, cluster.network()::healAll);
-    } else {
-      boolean isPowerCut = fault == 2;
-      script.add(
-          "# %s loses its %s for %d s"
-              .formatted(host.name, isPowerCut ? "power" : "daemon", length.toSeconds()));
-      if (leader.equals(Optional.of(host.name))) {
-        script.saw(Situation.LEADER_DIED);
+      case 0 -> {
+        script.add("# the leader steps down");
+        cluster.group().depose();
       }
-      host.die(isPowerCut);
-      world.schedule(length, host::start);
+      case 1 -> {
+        script.add("# %s is cut off for %d s".formatted(host.name, length.toSeconds()));
+        for (var other : hosts) {
+          if (!other.equals(host)) {
+            cluster.network().cut(host.name, other.name);
+            cluster.network().cut(other.name, host.name);
+          }
+        }
+        world.schedule(length, cluster.network()::healAll);
+      }
+      default -> {
+        boolean isPowerCut = fault == 2;
+        script.add(
+            "# %s loses its %s for %d s"
+                .formatted(host.name, isPowerCut ? "power" : "daemon", length.toSeconds()));
+        if (leader.equals(Optional.of(host.name))) {
+          script.saw(Situation.LEADER_DIED);
+        }
+        host.die(isPowerCut);
+        world.schedule(length, host::start);
+      }
     }
     invariants.troubled(length);
     harmedUntil = world.now().plus(length).plusMillis(1);

@@ -36,7 +36,7 @@ public record HostFacts(
 
   /// @param os `debian12`
   /// @param arch in Java's names: `amd64`, `aarch64`
-  /// @param libc `glibc` or `musl`
+  /// @param libc "glibc" or "musl"
   /// @param init `systemd` or another init system
   /// @param packages package manager: `apt`, `dnf`, ...; empty if unknown
   /// @param java home of an installed Java 25.x; empty if there is none

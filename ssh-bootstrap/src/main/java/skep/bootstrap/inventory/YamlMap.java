@@ -158,7 +158,7 @@ final class YamlMap {
             mark(node), "an entry of `" + key + "` is a list or a mapping", "write one value");
       }
     }
-    return texts;
+    return List.copyOf(texts);
   }
 
   String required(String key) {
@@ -221,7 +221,7 @@ final class YamlMap {
     for (var node : sequence.getValue()) {
       maps.add(of(reading, path + key + "[].", node, "an entry of `" + key + "`"));
     }
-    return maps;
+    return List.copyOf(maps);
   }
 
   /// All keys with their values.

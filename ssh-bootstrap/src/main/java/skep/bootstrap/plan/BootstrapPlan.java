@@ -439,7 +439,7 @@ public record BootstrapPlan(List<Stage> stages) {
     ///
     /// @param id identifies source, version and platform
     /// @param arch in Java's names
-    /// @param libc `glibc` or `musl`
+    /// @param libc "glibc" or "musl"
     /// @param bytes size of its archive
     public record JavaRuntime(String id, String arch, String libc, long bytes) {
       public boolean fits(HostFacts.Platform host) {

@@ -222,7 +222,7 @@ public final class HostProber {
                   Optional.empty()));
         }
       });
-      return tries;
+      return List.copyOf(tries);
     } catch (HostException _) {
       // The next operation on the host reports that it is gone.
       return List.of();

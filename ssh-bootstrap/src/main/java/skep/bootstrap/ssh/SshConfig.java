@@ -186,7 +186,7 @@ public final class SshConfig {
           !Files.exists(path(group)) && parts.stream().anyMatch(Files::isRegularFile);
       files.addAll(isSeveral ? parts : List.of(path(group)));
     }
-    return files;
+    return List.copyOf(files);
   }
 
   private Path path(String word) {

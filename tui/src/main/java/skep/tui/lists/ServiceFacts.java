@@ -57,7 +57,7 @@ public final class ServiceFacts {
         lines.add(problem(problem, isOwn));
       }
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   /// The addresses of its routes.

@@ -86,7 +86,7 @@ public record LogLayout(LogBook book, int room, int height) {
       rows.add(new Row(entry, from, to, from == 0));
       from = to;
     } while (from < text.length() && rows.size() < height);
-    return rows;
+    return List.copyOf(rows);
   }
 
   /// The end of the characters that fit into some columns.

@@ -78,7 +78,7 @@ public final class Panes {
     rows.stream()
         .filter(row -> row.help() == Action.Do.REPAIR && repaired.equals(Optional.of(row.about())))
         .forEach(offering::add);
-    return offering;
+    return List.copyOf(offering);
   }
 
   /// Whose problems the repair key opens: those at the cursor, else the first that offers the key.

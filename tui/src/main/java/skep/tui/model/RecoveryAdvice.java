@@ -97,7 +97,7 @@ public final class RecoveryAdvice {
                                 ShellWords.quoted(status.source()), ShellWords.quoted(cluster))),
                     cluster.isEmpty() ? "recover" : cluster)
                 .watched()));
-    return ways;
+    return List.copyOf(ways);
   }
 
   /// Closes the question of a way out once the quorum is back.

@@ -66,7 +66,7 @@ final class Header {
     var parts = new ArrayList<Part>();
     parts.add(new Part(name(model, dashRows), Style.STRONG, 0));
     if (model.isWelcome()) {
-      return parts;
+      return List.copyOf(parts);
     }
     var user = dashRows.rights().title();
     if (!user.isEmpty()) {
@@ -74,7 +74,7 @@ final class Header {
     }
     if (dashRows.time().isPast()) {
       parts.addAll(past(dashRows));
-      return parts;
+      return List.copyOf(parts);
     }
     if (DemoTour.isForming(model)) {
       // On its way to three managers, the quorum is at risk for a moment.
@@ -128,7 +128,7 @@ final class Header {
       parts.add(new Part("via %s %dms".formatted(via, latency.toMillis()), Style.DIM, 4));
     }
     parts.add(new Part(dashRows.timeOfDay(model.now()), Style.PLAIN, 2));
-    return parts;
+    return List.copyOf(parts);
   }
 
   /// The header is not green above a project's page that has a failing line, such as a release that

@@ -61,6 +61,6 @@ final class RehearsalBand {
         word = Line.EMPTY;
       }
     }
-    return lines;
+    return List.copyOf(lines);
   }
 }

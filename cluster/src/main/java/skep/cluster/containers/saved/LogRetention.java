@@ -77,7 +77,7 @@ final class LogRetention {
       used -= cost(log);
       evicted.add(log);
     }
-    return evicted;
+    return List.copyOf(evicted);
   }
 
   /// The oldest log that is neither a first failure nor the newest, which continues the series.
