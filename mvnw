@@ -34,9 +34,6 @@
 set -euf
 [ "${MVNW_VERBOSE-}" != debug ] || set -x
 
-# skep: no colour codes in files
-[ -t 1 ] || export MAVEN_OPTS="${MAVEN_OPTS-} -Djansi.mode=strip -Djansi.noreset=true"
-
 # OS specific support.
 native_path() { printf %s\\n "$1"; }
 case "$(uname)" in
