@@ -28,7 +28,8 @@ final class ComposeRemove {
     return Command.of("compose rm", "Remove stopped services")
         .takes(Positionals.any("[SERVICE...]"))
         .flags(
-            flag("--force", "-f", "Do not ask, unless the stack came from another repository"),
+            flag("--force", "-f", "Do not ask, unless the stack came from another repository")
+                .situational(),
             flag("--stop", "-s", "Stop the services first"),
             flag("--volumes", "-v", "Delete their anonymous volumes too"))
         .examples("skep compose rm -f db", "skep compose rm --stop")
