@@ -189,8 +189,10 @@ public final class ProjectUp {
 
   /// Most refusals say "nothing was changed", which is false after a removal or a restore.
   private String corrected(String text) {
-    return executor.removed().isEmpty() && !executor.hasBegunRestore()
-        ? text
-        : text.replace("nothing was changed", "nothing was deployed");
+    var claim = "nothing was changed";
+    if (executor.hasBegunRestore()) {
+      return text.replace(claim, "nothing was deployed");
+    }
+    return executor.removed().isEmpty() ? text : text.replace(claim, "nothing else was changed");
   }
 }
