@@ -83,6 +83,9 @@ public final class ProjectUp {
     } catch (UserError e) {
       throw withEarlierChanges(e);
     } catch (ApiException e) {
+      if (!hasChangedSwarm()) {
+        throw e;
+      }
       throw new ApiException(
           e.status(),
           corrected(Failures.message(e)),
@@ -176,6 +179,9 @@ public final class ProjectUp {
 
   /// Corrects the error's text, and adds which services this run has already removed.
   private UserError withEarlierChanges(UserError e) {
+    if (!hasChangedSwarm()) {
+      return e;
+    }
     var message = corrected(String.valueOf(e.getMessage()));
     if (!executor.removed().isEmpty()
         && e.exit() != Exit.TIMED_OUT
@@ -189,10 +195,11 @@ public final class ProjectUp {
 
   /// Most refusals say "nothing was changed", which is false after a removal or a restore.
   private String corrected(String text) {
-    var claim = "nothing was changed";
-    if (executor.hasBegunRestore()) {
-      return text.replace(claim, "nothing was deployed");
-    }
-    return executor.removed().isEmpty() ? text : text.replace(claim, "nothing else was changed");
+    var truth = executor.hasBegunRestore() ? "nothing was deployed" : "nothing else was changed";
+    return text.replace("nothing was changed", truth);
+  }
+
+  private boolean hasChangedSwarm() {
+    return executor.hasBegunRestore() || !executor.removed().isEmpty();
   }
 }
