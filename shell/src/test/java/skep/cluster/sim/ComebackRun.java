@@ -169,9 +169,12 @@ final class ComebackRun implements Operator.Terminal {
             save(host.manifests));
     if (world.seed() % 4 == 0) {
       var targets = swarm.nodes().stream().filter(it -> !it.equals(home())).toList();
+      // A move stops the database, and earlier commands are not to blame for that.
+      invariants.changed();
       succeed("volume mv %s %s".formatted(WriteLedger.VOLUME, oneOf(targets)));
     }
     pause(Duration.ofSeconds(10).plus(upTo(90)));
+    require(site.failedShare(5) == 0, Check.WORSE, "requests fail before the fault");
     begin(Fault.DISK_GOES_BACK, node);
     site.cutPower(host);
     // Long enough for an election: Raft promises nothing for a vote with a log that went back.

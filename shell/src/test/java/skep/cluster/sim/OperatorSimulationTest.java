@@ -48,8 +48,9 @@ class OperatorSimulationTest {
   /// In seeds 2 and 15, a follower with the database goes back behind its standby copy. In seed 10,
   /// the leader does not reach such a host. Seeds 2, 29 and 41 end with a needless recovery, with
   /// and without the removal of the other hosts. In seed 8174 the old side has no leader when it
-  /// meets the recovered manager.
-  private static final List<Long> COMEBACK_SEEDS = List.of(2L, 10L, 15L, 29L, 41L, 8174L);
+  /// meets the recovered manager. In seeds 4 and 8040, the volume moves soon after a deployment.
+  private static final List<Long> COMEBACK_SEEDS =
+      List.of(2L, 4L, 10L, 15L, 29L, 41L, 8040L, 8174L);
 
   private static final List<String> COMEBACK_REACHED =
       List.of(
