@@ -245,7 +245,7 @@ final class ReleaseOracle {
       doomed.remove(image);
     }
     if (canary.progress().outcome() == CanaryOutcome.FAILED) {
-      tookForBad(canary.specVersion().index());
+      tookForBad(canary.id(), canary.specVersion().index());
     }
   }
 
@@ -260,16 +260,18 @@ final class ReleaseOracle {
     }
     // A leader that cannot reach the new tasks has reason to stop them.
     if (comparison.hasFailed() && comparison.reason().contains("requests")) {
-      tookForBad(service.get().specVersion().index());
+      tookForBad(serviceId, service.get().specVersion().index());
       if (comparison.takesBack() && before.all(Canary.KIND).isEmpty()) {
         script.saw(Situation.UPDATE_TAKEN_BACK);
       }
     }
   }
 
-  private void tookForBad(long specVersion) {
+  /// Services that were written together have the same spec version, so the id has to match too.
+  private void tookForBad(String serviceId, long specVersion) {
     containers
         .of(WEB)
+        .filter(it -> it.task.serviceId().equals(serviceId))
         .filter(it -> it.task.specVersion().index() == specVersion)
         .map(it -> it.code.image())
         .filter(image -> project.quality(image) == Quality.GOOD)

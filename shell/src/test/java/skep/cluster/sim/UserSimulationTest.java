@@ -30,8 +30,11 @@ import skep.cluster.sim.UserScript.Situation;
 class UserSimulationTest {
   /// Together they reach every situation. When a change makes them miss a [Situation], further
   /// seeds follow; then put the one that reaches it here.
+  ///
+  /// In seed 212, a service that was deployed with a good canary is taken back with a later, bad
+  /// one.
   private static final List<Long> SEEDS =
-      List.of(16L, 200L, 203L, 207L, 217L, 222L, 232L, 1003L, 1044L, 1068L);
+      List.of(16L, 200L, 203L, 207L, 212L, 217L, 222L, 232L, 1003L, 1044L, 1068L);
 
   private static final int FURTHER_SEEDS_MAX = 40;
 
