@@ -43,8 +43,9 @@ final class RandomInputTest {
   private static final List<String> TEXTS =
       List.of("Sent by Ann", "uy", "by", "apy", "Note: stop web\n", "sure\n", "4uy\033uy", "yes\n");
 
+  /// In seed 678573818, one burst of text opens a failure and closes it again.
   static LongStream seeds() {
-    return first(5);
+    return LongStream.concat(first(5), LongStream.of(678_573_818)).distinct();
   }
 
   /// Seed 36 clicks on the cursor's line.
@@ -254,6 +255,7 @@ final class RandomInputTest {
       isReadOnly = seed % 4 == 0;
       var start = SampleSwarm.failing(new Size(100, 30));
       dash = new Typist(start.withSettings(start.settings().withIsReadOnly(isReadOnly)));
+      dash.onFrame = this::noteOpenedFailures;
     }
 
     void play() {
@@ -347,10 +349,8 @@ final class RandomInputTest {
       if (!running.isEmpty() && random.nextInt(20) == 0) {
         end(pick(List.copyOf(running.keySet())));
       }
+      noteOpenedFailures();
       var screen = dash.screen();
-      unread.removeIf(id ->
-          screen.contains("detail " + id + ".")
-              || dash.model.openRun().filter(it -> it.id() == id).isPresent());
       assertThat(dash.model.runs().running())
           .extracting(Transcript::id)
           .containsExactlyElementsOf(running.keySet());
@@ -364,6 +364,12 @@ final class RandomInputTest {
             .as(screen)
             .hasSize(running.size() + 1);
       }
+    }
+
+    private void noteOpenedFailures() {
+      unread.removeIf(id ->
+          dash.screen().contains("detail " + id + ".")
+              || dash.model.openRun().filter(it -> it.id() == id).isPresent());
     }
 
     private void end(int id) {

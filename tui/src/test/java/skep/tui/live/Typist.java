@@ -22,6 +22,9 @@ final class Typist {
   final List<DashCall> calls = new ArrayList<>();
   DashModel model;
 
+  /// Runs after each frame, also between the keys of one block.
+  Runnable onFrame = () -> {};
+
   private final ArrayDeque<Keystroke> queue = new ArrayDeque<>();
   private final InputDecoder decoder = new InputDecoder(queue::add);
   private final InputGuard guard = new InputGuard(_ -> {});
@@ -85,6 +88,7 @@ final class Typist {
   Typist draw() {
     frame = DashView.draw(model, false);
     guard.drawn(model, frame, ++now);
+    onFrame.run();
     return this;
   }
 
