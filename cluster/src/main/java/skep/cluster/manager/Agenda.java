@@ -27,6 +27,9 @@ final class Agenda {
   /// Next check by service id, from the last plan for that service.
   private final NavigableMap<String, Instant> wakeAt = new TreeMap<>();
 
+  /// The services that no pass checks before their time in [#wakeAt].
+  private final TreeSet<String> postponed = new TreeSet<>();
+
   /// Start of the last pass. If it is later than now, the wall clock was set back.
   private Instant lastPass = Instant.EPOCH;
 
@@ -45,15 +48,21 @@ final class Agenda {
   }
 
   /// Everything that a pass starting now must check. It stays on the agenda until {@link #planned}.
-  Dirty due(Instant now) {
+  ///
+  /// @param changed what the inputs of that pass have changed
+  Dirty due(Instant now, Dirty changed) {
     boolean isSetBack = now.isBefore(lastPass);
     lastPass = now;
     wakeAt.forEach((service, at) -> {
       if (isSetBack || !at.isAfter(now)) {
         dirtyServices.add(service);
+        postponed.remove(service);
       }
     });
-    return new Dirty(dirtyServices, dirtyNodes, dirtyVolumes);
+    var all = new Dirty(dirtyServices, dirtyNodes, dirtyVolumes).plus(changed);
+    var services = new TreeSet<>(all.services());
+    services.removeAll(postponed);
+    return new Dirty(services, all.nodes(), all.volumes());
   }
 
   /// Removes what the pass has checked.
@@ -67,9 +76,9 @@ final class Agenda {
     wakeAt.putAll(plan.wakeAt());
   }
 
-  /// Delays the check of these services until `later`, unless something about them changes.
+  /// Delays the check of these services until `later`, even if they change meanwhile.
   void postpone(Collection<String> services, Instant later) {
-    dirtyServices.removeAll(services);
+    postponed.addAll(services);
     services.forEach(service -> wakeAt.put(service, later));
   }
 
@@ -86,6 +95,7 @@ final class Agenda {
     dirtyNodes.clear();
     dirtyVolumes.clear();
     wakeAt.clear();
+    postponed.clear();
     cancelWake();
   }
 

@@ -362,19 +362,16 @@ public final class LeaderLoop implements Store.Listener {
     }
   }
 
-  /// Handles a failed pass that had at most one input. If a pass without the input succeeds, the
-  /// input was at fault and is dropped. Otherwise the stored state is at fault, and the failing
-  /// services are postponed. If no service is to blame, the exception ends the event loop.
+  /// Handles a failed pass that had at most one input. Services that make a pass throw are
+  /// postponed, and the input is tried again. If no service is to blame, the input is dropped. If a
+  /// pass throws even without the input, that exception ends the event loop.
   private void isolateFailure(List<LeaderInput> input, Throwable bug) {
-    try {
+    var services = failingServices(input);
+    if (services.isEmpty()) {
       decideAndPropose(List.of());
       input.forEach(each -> drop(each, bug));
-    } catch (RuntimeException | StackOverflowError stateFailure) {
-      var services = failingServices();
-      if (services.isEmpty()) {
-        throw stateFailure;
-      }
-      loop.contained("services are left as they are for a minute: " + services, stateFailure);
+    } else {
+      loop.contained("services are left as they are for a minute: " + services, bug);
       agenda.postpone(services, loop.now().plus(FAILED_SERVICE_DELAY));
       input.forEach(queue::addFirst);
     }
@@ -382,17 +379,30 @@ public final class LeaderLoop implements Store.Listener {
 
   /// Returns the ids of the due services that each make a pass throw. Returns an empty list if even
   /// a pass without any service throws.
-  private List<String> failingServices() {
-    return isFailing(Dirty.nothing())
-        ? List.of()
-        : agenda.due(loop.now()).services().stream()
-            .filter(id -> isFailing(new Dirty(new TreeSet<>(Set.of(id)), new TreeSet<>())))
-            .toList();
+  ///
+  /// Of the inputs, only the states of nodes are applied first. Other inputs can be dropped for the
+  /// sake of one service, but all services on a dead node need to know that it is Down.
+  private List<String> failingServices(List<LeaderInput> inputs) {
+    var now = loop.now();
+    var draft = new Draft(store.state());
+    try {
+      inputs.stream()
+          .filter(NodeSeen.class::isInstance)
+          .forEach(new Observations(draft, now)::take);
+      var state = draft.state();
+      Pass.run(new Draft(state), Dirty.nothing(), now, ids);
+      return agenda.due(now, Dirty.of(store.state(), state, draft.batch())).services().stream()
+          .filter(id -> isFailing(state, id))
+          .toList();
+    } catch (RuntimeException | StackOverflowError bug) {
+      return List.of();
+    }
   }
 
-  private boolean isFailing(Dirty dirty) {
+  private boolean isFailing(ClusterState state, String serviceId) {
+    var dirty = new Dirty(new TreeSet<>(Set.of(serviceId)), new TreeSet<>());
     try {
-      Pass.run(new Draft(store.state()), dirty, loop.now(), ids);
+      Pass.run(new Draft(state), dirty, loop.now(), ids);
       return false;
     } catch (RuntimeException | StackOverflowError bug) {
       return true;
@@ -445,7 +455,7 @@ public final class LeaderLoop implements Store.Listener {
     var observations = inputs.stream().filter(input -> !(input instanceof Asked)).toList();
     var acks = observe(draft, now, observations);
     addVolumeLists(draft, volumeLists, now);
-    var dirty = agenda.due(now).plus(Dirty.of(before, draft.state(), draft.batch()));
+    var dirty = agenda.due(now, Dirty.of(before, draft.state(), draft.batch()));
     var pass = Pass.run(draft, dirty, now, ids);
     RevisionKeeper.record(
         before,

@@ -443,6 +443,35 @@ class LeaderPassTest {
   }
 
   @Test
+  void a_service_that_a_reconciler_fails_on_does_not_keep_the_others_on_a_dead_node() {
+    lead();
+    var large = leader.submit("r1", create("large", 100));
+    var small = leader.submit("r2", create("small", 1));
+    settle();
+    var draft = new Draft(store.state());
+    draft.put(StoredObjects.node("n2", NodeRole.WORKER));
+    store.write(draft.batch());
+    settle();
+    var bugs = loop.expectBugs();
+    idsMax = 10;
+    idsInARow = 0;
+
+    leader.nodeSeen("n1", NodeState.DOWN, "heartbeat failure", "");
+    settle();
+    assertThat(store.state().node("n1").orElseThrow().status().state()).isEqualTo(NodeState.DOWN);
+    assertThat(store.state().tasksOfNode("n2").values())
+        .extracting(Task::serviceId)
+        .containsExactly(small.join());
+    assertThat(bugs).hasSize(1);
+
+    idsMax = Integer.MAX_VALUE;
+    world.runFor(Duration.ofSeconds(70));
+    assertThat(store.state().tasksOfNode("n2").values())
+        .filteredOn(task -> task.serviceId().equals(large.join()))
+        .hasSize(100);
+  }
+
+  @Test
   void when_nothing_can_be_decided_the_loop_ends_and_the_manager_restarts() {
     lead();
     loop.expectBugs();
