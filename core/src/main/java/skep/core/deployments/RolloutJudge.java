@@ -132,6 +132,11 @@ public final class RolloutJudge {
     return tasks;
   }
 
+  /// Returns the tasks of earlier versions that are still meant to run.
+  public List<Task> oldTasks() {
+    return tasks.stream().filter(task -> task.isLive() && service.isOutdated(task, nodes)).toList();
+  }
+
   /// Returns whether the service runs to its end once, like a migration, and has no schedule.
   public static boolean isOneShot(Service service) {
     return ComposeOrder.of(service.spec()).isOneShot() && service.schedule().isEmpty();
@@ -276,8 +281,7 @@ public final class RolloutJudge {
   private boolean keepsOldVersion() {
     return service.rules().triesNewVersions()
         && (state.isPaused() || state.canaryText().isPresent())
-        && (Rollouts.isStopped(service)
-            || tasks.stream().anyMatch(task -> task.isLive() && service.isOutdated(task, nodes)));
+        && (Rollouts.isStopped(service) || !oldTasks().isEmpty());
   }
 
   /// Judges a command that only changes the number of replicas while a new version is on trial.

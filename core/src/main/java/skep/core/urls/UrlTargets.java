@@ -164,7 +164,8 @@ public final class UrlTargets {
     return (spec.wantsTls() ? "https://" : "http://") + spec.match();
   }
 
-  private static String portName(int published) {
+  /// The [UrlTarget#name] of a published port.
+  public static String portName(int published) {
     return "port " + published;
   }
 

@@ -16,6 +16,7 @@ import skep.common.IngressApi;
 import skep.core.deployments.RolloutJudge;
 import skep.core.orchestrator.ReleaseCrashes;
 import skep.core.routing.HoldTime;
+import skep.core.urls.UrlTargets;
 import skep.model.Deployment;
 import skep.model.Deployment.DeploymentCause;
 import skep.model.Deployment.PriorState;
@@ -58,6 +59,7 @@ final class OutageReport {
       // A new URL has no stored response, and is not down while its service starts.
       if (deployment.isRunning() && url.response().isPresent() && !wasFailing(url)) {
         url.failure()
+            .filter(_ -> rows.stream().noneMatch(row -> mayHaveOldTasks(row, url.url())))
             .ifPresent(
                 cause -> report(deployment, url.url(), cause, url.hasWorked() && !wasCrashing));
       }
@@ -85,7 +87,7 @@ final class OutageReport {
             .filter(
                 it -> ReleaseCrashes.isCrash(it) && it.version().index() > rollout.since().index())
             .max(Comparator.comparing(Task::updatedAt));
-    if (!(isLong || isTakenBack || crash.isPresent()) || !reportedServices.add(rollout.id())) {
+    if (!(isLong || isTakenBack || crash.isPresent()) || reportedServices.contains(rollout.id())) {
       return;
     }
     var cause =
@@ -98,11 +100,25 @@ final class OutageReport {
                     .findFirst())
             .orElse("the next one is not ready yet");
     var text = "no task of %s serves: %s".formatted(rollout.name(), cause);
-    for (var url : urls(rollout)) {
+    var urls = urls(rollout);
+    urls.ifPresent(_ -> reportedServices.add(rollout.id()));
+    for (var url : urls.orElse(List.of())) {
       boolean wasFailing =
           baselines(deployment).stream().anyMatch(it -> it.url().equals(url) && wasFailing(it));
       report(deployment, url, text, prior == PriorState.RUNNING && !isTakenBack && !wasFailing);
     }
+  }
+
+  /// Returns whether old tasks of the row's service may serve the URL. The stored failure is then
+  /// theirs, as when the database restarts, and a rollback would not end it.
+  private boolean mayHaveOldTasks(RolloutRow row, String url) {
+    return row.judge()
+        .filter(judge -> judge.oldTasks().stream().anyMatch(OutageReport::serves))
+        .filter(judge ->
+            judge.health().service().ports().stream()
+                    .anyMatch(port -> UrlTargets.portName(port.publishedPort()).equals(url))
+                || urls(row.rollout()).map(urls -> urls.contains(url)).orElse(true))
+        .isPresent();
   }
 
   private static boolean serves(Task task) {
@@ -119,18 +135,18 @@ final class OutageReport {
     return url.wasDown() || url.isFailing();
   }
 
-  /// Returns the service's URLs, except those in maintenance, whose visitors get the maintenance
-  /// page. After a failed read, the next observation tries again.
-  private List<String> urls(ServiceRollout rollout) {
+  /// Returns the URLs of the service's routes, except those in maintenance, whose visitors get the
+  /// maintenance page. Returns empty if the routes cannot be read.
+  private Optional<List<String>> urls(ServiceRollout rollout) {
     try {
-      return context.get(IngressApi.routes()).stream()
-          .filter(it -> it.serviceId().equals(rollout.id()) && it.targetPort() != 0)
-          .filter(it -> !it.isInMaintenance())
-          .map(it -> (it.tls().isEmpty() ? "http://" : "https://") + it.route())
-          .toList();
+      return Optional.of(
+          context.get(IngressApi.routes()).stream()
+              .filter(it -> it.serviceId().equals(rollout.id()) && it.targetPort() != 0)
+              .filter(it -> !it.isInMaintenance())
+              .map(it -> (it.tls().isEmpty() ? "http://" : "https://") + it.route())
+              .toList());
     } catch (ApiException | UncheckedIOException _) {
-      reportedServices.remove(rollout.id());
-      return List.of();
+      return Optional.empty();
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import skep.cluster.sim.AppCell.Traffic;
 import skep.cluster.sim.Application.Call;
@@ -97,6 +98,18 @@ class WebReleaseTest {
           assertThat(asked).hasValue(0);
           assertThat(run.skep("status shop").output()).containsPattern("url +ok");
         });
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"ROUTE", "PORT", "SEVERAL"})
+  void no_rollback_is_advised_while_the_old_tasks_fail_too(AppShape shape) {
+    play(
+        shape,
+        call ->
+            call.sinceNewVersion() > 0.2 && call.sinceNewVersion() < 5
+                ? Reply.status(500)
+                : Reply.OK,
+        run -> assertThat(output(run.up(2), 0)).contains("status 500").doesNotContain(WAY_BACK));
   }
 
   @Test
