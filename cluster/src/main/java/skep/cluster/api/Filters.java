@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import skep.base.Failures;
 import skep.core.requests.ControlException;
 import skep.core.requests.ControlException.Kind;
@@ -77,7 +78,7 @@ public final class Filters {
     }
   }
 
-  private static List<String> list(String name, Object value) {
+  private static List<String> list(String name, @Nullable Object value) {
     var list = new ArrayList<String>();
     switch (value) {
       case List<?> values -> values.forEach(each -> list.add(each == null ? "" : each.toString()));
@@ -87,7 +88,8 @@ public final class Filters {
               list.add(String.valueOf(each));
             }
           });
-      default -> throw new ControlException(Kind.INVALID, "invalid filter '" + name + "'");
+      case null, default ->
+          throw new ControlException(Kind.INVALID, "invalid filter '" + name + "'");
     }
     return list;
   }

@@ -343,6 +343,16 @@ class SwarmApiTest {
     assertThat(get("/nodes?filters={\"name\":" + "[".repeat(7_500)).status()).isEqualTo(400);
   }
 
+  @Test
+  void a_filter_that_has_neither_form_is_refused() {
+    for (var value : List.of("null", "1", "true", "\"n1\"")) {
+      var response = get("/nodes?filters={\"id\":%s}".formatted(value));
+
+      assertThat(response.status()).as(value).isEqualTo(400);
+      assertThat(response.text()).contains("invalid filter 'id'");
+    }
+  }
+
   private List<String> nodeIds(String filters) {
     return ModelJson.readList(Node.class, get("/nodes?filters=" + filters).text()).stream()
         .map(Node::id)
