@@ -88,8 +88,12 @@ public record UrlSample(List<RouteOutcomes.Outcome> outcomes) {
   }
 
   /// The failures of this sample and of another one, with each request as a visitor.
+  ///
+  /// Only the sum of the shares is rounded. Against a much smaller sample, all the evidence lies in
+  /// the last percent of the share.
   VisitorCounts against(long otherRequests, long otherFailed) {
-    long percent = Math.ceilDiv(100 * requests(), Math.max(1, requests() + otherRequests));
-    return new VisitorCounts(requests(), failed(), otherFailed, percent * (failed() + otherFailed));
+    double percent = 100.0 * requests() / Math.max(1, requests() + otherRequests);
+    long shares = (long) Math.ceil(percent * (failed() + otherFailed));
+    return new VisitorCounts(requests(), failed(), otherFailed, shares);
   }
 }

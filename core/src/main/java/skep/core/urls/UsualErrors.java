@@ -116,6 +116,13 @@ public final class UsualErrors {
     return CanaryJudge.fails(new UrlSample(List.of(now)).against(usual.requests(), usual.failed()));
   }
 
+  /// Whether the share of failures has clearly more than doubled. Unlike [#areExceeded], this test
+  /// also weighs good requests, so a small baseline proves more. Its error grows each time it is
+  /// computed, so it is only for the end of a wait.
+  static boolean haveDoubled(RouteOutcomes.Outcome usual, UrlSample now) {
+    return recovery(sum(now.outcomes()), usual) > 0;
+  }
+
   /// Whether the earlier failures are few enough for a small burst, and the current ones are at
   /// most [#VISIT_FACTOR] times as many.
   public static boolean areRepeated(long earlier, long now) {

@@ -75,7 +75,9 @@ record VisitsRule(ReleaseEvidence release, UrlEvidence url, UrlSample visits, Fi
     var lasting = trouble.since(trouble.start().plus(ReleaseJudge.GRACE));
     boolean isDue = url.interference() == Interference.NONE && !release.mayBeStarting(url);
     boolean isOpen = await(isDue ? trouble.start().plus(Trials.DOUBT_TIME) : release.end());
-    boolean isProven = CanaryJudge.fails(againstBaseline(trouble)) || (mustProveCure() && !isOpen);
+    boolean failsAtEnd =
+        mustProveCure() || UsualErrors.haveDoubled(UsualErrors.of(url.baseline()), trouble);
+    boolean isProven = CanaryJudge.fails(againstBaseline(trouble)) || (failsAtEnd && !isOpen);
     boolean isNew = !UsualErrors.areRepeated(url.baseline().failed(), trouble.failed());
     if (isProven && !isNew) {
       // Failures are a burst only if they end. On a quiet route they need longer to outgrow one.

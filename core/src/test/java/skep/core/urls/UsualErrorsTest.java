@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +31,8 @@ class UsualErrorsTest {
           no errors before                    | 0/500 0/500                  | 6/26  | true
           no requests before                  | 0/0                          | 20/20 | false
           too few requests before             | 0/20                         | 6/26  | false
+          few requests before, and many now   | 0/30                         | 1500/4500 | true
+          the same, with a broken page        | 10/30                        | 1500/4500 | false
           the same burst before               | 0/5000 6/26 0/5000           | 6/26  | false
           far more than that burst            | 0/5000 6/60 0/5000           | 50/60 | true
           stray errors are no burst           | 0/5000 2/2 0/5000            | 6/26  | true
@@ -77,6 +80,23 @@ class UsualErrorsTest {
     assertThat(UsualErrors.either(one, other))
         .isEqualTo(UsualErrors.either(other, one))
         .isEqualTo(outcome(Instant.EPOCH, baseline));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0/20, 210/666, true",
+    "0/20, 160/666, false",
+    "0/0, 666/666, false",
+    "3/20, 210/666, false",
+    "2000/10000, 210/666, false",
+    "1000/10000, 210/666, true"
+  })
+  void the_good_requests_of_a_small_baseline_can_prove_that_failures_have_doubled(
+      String usual, String now, boolean haveDoubled) {
+    var sample = new UrlSample(List.of(outcome(Instant.EPOCH, now)));
+
+    assertThat(UsualErrors.haveDoubled(outcome(Instant.EPOCH, usual), sample))
+        .isEqualTo(haveDoubled);
   }
 
   /// Each phase is `seconds:percent`, where the percentage of the requests fails evenly. The node

@@ -54,6 +54,7 @@ class ApplicationTableTest {
     "one-page-500 proxy 4-much, 111424807",
     "just-after-outage proxy 4-much, 803021495",
     "database-restarts several 4-much-canary after ONE_PAGE, 111830144",
+    "after-quiet-outage proxy 4-much after OTHER_URL, 329211142",
     "slow-start volume 1-none after OTHER_URL, 1",
     "fix-in-slow-outage route 1-much, 1",
     "fix-in-slow-outage proxy 1-much after OTHER_URL, 1"
