@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import skep.cluster.loop.EventLoop;
 import skep.core.orchestrator.Dirty;
@@ -27,7 +28,7 @@ final class Agenda {
   /// Next check by service id, from the last plan for that service.
   private final NavigableMap<String, Instant> wakeAt = new TreeMap<>();
 
-  /// The services that no pass checks before their time in [#wakeAt].
+  /// The services that are not due before their time in [#wakeAt], or until they are resumed.
   private final TreeSet<String> postponed = new TreeSet<>();
 
   /// Start of the last pass. If it is later than now, the wall clock was set back.
@@ -76,10 +77,15 @@ final class Agenda {
     wakeAt.putAll(plan.wakeAt());
   }
 
-  /// Delays the check of these services until `later`, even if they change meanwhile.
+  /// Delays the check of these services until `later`, even if their tasks or nodes change.
   void postpone(Collection<String> services, Instant later) {
     postponed.addAll(services);
     services.forEach(service -> wakeAt.put(service, later));
+  }
+
+  /// Ends the delay of each postponed service whose id is accepted by `isResumed`.
+  void resume(Predicate<String> isResumed) {
+    postponed.removeIf(isResumed);
   }
 
   /// Schedules the next service's check.

@@ -281,6 +281,8 @@ public final class LeaderLoop implements Store.Listener {
       return;
     }
     agenda.add(Dirty.of(before, after, batch));
+    // A user may have corrected or removed a service that made passes throw.
+    agenda.resume(id -> !before.service(id).equals(after.service(id)));
     schedulePass();
   }
 

@@ -472,6 +472,23 @@ class LeaderPassTest {
   }
 
   @Test
+  void a_service_that_a_reconciler_has_failed_on_is_checked_at_once_when_it_is_changed() {
+    lead();
+    loop.expectBugs();
+    idsMax = 10;
+    idsInARow = 0;
+    for (int replicas : List.of(100, 2)) {
+      var draft = new Draft(store.state());
+      var spec = StoredObjects.spec("web", replicas);
+      draft.put(Service.created("s1", loop.now(), spec, Version.NONE));
+      store.write(draft.batch());
+      settle();
+    }
+
+    assertThat(store.state().tasksOfService("s1")).hasSize(2);
+  }
+
+  @Test
   void when_nothing_can_be_decided_the_loop_ends_and_the_manager_restarts() {
     lead();
     loop.expectBugs();
