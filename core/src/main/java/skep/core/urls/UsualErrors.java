@@ -29,6 +29,9 @@ public final class UsualErrors {
   /// of pages varies.
   private static final int RECOVERY_FACTOR = 2;
 
+  /// A baseline with more requests proves enough by its failures alone.
+  private static final int SMALL_BASELINE_REQUESTS = 40;
+
   private static final RouteOutcomes.Outcome NONE = new RouteOutcomes.Outcome(Instant.EPOCH, 0, 0);
 
   private UsualErrors() {}
@@ -116,11 +119,11 @@ public final class UsualErrors {
     return CanaryJudge.fails(new UrlSample(List.of(now)).against(usual.requests(), usual.failed()));
   }
 
-  /// Whether the share of failures has clearly more than doubled. Unlike [#areExceeded], this test
-  /// also weighs good requests, so a small baseline proves more. Its error grows each time it is
+  /// Whether the baseline is small, and failures have clearly risen to more than twice its share.
+  /// Unlike [#areExceeded], this test also weighs good requests. Its error grows each time it is
   /// computed, so it is only for the end of a wait.
-  static boolean haveDoubled(RouteOutcomes.Outcome usual, UrlSample now) {
-    return recovery(sum(now.outcomes()), usual) > 0;
+  static boolean exceedSmallBaseline(RouteOutcomes.Outcome usual, UrlSample now) {
+    return usual.requests() <= SMALL_BASELINE_REQUESTS && recovery(sum(now.outcomes()), usual) > 0;
   }
 
   /// Whether the earlier failures are few enough for a small burst, and the current ones are at

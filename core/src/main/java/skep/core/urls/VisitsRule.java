@@ -76,7 +76,7 @@ record VisitsRule(ReleaseEvidence release, UrlEvidence url, UrlSample visits, Fi
     boolean isDue = url.interference() == Interference.NONE && !release.mayBeStarting(url);
     boolean isOpen = await(isDue ? trouble.start().plus(Trials.DOUBT_TIME) : release.end());
     boolean failsAtEnd =
-        mustProveCure() || UsualErrors.haveDoubled(UsualErrors.of(url.baseline()), trouble);
+        mustProveCure() || UsualErrors.exceedSmallBaseline(UsualErrors.of(url.baseline()), trouble);
     boolean isProven = CanaryJudge.fails(againstBaseline(trouble)) || (failsAtEnd && !isOpen);
     boolean isNew = !UsualErrors.areRepeated(url.baseline().failed(), trouble.failed());
     if (isProven && !isNew) {

@@ -88,15 +88,15 @@ class UsualErrorsTest {
     "0/20, 160/666, false",
     "0/0, 666/666, false",
     "3/20, 210/666, false",
-    "2000/10000, 210/666, false",
-    "1000/10000, 210/666, true"
+    "1/40, 210/666, true",
+    "0/300, 4/60, false"
   })
-  void the_good_requests_of_a_small_baseline_can_prove_that_failures_have_doubled(
-      String usual, String now, boolean haveDoubled) {
+  void the_good_requests_of_a_small_baseline_can_prove_that_failures_have_risen(
+      String usual, String now, boolean isWorse) {
     var sample = new UrlSample(List.of(outcome(Instant.EPOCH, now)));
 
-    assertThat(UsualErrors.haveDoubled(outcome(Instant.EPOCH, usual), sample))
-        .isEqualTo(haveDoubled);
+    assertThat(UsualErrors.exceedSmallBaseline(outcome(Instant.EPOCH, usual), sample))
+        .isEqualTo(isWorse);
   }
 
   /// Each phase is `seconds:percent`, where the percentage of the requests fails evenly. The node
