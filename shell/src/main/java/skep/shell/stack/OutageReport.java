@@ -59,6 +59,7 @@ final class OutageReport {
       // A new URL has no stored response, and is not down while its service starts.
       if (deployment.isRunning() && url.response().isPresent() && !wasFailing(url)) {
         url.failure()
+            .filter(_ -> !reportedUrls.contains(url.url()))
             .filter(_ -> rows.stream().noneMatch(row -> mayHaveOldTasks(row, url.url())))
             .ifPresent(
                 cause -> report(deployment, url.url(), cause, url.hasWorked() && !wasCrashing));
