@@ -39,6 +39,23 @@ class WholeApplicationTableTest {
     table.assertRight();
   }
 
+  /// Both versions fail every request. With the first seed, chance sends 20 of 26 visitors to the
+  /// new one, which is taken back. The manual allows that for one of 500 good versions.
+  @Test
+  @Tag("long")
+  @Timeout(60 * 60)
+  void chance_rarely_takes_a_good_version_back_during_an_outage() {
+    var name = "database-down-for-all several 4-little after OTHER_URL";
+    var cell = AppCell.all().stream().filter(it -> it.toString().equals(name)).toList();
+    var table = new AppTable(directory);
+
+    for (int i = 0; i < 500; i++) {
+      table.run(cell, 815_965_765 + i);
+    }
+
+    table.assertRight();
+  }
+
   @Test
   @Tag("long")
   @Timeout(24 * 60 * 60)
