@@ -112,9 +112,11 @@ final class KeptBackupsTest {
 
   @Test
   void status_names_the_setting_that_resumes_an_ended_schedule() throws IOException {
-    up(key(SCHEDULE) + PROJECT);
+    // This backup is really written, so its repository has to be the test's own.
+    var repository = "repo: %s, password-secret: restic".formatted(root.resolve("backups"));
+    up(key(repository + ", schedule: '%s'".formatted(CRON)) + PROJECT);
     skep("backup").exits(0);
-    up(key(REPOSITORY + ", schedule: off") + PROJECT);
+    up(key(repository + ", schedule: off") + PROJECT);
 
     assertThat(skep("status").out())
         .contains("set x-skep-backup.schedule")
