@@ -301,23 +301,16 @@ final class RestoredValuesTest {
 
       assertThat(as(swarm, 1, "config inspect shop_site").out())
           .doesNotContain(Base64.getEncoder().encodeToString("s3cr3t-site".getBytes(UTF_8)));
-      for (var flags : List.of("--secret shop_master", "--config shop_site")) {
-        for (var label : List.of("", " -l com.docker.stack.namespace=shop")) {
-          assertThat(
-                  as(
-                          swarm,
-                          1,
-                          "service create -d --name shop_x %s%s registry.test/app"
-                              .formatted(flags, label))
-                      .exit())
-              .isNotZero();
-        }
-        assertThat(
-                as(swarm, 1, "service update -d %s shop_db".formatted(flags.replace(" ", "-add ")))
-                    .exit())
-            .isNotZero();
-        assertThat(as(swarm, 1, "run %s registry.test/app true".formatted(flags)).exit())
-            .isNotZero();
+      for (var object : List.of("secret shop_master", "config shop_site")) {
+        var create = "service create -d --name shop_x --" + object;
+        assertThat(as(swarm, 1, create + " registry.test/app").exits(1).err())
+            .contains("is in no stack");
+        var inStack = create + " -l com.docker.stack.namespace=shop registry.test/app";
+        assertThat(as(swarm, 1, inStack).exits(1).err())
+            .contains("only an administrator may set " + object);
+        var update = "service update -d --%s shop_db".formatted(object.replace(" ", "-add "));
+        assertThat(as(swarm, 1, update).exits(1).err())
+            .contains("runs in place", "only an administrator may change it");
       }
     }
   }
@@ -353,13 +346,14 @@ final class RestoredValuesTest {
       for (var line :
           List.of(
               "status",
-              "env ls --show-values",
               "service inspect shop_db shop_web",
               "volume inspect shop_data",
               "config inspect --pretty shop_site",
-              "history")) {
-        as(swarm, 2, line);
+              "changes",
+              "releases")) {
+        assertThat(as(swarm, 2, line).out()).as(line).isNotEmpty();
       }
+      assertThat(as(swarm, 2, "env ls --show-values").exits(1).err()).contains("role deploy");
     }
   }
 

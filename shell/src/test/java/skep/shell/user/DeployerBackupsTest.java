@@ -9,13 +9,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import skep.base.Subprocess;
 import skep.base.testing.Await;
 import skep.client.ApiClient;
 import skep.client.ApiException;
+import skep.cluster.Programs;
 import skep.cluster.api.users.ListedRoles;
 import skep.cluster.sim.VirtualSwarm;
 import skep.shell.Run;
@@ -37,54 +40,54 @@ final class DeployerBackupsTest {
   private static final String ONE_VOLUME = PROJECT.replaceFirst(", /cache.*]", "]");
 
   /// A deployer's attempts on the project `shop`, in order, with at least one for each route that a
-  /// deployer may write. The columns are the route, whether the attempt succeeds, and the command
+  /// deployer may write. The columns are the route, "yes" or a part of the refusal, and the command
   /// or the path and body. `plain.yaml` is the project without backup settings, which was also its
   /// first release. A change that omits the settings succeeds as long as a deployed service has
   /// settings that the leader can keep.
   private static final String ATTEMPTS =
       """
-      POST /skep/services/{id}/rollback    | yes | service rollback -d --to 1 shop_db
-      POST /services/{id}/update           | yes | service update -d --label-rm skep.compose.backup.schedule shop_db
-      POST /services/{id}/update           | no  | service update -d --label-add skep.compose.backup.schedule=off shop_db
-      POST /services/{id}/update           | no  | service update -d --label-add skep.compose.backup.exclude=shop_data shop_db
-      POST /services/{id}/update           | no  | service update -d --mount-add src=shop_data,dst=/data,volume-label=skep.scratch=true shop_db
-      POST /services/{id}/update           | yes | service scale -d shop_db=0
-      POST /services/{id}/update           | yes | service scale -d shop_db=1
-      POST /skep/stacks/{id}/rollback      | yes | stack rollback -d --to 1 shop
-      POST /skep/stacks/{id}               | yes | up --no-wait -p shop -f plain.yaml
-      POST /skep/stacks/{id}               | no  | up --no-wait -p shop --no-backups
-      POST /skep/stacks/{id}               | yes | up --no-wait -p shop
-      POST /skep/stacks/{id}/access        | yes | /skep/stacks/shop/access {}
-      POST /skep/volumes/{id}/update       | no  | volume update --label-add skep.scratch=true shop_data
-      POST /skep/volumes/{id}/update       | no  | volume update --label-add skep.backup.repo=/tmp/b --label-add skep.backup.password-secret=restic shop_data
-      POST /skep/volumes/create            | no  | volume create --label skep.scratch=true shop_data
-      DELETE /skep/volumes/{id}            | no  | volume rm --yes shop_data
-      POST /secrets/{id}/update            | no  | /secrets/restic/update?version=0 {}
-      DELETE /secrets/{id}                 | no  | secret rm restic
-      POST /secrets/create                 | yes | secret create --label com.docker.stack.namespace=shop shop_key plain.yaml
-      POST /configs/create                 | yes | config create --label com.docker.stack.namespace=shop shop_conf plain.yaml
-      POST /configs/{id}/update            | no  | /configs/shop_conf/update?version=0 {}
-      DELETE /configs/{id}                 | yes | config rm shop_conf
-      POST /networks/create                | yes | network create --label com.docker.stack.namespace=shop shop_net
-      DELETE /networks/{id}                | yes | network rm shop_net
-      DELETE /certificates/{id}            | no  | /certificates/shop_data
-      POST /skep/images                    | no  | /skep/images {}
-      DELETE /skep/images                  | no  | /skep/images?name=registry.test/db
-      DELETE /skep/stacks/{id}/kept-images | yes | /skep/stacks/shop/kept-images
-      POST /skep/maintenance/{id}          | no  | /skep/maintenance/other.test {}
-      DELETE /skep/maintenance/{id}        | no  | /skep/maintenance/other.test
-      POST /skep/tasks/{id}/restart        | yes | /skep/tasks/TASK/restart {}
-      POST /skep/tasks/{id}/ignore-cluster | yes | /skep/tasks/TASK/ignore-cluster {}
-      POST /skep/mount-sources             | no  | /skep/mount-sources []
-      POST /skep/registry-pull             | no  | /skep/registry-pull?image=other.test/db {}
-      POST /skep/transfers                 | no  | volume restore --yes shop_data plain.yaml
-      DELETE /services/{id}                | yes | service rm shop_db
-      POST /services/create                | no  | service create -d --no-resolve-image --name shop_db --label com.docker.stack.namespace=shop --mount src=shop_data,dst=/data registry.test/db
-      POST /services/{id}/update           | no  | service update -d --mount-add src=shop_data,dst=/data,volume-label=skep.scratch=true shop_web
-      POST /skep/stacks/{id}               | yes | up --no-wait -p shop
-      POST /skep/stacks/{id}               | yes | down -p shop
-      POST /skep/stacks/{id}               | no  | up --no-wait -p shop -f plain.yaml
-      POST /skep/stacks/{id}               | no  | up --no-wait -p shop --no-backups
+      POST /skep/services/{id}/rollback    | yes                     | service rollback -d --to 1 shop_db
+      POST /services/{id}/update           | yes                     | service update -d --label-rm skep.compose.backup.schedule shop_db
+      POST /services/{id}/update           | may set backup settings | service update -d --label-add skep.compose.backup.schedule=off shop_db
+      POST /services/{id}/update           | may set backup settings | service update -d --label-add skep.compose.backup.exclude=shop_data shop_db
+      POST /services/{id}/update           | without its backup      | service update -d --mount-add src=shop_data,dst=/data,volume-label=skep.scratch=true shop_db
+      POST /services/{id}/update           | yes                     | service scale -d shop_db=0
+      POST /services/{id}/update           | yes                     | service scale -d shop_db=1
+      POST /skep/stacks/{id}/rollback      | yes                     | stack rollback -d --to 1 shop
+      POST /skep/stacks/{id}               | yes                     | up --no-wait -p shop -f plain.yaml
+      POST /skep/stacks/{id}               | would end them          | up --no-wait -p shop --no-backups
+      POST /skep/stacks/{id}               | yes                     | up --no-wait -p shop
+      POST /skep/stacks/{id}/access        | yes                     | /skep/stacks/shop/access {}
+      POST /skep/volumes/{id}/update       | without its backup      | volume update --label-add skep.scratch=true shop_data
+      POST /skep/volumes/{id}/update       | may set label           | volume update --label-add skep.backup.repo=/tmp/b --label-add skep.backup.password-secret=restic shop_data
+      POST /skep/volumes/create            | already exists          | volume create --label skep.scratch=true shop_data
+      DELETE /skep/volumes/{id}            | may delete the data     | volume rm --yes shop_data
+      POST /secrets/{id}/update            | only administrators     | /secrets/restic/update?version=0 {}
+      DELETE /secrets/{id}                 | only administrators     | secret rm restic
+      POST /secrets/create                 | yes                     | secret create --label com.docker.stack.namespace=shop shop_key plain.yaml
+      POST /configs/create                 | yes                     | config create --label com.docker.stack.namespace=shop shop_conf plain.yaml
+      POST /configs/{id}/update            | yes                     | /configs/shop_conf/update?version=VERSION SPEC
+      DELETE /configs/{id}                 | yes                     | config rm shop_conf
+      POST /networks/create                | yes                     | network create --label com.docker.stack.namespace=shop shop_net
+      DELETE /networks/{id}                | yes                     | network rm shop_net
+      DELETE /certificates/{id}            | not found               | /certificates/shop_data
+      POST /skep/images                    | has no grant            | /skep/images {"ID":"DIGEST","Name":"other.test/db","Variants":[{"Platform":{"OS":"linux","Architecture":"amd64"},"Config":"DIGEST"}]}
+      DELETE /skep/images                  | No such pushed image    | /skep/images?name=registry.test/db
+      DELETE /skep/stacks/{id}/kept-images | yes                     | /skep/stacks/shop/kept-images
+      POST /skep/maintenance/{id}          | no project or route     | /skep/maintenance/other.test {}
+      DELETE /skep/maintenance/{id}        | no maintenance          | /skep/maintenance/other.test
+      POST /skep/tasks/{id}/restart        | yes                     | /skep/tasks/TASK/restart {}
+      POST /skep/tasks/{id}/ignore-cluster | yes                     | /skep/tasks/TASK/ignore-cluster {}
+      POST /skep/mount-sources             | needs the role admin    | /skep/mount-sources {"Paths":["/etc"]}
+      POST /skep/registry-pull             | has no grant            | /skep/registry-pull?image=other.test/db {}
+      POST /skep/transfers                 | needs the role admin    | volume restore --yes shop_data data.tar
+      DELETE /services/{id}                | yes                     | service rm shop_db
+      POST /services/create                | without its backup      | service create -d --no-resolve-image --name shop_db --label com.docker.stack.namespace=shop --mount src=shop_data,dst=/data registry.test/db
+      POST /services/{id}/update           | without its backup      | service update -d --mount-add src=shop_data,dst=/data,volume-label=skep.scratch=true shop_web
+      POST /skep/stacks/{id}               | yes                     | up --no-wait -p shop
+      POST /skep/stacks/{id}               | yes                     | down -p shop
+      POST /skep/stacks/{id}               | without its backup      | up --no-wait -p shop -f plain.yaml
+      POST /skep/stacks/{id}               | would end them          | up --no-wait -p shop --no-backups
       """;
 
   @TempDir static Path root;
@@ -159,21 +162,29 @@ final class DeployerBackupsTest {
     return ATTEMPTS.lines().map(line -> line.split(" *\\| +", -1)).toList();
   }
 
-  private static boolean isCarriedOut(String route, String attempt) {
+  /// Returns the refusal, or empty if the attempt succeeds.
+  private static Optional<String> refusal(String route, String attempt) {
     if (!attempt.startsWith("/")) {
-      return ci(attempt).exit() == 0;
+      var run = ci(attempt.replace("data.tar", root.resolve("data.tar").toString()));
+      return run.exit() == 0 ? Optional.empty() : Optional.of(run.err());
     }
     var task = admin("service ps -q shop_db").out().lines().findFirst().orElseThrow();
-    var words = attempt.replace("TASK", task).split(" ", 2);
+    var filled = attempt.replace("TASK", task).replace("DIGEST", "sha256:" + "a".repeat(64));
+    if (attempt.contains("SPEC")) {
+      var version = admin("config inspect -f {{.Version.Index}} shop_conf").exits(0).out();
+      var spec = admin("config inspect -f '{{json .Spec}}' shop_conf").exits(0).out();
+      filled = filled.replace("VERSION", version.strip()).replace("SPEC", spec);
+    }
+    var words = filled.split(" ", 2);
     var client = ApiClient.unix(root.resolve("ci"));
     try {
-      var answer =
+      var response =
           route.startsWith("POST")
               ? client.post(words[0], words[1], "")
               : client.delete(words[0], "");
-      return answer.status() < 300;
-    } catch (ApiException _) {
-      return false;
+      return response.status() < 300 ? Optional.empty() : Optional.of(response.body());
+    } catch (ApiException e) {
+      return Optional.of(ApiException.reason(e));
     }
   }
 
@@ -191,9 +202,15 @@ final class DeployerBackupsTest {
     admin("up -p shop").exits(0);
     var plan = volume("shop_data", "Backup.Plan");
     assertThat(plan).contains("0 3 29 2 *");
+    Programs.output(Subprocess.of("tar", "cf", "../data.tar", ".").in(root.resolve("checkout")));
 
     for (var row : attempts()) {
-      assertThat(isCarriedOut(row[0], row[2])).as(row[2]).isEqualTo(row[1].equals("yes"));
+      var refusal = refusal(row[0], row[2]);
+      if (row[1].equals("yes")) {
+        assertThat(refusal).as(row[2]).isEmpty();
+      } else {
+        assertThat(refusal.orElse("it succeeded")).as(row[2]).contains(row[1]);
+      }
       if (volume("shop_data", "Services").contains("shop_")) {
         assertThat(volume("shop_data", "Backup.Plan")).as(row[2]).isEqualTo(plan);
       }
