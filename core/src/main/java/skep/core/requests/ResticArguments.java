@@ -45,7 +45,10 @@ final class ResticArguments {
         throw new ControlException(
             Kind.INVALID,
             "skep sets restic's repository, credentials, cache and output, so it refuses "
-                + Limits.shortened(argument.replaceFirst("(?s)=.*", "")));
+                + Limits.shortened(argument.replaceFirst("(?s)=.*", "")),
+            argument.matches("(?s)-[^-rpot].+")
+                ? "skep reads each letter as a flag; give a flag's value as a separate argument"
+                : "");
       }
     }
     return arguments;

@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CodingErrorAction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -101,14 +104,21 @@ final class ResticCommand {
     try (var stream = context.api().transfer(request)) {
       stream.writeText(input + "\n");
       var in = new DataInputStream(stream.in());
-      for (int length = in.readInt(); length > 0; length = in.readInt()) {
-        var bytes = in.readNBytes(length);
-        // Sanitize the output for a terminal, because file names and contents may contain escape
-        // sequences.
-        out.writeBytes(
-            context.console().isTerminal()
-                ? SafeText.of(new String(bytes, UTF_8)).getBytes(UTF_8)
-                : bytes);
+      var decoder = UTF_8.newDecoder().onMalformedInput(CodingErrorAction.REPLACE);
+      // A chunk can end within a character, whose first bytes then wait for the next chunk.
+      var pending = ByteBuffer.allocate(0);
+      for (boolean isLast = false; !isLast; ) {
+        int length = in.readInt();
+        isLast = length <= 0;
+        var bytes = in.readNBytes(Math.max(0, length));
+        if (context.console().isTerminal()) {
+          pending = ByteBuffer.allocate(pending.remaining() + bytes.length).put(pending).put(bytes);
+          var text = CharBuffer.allocate(pending.capacity());
+          decoder.decode(pending.flip(), text, isLast);
+          // File names and contents may contain escape sequences.
+          bytes = SafeText.of(text.flip().toString()).getBytes(UTF_8);
+        }
+        out.writeBytes(bytes);
         if (out.checkError()) {
           throw new IOException("cannot write to stdout");
         }

@@ -1,7 +1,9 @@
 package skep.shell.rules;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,6 +101,35 @@ final class RepositoryRecipesTest {
     assertThat(skep("changes shop_media").out()).contains("run restic dump");
     assertThat(skep("volume restic shop_media dump " + first + " /none").exits(1).err())
         .contains("/none", "restic exited with code");
+  }
+
+  @Test
+  void a_terminal_gets_whole_characters_and_no_escape_sequence() throws IOException {
+    var text = "€".repeat(100_000);
+    Files.writeString(swarm.container("shop_web").file("/media/prices"), text + "\u001b[2J");
+    skep("backup").exits(0);
+    var snapshots = skep("volume snapshots -q shop_media").out().lines();
+    var snapshot = snapshots.filter(it -> !it.equals(first)).findFirst().orElseThrow();
+    var path =
+        skep("volume restic shop_media ls " + snapshot)
+            .out()
+            .lines()
+            .filter(it -> it.endsWith("/prices"))
+            .findFirst()
+            .orElseThrow();
+    var terminal = new ByteArrayOutputStream();
+
+    var line = "volume restic shop_media dump %s %s".formatted(snapshot, path);
+    swarm.onTerminal(Map.of("HOME", "/nowhere"), line, terminal).exits(0);
+
+    assertThat(terminal.toString(UTF_8).replace(text, "TEXT")).isEqualTo("TEXT\\u001b[2J");
+  }
+
+  @Test
+  void a_value_that_looks_like_refused_flags_works_as_a_separate_argument() {
+    assertThat(skep("volume restic shop_media snapshots -Hprod").exits(1).err())
+        .contains("refuses -Hprod", "separate argument");
+    skep("volume restic shop_media snapshots -H prod").exits(0);
   }
 
   @Test
