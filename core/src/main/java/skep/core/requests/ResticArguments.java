@@ -47,7 +47,7 @@ final class ResticArguments {
             "skep sets restic's repository, credentials, cache and output, so it refuses "
                 + Limits.shortened(argument.replaceFirst("(?s)=.*", "")),
             argument.matches("(?s)-[^-rpot].+")
-                ? "skep reads each letter as a flag; give a flag's value as a separate argument"
+                ? "skep reads each letter as a flag; give a value as a separate argument, as in -H prod"
                 : "");
       }
     }

@@ -120,7 +120,11 @@ final class ResticCommand {
         }
         out.writeBytes(bytes);
         if (out.checkError()) {
-          throw new IOException("cannot write to stdout");
+          // Unlike a log, a check or a prune that is cut short must not exit with 0.
+          throw new UserError(
+              Exit.FAILED,
+              "stdout did not take all of restic's output, so its result is unknown",
+              "write the output to a file that has room, and read it from there");
         }
       }
       var code = stream.readText();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,6 +124,30 @@ final class RepositoryRecipesTest {
     swarm.onTerminal(Map.of("HOME", "/nowhere"), line, terminal).exits(0);
 
     assertThat(terminal.toString(UTF_8).replace(text, "TEXT")).isEqualTo("TEXT\\u001b[2J");
+  }
+
+  @Test
+  void a_reader_that_leaves_makes_the_result_unknown() {
+    var shown = new ByteArrayOutputStream();
+    var failingOnce =
+        new FilterOutputStream(shown) {
+          private boolean hasFailed;
+
+          @Override
+          public void write(byte[] bytes, int offset, int length) throws IOException {
+            if (!hasFailed) {
+              hasFailed = true;
+              throw new IOException("Broken pipe");
+            }
+            out.write(bytes, offset, length);
+          }
+        };
+
+    swarm
+        .onTerminal(Map.of("HOME", "/nowhere"), "volume restic shop_media check", failingOnce)
+        .exits(1);
+
+    assertThat(shown.toString(UTF_8)).contains("result is unknown").doesNotContain("cannot run");
   }
 
   @Test
