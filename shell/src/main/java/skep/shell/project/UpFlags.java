@@ -35,7 +35,7 @@ public record UpFlags(
       Option.value(
           "--timeout",
           "duration",
-          "Longest wait; then exit code 5, the work goes on (default 5m0s, longer while a task is within its start timeout). Also the time for each check of a URL (default 2m0s), which can extend the wait");
+          "Longest wait; then exit code 5, the work goes on (default 5m0s, longer while a task is within its start timeout). Each check of a URL gets this time again (default 2m0s), and then fails with exit code 1");
 
   public static final Option BUILD_ON =
       Option.value(
